@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { catalogue } from '../../src/checks/catalogue.ts';
 import type { CheckId, CheckResult } from '../../src/checks/types.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import { type CheckSituation, fix, runCheck, statusesOf } from './check-input.ts';
@@ -6,11 +7,20 @@ import { type CheckSituation, fix, runCheck, statusesOf } from './check-input.ts
 /** A described situation, and the check's expected result. */
 export type Row = readonly [CheckId, string, CheckSituation, string[]];
 
-/** Tests each situation of a table. Every check must have more than one distinct result. */
+/** Tests each row, under a title that names the check, the expected result and the situation. */
+export function expectStatuses(table: readonly Row[]): void {
+  for (const [id, description, situation, expected] of table) {
+    const check = catalogue.find((candidate) => candidate.id === id);
+    const result = expected.join(', ') || 'no result';
+    test(`${id} (${check?.title}) gives ${result}: ${description}`, async () => {
+      expect(await statusesOf(id, situation)).toEqual(expected);
+    });
+  }
+}
+
+/** Also tests that every check has more than one distinct result, and that failures give advice. */
 export function expectResults(table: readonly Row[]): void {
-  test.each(table)('%s %s', async (id, _, situation, expected) => {
-    expect(await statusesOf(id, situation)).toEqual(expected);
-  });
+  expectStatuses(table);
 
   test('every check is in the table with more than one outcome', () => {
     const outcomes = new Map<string, Set<string>>();
@@ -32,7 +42,7 @@ export function judgeTable(table: readonly Row[]): void {
   describe('their fixes', async () => {
     const fixable: Row[] = [];
     for (const row of table) if (withChanges(await runCheck(row[0], row[2]))) fixable.push(row);
-    test.each(fixable)('%s %s', async (id, _, situation) => {
+    test.each(fixable)('%s has no complaint after its fix: %s', async (id, _, situation) => {
       await expectFixWorks(id, situation);
     });
   });

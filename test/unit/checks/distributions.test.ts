@@ -17,7 +17,7 @@ test.each([
   { what: 'a fixed ID', name: 'auth', ids: { runAsUser: 2000 }, status: 'pass' },
   { what: 'XERV alone', name: 'xerv', status: 'pass' },
 ])(
-  'XV-809 knows where OpenShift assigns no IDs: $what',
+  'XV-809 gives $status for the IDs on OpenShift: $what',
   async ({ name, labels = {}, namespace = 'default', ids, status }) => {
     const spec = { securityContext: { runAsNonRoot: true, ...ids }, containers: [{ name }] };
     const objects = [

@@ -101,7 +101,7 @@ describe('an install command is shown only if the add-on is known to be absent',
   const hidden: readonly FactName[][] = [[], ['apis'], ['apiServices', 'webhooks']];
 
   test.each(['bare', 'kinds-only', 'add-ons', 'add-ons-broken', 'two-meshes', 'viewer'])(
-    '%s',
+    'in the recorded cluster %s',
     async (name) => {
       const recorded = Object.entries((await readRecording(name)).facts);
       const facts: KnownFacts = Object.fromEntries(

@@ -132,7 +132,7 @@ const table: readonly Row[] = [
 ];
 
 test.each(table)(
-  '%s counts the release’s own objects: %s',
+  '%s counts the release’s own objects: %s gives $4 without them, and $5 with them',
   async (id, _, situation, added, ...expected) => {
     const objects = [...(situation.objects ?? []), ...added];
     const results = [

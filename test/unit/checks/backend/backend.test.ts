@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest';
-import type { CheckId } from '../../../../src/checks/types.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
-import { type CheckSituation, fix, runCheck, statusesOf } from '../../../support/check-input.ts';
+import { fix, runCheck, statusesOf } from '../../../support/check-input.ts';
+import { expectStatuses, type Row } from '../../../support/check-table.ts';
 import { expectNoSecret } from '../../../support/secrets.ts';
 
 const backend = (name: string, more: Tree = {}): Tree => ({ dispatch: { backend: name }, ...more });
 const nats = (url: string): Tree => ({ dispatch: { backend: 'nats', nats: { url } } });
 const keda = (more: Tree): Tree => ({ keda: { enabled: true, ...more } });
 
-const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] = [
+const table: readonly Row[] = [
   ['XV-203', 'one replica', {}, ['pass']],
-  ['XV-203', 'several', { values: { replicaCount: 3 } }, ['fail']],
+  ['XV-203', 'three replicas', { values: { replicaCount: 3 } }, ['fail']],
   ['XV-203', 'an autoscaler', { values: { autoscaling: { enabled: true } } }, ['fail']],
   ['XV-203', 'KEDA', { values: keda({ minReplicaCount: 1 }) }, ['fail']],
   [
@@ -20,32 +20,37 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     ['pass'],
   ],
   ['XV-203', 'another backend', { values: backend('redis', { replicaCount: 3 }) }, []],
-  ['XV-204', 'to zero', { values: keda({ minReplicaCount: 0 }) }, ['fail']],
-  ['XV-204', 'one stays', { values: keda({ minReplicaCount: 1 }) }, ['pass']],
+  ['XV-204', 'KEDA scales to zero', { values: keda({ minReplicaCount: 0 }) }, ['fail']],
+  ['XV-204', 'KEDA keeps one replica', { values: keda({ minReplicaCount: 1 }) }, ['pass']],
   ['XV-204', 'without KEDA', {}, []],
   ['XV-204', 'another backend', { values: { ...keda({}), ...backend('redis') } }, []],
-  ['XV-205', 'one', { values: backend('raft') }, ['warn']],
-  ['XV-205', 'two', { values: backend('raft', { replicaCount: 2 }) }, ['fail']],
-  ['XV-205', 'three', { values: backend('raft', { replicaCount: 3 }) }, ['pass']],
-  ['XV-205', 'four', { values: backend('raft', { replicaCount: 4 }) }, ['warn']],
-  ['XV-205', 'none: switched off', { values: backend('raft', { replicaCount: 0 }) }, ['pass']],
-  ['XV-206', 'the same', { live: backend('raft'), values: backend('raft') }, ['pass']],
-  ['XV-206', 'another', { live: backend('raft'), values: backend('redis') }, ['warn']],
+  ['XV-205', 'one replica', { values: backend('raft') }, ['warn']],
+  ['XV-205', 'two replicas', { values: backend('raft', { replicaCount: 2 }) }, ['fail']],
+  ['XV-205', 'three replicas', { values: backend('raft', { replicaCount: 3 }) }, ['pass']],
+  ['XV-205', 'four replicas', { values: backend('raft', { replicaCount: 4 }) }, ['warn']],
+  ['XV-205', 'zero replicas', { values: backend('raft', { replicaCount: 0 }) }, ['pass']],
+  ['XV-206', 'raft stays raft', { live: backend('raft'), values: backend('raft') }, ['pass']],
+  ['XV-206', 'from raft to Redis', { live: backend('raft'), values: backend('redis') }, ['warn']],
   ['XV-206', 'from the default', { live: {}, values: backend('raft') }, ['warn']],
   ['XV-206', 'a first install', { values: backend('raft') }, []],
-  ['XV-207', 'none', { values: { extraEnv: [{ name: 'LEVEL', value: 'x' }] } }, ['pass']],
   [
     'XV-207',
-    'a variable',
+    'a harmless variable',
+    { values: { extraEnv: [{ name: 'LEVEL', value: 'x' }] } },
+    ['pass'],
+  ],
+  [
+    'XV-207',
+    'a password in a variable',
     { values: { extraEnv: [{ name: 'DB_PASSWORD', value: 'canary' }] } },
     ['warn'],
   ],
   ['XV-208', 'private authority', { values: nats('tls://nats:4222') }, ['warn']],
   ['XV-208', 'a scheme that XERV does not support', { values: nats('wss://nats') }, []],
-  ['XV-208', 'plain', { values: nats('nats://nats:4222') }, []],
+  ['XV-208', 'NATS without TLS', { values: nats('nats://nats:4222') }, []],
   [
     'XV-208',
-    'mounted',
+    'a mounted authority',
     {
       values: { ...nats('tls://nats:4222'), extraEnv: [{ name: 'SSL_CERT_FILE', value: '/ca' }] },
     },
@@ -68,12 +73,10 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     { values: backend('raft', { image: { repository: 'a/b', tag: 'with-raft' } }) },
     ['warn'],
   ],
-  ['XV-210', 'memory', {}, []],
+  ['XV-210', 'the memory backend', {}, []],
 ];
 
-test.each(table)('%s %s', async (id, _, situation, expected) => {
-  expect(await statusesOf(id, situation)).toEqual(expected);
-});
+expectStatuses(table);
 
 describe('fixes', () => {
   test.each([
@@ -82,7 +85,7 @@ describe('fixes', () => {
     ['XV-204', keda({ minReplicaCount: 0 })],
     ['XV-205', backend('raft', { replicaCount: 2 })],
     ['XV-205', backend('raft', { replicaCount: 4 })],
-  ] as const)('%s', async (id, values) => {
+  ] as const)('%s has no complaint after its fix (row %$)', async (id, values) => {
     const fixed = fix((await runCheck(id, { values }))[0], values as Tree);
     expect(await statusesOf(id, { values: fixed })).toEqual(['pass']);
   });
@@ -92,7 +95,7 @@ describe('what several pods offer today', () => {
   test.each([
     [backend('raft', { replicaCount: 5 }), /^Each pod has its own queue and pipelines\. .* raft /],
     [backend('redis', { replicaCount: 1 }), /^The queue is in the pod\. .* Redis /],
-  ])('no advice against the choice of %j', async (values, message) => {
+  ])('XV-210 gives no advice against the choice of %j', async (values, message) => {
     const [result] = await runCheck('XV-210', { values });
     expect(result?.message).toMatch(message);
     expect(result?.remedies).toBeUndefined();
@@ -115,11 +118,14 @@ test('a password is never quoted', async () => {
   expect(result?.evidence).toEqual(['extraEnv[0].value']);
 });
 
-test.each([3, 5])('%i raft replicas promise no fault tolerance', async (replicaCount) => {
-  expect(
-    (await runCheck('XV-205', { values: backend('raft', { replicaCount }) }))[0]?.message,
-  ).toBe(`There are ${replicaCount} raft replicas.`);
-});
+test.each([3, 5])(
+  'XV-205 promises no fault tolerance for %i raft replicas',
+  async (replicaCount) => {
+    expect(
+      (await runCheck('XV-205', { values: backend('raft', { replicaCount }) }))[0]?.message,
+    ).toBe(`There are ${replicaCount} raft replicas.`);
+  },
+);
 
 test('suggests odd numbers', async () => {
   const [result] = await runCheck('XV-205', { values: backend('raft', { replicaCount: 4 }) });

@@ -57,7 +57,7 @@ describe('a Secret that containers need', () => {
 
   // A user who may not read a namespace's Secrets gets Forbidden, whether or not it exists.
   test.each([404, 403])(
-    'is missing if its namespace is, whatever the permissions (%i)',
+    'is missing for XV-202 if its namespace is, whatever the permissions (%i)',
     async (status) => {
       const [problem, ...more] = await find('absent', status);
       expect(more).toEqual([]);
@@ -78,7 +78,7 @@ describe('a Secret that containers need', () => {
   });
 
   test.each(['present', 'unknown'] as const)(
-    'is unknown if it may not be read and the namespace is %s',
+    'makes XV-202 unknown if it may not be read and the namespace is %s',
     async (state) => {
       expect(await find(state, 403)).toMatchObject([
         {

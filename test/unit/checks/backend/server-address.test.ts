@@ -28,7 +28,7 @@ function judge(backend: string, server: Tree, stored = '', planned = '') {
 test.each([
   ['redis', 'redis'],
   ['nats', 'nats'],
-])('%s: a missing Service is reported', async (backend, scheme) => {
+])('XV-201 reports a missing Service of %s', async (backend, scheme) => {
   expect(await judge(backend, { url: `${scheme}://here` })).toEqual([]);
   expect(await judge(backend, { url: `${scheme}://mine.example.com` })).toEqual([]);
   expect(await judge(backend, { url: `${scheme}://may-be.outside` })).toEqual([]);
@@ -50,7 +50,7 @@ test.each([
   ['redis://gone?password=a,hunter2', 'names Service gone,'],
   ['redis://:a,hunter2,b@gone', 'names Service gone,'],
 ])(
-  'the URL in a Secret is checked, and its password is never shown (%j)',
+  'XV-201 checks the URL %j in a Secret, and hides its password (problem: %s)',
   async (stored, problem) => {
     const found = await judge('redis', { existingSecret: 'login' }, stored);
     expect(found.map(({ message }) => message)).toEqual(
@@ -72,7 +72,7 @@ test.each([
   ['redis', 'redis://here,redis://:hunter2@here', 'is a list of URLs'],
   ['redis', 'redis://:a,hunter2@here', undefined],
 ])(
-  '%s: the URL that is about to go into a Secret is checked, too (%s)',
+  'XV-201 checks the %s URL %s before it goes into a Secret (problem: %s)',
   async (backend, url, problem) => {
     const found = await judge(backend, { existingSecret: 'new' }, '', url);
     expect(found.map(({ message }) => message)).toEqual(
@@ -103,7 +103,7 @@ test.each([
   ['redis', 'redis', undefined],
   ['nats', 'tls', undefined],
 ])(
-  '%s: a scheme that XERV’s client does not support is a warning (%s)',
+  'XV-201 checks whether the %s client supports %s:// (warning: %s)',
   async (backend, scheme, why) => {
     const url = `${scheme}://${backend === 'redis' ? ':hunter2@' : ''}here`;
     const expected = why ? [{ status: 'warn', evidence: [expect.stringContaining(why)] }] : [];

@@ -13,7 +13,7 @@ test.each([
   [bundledChartVersion, ['pass']],
   ['99.0.0', ['warn']],
   ['', ['unknown']],
-])('XV-904: a release with chart “%s”', async (version, expected) => {
+])('XV-904 gives $1 for a release with chart “%s”', async (version, expected) => {
   expect(await statusesOf('XV-904', madeWith(version))).toEqual(expected);
 });
 

@@ -28,17 +28,17 @@ const asked = (parts: Partial<FactValue<'webhooks'>[number]> = {}): CheckSituati
 });
 
 expectResults([
-  ['XV-107', 'none', { facts: { webhooks: [] } }, ['pass']],
-  ['XV-107', 'down', asked(), ['fail']],
+  ['XV-107', 'no webhooks', { facts: { webhooks: [] } }, ['pass']],
+  ['XV-107', 'the webhook is down', asked(), ['fail']],
   ['XV-107', 'down, for other resources', asked({ resources: ['batch/jobs'] }), ['pass']],
   ['XV-107', 'down, for the pods’ status', asked({ resources: ['/pods/status'] }), ['pass']],
   ['XV-107', 'down, for all resources', asked({ resources: ['*/*'] }), ['fail']],
-  ['XV-107', 'down, and elsewhere', asked({ matchesNamespace: false }), ['pass']],
+  ['XV-107', 'down, but for other namespaces', asked({ matchesNamespace: false }), ['pass']],
   ['XV-107', 'down, and may fail', asked({ failurePolicy: 'Ignore' }), ['pass']],
-  ['XV-107', 'up', asked({ reachable: true }), ['pass']],
+  ['XV-107', 'the webhook answers', asked({ reachable: true }), ['pass']],
   ['XV-107', 'up, but not trusted', asked({ reachable: true, caBundle: false }), ['warn']],
-  ['XV-107', 'somewhere else', asked({ service: 'https://x', reachable: null }), ['pass']],
-  ['XV-107', 'not seen', asked({ reachable: null }), ['unknown']],
+  ['XV-107', 'a webhook at a URL', asked({ service: 'https://x', reachable: null }), ['pass']],
+  ['XV-107', 'unreadable endpoints', asked({ reachable: null }), ['unknown']],
   ['XV-107', 'down, and maybe not called', asked({ matchesNamespace: null }), ['unknown']],
   [
     'XV-107',
@@ -55,5 +55,5 @@ expectResults([
     asked({ resources: ['/pods'], objectSelector: 'sidecar.istio.io/inject notin (true)' }),
     ['pass'],
   ],
-  ['XV-107', 'forbidden', { unknown: ['webhooks'] }, ['unknown']],
+  ['XV-107', 'unreadable webhooks', { unknown: ['webhooks'] }, ['unknown']],
 ]);

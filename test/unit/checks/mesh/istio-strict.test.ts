@@ -51,9 +51,9 @@ const ambientScrape = (labels: Record<string, string>, inner: Tree = {}): CheckS
 });
 
 const table: readonly Row[] = [
-  ['XV-504', 'merged', prometheus({}), ['pass']],
-  ['XV-504', 'not merged', prometheus({ prometheusMerge: false }), ['warn']],
-  ['XV-504', 'outside', prometheus({ controller: null }), ['unknown']],
+  ['XV-504', 'the sidecar merges metrics', prometheus({}), ['pass']],
+  ['XV-504', 'metrics are not merged', prometheus({ prometheusMerge: false }), ['warn']],
+  ['XV-504', 'an external control plane', prometheus({ controller: null }), ['unknown']],
   ['XV-504', 'the mesh is strict', inherited('STRICT', false), ['warn']],
   ['XV-504', 'the mesh is strict, merged', inherited('STRICT'), ['pass']],
   ['XV-504', 'the mesh is permissive', inherited('PERMISSIVE', false), ['pass']],
@@ -117,7 +117,7 @@ const table: readonly Row[] = [
   ],
   [
     'XV-505',
-    'Gateway of another',
+    'another controller’s Gateway',
     { values: strict, objects: [route], facts: { gateways: gateways('example.com/x') } },
     ['warn'],
   ],

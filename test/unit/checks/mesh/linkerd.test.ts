@@ -21,14 +21,14 @@ const table: readonly Row[] = [
   ['XV-520', 'another mesh', { values: strict }, []],
   [
     'XV-520',
-    'ready',
+    'all controllers are ready',
     { values: mesh('linkerd'), facts: { linkerd: linkerd() } },
     ['pass', 'pass', 'pass'],
   ],
-  ['XV-520', 'absent', { values: mesh('linkerd'), facts: { linkerd: noLinkerd } }, ['fail']],
+  ['XV-520', 'no Linkerd', { values: mesh('linkerd'), facts: { linkerd: noLinkerd } }, ['fail']],
   [
     'XV-520',
-    'kinds only',
+    'only the CRDs',
     { values: mesh('linkerd'), facts: { linkerd: linkerd({ controllers: [] }) } },
     ['fail'],
   ],
@@ -45,16 +45,21 @@ const table: readonly Row[] = [
     },
     ['pass', 'pass', 'fail'],
   ],
-  ['XV-520', 'unseen', { values: mesh('linkerd'), unknown: ['linkerd'] }, ['unknown']],
+  [
+    'XV-520',
+    'Linkerd is unreadable',
+    { values: mesh('linkerd'), unknown: ['linkerd'] },
+    ['unknown'],
+  ],
   [
     'XV-521',
-    'same',
+    'the same domain',
     { values: mesh('linkerd'), objects: [serviceProfile], facts: { linkerd: linkerd() } },
     ['pass'],
   ],
   [
     'XV-521',
-    'another',
+    'another domain',
     {
       values: mesh('linkerd'),
       objects: [serviceProfile],
@@ -69,10 +74,15 @@ const table: readonly Row[] = [
     { values: mesh('linkerd'), objects: [serviceProfile], facts: { linkerd: noLinkerd } },
     ['skip'],
   ],
-  ['XV-522', 'open', { values: mesh('linkerd'), facts: { linkerd: linkerd() } }, ['pass']],
   [
     'XV-522',
-    'deny',
+    'an open policy',
+    { values: mesh('linkerd'), facts: { linkerd: linkerd() } },
+    ['pass'],
+  ],
+  [
+    'XV-522',
+    'the policy deny',
     { values: mesh('linkerd'), facts: { linkerd: linkerd({ defaultInboundPolicy: 'deny' }) } },
     ['warn'],
   ],
@@ -127,7 +137,7 @@ const table: readonly Row[] = [
     ['pass'],
   ],
   ['XV-522', 'no Linkerd', { values: mesh('linkerd'), facts: { linkerd: noLinkerd } }, ['skip']],
-  ['XV-523', 'neither', { values: canary({}), facts: { apis: [] } }, ['fail']],
+  ['XV-523', 'no HTTPRoute or TrafficSplit', { values: canary({}), facts: { apis: [] } }, ['fail']],
   [
     'XV-523',
     'HTTPRoute',
@@ -140,7 +150,7 @@ const table: readonly Row[] = [
     { values: canary({}), facts: { apis: ['split.smi-spec.io/v1alpha2'] } },
     ['pass'],
   ],
-  ['XV-523', 'unseen', { values: canary({}), unknown: ['apis'] }, ['unknown']],
+  ['XV-523', 'unreadable APIs', { values: canary({}), unknown: ['apis'] }, ['unknown']],
   ['XV-524', 'an image of its own', { values: canary(image) }, ['pass']],
   [
     'XV-524',

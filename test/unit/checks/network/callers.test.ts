@@ -37,7 +37,7 @@ const onGateway = (parent: Tree): CheckSituation => ({
 const noLogin = object('Ingress', {}, { 'alb.ingress.kubernetes.io/auth-type': 'none' });
 
 expectResults([
-  ['XV-701', 'the key', withKey(balancerFor(), ingress), ['pass']],
+  ['XV-701', 'an API key', withKey(balancerFor(), ingress), ['pass']],
   [
     'XV-701',
     'the key in the values only',
@@ -91,7 +91,7 @@ test.each([
   ],
   ['a new exposure to known addresses', [plain], office, podWithoutKey, undefined],
   ['an exposure that was already open', [plain, ingress], ingress, podWithoutKey, undefined],
-])('XV-720 with %s', async (_, objects, way, spec, status) => {
+])('XV-720 gives $4 with %s', async (_, objects, way, spec, status) => {
   const current = { running: objects, recorded: objects };
   const input = { ...checkInput({ ...withKey(way), action: 'upgrade' }), current };
   const items = [{ metadata: { name: 'xerv-0' }, spec, status: { phase: 'Running' } }];
@@ -133,13 +133,18 @@ const holding = (key: string, name = 'api-key'): CheckSituation => ({
 
 describe('the key in a Secret', () => {
   expectResults([
-    ['XV-211', 'off', {}, []],
+    ['XV-211', 'no API key', {}, []],
     ['XV-211', 'long enough', holding('0123456789abcdef\n'), ['pass']],
     ['XV-211', 'too short', holding('0123456789abcde\n'), ['fail']],
-    ['XV-211', 'empty', holding(''), ['fail']],
+    ['XV-211', 'an empty key', holding(''), ['fail']],
     ['XV-211', 'under another key', holding('short', 'token'), ['skip']],
-    ['XV-211', 'missing', { values: own, answers: {} }, ['skip']],
-    ['XV-211', 'forbidden', { values: own, answers: { 'secrets/mine': 403 } }, ['unknown']],
+    ['XV-211', 'a missing Secret', { values: own, answers: {} }, ['skip']],
+    [
+      'XV-211',
+      'an unreadable Secret',
+      { values: own, answers: { 'secrets/mine': 403 } },
+      ['unknown'],
+    ],
   ]);
 
   test('stays out of the result', async () => {

@@ -93,7 +93,7 @@ judgeTable([
   ],
   ['XV-704', 'AWS, a target group for another Service', targetGroupFor('shop'), ['warn']],
   ['XV-704', 'AWS, a target group for XERV', targetGroupFor('xerv'), ['pass']],
-  ['XV-712', 'alb', withPolicy(alb({})), ['warn', 'pass']],
+  ['XV-712', 'an ALB that is not let in', withPolicy(alb({})), ['warn', 'pass']],
   ['XV-712', 'alb, let in', withPolicy(alb({}), subnet), ['pass']],
   ['XV-712', 'alb, everybody let in', withPolicy(alb({}), { ports: [{ port: 8080 }] }), ['pass']],
   [

@@ -28,20 +28,30 @@ const warning = /mine .*is not part of the release/;
 
 test.each([
   { what: 'an Ingress', route: ingress(), warns: true },
-  { what: 'an API with a key', route: ingress(), install: 'install --require-api-key' },
-  { what: 'another Service', route: ingress({}, 'shop') },
-  { what: 'a login', route: nginx('auth-url', 'https://login.example') },
-  { what: 'known addresses', route: nginx('whitelist-source-range', '10.0.0.0/8, 192.0.2.1') },
+  {
+    what: 'an API with a key',
+    route: ingress(),
+    install: 'install --require-api-key',
+    warns: false,
+  },
+  { what: 'another Service', route: ingress({}, 'shop'), warns: false },
+  { what: 'a login', route: nginx('auth-url', 'https://login.example'), warns: false },
+  {
+    what: 'known addresses',
+    route: nginx('whitelist-source-range', '10.0.0.0/8, 192.0.2.1'),
+    warns: false,
+  },
   { what: 'all addresses', route: nginx('whitelist-source-range', '0.0.0.0/0'), warns: true },
   { what: 'a load balancer', route: balancer(), warns: true },
   {
     what: 'a limited load balancer',
     route: balancer({ loadBalancerSourceRanges: ['10.0.0.0/8'] }),
+    warns: false,
   },
-  { what: 'another port', route: balancer({ ports: [{ port: 4180 }] }) },
+  { what: 'another port', route: balancer({ ports: [{ port: 4180 }] }), warns: false },
 ])(
-  'check and status judge the user’s own route: $what',
-  async ({ route, install = 'install', warns = false }) => {
+  'check and status judge the user’s own route: $what (warns: $warns)',
+  async ({ route, install = 'install', warns }) => {
     const { api, run } = await openLab(install);
     api.put({
       kind: 'IngressClass',

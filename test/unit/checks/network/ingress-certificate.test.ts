@@ -39,17 +39,17 @@ const onAlb = (secret: Secret, annotations = {}): CheckSituation => {
 
 // biome-ignore format: one row per line
 expectResults([
-  ['XV-703', 'none', using(absent, {}, { tls: [] }), ['warn']],
+  ['XV-703', 'no TLS entry', using(absent, {}, { tls: [] }), ['warn']],
   ['XV-703', 'of the load balancer', using(absent, arn, { tls: [] }), ['pass']],
-  ['XV-703', 'there', using(filled), ['pass']],
-  ['XV-703', 'missing', using(absent), ['warn']],
+  ['XV-703', 'a complete Secret', using(filled), ['pass']],
+  ['XV-703', 'a missing Secret', using(absent), ['warn']],
   ['XV-703', 'without a key', using({ ...filled, keys: ['tls.crt'] }), ['warn']],
-  ['XV-703', 'unseen', { ...using(filled), unknown: ['secrets'] }, ['unknown']],
+  ['XV-703', 'unreadable Secrets', { ...using(filled), unknown: ['secrets'] }, ['unknown']],
   ['XV-703', 'for the host', using(holding(host)), ['pass']],
   ['XV-703', 'for the domain', using(holding('*.example.com')), ['pass']],
   ['XV-703', 'for a wider domain', using(holding('*.com')), ['warn']],
   ['XV-703', 'for another host', using(holding('b.example.com')), ['warn']],
-  ['XV-703', 'expired', using(expired), ['warn']],
+  ['XV-703', 'an expired certificate', using(expired), ['warn']],
   ['XV-703', 'a host without an entry', using(filled, {}, { rules: [{ host }, { host: 'b' }] }), ['warn']],
   ['XV-703', 'cert-manager', using(absent, issuer), ['pass']],
   ['XV-703', 'cert-manager with its default issuer', using(absent, acme('true')), ['pass']],

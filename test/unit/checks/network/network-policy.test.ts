@@ -49,13 +49,13 @@ const plugin = (name: string, enforces: boolean | null) => ({
 judgeTable([
   [
     'XV-710',
-    'usual',
+    'Istio in istio-system',
     { values: policy({}, mesh('istio')), facts: { istio: istioIn('istio-system') } },
     ['pass'],
   ],
   [
     'XV-710',
-    'elsewhere',
+    'Istio in another namespace',
     { values: policy({}, mesh('istio')), facts: { istio: istioIn('mesh') } },
     ['fail'],
   ],
@@ -76,10 +76,30 @@ judgeTable([
   ],
   ['XV-710', 'no mesh', { values: policy() }, []],
   ['XV-711', 'no server', { values: policy() }, []],
-  ['XV-711', 'inside', { values: policy({}, redis({ url: 'redis://redis:6379' })) }, ['pass']],
-  ['XV-711', 'address', { values: policy({}, redis({ url: 'redis://10.0.0.9:6379' })) }, ['pass']],
-  ['XV-711', 'name', { values: policy({}, redis({ url: 'rediss://a.example.com' })) }, ['warn']],
-  ['XV-711', 'Secret', { values: policy({}, redis({ existingSecret: 'redis' })) }, ['warn']],
+  [
+    'XV-711',
+    'Redis in the cluster',
+    { values: policy({}, redis({ url: 'redis://redis:6379' })) },
+    ['pass'],
+  ],
+  [
+    'XV-711',
+    'an IP address',
+    { values: policy({}, redis({ url: 'redis://10.0.0.9:6379' })) },
+    ['pass'],
+  ],
+  [
+    'XV-711',
+    'an outside host name',
+    { values: policy({}, redis({ url: 'rediss://a.example.com' })) },
+    ['warn'],
+  ],
+  [
+    'XV-711',
+    'a URL in a Secret',
+    { values: policy({}, redis({ existingSecret: 'redis' })) },
+    ['warn'],
+  ],
   [
     'XV-711',
     'Secret, and where it is',
@@ -91,7 +111,7 @@ judgeTable([
     },
     ['pass'],
   ],
-  ['XV-712', 'nobody', { values: policy(), facts: { namespaces } }, ['pass']],
+  ['XV-712', 'no callers', { values: policy(), facts: { namespaces } }, ['pass']],
   [
     'XV-712',
     'Prometheus',
@@ -125,12 +145,17 @@ judgeTable([
     { values: policy({ clients: { namespaces: ['shop'] } }), facts: { namespaces } },
     ['warn'],
   ],
-  ['XV-712', 'unseen', { values: policy(), unknown: ['namespaces'] }, ['unknown']],
+  ['XV-712', 'unreadable namespaces', { values: policy(), unknown: ['namespaces'] }, ['unknown']],
   ['XV-713', 'no rules', { values: policy() }, []],
-  ['XV-713', 'selects', { values: policy(from({ team: 'web' })), facts: { namespaces } }, ['pass']],
   [
     'XV-713',
-    'label name',
+    'a matching label',
+    { values: policy(from({ team: 'web' })), facts: { namespaces } },
+    ['pass'],
+  ],
+  [
+    'XV-713',
+    'a selector on the label “name”',
     { values: policy(from({ team: 'web' }, { name: 'monitoring' })), facts: { namespaces } },
     ['warn'],
   ],
@@ -140,7 +165,12 @@ judgeTable([
     { values: policy(from({ team: 'shop' })), facts: { namespaces } },
     ['warn'],
   ],
-  ['XV-713', 'unseen', { values: policy(from({ a: 'b' })), unknown: ['namespaces'] }, ['unknown']],
+  [
+    'XV-713',
+    'unreadable namespaces',
+    { values: policy(from({ a: 'b' })), unknown: ['namespaces'] },
+    ['unknown'],
+  ],
   [
     'XV-714',
     'enforced',
@@ -158,11 +188,11 @@ judgeTable([
   ],
   [
     'XV-714',
-    'by a setting',
+    'a plugin that needs a setting',
     { values: policy(), facts: { networkPlugins: [plugin('amazon-vpc-cni', null)] } },
     ['unknown'],
   ],
-  ['XV-714', 'unknown', { values: policy(), facts: { networkPlugins: [] } }, ['unknown']],
+  ['XV-714', 'no known plugin', { values: policy(), facts: { networkPlugins: [] } }, ['unknown']],
 ]);
 
 test('corrects the rule, and leaves the other namespace alone', async () => {

@@ -1,8 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { anyListener } from '../../../support/check-facts.ts';
-import { type CheckSituation, runCheck, statusesOf } from '../../../support/check-input.ts';
-import { expectFixWorks, type Row, withChanges } from '../../../support/check-table.ts';
+import { type CheckSituation, runCheck } from '../../../support/check-input.ts';
+import {
+  expectFixWorks,
+  expectStatuses,
+  type Row,
+  withChanges,
+} from '../../../support/check-table.ts';
 import { ingress, mesh, object } from '../../../support/network-situations.ts';
 import type { FactValue } from '../../../support/reads.ts';
 
@@ -87,7 +92,7 @@ const balancerFor = (...loadBalancerSourceRanges: string[]): CheckSituation => (
 });
 
 const table: readonly Row[] = [
-  ['XV-701', 'closed', { objects: [canaryRoute] }, ['pass']],
+  ['XV-701', 'no way in from outside', { objects: [canaryRoute] }, ['pass']],
   ['XV-701', 'Ingress', { objects: [ingress] }, ['warn']],
   ['XV-701', 'HTTPRoute', { objects: [route] }, ['warn']],
   ['XV-701', 'load balancer', { objects: [balancer] }, ['warn']],
@@ -95,11 +100,16 @@ const table: readonly Row[] = [
   ['XV-701', 'any address', balancerFor('10.0.0.0/8', '0.0.0.0/0'), ['warn']],
   ['XV-701', 'any IPv6 address', balancerFor('::/0'), ['warn']],
   ['XV-702', 'no Ingress', {}, []],
-  ['XV-702', 'default', byClass({}, ingressClass('own', true)), ['pass']],
-  ['XV-702', 'named', byClass({ className: 'own' }, ingressClass('own', false)), ['pass']],
+  ['XV-702', 'a default class', byClass({}, ingressClass('own', true)), ['pass']],
+  ['XV-702', 'a named class', byClass({ className: 'own' }, ingressClass('own', false)), ['pass']],
   ['XV-702', 'no default', byClass({}, ingressClass('own', false)), ['warn']],
-  ['XV-702', 'missing', byClass({ className: 'nginx' }, ingressClass('own', true)), ['warn']],
-  ['XV-702', 'none at all', byClass({}), ['warn']],
+  [
+    'XV-702',
+    'a missing class',
+    byClass({ className: 'nginx' }, ingressClass('own', true)),
+    ['warn'],
+  ],
+  ['XV-702', 'no IngressClasses', byClass({}), ['warn']],
   ['XV-702', 'GKE takes an Ingress without a class', onGke({}), ['pass']],
   [
     'XV-702',
@@ -111,7 +121,7 @@ const table: readonly Row[] = [
   ['XV-702', 'GKE takes no other class', onGke({ className: 'gce' }), ['warn']],
   [
     'XV-702',
-    'by annotation',
+    'a missing class in the annotation',
     byClass({ annotations: { 'kubernetes.io/ingress.class': 'gone' } }, ingressClass('own', true)),
     ['warn'],
   ],
@@ -123,40 +133,55 @@ const table: readonly Row[] = [
   ],
   [
     'XV-702',
-    'unseen',
+    'unreadable classes',
     { values: { ingress: { enabled: true } }, objects: [ingress], unknown: ['ingressClasses'] },
     ['unknown'],
   ],
   ['XV-704', 'no HTTPRoute', {}, []],
-  ['XV-704', 'attached', toGateway([edge]), ['pass']],
-  ['XV-704', 'not served', toGateway([edge], { served: false }), ['fail']],
-  ['XV-704', 'names none', toGateway([]), ['warn']],
-  ['XV-704', 'none to name', toGateway([], { gateways: [] }), ['warn']],
-  ['XV-704', 'missing', toGateway([{ name: 'public' }]), ['warn']],
+  ['XV-704', 'an existing Gateway', toGateway([edge]), ['pass']],
+  ['XV-704', 'no Gateway API', toGateway([edge], { served: false }), ['fail']],
+  ['XV-704', 'no parentRefs', toGateway([]), ['warn']],
+  ['XV-704', 'no parentRefs and no Gateways', toGateway([], { gateways: [] }), ['warn']],
+  ['XV-704', 'a missing Gateway', toGateway([{ name: 'public' }]), ['warn']],
   ['XV-704', 'no controller', toGateway([edge], { classes: [] }), ['warn']],
   ['XV-704', 'of its own namespace', toListeners({ from: 'Same' }), ['warn']],
-  ['XV-704', 'from no namespace', toListeners({ from: 'None' }), ['warn']],
-  ['XV-704', 'of our label', toListeners(byTeam('shop'), { team: 'shop' }), ['pass']],
+  ['XV-704', 'a listener for no namespace', toListeners({ from: 'None' }), ['warn']],
+  ['XV-704', 'a selector for our label', toListeners(byTeam('shop'), { team: 'shop' }), ['pass']],
   [
     'XV-704',
-    'of our name',
+    'a selector for our name',
     toListeners(bySelector('kubernetes.io/metadata.name', 'xerv')),
     ['pass'],
   ],
-  ['XV-704', 'of another label', toListeners(byTeam('other'), { team: 'shop' }), ['warn']],
-  ['XV-704', 'of no label', toListeners({ from: 'Selector' }), ['warn']],
-  ['XV-704', 'for TCP', toListeners({ protocol: 'TCP' }), ['warn']],
-  ['XV-704', 'for gRPC only', toListeners({ kinds: ['GRPCRoute'] }), ['warn']],
-  ['XV-704', 'for HTTP too', toListeners({ kinds: ['GRPCRoute', 'HTTPRoute'] }), ['pass']],
-  ['XV-704', 'another listener', toListeners({}, {}, { sectionName: 'https' }), ['warn']],
-  ['XV-704', 'the listener', toListeners({}, {}, { sectionName: 'http', port: 80 }), ['pass']],
+  [
+    'XV-704',
+    'a selector for another label',
+    toListeners(byTeam('other'), { team: 'shop' }),
+    ['warn'],
+  ],
+  ['XV-704', 'a missing selector', toListeners({ from: 'Selector' }), ['warn']],
+  ['XV-704', 'a TCP listener', toListeners({ protocol: 'TCP' }), ['warn']],
+  ['XV-704', 'a listener for gRPC only', toListeners({ kinds: ['GRPCRoute'] }), ['warn']],
+  [
+    'XV-704',
+    'a listener for gRPC and HTTP',
+    toListeners({ kinds: ['GRPCRoute', 'HTTPRoute'] }),
+    ['pass'],
+  ],
+  ['XV-704', 'a missing listener', toListeners({}, {}, { sectionName: 'https' }), ['warn']],
+  [
+    'XV-704',
+    'an existing listener',
+    toListeners({}, {}, { sectionName: 'http', port: 80 }),
+    ['pass'],
+  ],
   ['XV-704', 'another port', toListeners({}, {}, { port: 443 }), ['warn']],
   ['XV-704', 'for our host', toHost('xerv.example.com', 'xerv.example.com'), ['pass']],
   ['XV-704', 'for our domain', toHost('*.example.com', 'xerv.example.com'), ['pass']],
   ['XV-704', 'for one of our domain', toHost('xerv.example.com', '*.example.com'), ['pass']],
   ['XV-704', 'for another host', toHost('example.com', 'xerv.example.com'), ['warn']],
   ['XV-704', 'for another domain', toHost('*.example.org', 'xerv.example.com'), ['warn']],
-  ['XV-705', 'nothing between', { objects: [balancer] }, []],
+  ['XV-705', 'no proxy in between', { objects: [balancer] }, []],
   ['XV-705', 'Istio', { values: mesh('istio') }, ['warn']],
   ['XV-705', 'Linkerd', { values: mesh('linkerd') }, ['warn']],
   ['XV-705', 'Ingress', { objects: [ingress] }, ['warn']],
@@ -175,9 +200,7 @@ const table: readonly Row[] = [
 /** The fix clears it, unless it uncovers another problem. */
 const staysOpen = ['Ingress'];
 
-test.each(table)('%s %s', async (id, _, situation, expected) => {
-  expect(await statusesOf(id, situation)).toEqual(expected);
-});
+expectStatuses(table);
 
 test('XV-704 suggests only Gateways that accept the route', async () => {
   const offered = async (listener: Partial<Listener>) =>
@@ -197,7 +220,7 @@ describe('fixes', async () => {
   for (const row of table.filter(([id]) => id !== 'XV-701'))
     if (!staysOpen.includes(row[1]) && withChanges(await runCheck(row[0], row[2])))
       fixable.push(row);
-  test.each(fixable)('%s %s', async (id, _, situation) => {
+  test.each(fixable)('%s has no complaint after its fix: %s', async (id, _, situation) => {
     await expectFixWorks(id, situation, ({ ingress }) =>
       (ingress as Tree | undefined)?.enabled === false ? [] : situation.objects,
     );

@@ -155,7 +155,7 @@ const table: readonly Row[] = [
   ['XV-605', 'by another Service of it', asked({ address: kpsService, behind: 'kps' }), ['fail']],
   ['XV-605', 'a Service of another one', asked({ address: kpsService, behind: 'other' }), ['warn']],
   ['XV-605', 'a Service that says nothing', asked({ address: kpsService }), ['warn']],
-  ['XV-605', 'one outside', asked({ address: 'http://metrics.example.com' }), ['warn']],
+  ['XV-605', 'an outside Prometheus', asked({ address: 'http://metrics.example.com' }), ['warn']],
   [
     'XV-605',
     'one with scrape configurations of its own',

@@ -1,13 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { CheckId } from '../../../../src/checks/types.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
-import {
-  type CheckSituation,
-  type KnownFacts,
-  runCheck,
-  statusesOf,
-} from '../../../support/check-input.ts';
-import { expectFixWorks } from '../../../support/check-table.ts';
+import { type KnownFacts, runCheck } from '../../../support/check-input.ts';
+import { expectFixWorks, expectStatuses, type Row } from '../../../support/check-table.ts';
 
 const kinds = ['ServiceMonitor', 'PodMonitor', 'PrometheusRule'];
 const apis = ['v1', ...kinds.map((kind) => `monitoring.coreos.com/v1/${kind}`)];
@@ -33,30 +28,40 @@ const scaled = (more: Tree = {}): Tree => ({
 const onApi = { onApiPort: true };
 const ownImage = { image: { repository: 'registry.example/xerv' } };
 
-const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] = [
-  ['XV-601', 'served', { values: { ...monitored, ...alerts }, facts: { apis } }, ['pass']],
-  ['XV-601', 'not served', { values: monitored, facts: { apis: ['v1'] } }, ['fail']],
+const table: readonly Row[] = [
+  ['XV-601', 'its CRDs exist', { values: { ...monitored, ...alerts }, facts: { apis } }, ['pass']],
+  ['XV-601', 'no CRDs', { values: monitored, facts: { apis: ['v1'] } }, ['fail']],
   [
     'XV-601',
     'alerts not served',
     { values: { ...monitored, ...alerts }, facts: { apis: apis.slice(0, 3) } },
     ['fail'],
   ],
-  ['XV-601', 'cannot look', { values: alerts, unknown: ['apis'] }, ['unknown']],
-  ['XV-601', 'nothing asked for', {}, []],
+  ['XV-601', 'unreadable APIs', { values: alerts, unknown: ['apis'] }, ['unknown']],
+  ['XV-601', 'no monitors or alerts', {}, []],
   ['XV-601', 'metrics off', { values: { metrics: { enabled: false }, ...alerts } }, []],
-  ['XV-602', 'at work', { values: monitored, facts: operator() }, ['pass']],
-  ['XV-602', 'absent', { values: monitored, facts: operator({ served: false }) }, []],
-  ['XV-602', 'half installed', { values: alerts, facts: operator({ controllers: [] }) }, ['warn']],
+  ['XV-602', 'a ready operator', { values: monitored, facts: operator() }, ['pass']],
+  ['XV-602', 'no operator', { values: monitored, facts: operator({ served: false }) }, []],
+  ['XV-602', 'only the CRDs', { values: alerts, facts: operator({ controllers: [] }) }, ['warn']],
   [
     'XV-602',
-    'down',
+    'the operator is down',
     { values: alerts, facts: operator({ controllers: [{ ...controller, ready: 0 }] }) },
     ['warn'],
   ],
-  ['XV-602', 'cannot look', { values: alerts, unknown: ['prometheusOperator'] }, ['unknown']],
+  [
+    'XV-602',
+    'an unreadable operator',
+    { values: alerts, unknown: ['prometheusOperator'] },
+    ['unknown'],
+  ],
   ['XV-604', 'metrics on', { values: alerts }, ['pass']],
-  ['XV-604', 'off', { values: { ...alerts, metrics: { enabled: false } } }, ['fail']],
+  [
+    'XV-604',
+    'alerts without metrics',
+    { values: { ...alerts, metrics: { enabled: false } } },
+    ['fail'],
+  ],
   [
     'XV-604',
     'a monitor only',
@@ -67,27 +72,27 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
   ['XV-606', 'not at that port', { values: monitored }, ['warn']],
   [
     'XV-606',
-    'at the API',
+    'metrics on the API port',
     { values: { metrics: { ...onApi, podMonitor: { enabled: true } } } },
     ['pass'],
   ],
-  ['XV-606', 'an own image', { values: { ...monitored, ...ownImage } }, ['warn']],
-  ['XV-606', 'nobody asks', {}, []],
-  ['XV-607', 'no series', { values: alerts }, ['warn']],
-  ['XV-607', 'for KEDA', { values: scaled() }, ['warn']],
-  ['XV-607', 'an own image', { values: { ...alerts, ...ownImage } }, ['warn']],
-  ['XV-607', 'nobody asks', {}, []],
-  ['XV-609', 'once', { values: monitored }, ['pass']],
+  ['XV-606', 'a custom image', { values: { ...monitored, ...ownImage } }, ['warn']],
+  ['XV-606', 'nothing uses metrics', {}, []],
+  ['XV-607', 'alerts on the public image', { values: alerts }, ['warn']],
+  ['XV-607', 'KEDA on the public image', { values: scaled() }, ['warn']],
+  ['XV-607', 'a custom image', { values: { ...alerts, ...ownImage } }, ['warn']],
+  ['XV-607', 'nothing uses metrics', {}, []],
+  ['XV-609', 'one monitor', { values: monitored }, ['pass']],
   [
     'XV-609',
-    'twice',
+    'two monitors',
     { values: { metrics: { serviceMonitor: { enabled: true }, podMonitor: { enabled: true } } } },
     ['warn'],
   ],
-  ['XV-610', 'in time', { values: monitored }, ['pass']],
+  ['XV-610', 'the default timeout', { values: monitored }, ['pass']],
   [
     'XV-610',
-    'too long',
+    'a timeout above the interval',
     { values: { metrics: { serviceMonitor: { enabled: true, interval: '5s' } } } },
     ['fail'],
   ],
@@ -103,9 +108,7 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
   ],
 ];
 
-test.each(table)('%s %s', async (id, _, situation, expected) => {
-  expect(await statusesOf(id, situation)).toEqual(expected);
-});
+expectStatuses(table);
 
 describe('fixes', () => {
   test.each([
@@ -118,9 +121,12 @@ describe('fixes', () => {
       {},
     ],
     ['XV-610', { metrics: { serviceMonitor: { enabled: true, interval: '5s' } } }, {}],
-  ] as readonly (readonly [CheckId, Tree, KnownFacts])[])('%s', async (id, values, facts) => {
-    await expectFixWorks(id, { values, facts });
-  });
+  ] as readonly (readonly [CheckId, Tree, KnownFacts])[])(
+    '%s has no complaint after its fix (row %$)',
+    async (id, values, facts) => {
+      await expectFixWorks(id, { values, facts });
+    },
+  );
 
   test('XV-601 shows how to install the operator', async () => {
     const [result] = await runCheck('XV-601', { values: alerts, facts: { apis: [] } });

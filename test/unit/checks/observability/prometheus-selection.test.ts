@@ -131,7 +131,7 @@ test.each<[string, Situation, string[]]>([
     { objects: [{ ...monitor, metadata: { ...monitor.metadata, labels: {} } }] },
     ['skip'],
   ],
-])('%s', async (_, situation, expected) => {
+])('XV-603 gives $2: %s', async (_, situation, expected) => {
   expect((await judge(situation)).map(({ status }) => status)).toEqual(expected);
 });
 
@@ -139,7 +139,7 @@ test.each([
   [released, { release: 'kps' }],
   [expression('release', 'In', 'kps', 'other'), { release: 'kps' }],
   [expression('scrape', 'Exists'), { scrape: 'true' }],
-])('computes the missing labels, which fix it', async (selector, labels) => {
+])('XV-603 computes the missing labels $1, which fix it', async (selector, labels) => {
   const prometheuses = [prometheus({ serviceMonitorSelector: selector })];
   const fixed = fix((await judge({ prometheuses }))[0], values);
   expect(fixed).toEqual({ metrics: { serviceMonitor: { enabled: true, labels } } });

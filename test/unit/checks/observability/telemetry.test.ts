@@ -1,8 +1,8 @@
-import { describe, expect, test } from 'vitest';
+import { describe, test } from 'vitest';
 import type { CheckId } from '../../../../src/checks/types.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
-import { type CheckSituation, runCheck, statusesOf } from '../../../support/check-input.ts';
-import { expectFixWorks } from '../../../support/check-table.ts';
+import { type CheckSituation, runCheck } from '../../../support/check-input.ts';
+import { expectFixWorks, expectStatuses, type Row } from '../../../support/check-table.ts';
 import { expectNoSecret } from '../../../support/secrets.ts';
 
 const dashboards = (more: Tree = {}): Tree => ({
@@ -27,9 +27,14 @@ const service = (exists: boolean, ports: number[] = [4317], readyEndpoints: numb
 });
 const collector = { values: tracing('http://tempo:4317') };
 
-const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] = [
-  ['XV-608', 'everywhere', { values: dashboards(), facts: grafana() }, ['pass']],
-  ['XV-608', 'any value', { values: dashboards(), facts: grafana({ labelValue: '' }) }, ['pass']],
+const table: readonly Row[] = [
+  ['XV-608', 'it searches all namespaces', { values: dashboards(), facts: grafana() }, ['pass']],
+  [
+    'XV-608',
+    'any label value',
+    { values: dashboards(), facts: grafana({ labelValue: '' }) },
+    ['pass'],
+  ],
   [
     'XV-608',
     'another label',
@@ -44,7 +49,7 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
   ],
   [
     'XV-608',
-    'put there',
+    'a dashboard in Grafana’s namespace',
     { values: dashboards({ namespace: 'monitoring' }), facts: grafana({ searchNamespaces: [] }) },
     ['pass'],
   ],
@@ -64,19 +69,24 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     },
     ['warn'],
   ],
-  ['XV-608', 'cannot look', { values: dashboards(), unknown: ['grafana'] }, ['unknown']],
+  ['XV-608', 'Grafana is unreadable', { values: dashboards(), unknown: ['grafana'] }, ['unknown']],
   ['XV-608', 'no dashboards', {}, []],
   ['XV-611', 'gRPC', { values: tracing('http://tempo:4317') }, ['pass']],
   ['XV-611', 'no scheme', { values: tracing('tempo:4317') }, ['pass']],
-  ['XV-611', 'empty', { values: tracing('') }, ['fail']],
+  ['XV-611', 'an empty endpoint', { values: tracing('') }, ['fail']],
   ['XV-611', 'the port of HTTP', { values: tracing('http://tempo:4318') }, ['warn']],
-  ['XV-611', 'and its path', { values: tracing('http://tempo:4318/v1/traces') }, ['warn']],
+  [
+    'XV-611',
+    'the HTTP port with a path',
+    { values: tracing('http://tempo:4318/v1/traces') },
+    ['warn'],
+  ],
   ['XV-611', 'another scheme', { values: tracing('grpc://tempo:4317') }, ['warn']],
-  ['XV-611', 'off', {}, []],
-  ['XV-612', 'there', { ...collector, facts: service(true) }, ['pass']],
-  ['XV-612', 'not there', { ...collector, facts: service(false) }, ['warn']],
+  ['XV-611', 'tracing is off', {}, []],
+  ['XV-612', 'its Service exists', { ...collector, facts: service(true) }, ['pass']],
+  ['XV-612', 'a missing Service', { ...collector, facts: service(false) }, ['warn']],
   ['XV-612', 'another port', { ...collector, facts: service(true, [80]) }, ['warn']],
-  ['XV-612', 'nobody answers', { ...collector, facts: service(true, [4317], 0) }, ['warn']],
+  ['XV-612', 'no ready endpoint', { ...collector, facts: service(true, [4317], 0) }, ['warn']],
   ['XV-612', 'endpoints unseen', { ...collector, facts: service(true, [4317], null) }, ['unknown']],
   [
     'XV-612',
@@ -91,7 +101,7 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     },
     ['pass'],
   ],
-  ['XV-612', 'cannot look', { ...collector, unknown: ['services'] }, ['unknown']],
+  ['XV-612', 'unreadable Services', { ...collector, unknown: ['services'] }, ['unknown']],
   [
     'XV-612',
     'may be outside',
@@ -101,7 +111,7 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     },
     ['unknown'],
   ],
-  ['XV-612', 'outside', { values: tracing('https://traces.example.com:4317') }, []],
+  ['XV-612', 'an outside collector', { values: tracing('https://traces.example.com:4317') }, []],
   ['XV-613', 'the public image', { values: tracing('http://tempo:4317') }, ['warn']],
   [
     'XV-613',
@@ -109,10 +119,15 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     { values: { ...tracing('http://tempo:4317'), image: { repository: 'a/b' } } },
     ['warn'],
   ],
-  ['XV-614', 'another', { values: environment({ name: 'RUST_LOG', value: 'debug' }) }, ['warn']],
   [
     'XV-614',
-    'the same',
+    'another log filter',
+    { values: environment({ name: 'RUST_LOG', value: 'debug' }) },
+    ['warn'],
+  ],
+  [
+    'XV-614',
+    'the same log filter',
     { values: environment({ name: 'RUST_LOG', value: 'xerv=info' }) },
     ['pass'],
   ],
@@ -133,13 +148,16 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     { values: environment({ name: 'XERV_NODE_TIMEOUT_MS', value: 30000 }) },
     ['pass'],
   ],
-  ['XV-614', 'of its own', { values: environment({ name: 'TZ', value: 'UTC' }) }, ['pass']],
-  ['XV-614', 'none', {}, []],
+  [
+    'XV-614',
+    'an unrelated variable',
+    { values: environment({ name: 'TZ', value: 'UTC' }) },
+    ['pass'],
+  ],
+  ['XV-614', 'no extraEnv', {}, []],
 ];
 
-test.each(table)('%s %s', async (id, _, situation, expected) => {
-  expect(await statusesOf(id, situation)).toEqual(expected);
-});
+expectStatuses(table);
 
 describe('fixes', () => {
   test.each<[CheckId, CheckSituation & { values: Tree }]>([
@@ -153,7 +171,7 @@ describe('fixes', () => {
     ['XV-611', { values: tracing('') }],
     ['XV-611', { values: tracing('http://tempo:4318/v1/traces') }],
     ['XV-611', { values: tracing('grpc://tempo:4317') }],
-  ])('%s', async (id, situation) => {
+  ])('%s has no complaint after its fix (row %$)', async (id, situation) => {
     await expectFixWorks(id, situation);
   });
 });

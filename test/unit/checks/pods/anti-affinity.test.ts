@@ -54,7 +54,7 @@ test.each<Row>([
     rules: required(wrong),
     values: { ...kedaValues({ minReplicaCount: 0 }), replicaCount: 1 },
   },
-])('warns of a shared node, and the fix works: $what', async (row) => {
+])('XV-807 warns of a shared node, and the fix works: $what', async (row) => {
   expect(await runCheck('XV-807', situationOf(row))).toMatchObject([
     {
       status: 'warn',
@@ -82,7 +82,7 @@ test.each<Row>([
     rules: required(postgres),
     values: { podAntiAffinity: { type: 'none' } },
   },
-])('passes with $what', async (row) => {
+])('XV-807 passes with $what', async (row) => {
   expect(await statusesOf('XV-807', situationOf(row))).toEqual(['pass']);
 });
 
@@ -114,7 +114,7 @@ test.each<Row & { readonly after: Tree }>([
     rules: required(postgres, term({ [name]: 'xerv' })),
     after: required(postgres, ours()),
   },
-])('the fix $what, and keeps the rule for another program', async (row) => {
+])('the fix of XV-807 $what, and keeps the rule for another program', async (row) => {
   const { affinity } = await expectFixWorks('XV-807', situationOf(row));
   expect(affinity).toEqual({ podAntiAffinity: row.after });
 });

@@ -46,7 +46,7 @@ describe('room for the extra pod of a rolling update', () => {
   test.each([
     [true, 'fail'],
     [false, 'pass'],
-  ])('matters in an upgrade only if pods are replaced: %s', async (restarts, status) => {
+  ])('XV-801 gives $1 in an upgrade (pods are replaced: %s)', async (restarts, status) => {
     const nodes = allNodes(makeNode('n1', { ...free(0), ...ours }));
     const rollouts = { 'Deployment/xerv': { replicas: 1, restarts } };
     expect((await judge({ nodes, workload, live: {}, rollouts }))?.status).toBe(status);
@@ -54,7 +54,7 @@ describe('room for the extra pod of a rolling update', () => {
   test.each([
     [{}, 'fail'],
     [{ matchLabelKeys: ['pod-template-hash'] }, 'unknown'],
-  ])('in addition to the running pods: %j', async (keys, status) => {
+  ])('XV-801 gives $1 beside the running pods, with the rule’s keys %j', async (keys, status) => {
     const nodes = allNodes(makeNode('n1', { ...free(3), ...ours }));
     const [rule] =
       keptApart.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution;

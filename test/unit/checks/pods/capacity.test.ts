@@ -278,11 +278,11 @@ const failures: readonly (readonly [string, Situation, string])[] = [
   ],
 ];
 
-test.each(fits)('fits: %s', async (_, situation) => {
+test.each(fits)('XV-801 passes: %s', async (_, situation) => {
   expect(await judge(situation)).toMatchObject({ status: 'pass' });
 });
 
-test.each(failures)('does not fit: %s', async (_, situation, words) => {
+test.each(failures)('XV-801 fails: %s', async (_, situation, words) => {
   const result = await judge(situation);
   expect(result?.status).toBe('fail');
   expect(result?.evidence?.join('\n')).toContain(words);
@@ -317,14 +317,17 @@ describe('unreadable nodes and pods count neither as room nor as a lack of it', 
 test.each([
   [['n0', 'n1'], 'pass'],
   [['n1'], 'fail'],
-])('new volumes that a class provisions only on nodes %j', async (classHosts, status) => {
-  const nodes = allNodes(makeNode('n0'), makeNode('n1'), makeNode('n2'));
-  const workload = { ...disks, replicas: 2, pod: keptApart };
-  const result = await judge({ nodes, workload, classHosts });
-  expect(result?.status).toBe(status);
-  if (status === 'fail')
-    expect(result?.evidence).toContain('volume of PVC data-xerv-0: can only be used in n1');
-});
+])(
+  'XV-801 gives $1 if a class provisions new volumes only on nodes %j',
+  async (classHosts, status) => {
+    const nodes = allNodes(makeNode('n0'), makeNode('n1'), makeNode('n2'));
+    const workload = { ...disks, replicas: 2, pod: keptApart };
+    const result = await judge({ nodes, workload, classHosts });
+    expect(result?.status).toBe(status);
+    if (status === 'fail')
+      expect(result?.evidence).toContain('volume of PVC data-xerv-0: can only be used in n1');
+  },
+);
 
 const required = 'requiredDuringSchedulingIgnoredDuringExecution';
 const near = [{ topologyKey: 'kubernetes.io/hostname', labelSelector: {} }];
@@ -343,7 +346,7 @@ test.each<[string, object]>([
   ['runtimeClassName gvisor', { runtimeClassName: 'gvisor' }],
   ['schedulerName mine', { schedulerName: 'mine' }],
   ['a request of nvidia.com/gpu', container({ 'nvidia.com/gpu': '1' })],
-])('an unsupported required rule is unknown, and is quoted: %s', async (rule, pod) => {
+])('XV-801 is unknown, and quotes the unsupported rule: %s', async (rule, pod) => {
   const result = await judge({ nodes: zones('a'), workload: { pod } });
   expect(result?.status).toBe('unknown');
   expect(result?.evidence?.join()).toContain(rule);
@@ -363,7 +366,7 @@ test.each<[string, object]>([
       },
     },
   ],
-])('a preference never blocks a pod: %s', async (_, pod) => {
+])('XV-801 passes with a mere preference: %s', async (_, pod) => {
   expect((await judge({ nodes: zones('a'), workload: { pod } }))?.status).toBe('pass');
 });
 

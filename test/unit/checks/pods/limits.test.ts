@@ -17,7 +17,7 @@ describe('XV-803: limit ranges', () => {
       range('Container', { maxLimitRequestRatio: { cpu: '1' } }),
     ],
   ];
-  test.each(outside)('%s, and the suggested fix works', async (_, one) => {
+  test.each(outside)('fails, and the suggested fix works: %s', async (_, one) => {
     const result = await judge('XV-803', { ranges: [one] });
     expect(result?.status).toBe('fail');
     expect(result?.evidence?.[0]).toMatch(/^LimitRange bounds: /);
@@ -27,10 +27,10 @@ describe('XV-803: limit ranges', () => {
   });
 
   test.each<[string, FactValue<'limitRanges'>]>([
-    ['none', []],
-    ['within', [range('Container', { min: { cpu: '10m' }, max: { cpu: '2' } })]],
+    ['no LimitRange', []],
+    ['within the bounds', [range('Container', { min: { cpu: '10m' }, max: { cpu: '2' } })]],
     ['of another resource', [range('PersistentVolumeClaim', { max: { storage: '1Gi' } })]],
-  ])('%s', async (_, ranges) => {
+  ])('passes: %s', async (_, ranges) => {
     expect((await judge('XV-803', { ranges }))?.status).toBe('pass');
   });
 
@@ -124,7 +124,7 @@ describe('XV-804: the maximum of the VerticalPodAutoscaler', () => {
     ['above the largest node', { cpu: 8 }, []],
     ['above the quota', { cpu: 2 }, [quota({ 'requests.cpu': '1' })]],
     ['above the LimitRange', { memory: '9Gi' }, []],
-  ])('%s, and the suggested fix works', async (_, maxAllowed, quotas) => {
+  ])('warns, and the suggested fix works: %s', async (_, maxAllowed, quotas) => {
     const values = vpa(maxAllowed);
     const result = await look(values, { quotas });
     expect(result?.status).toBe('warn');

@@ -29,13 +29,13 @@ const { runtime: _, ...silent } = makeNode('n0');
 const partly = on(low, 'containerd://2.1.4');
 
 const table: readonly Row[] = [
-  ['XV-808', 'high', {}, ['pass']],
-  ['XV-808', 'low', on(low), ['fail']],
+  ['XV-808', 'high ports', {}, ['pass']],
+  ['XV-808', 'a low port', on(low), ['fail']],
   ['XV-808', 'the first free one', { values: { server: { apiPort: 1024 } } }, ['pass']],
   ['XV-808', 'the last one below', on({ server: { apiPort: 1023 } }), ['fail']],
   [
     'XV-808',
-    'one more port',
+    'a low extra port',
     on({ extraPorts: [{ name: 'hooks', port: 8081, targetPort: 81 }] }),
     ['fail'],
   ],
@@ -161,7 +161,7 @@ const table: readonly Row[] = [
     },
     ['unknown'],
   ],
-  ['XV-808', 'unseen', { values: low, unknown: ['nodes'] }, ['unknown']],
+  ['XV-808', 'unreadable nodes', { values: low, unknown: ['nodes'] }, ['unknown']],
 ];
 
 judgeTable(table);

@@ -68,8 +68,8 @@ const scratch = (amount: string, room?: number): CheckSituation => ({
 const table: readonly Row[] = [
   ['XV-801', 'as many as there is room for', onNodes(hpa(4)), ['pass']],
   ['XV-801', 'more than there is room for', onNodes(hpa(5)), ['pass', 'warn']],
-  ['XV-801', 'KEDA, as many', onNodes(keda(4)), ['pass']],
-  ['XV-801', 'KEDA, more', onNodes(keda(20)), ['pass', 'warn']],
+  ['XV-801', 'KEDA’s maximum fits', onNodes(keda(4)), ['pass']],
+  ['XV-801', 'KEDA’s maximum is too high', onNodes(keda(20)), ['pass', 'warn']],
   [
     'XV-801',
     'no room for the minimum',
@@ -90,7 +90,7 @@ const table: readonly Row[] = [
     ['pass'],
   ],
   ['XV-802', 'more than the quota has room for', inQuota(hpa(5), { pods: '4' }), ['warn']],
-  ['XV-802', 'KEDA, more', inQuota(keda(9), { 'requests.cpu': '4' }), ['warn']],
+  ['XV-802', 'KEDA’s maximum is too high', inQuota(keda(9), { 'requests.cpu': '4' }), ['warn']],
 
   ['XV-801', 'enough scratch space', scratch('2Gi', 2 * gibibyte), ['pass']],
   ['XV-801', 'too little scratch space', scratch('2Gi', gibibyte), ['fail']],

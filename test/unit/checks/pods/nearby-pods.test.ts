@@ -16,7 +16,7 @@ test.each([
   ['every node, but pods of a canary only', onAll(host, ['xerv-canary']), 'pass'],
   ['their zone', allNodes(makeNode('n1', repelling(zone)), makeNode('n2')), 'fail'],
   ['a topology key that no node has', onAll('rack'), 'pass'],
-])('other pods keep ours away from %s', async (_, nodes, status) => {
+])('XV-801 gives $2 if other pods keep ours away from %s', async (_, nodes, status) => {
   expect((await judge({ nodes, workload: {} }))?.status).toBe(status);
 });
 
@@ -37,7 +37,7 @@ test.each([
   ['a topology key that no node has', 3, { labelSelector: own, topologyKey: 'rack' }, 'pass'],
   ['other pods', 9, { labelSelector: { matchLabels: { app: 'noisy' } } }, 'pass'],
   ['no pods', 9, { topologyKey: zone }, 'pass'],
-])('replicas must be apart: %s', async (_, replicas, rule, status) => {
+])('XV-801 gives $3 if replicas must be apart: %s', async (_, replicas, rule, status) => {
   const nodes = zones('a', 'b', 'b');
   expect((await judge({ nodes, workload: set(replicas, apartFrom(rule)) }))?.status).toBe(status);
 });

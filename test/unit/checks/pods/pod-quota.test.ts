@@ -31,7 +31,7 @@ const liveWorkload = {
 describe('XV-802: the quota', () => {
   const three = { ...half, replicas: 3 };
   test.each<[string, Situation, string]>([
-    ['none', {}, 'pass'],
+    ['no quota', {}, 'pass'],
     ['room', { quotas: [quota({ 'requests.cpu': '2', pods: '5' })], workload: three }, 'pass'],
     ['too little CPU', { quotas: [quota({ 'requests.cpu': '1' })], workload: three }, 'fail'],
     ['used up', { quotas: [quota({ cpu: '2' }, { cpu: '1' })], workload: three }, 'fail'],
@@ -86,7 +86,7 @@ describe('XV-802: the quota', () => {
       { quotas: [quota({ pods: '1' })], workload: { ...half, spec: { strategy: {} } } },
       'warn',
     ],
-  ])('%s', async (_, situation, status) => {
+  ])('gives $2: %s', async (_, situation, status) => {
     expect((await judge('XV-802', situation))?.status).toBe(status);
   });
 
@@ -103,7 +103,7 @@ describe('XV-802: the quota', () => {
   test.each([
     [1, 'pass'],
     [0, 'fail'],
-  ])('counts running canary pods only once, too: %i', async (replicas, status) => {
+  ])('counts %i running canary pods only once, and gives %s', async (replicas, status) => {
     const stable = makeWorkload({ kind: 'StatefulSet', replicas: 3 });
     const canary = makeWorkload({ ...half });
     const objects = [stable, { ...canary, metadata: { ...canary.metadata, name: 'xerv-canary' } }];
@@ -128,7 +128,7 @@ describe('XV-802: the quota', () => {
     ['whose template stays', { 'Deployment/xerv': { replicas: 1, restarts: false } }, 'pass'],
     ['of which nobody can tell', {}, 'fail'],
     ['where nobody looked', undefined, 'fail'],
-  ])('an upgrade adds one pod to a Deployment %s', async (_, rollouts, status) => {
+  ])('gives $2 for an upgrade of a Deployment %s', async (_, rollouts, status) => {
     const situation = {
       quotas: [quota({ pods: '1' }, { pods: '1' })],
       workload: { ...half, spec: { strategy: {} } },

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { CheckId } from '../../../../src/checks/types.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { type CheckSituation, fix, runCheck, statusesOf } from '../../../support/check-input.ts';
-import { expectFixWorks } from '../../../support/check-table.ts';
+import { expectFixWorks, expectStatuses, type Row } from '../../../support/check-table.ts';
 import { allNodes, makeNode, makeWorkload } from '../../../support/workloads.ts';
 
 const budget = (more: Tree, rest: Tree = {}): CheckSituation => ({
@@ -46,29 +46,29 @@ const sample = {
   },
 };
 
-const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] = [
-  ['XV-106', 'new', server(25), ['pass']],
-  ['XV-106', 'old', server(24), ['fail']],
-  ['XV-106', 'unseen', { unknown: ['server'] }, ['unknown']],
+const table: readonly Row[] = [
+  ['XV-106', 'Kubernetes 1.25', server(25), ['pass']],
+  ['XV-106', 'Kubernetes 1.24', server(24), ['fail']],
+  ['XV-106', 'an unreadable version', { unknown: ['server'] }, ['unknown']],
   ['XV-108', 'helm 4', {}, ['pass']],
   ['XV-108', 'helm 3', { helm: '3.17.3' }, ['warn']],
   ['XV-108', 'no answer', { helm: '' }, ['unknown']],
-  ['XV-805', 'unset', raft(3, {}), ['pass']],
-  ['XV-805', 'the quorum', raft(5, { minAvailable: 3 }), ['pass']],
-  ['XV-805', 'below it', raft(5, { minAvailable: 2 }), ['warn']],
+  ['XV-805', 'the default budget', raft(3, {}), ['pass']],
+  ['XV-805', 'three of five must stay', raft(5, { minAvailable: 3 }), ['pass']],
+  ['XV-805', 'two of five must stay', raft(5, { minAvailable: 2 }), ['warn']],
   ['XV-805', 'too many may go', raft(3, { maxUnavailable: 2 }), ['warn']],
-  ['XV-805', 'none may go', raft(3, { minAvailable: 3 }), ['warn']],
+  ['XV-805', 'all three must stay', raft(3, { minAvailable: 3 }), ['warn']],
   ['XV-805', 'rounded up, none may go', raft(3, { minAvailable: '90%' }), ['warn']],
   ['XV-805', 'not raft', budget({}), []],
-  ['XV-806', 'unset', budget({}), ['pass']],
-  ['XV-806', 'one of one', budget({ minAvailable: 1 }), ['warn']],
-  ['XV-806', 'all', budget({ minAvailable: '100%' }), ['warn']],
-  ['XV-806', 'none', budget({ maxUnavailable: 0 }), ['warn']],
-  ['XV-806', 'half of two', budget({ minAvailable: 1 }, { replicaCount: 2 }), ['pass']],
-  ['XV-809', 'OpenShift', withIds({ runAsUser: 2000 }, 'openshift'), ['warn']],
-  ['XV-809', 'left to it', withIds({}, 'openshift'), ['pass']],
-  ['XV-809', 'another', withIds({ runAsUser: 1000 }, 'gke'), ['pass']],
-  ['XV-809', 'unseen', { objects, unknown: ['server'] }, ['unknown']],
+  ['XV-806', 'the default budget', budget({}), ['pass']],
+  ['XV-806', 'the only pod must stay', budget({ minAvailable: 1 }), ['warn']],
+  ['XV-806', 'all pods must stay', budget({ minAvailable: '100%' }), ['warn']],
+  ['XV-806', 'maxUnavailable is 0', budget({ maxUnavailable: 0 }), ['warn']],
+  ['XV-806', 'one of two must stay', budget({ minAvailable: 1 }, { replicaCount: 2 }), ['pass']],
+  ['XV-809', 'a fixed user on OpenShift', withIds({ runAsUser: 2000 }, 'openshift'), ['warn']],
+  ['XV-809', 'OpenShift picks the user', withIds({}, 'openshift'), ['pass']],
+  ['XV-809', 'a fixed user on GKE', withIds({ runAsUser: 1000 }, 'gke'), ['pass']],
+  ['XV-809', 'an unknown distribution', { objects, unknown: ['server'] }, ['unknown']],
   ['XV-809', 'no pods', {}, []],
   ['XV-810', 'amd64', { objects, facts: arch('amd64') }, ['pass', 'skip']],
   ['XV-810', 'Windows beside Linux', { objects, facts: windows }, ['warn', 'skip']],
@@ -109,7 +109,7 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     },
     ['pass', 'skip'],
   ],
-  ['XV-810', 'unseen', { objects, unknown: ['nodes'] }, ['unknown', 'skip']],
+  ['XV-810', 'unreadable nodes', { objects, unknown: ['nodes'] }, ['unknown', 'skip']],
   [
     'XV-810',
     'the pull secret is there',
@@ -118,7 +118,7 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
   ],
   [
     'XV-810',
-    'it is missing',
+    'a missing pull secret',
     { objects, values: pullSecret, facts: secret(false, '') },
     ['pass', 'fail', 'skip'],
   ],
@@ -130,9 +130,7 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
   ],
 ];
 
-test.each(table)('%s %s', async (id, _, situation, expected) => {
-  expect(await statusesOf(id, situation)).toEqual(expected);
-});
+expectStatuses(table);
 
 test.each([
   [
@@ -143,7 +141,7 @@ test.each([
     'r/x',
     'Whether the nodes can pull r/x, and for which architectures it is built, was not checked.',
   ],
-])('says which part of %s was not looked up', async (repository, message) => {
+])('XV-810 says which part of %s was not looked up', async (repository, message) => {
   const results = await runCheck('XV-810', { objects, values: { image: { repository } } });
   expect(results.at(-1)).toMatchObject({ status: 'skip', message });
 });
@@ -152,7 +150,7 @@ describe('fixes', () => {
   test.each<[CheckId, CheckSituation]>([
     ['XV-805', raft(5, { minAvailable: 2 })],
     ['XV-806', budget({ maxUnavailable: 0 })],
-  ])('%s', async (id, situation) => {
+  ])('%s has no complaint after its fix (row %$)', async (id, situation) => {
     await expectFixWorks(id, situation);
   });
   test('XV-810 keeps the pods off Windows', async () => {

@@ -30,7 +30,7 @@ test.each<[string, WorkloadOptions, Pod[], hard: string, used: string, string]>(
   ['a proxy that runs', meshed, [withProxy], '3Gi', '2Gi', 'extra pod'],
   ['a quota below its use', half, [one], '512Mi', '1Gi', 'even after the old ones'],
   ['a limit that the pod lacks', { limits: {} }, [one], '9Gi', '0', 'to set resources'],
-])('XV-802 before a restart: %s', async (_, workload, pods, hard, used, said) => {
+])('XV-802 says $5 before a restart: %s', async (_, workload, pods, hard, used, said) => {
   const cluster = savedClusterReader({
     quotas: known([quota({ 'limits.memory': hard }, { 'limits.memory': used })]),
     limitRanges: known([]),

@@ -21,7 +21,7 @@ describe('taints that do not reserve nodes for workloads are explained, never to
     ['node-role.kubernetes.io/infra', 'Add worker nodes', undefined],
     ['nvidia.com/gpu', 'GPU', undefined],
     ['virtual-kubelet.io/provider', 'are virtual', undefined],
-  ])('%s', async (key, words, command) => {
+  ])('XV-801 fails on %s, and names %s', async (key, words, command) => {
     const result = await onNodesWith(key, 'true', 'NoExecute');
     expect(result?.status).toBe('fail');
     expect(result?.remedies?.filter(({ changes }) => changes)).toEqual([]);

@@ -65,7 +65,7 @@ test.each([
     '3 existing volumes keep access mode ReadWriteOnce. Only new volumes get ReadWriteOncePod.',
   ],
 ] as [string, Parameters<typeof judge>, string][])(
-  'warns of PVCs %s',
+  'XV-903 warns of PVCs %s',
   async (_, situation, message) => {
     expect(await judge(...situation)).toMatchObject([{ status: 'warn', message }]);
   },

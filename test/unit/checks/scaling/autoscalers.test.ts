@@ -8,13 +8,8 @@ import {
   bareObject as object,
   operatorWith,
 } from '../../../support/check-facts.ts';
-import {
-  type CheckSituation,
-  type KnownFacts,
-  runCheck,
-  statusesOf,
-} from '../../../support/check-input.ts';
-import { expectFixWorks } from '../../../support/check-table.ts';
+import { type CheckSituation, type KnownFacts, runCheck } from '../../../support/check-input.ts';
+import { expectFixWorks, expectStatuses, type Row } from '../../../support/check-table.ts';
 
 const prometheusTrigger = (more: Tree = {}) =>
   keda({ triggers: { pendingTraces: { enabled: true, ...more } } });
@@ -68,11 +63,11 @@ const externalMetric = hpa({
   customMetrics: [{ type: 'External', external: { metric: { name: 'a' } } }],
 });
 
-const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] = [
+const table: readonly Row[] = [
   ['XV-405', 'installed', { values: keda(), facts: kedaFact(operator) }, ['pass']],
-  ['XV-405', 'absent', { values: keda(), facts: noKeda }, ['fail']],
-  ['XV-405', 'cannot look', { values: keda(), unknown: ['keda'] }, ['unknown']],
-  ['XV-405', 'not asked for', { values: hpa() }, []],
+  ['XV-405', 'no KEDA', { values: keda(), facts: noKeda }, ['fail']],
+  ['XV-405', 'KEDA is unreadable', { values: keda(), unknown: ['keda'] }, ['unknown']],
+  ['XV-405', 'the values use an HPA', { values: hpa() }, []],
   ['XV-424', 'new enough', { ...fromHpa, facts: kedaFact(operatorOf('2.14.0')) }, ['pass']],
   ['XV-424', 'too old', { ...fromHpa, facts: kedaFact(operatorOf('2.13.1')) }, ['fail']],
   ['XV-424', 'of no known version', { ...fromHpa, facts: kedaFact(operatorOf('')) }, ['unknown']],
@@ -83,19 +78,24 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     [],
   ],
 
-  ['XV-406', 'at work', { values: keda(), facts: kedaFact(operator) }, ['pass']],
-  ['XV-406', 'absent', { values: keda(), facts: noKeda }, []],
-  ['XV-406', 'half installed', { values: keda(), facts: { ...kedaFact(), ...none } }, ['fail']],
+  ['XV-406', 'a ready operator', { values: keda(), facts: kedaFact(operator) }, ['pass']],
+  ['XV-406', 'no KEDA', { values: keda(), facts: noKeda }, []],
+  ['XV-406', 'only the CRDs', { values: keda(), facts: { ...kedaFact(), ...none } }, ['fail']],
   [
     'XV-406',
     'under other labels',
     { values: keda(), facts: { ...kedaFact(), ...external('openshift-keda/keda-metrics') } },
     ['warn'],
   ],
-  ['XV-406', 'down', { values: keda(), facts: kedaFact(controller('keda-operator', 0)) }, ['warn']],
+  [
+    'XV-406',
+    'the operator is down',
+    { values: keda(), facts: kedaFact(controller('keda-operator', 0)) },
+    ['warn'],
+  ],
   [
     'XV-409',
-    'KEDA',
+    'KEDA serves them',
     {
       values: keda(),
       facts: { ...kedaFact(operator), ...external('keda/keda-operator-metrics-apiserver') },
@@ -104,14 +104,19 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
   ],
   [
     'XV-409',
-    'another',
+    'Datadog serves them',
     { values: keda(), facts: { ...kedaFact(operator), ...external('datadog/cluster-agent') } },
     ['fail'],
   ],
-  ['XV-409', 'nobody', { values: keda(), facts: { ...kedaFact(operator), ...none } }, ['fail']],
   [
     'XV-409',
-    'down',
+    'nothing serves them',
+    { values: keda(), facts: { ...kedaFact(operator), ...none } },
+    ['fail'],
+  ],
+  [
+    'XV-409',
+    'its metrics server is down',
     {
       values: keda(),
       facts: { ...kedaFact(operator), ...external('keda/keda-metrics-apiserver', false) },
@@ -120,7 +125,7 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
   ],
   [
     'XV-409',
-    'cannot look',
+    'unreadable APIServices',
     {
       values: keda(),
       facts: { ...kedaFact(operator), apis: ['external.metrics.k8s.io/v1beta1'] },
@@ -130,16 +135,21 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
   ],
   ['XV-409', 'CPU only', { values: cpuTrigger, objects: cpuOnly }, []],
   ['XV-409', 'no KEDA', { values: keda(), facts: noKeda }, []],
-  ['XV-410', 'measured', { values: hpa(), facts: metricsServer }, ['pass']],
-  ['XV-410', 'not measured', { values: hpa(), facts: none }, ['fail']],
+  ['XV-410', 'metrics-server runs', { values: hpa(), facts: metricsServer }, ['pass']],
+  ['XV-410', 'no metrics-server', { values: hpa(), facts: none }, ['fail']],
   [
     'XV-410',
-    'down',
+    'metrics-server is down',
     { values: hpa(), facts: apiService('metrics.k8s.io', 'kube-system/metrics-server', false) },
     ['warn'],
   ],
-  ['XV-410', 'for the VPA', { values: { vpa: { enabled: true } }, facts: none }, ['fail']],
-  ['XV-410', 'for KEDA', { values: cpuTrigger, facts: none }, ['fail']],
+  [
+    'XV-410',
+    'a VPA without metrics-server',
+    { values: { vpa: { enabled: true } }, facts: none },
+    ['fail'],
+  ],
+  ['XV-410', 'a CPU trigger without metrics-server', { values: cpuTrigger, facts: none }, ['fail']],
   ['XV-410', 'for KEDA, a trigger of its own', { values: ownTriggers, facts: none }, ['fail']],
   [
     'XV-410',
@@ -153,28 +163,38 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     { values: hpa(), facts: { apis: ['metrics.k8s.io/v1beta1'] }, unknown: ['apiServices'] },
     ['unknown'],
   ],
-  ['XV-410', 'not needed', { values: keda() }, []],
-  ['XV-412', 'served', { values: custom, facts: adapter }, ['unknown']],
-  ['XV-412', 'not served', { values: custom, facts: { ...none, ...noKeda } }, ['fail']],
-  ['XV-412', 'external', { values: externalMetric, facts: { ...none, ...noKeda } }, ['fail']],
+  ['XV-410', 'no CPU or memory trigger', { values: keda() }, []],
+  ['XV-412', 'an adapter', { values: custom, facts: adapter }, ['unknown']],
+  ['XV-412', 'no adapter', { values: custom, facts: { ...none, ...noKeda } }, ['fail']],
+  [
+    'XV-412',
+    'no external metrics API',
+    { values: externalMetric, facts: { ...none, ...noKeda } },
+    ['fail'],
+  ],
   ['XV-412', 'CPU only', { values: hpa() }, []],
-  ['XV-413', 'there', { values: prometheusTrigger(), facts: prometheusService(true) }, ['pass']],
   [
     'XV-413',
-    'not there',
+    'its Service exists',
+    { values: prometheusTrigger(), facts: prometheusService(true) },
+    ['pass'],
+  ],
+  [
+    'XV-413',
+    'a missing Service',
     { values: prometheusTrigger(), facts: { ...prometheusService(false), ...prometheuses('') } },
     ['warn'],
   ],
   [
     'XV-413',
-    'outside',
+    'an outside Prometheus',
     { values: prometheusTrigger({ serverAddress: 'https://prometheus.example.com' }) },
     [],
   ],
-  ['XV-414', 'the chart’s own', { values: prometheusTrigger() }, []],
+  ['XV-414', 'the chart’s query', { values: prometheusTrigger() }, []],
   ['XV-414', 'a name alone', { values: prometheusTrigger({ query: 'xerv_active_traces' }) }, []],
   ['XV-414', 'one number', { values: prometheusTrigger({ query: 'sum(a)' }) }, ['pass']],
-  ['XV-414', 'several', { values: prometheusTrigger({ query: 'a{b="c"}' }) }, ['warn']],
+  ['XV-414', 'several series', { values: prometheusTrigger({ query: 'a{b="c"}' }) }, ['warn']],
   [
     'XV-414',
     'in a trigger of the user’s',
@@ -185,9 +205,7 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
   ],
 ];
 
-test.each(table)('%s %s', async (id, _, situation, expected) => {
-  expect(await statusesOf(id, situation)).toEqual(expected);
-});
+expectStatuses(table);
 
 describe('fixes', () => {
   test.each<[CheckId, CheckSituation & { values: Tree }]>([
@@ -203,7 +221,7 @@ describe('fixes', () => {
     ['XV-412', { values: custom, facts: { ...none, ...kedaFact(operator) } }],
     ['XV-412', { values: externalMetric, facts: { ...none, ...noKeda } }],
     ['XV-414', { values: prometheusTrigger({ query: 'a{b="c"}' }) }],
-  ])('%s', async (id, situation) => {
+  ])('%s has no complaint after its fix (row %$)', async (id, situation) => {
     await expectFixWorks(id, situation);
   });
 
@@ -245,7 +263,7 @@ test.each([
   ['eks', 'kind-of-prod', false],
   ['', 'lab', false],
 ])(
-  'on “%s” in context %s, metrics-server trusts every kubelet: %s',
+  'XV-410 on “%s” in context %s lets metrics-server trust every kubelet: %s',
   async (distribution, context, hasFlag) => {
     const facts = { ...none, server: { gitVersion: 'v1.33.0', minor: 33, distribution } };
     const [result] = await runCheck('XV-410', { values: hpa(), facts, target: { context } });

@@ -22,7 +22,7 @@ describe('XV-422', () => {
   const vertical = { ...other, kind: 'VerticalPodAutoscaler' };
 
   test.each([
-    ['nobody', hpa, [], ['pass']],
+    ['no other autoscaler', hpa, [], ['pass']],
     ['of our release', hpa, [{ ...other, owner: 'xerv' }], ['pass']],
     ['of another workload', hpa, [{ ...other, target: 'Deployment/web' }], ['pass']],
     ['two of them', hpa, [other], ['fail']],
@@ -39,7 +39,7 @@ describe('XV-422', () => {
       ],
       ['fail'],
     ],
-  ] as const)('%s', async (_, values, autoscalers, expected) => {
+  ] as const)('gives $3: %s', async (_, values, autoscalers, expected) => {
     expect(await statuses(values, ...autoscalers)).toEqual(expected);
   });
 
@@ -96,7 +96,7 @@ describe('XV-423', () => {
     ['with one replica', {}, 1, ['pass']],
     ['switched on before', hpa, 4, []],
     ['from one to the other', { keda: { enabled: true } }, 4, []],
-  ] as const)('%s', async (_, live, replicas, expected) => {
+  ] as const)('gives $3: %s', async (_, live, replicas, expected) => {
     const facts = expected.length > 0 ? workload(replicas) : {};
     expect(await statusesOf('XV-423', { values: hpa, live, facts })).toEqual(expected);
   });

@@ -13,7 +13,7 @@ test.each([
   'vector(1)',
   '42',
   'count(up == 1)',
-])('one: %s', (query) => expect(givesOneNumber(query)).toBe(true));
+])('gives one number: %s', (query) => expect(givesOneNumber(query)).toBe(true));
 
 test.each([
   'xerv_dispatch_queue_depth',
@@ -27,4 +27,4 @@ test.each([
   'sum(a) / on (pod) group_left b',
   '(x)',
   '',
-])('several: %s', (query) => expect(givesOneNumber(query)).toBe(false));
+])('may give several numbers: %s', (query) => expect(givesOneNumber(query)).toBe(false));

@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import type { CheckId } from '../../../../src/checks/types.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import {
   hpaValues as hpa,
@@ -14,7 +13,7 @@ import {
   runCheck,
   statusesOf,
 } from '../../../support/check-input.ts';
-import { expectFixWorks } from '../../../support/check-table.ts';
+import { expectFixWorks, expectStatuses, type Row } from '../../../support/check-table.ts';
 import type { FactValue } from '../../../support/reads.ts';
 import { makeNamespaceFact, makeWorkload } from '../../../support/workloads.ts';
 
@@ -96,21 +95,31 @@ const meshed = (proxyRequests: Record<string, string>): CheckSituation => ({
   },
 });
 
-const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] = [
-  ['XV-401', 'neither', { values: raft({}) }, ['pass']],
+const table: readonly Row[] = [
+  ['XV-401', 'no autoscaler', { values: raft({}) }, ['pass']],
   ['XV-401', 'KEDA', { values: raft({ keda: { enabled: true } }) }, ['fail']],
   ['XV-401', 'HPA', { values: raft({ autoscaling: { enabled: true } }) }, ['fail']],
-  ['XV-403', 'in order', { values: hpa() }, ['pass']],
-  ['XV-403', 'reversed', { values: hpa({ minReplicas: 5, maxReplicas: 3 }) }, ['fail']],
-  ['XV-403', 'KEDA', { values: keda({ minReplicaCount: 11 }) }, ['fail']],
-  ['XV-403', 'a count outside', { values: hpa({}, { replicaCount: 20 }) }, ['warn']],
-  ['XV-403', 'a count below', { values: hpa(range, { replicaCount: 1 }) }, ['warn']],
+  ['XV-403', 'the default range', { values: hpa() }, ['pass']],
+  ['XV-403', 'minimum 5, maximum 3', { values: hpa({ minReplicas: 5, maxReplicas: 3 }) }, ['fail']],
+  ['XV-403', 'KEDA’s minimum is too high', { values: keda({ minReplicaCount: 11 }) }, ['fail']],
+  [
+    'XV-403',
+    'replicaCount is above the range',
+    { values: hpa({}, { replicaCount: 20 }) },
+    ['warn'],
+  ],
+  [
+    'XV-403',
+    'replicaCount is below the range',
+    { values: hpa(range, { replicaCount: 1 }) },
+    ['warn'],
+  ],
   ['XV-403', 'a count at its lower end', { values: hpa(range, { replicaCount: 2 }) }, ['pass']],
   ['XV-403', 'a count at its upper end', { values: hpa(range, { replicaCount: 4 }) }, ['pass']],
   ['XV-403', 'always the same number', { values: hpa({ ...range, minReplicas: 4 }) }, ['pass']],
   ['XV-403', 'nothing scales', { values: redis() }, []],
-  ['XV-404', 'requested', requesting({ cpu: '100m' }), ['pass']],
-  ['XV-404', 'not requested', requesting({}), ['fail']],
+  ['XV-404', 'a CPU request', requesting({ cpu: '100m' }), ['pass']],
+  ['XV-404', 'no CPU request', requesting({}), ['fail']],
   ['XV-404', 'nothing is not enough', requesting({ cpu: '0' }), ['fail']],
   ['XV-404', 'what is limited is requested', requesting({}, { limits: { cpu: '1' } }), ['pass']],
   [
@@ -181,10 +190,10 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     },
     ['pass'],
   ],
-  ['XV-407', 'wakes', { values: toZero, objects: [scaled(0)] }, ['pass']],
+  ['XV-407', 'it can wake from zero', { values: toZero, objects: [scaled(0)] }, ['pass']],
   ['XV-407', 'would not wake', { values: toZero, objects: [scaled(1)] }, ['warn']],
   ['XV-407', 'one stays by default', { values: keda() }, []],
-  ['XV-408', 'to zero', { values: keda(), objects: [scaled(0)] }, ['warn']],
+  ['XV-408', 'KEDA scales to zero', { values: keda(), objects: [scaled(0)] }, ['warn']],
   [
     'XV-408',
     'to zero while idle',
@@ -194,9 +203,14 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     },
     ['warn'],
   ],
-  ['XV-408', 'one stays', { values: keda(), objects: [scaled(1)] }, ['pass']],
-  ['XV-411', 'within', { values: keda() }, ['pass']],
-  ['XV-411', 'above', { values: keda({ fallback: { replicas: 11 } }) }, ['fail']],
+  ['XV-408', 'KEDA keeps one replica', { values: keda(), objects: [scaled(1)] }, ['pass']],
+  ['XV-411', 'the default fallback', { values: keda() }, ['pass']],
+  [
+    'XV-411',
+    'a fallback of 11 replicas',
+    { values: keda({ fallback: { replicas: 11 } }) },
+    ['fail'],
+  ],
   [
     'XV-411',
     'on CPU alone',
@@ -210,12 +224,15 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     { values: keda({ fallback: { enabled: true } }), objects: [scaled(1, 'cpu', 'redis')] },
     ['pass'],
   ],
-  ['XV-411', 'off', { values: keda({ fallback: { enabled: false, replicas: 11 } }) }, []],
+  [
+    'XV-411',
+    'the fallback is off',
+    { values: keda({ fallback: { enabled: false, replicas: 11 } }) },
+    [],
+  ],
 ];
 
-test.each(table)('%s %s', async (id, _, situation, expected) => {
-  expect(await statusesOf(id, situation)).toEqual(expected);
-});
+expectStatuses(table);
 
 test('lists the exposures without a backend', async () => {
   const objects = [
@@ -234,7 +251,7 @@ test('lists the exposures without a backend', async () => {
 test.each([
   ['cpu', '100m'],
   ['memory', '256Mi'],
-])('has %s requested by the quantity', async (resource, value) => {
+])('XV-404 offers to request %s: %s', async (resource, value) => {
   const situation = requesting(
     {},
     { values: keda({ triggers: { [resource]: { enabled: true } } }) },
@@ -259,7 +276,7 @@ describe('fixes', () => {
     ['XV-403', hpa({}, { replicaCount: 20 })],
     ['XV-404', hpa({}, { resources: { requests: { cpu: null }, limits: { cpu: null } } })],
     ['XV-411', keda({ fallback: { replicas: 11 } })],
-  ] as const)('%s', async (id, values) => {
+  ] as const)('%s has no complaint after its fix (row %$)', async (id, values) => {
     const namespace = { exists: true, terminating: false, conditions: [], labels: {} };
     const facts = { namespace, limitRanges: [] };
     await expectFixWorks(id, { values, facts });

@@ -33,7 +33,7 @@ const list = (
 const path = 'pods/xerv_dispatch_queue_depth';
 
 const table: readonly Row[] = [
-  ['XV-412', 'listed', list(own, { custom: [path] }), ['pass', 'pass']],
+  ['XV-412', 'a listed custom metric', list(own, { custom: [path] }), ['pass', 'pass']],
   ['XV-412', 'not listed before XERV runs', list(own, { custom: ['pods/a'] }), ['pass', 'unknown']],
   [
     'XV-412',

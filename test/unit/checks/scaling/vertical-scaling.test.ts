@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import type { CheckId } from '../../../../src/checks/types.ts';
 import type { ManifestObject } from '../../../../src/cluster/objects/manifest.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
-import { type CheckSituation, runCheck, statusesOf } from '../../../support/check-input.ts';
-import { expectFixWorks } from '../../../support/check-table.ts';
+import { type CheckSituation, runCheck } from '../../../support/check-input.ts';
+import { expectFixWorks, expectStatuses, type Row } from '../../../support/check-table.ts';
 
 const vpa = (more: Tree = {}, rest: Tree = {}): Tree => ({
   vpa: { enabled: true, ...more },
@@ -55,14 +55,14 @@ const onMemory: Tree = {
   },
 };
 
-const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] = [
+const table: readonly Row[] = [
   ['XV-415', 'installed', { values: vpa(), facts: { vpa: whole } }, ['pass']],
-  ['XV-415', 'absent', { values: vpa(), facts: parts({ served: false }) }, ['fail']],
-  ['XV-415', 'cannot look', { values: vpa(), unknown: ['vpa'] }, ['unknown']],
-  ['XV-415', 'not asked for', {}, []],
-  ['XV-416', 'at work', { values: vpa(), facts: modern }, ['pass']],
-  ['XV-416', 'absent', { values: vpa(), facts: parts({ served: false }) }, []],
-  ['XV-416', 'half installed', { values: vpa(), facts: nothing }, ['fail']],
+  ['XV-415', 'no CRDs', { values: vpa(), facts: parts({ served: false }) }, ['fail']],
+  ['XV-415', 'the VPA is unreadable', { values: vpa(), unknown: ['vpa'] }, ['unknown']],
+  ['XV-415', 'the VPA is off', {}, []],
+  ['XV-416', 'all are ready', { values: vpa(), facts: modern }, ['pass']],
+  ['XV-416', 'no CRDs', { values: vpa(), facts: parts({ served: false }) }, []],
+  ['XV-416', 'only the CRDs', { values: vpa(), facts: nothing }, ['fail']],
   [
     'XV-416',
     'GKE runs it',
@@ -84,12 +84,12 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
   ],
   [
     'XV-416',
-    'down',
+    'the updater is down',
     { values: vpa(), facts: parts({ updater: part('vpa-updater', 0) }) },
     ['warn'],
   ],
   ['XV-417', 'Auto', { values: vpa({ updateMode: 'Auto' }), facts: modern }, ['warn']],
-  ['XV-417', 'by default', { values: vpa(), facts: modern }, ['pass']],
+  ['XV-417', 'the default mode', { values: vpa(), facts: modern }, ['pass']],
   ['XV-417', 'Recreate', { values: vpa({ updateMode: 'Recreate' }), facts: modern }, ['pass']],
   [
     'XV-417',
@@ -131,9 +131,14 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     ['warn'],
   ],
   ['XV-418', 'one replica', { values: vpa({ updateMode: 'Recreate' }), facts: modern }, ['warn']],
-  ['XV-418', 'by default', { values: vpa(), facts: modern }, ['warn']],
-  ['XV-418', 'several', { values: vpa({}, three) }, ['pass']],
-  ['XV-418', 'too few', { values: vpa({ minReplicas: 4 }, three) }, ['warn']],
+  ['XV-418', 'one replica in the default mode', { values: vpa(), facts: modern }, ['warn']],
+  ['XV-418', 'three replicas', { values: vpa({}, three) }, ['pass']],
+  [
+    'XV-418',
+    'fewer replicas than minReplicas',
+    { values: vpa({ minReplicas: 4 }, three) },
+    ['warn'],
+  ],
   ['XV-418', 'in place', { values: vpa({ updateMode: 'InPlaceOrRecreate' }) }, ['pass']],
   ['XV-418', 'nothing is replaced', { values: vpa({ updateMode: 'Initial' }) }, []],
   ['XV-419', 'raft', { values: vpa({}, raft), facts: modern }, ['warn']],
@@ -143,13 +148,18 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     { values: vpa({}, { ...raft, podDisruptionBudget: { enabled: true } }) },
     ['pass'],
   ],
-  ['XV-419', 'a claim', { values: vpa(), objects: [claim('ReadWriteOnce')] }, ['warn']],
-  ['XV-419', 'for many', { values: vpa(), objects: [claim('ReadWriteMany')] }, ['pass']],
-  ['XV-419', 'none', { values: vpa() }, ['pass']],
+  ['XV-419', 'a ReadWriteOnce PVC', { values: vpa(), objects: [claim('ReadWriteOnce')] }, ['warn']],
+  ['XV-419', 'a ReadWriteMany PVC', { values: vpa(), objects: [claim('ReadWriteMany')] }, ['pass']],
+  ['XV-419', 'no PVC', { values: vpa() }, ['pass']],
   ['XV-419', 'in place', { values: vpa({ updateMode: 'InPlaceOrRecreate' }, raft) }, []],
   ['XV-420', 'the chart does it', { values: vpa({}, hpa) }, ['pass']],
-  ['XV-420', 'asked for both', { values: vpa(policies('cpu', 'memory'), hpa) }, ['warn']],
-  ['XV-420', 'the other one', { values: vpa(policies('memory'), hpa) }, ['pass']],
+  [
+    'XV-420',
+    'HPA on CPU, VPA on CPU and memory',
+    { values: vpa(policies('cpu', 'memory'), hpa) },
+    ['warn'],
+  ],
+  ['XV-420', 'HPA on CPU, VPA on memory', { values: vpa(policies('memory'), hpa) }, ['pass']],
   [
     'XV-420',
     'on a metric of its own',
@@ -162,26 +172,24 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     { values: vpa(policies('cpu'), onMemory) },
     ['pass'],
   ],
-  ['XV-420', 'nothing left', { values: vpa(policies('cpu'), hpa) }, ['fail']],
+  ['XV-420', 'HPA and VPA on CPU', { values: vpa(policies('cpu'), hpa) }, ['fail']],
   ['XV-420', 'nothing scales', { values: vpa() }, []],
-  ['XV-421', 'left alone', { values: vpa() }, ['pass']],
+  ['XV-421', 'the default policies', { values: vpa() }, ['pass']],
   [
     'XV-421',
-    'named',
+    'a policy for the proxy',
     { values: vpa({ containerPolicies: [{ containerName: 'istio-proxy' }] }) },
     ['warn'],
   ],
   [
     'XV-421',
-    'named as off',
+    'the proxy’s policy is Off',
     { values: vpa({ containerPolicies: [{ containerName: 'istio-proxy', mode: 'Off' }] }) },
     ['pass'],
   ],
 ];
 
-test.each(table)('%s %s', async (id, _, situation, expected) => {
-  expect(await statusesOf(id, situation)).toEqual(expected);
-});
+expectStatuses(table);
 
 describe('fixes', () => {
   test.each<[CheckId, CheckSituation & { values: Tree }]>([
@@ -198,7 +206,7 @@ describe('fixes', () => {
     ['XV-420', { values: vpa(policies('cpu', 'memory'), hpa) }],
     ['XV-420', { values: vpa(policies('cpu'), hpa) }],
     ['XV-421', { values: vpa({ containerPolicies: [{ containerName: 'linkerd-proxy' }] }) }],
-  ])('%s', async (id, situation) => {
+  ])('%s has no complaint after its fix (row %$)', async (id, situation) => {
     await expectFixWorks(id, situation);
   });
 

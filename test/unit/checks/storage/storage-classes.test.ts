@@ -42,7 +42,7 @@ function find(classes: object[], drivers: readonly string[], claim?: object) {
 test.each([
   ['kubernetes.io/aws-ebs', 'ebs.csi.aws.com'],
   ['rbd.csi.ceph.com', 'rbd.csi.ceph.com'],
-])('a default class of %s needs the driver %s', async (provisioner, driver) => {
+])('XV-301: a default class of %s needs the driver %s', async (provisioner, driver) => {
   const classes = [storageClass('gp2', provisioner, true)];
   expect(await find(classes, [driver])).toEqual([]);
   expect(await find(classes, [])).toMatchObject([
@@ -56,7 +56,7 @@ test.each([
   'rancher.io/local-path',
   // AWS runs the driver of EKS Auto Mode.
   'ebs.csi.eks.amazonaws.com',
-])('a default class of %s needs no driver in the cluster', async (provisioner) => {
+])('XV-301: a default class of %s needs no driver in the cluster', async (provisioner) => {
   expect(await find([storageClass('usual', provisioner, true)], [])).toEqual([]);
 });
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { CheckId } from '../../../../src/checks/types.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { type CheckSituation, fix, runCheck, statusesOf } from '../../../support/check-input.ts';
-import { expectFixWorks } from '../../../support/check-table.ts';
+import { expectFixWorks, expectStatuses, type Row } from '../../../support/check-table.ts';
 import { makeWorkload } from '../../../support/workloads.ts';
 
 const raft = (accessMode: string) => ({ dispatch: { backend: 'raft' }, storage: { accessMode } });
@@ -97,26 +97,26 @@ const byDefault = (...defaults: string[]): CheckSituation => ({
   },
 });
 
-const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] = [
+const table: readonly Row[] = [
   ['XV-303', 'one replica', { values: kept() }, ['pass']],
-  ['XV-303', 'several', { values: redis(kept({}, { replicaCount: 2 })) }, ['warn']],
+  ['XV-303', 'two replicas', { values: redis(kept({}, { replicaCount: 2 })) }, ['warn']],
   [
     'XV-303',
-    'for many writers',
+    'two replicas with ReadWriteMany',
     { values: redis(kept({ accessMode: 'ReadWriteMany' }, { replicaCount: 2 })) },
     ['pass'],
   ],
   ['XV-303', 'nothing is to be kept', {}, []],
-  ['XV-304', 'rolling', rolling, ['warn']],
+  ['XV-304', 'a rolling update', rolling, ['warn']],
   [
     'XV-304',
-    'the chart’s own',
+    'the strategy Recreate',
     { values: kept(), objects: withClaim({ type: 'Recreate' }) },
     ['pass'],
   ],
   [
     'XV-304',
-    'without one more',
+    'maxSurge is 0',
     { ...rolling, objects: withClaim({ type: 'RollingUpdate', rollingUpdate: { maxSurge: 0 } }) },
     ['pass'],
   ],
@@ -124,8 +124,8 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
   ['XV-305', 'a trial', {}, ['pass']],
   ['XV-305', 'production', production, ['warn']],
   ['XV-305', 'a volume keeps no pipelines', { ...production, values: kept() }, ['warn']],
-  ['XV-305', 'neither does Redis', { ...production, values: redis({}) }, ['warn']],
-  ['XV-306', 'no bound', {}, ['pass']],
+  ['XV-305', 'production with Redis', { ...production, values: redis({}) }, ['warn']],
+  ['XV-306', 'no storage limit', {}, ['pass']],
   ['XV-306', 'on a large volume', { values: kept() }, ['pass']],
   ['XV-306', 'on a small volume', { values: kept({ size: '1Gi' }) }, ['warn']],
   [
@@ -162,7 +162,12 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
   ['XV-306', 'just large enough', { values: kept({ size: '1601Mi' }) }, ['pass']],
   ['XV-306', 'the user’s own claim', ownClaim('10Gi'), ['pass']],
   ['XV-306', 'the user’s own small claim', ownClaim('1Gi'), ['warn']],
-  ['XV-306', 'unseen', { ...ownClaim('1Gi'), facts: {}, unknown: ['claims'] }, ['unknown']],
+  [
+    'XV-306',
+    'unreadable PVCs',
+    { ...ownClaim('1Gi'), facts: {}, unknown: ['claims'] },
+    ['unknown'],
+  ],
   [
     'XV-306',
     'the user’s own unused claim',
@@ -170,16 +175,16 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     ['pass'],
   ],
   ['XV-308', 'one default', byDefault('standard'), ['pass']],
-  ['XV-308', 'several', byDefault('standard', 'fixed'), ['warn']],
-  ['XV-308', 'none', byDefault(), ['pass']],
+  ['XV-308', 'two defaults', byDefault('standard', 'fixed'), ['warn']],
+  ['XV-308', 'no default', byDefault(), ['pass']],
   [
     'XV-308',
-    'named',
+    'a named class',
     { values: { dispatch: { backend: 'raft' }, storage: { class: 'fixed' } } },
     [],
   ],
   ['XV-308', 'no volume', {}, []],
-  ['XV-308', 'unseen', { values: kept(), unknown: ['storageClasses'] }, ['unknown']],
+  ['XV-308', 'unreadable classes', { values: kept(), unknown: ['storageClasses'] }, ['unknown']],
   ['XV-310', 'a volume in bytes', { values: kept({ size: 100 }) }, ['fail']],
   ['XV-310', 'a volume that is not used', { values: { persistence: { size: 100 } } }, ['pass']],
   [
@@ -200,9 +205,9 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     { values: { resources: { limits: { cpu: '128000m' } } } },
     ['pass'],
   ],
-  ['XV-307', 'grows', grows('standard', '20Gi'), ['pass']],
-  ['XV-307', 'stays', grows('fixed', '10Gi'), ['pass']],
-  ['XV-307', 'cannot', grows('fixed', '20Gi'), ['fail']],
+  ['XV-307', 'a class with expansion', grows('standard', '20Gi'), ['pass']],
+  ['XV-307', 'an unchanged size', grows('fixed', '10Gi'), ['pass']],
+  ['XV-307', 'a class without expansion', grows('fixed', '20Gi'), ['fail']],
   ['XV-307', 'of a class that is gone', grows('gone', '20Gi'), ['fail']],
   [
     'XV-307',
@@ -224,12 +229,10 @@ const table: readonly (readonly [CheckId, string, CheckSituation, string[]])[] =
     },
     ['unknown'],
   ],
-  ['XV-307', 'unseen', { live: {}, unknown: ['claims', 'storageClasses'] }, ['unknown']],
+  ['XV-307', 'unreadable PVCs', { live: {}, unknown: ['claims', 'storageClasses'] }, ['unknown']],
 ];
 
-test.each(table)('%s %s', async (id, _, situation, expected) => {
-  expect(await statusesOf(id, situation)).toEqual(expected);
-});
+expectStatuses(table);
 
 test('names the numbers', async () => {
   const result = (await runCheck('XV-306', { values: kept({ size: '1Gi' }) }))[0];
@@ -243,7 +246,7 @@ test.each([
   ['fixed', 'StorageClass fixed: allowVolumeExpansion: false'],
   ['gone', 'StorageClass gone: not there'],
   ['', 'StorageClass (none): not there'],
-])('names the class "%s" that does not allow expansion', async (storageClass, words) => {
+])('XV-307 names the class "%s" that does not allow expansion', async (storageClass, words) => {
   const [result] = await runCheck('XV-307', grows(storageClass, '20Gi'));
   expect(result?.evidence).toEqual([`PVC data-xerv-0: 10Gi, ${words}`]);
 });
@@ -267,7 +270,7 @@ describe('fixes', () => {
     ['XV-306', { values: { resources: { limits: { 'ephemeral-storage': '1Gi' } } } }],
     ['XV-306', ownClaim('1Gi')],
     ['XV-307', grows('fixed', '20Gi')],
-  ])('%s', async (id, situation) => {
+  ])('%s has no complaint after its fix (row %$)', async (id, situation) => {
     const values = fix((await runCheck(id, situation))[0], situation.values ?? {});
     expect(await statusesOf(id, { ...situation, values })).toEqual(['pass']);
   });

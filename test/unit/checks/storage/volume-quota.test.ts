@@ -52,7 +52,7 @@ describe('XV-309: the quota and the volumes', () => {
     )[0];
 
   test.each<[string, FactValue<'quotas'>, string]>([
-    ['none', [], 'pass'],
+    ['no quota', [], 'pass'],
     ['on pods only', [quota({ pods: '1' })], 'pass'],
     ['just room', [quota({ 'requests.storage': '30Gi', persistentvolumeclaims: '3' })], 'pass'],
     ['too little', [quota({ 'requests.storage': '29Gi' })], 'fail'],
@@ -79,7 +79,7 @@ describe('XV-309: the quota and the volumes', () => {
       [quota({ persistentvolumeclaims: '0' }, {}, scope('BestEffort'))],
       'pass',
     ],
-  ])('%s', async (_, quotas, status) => {
+  ])('gives $2: %s', async (_, quotas, status) => {
     expect((await judgeVolumes(quotas))?.status).toBe(status);
   });
 

@@ -8,7 +8,7 @@ import { getNode, isTree, leaves, type Path, type Tree } from '../values/tree.ts
 
 export type Edits = Readonly<Record<string, string>>;
 
-const pathOf = (name: string): Path => parsePath(name) ?? [name];
+export const pathOf = (name: string): Path => parsePath(name) ?? [name];
 
 export const toEdits = (values: readonly (readonly [Path, unknown])[]): Edits =>
   values.reduce(

@@ -34,8 +34,11 @@ export function errorLineOf(diagnosis: Diagnosis): string | undefined {
   return errorAt === undefined ? undefined : log[errorAt];
 }
 
-/** The evidence that fits on a small screen: what the cluster says, then the log around its last error. */
-export function evidenceLines(diagnosis: Diagnosis): readonly Line[] {
+/**
+ * The evidence that fits on a small screen: what the cluster says, then the log around its last error.
+ * @param takenRows the rows that further options take from the log
+ */
+export function evidenceLines(diagnosis: Diagnosis, takenRows = 0): readonly Line[] {
   const { log, errorAt } = readLog(diagnosis);
   const logStart = diagnosis[containerLog]?.start ?? 0;
   const statusLines = briefEvidence(diagnosis).toSpliced(logStart, log.length);
@@ -44,7 +47,7 @@ export function evidenceLines(diagnosis: Diagnosis): readonly Line[] {
   const anchor = errorAt ?? log.length - 1;
   const shown = log.map((text, index) => fitRows(text, index === anchor ? 3 : 1));
   const anchorRows = Math.ceil((shown[anchor]?.length ?? 0) / (room.columns - 10));
-  const neighbours = Math.max(0, room.rows - status.length - anchorRows);
+  const neighbours = Math.max(0, room.rows - takenRows - status.length - anchorRows);
   // The lines after the error get the space first, because a panic prints its reason there.
   const end = Math.min(log.length, anchor + 1 + neighbours);
   const start = Math.max(0, end - 1 - neighbours);

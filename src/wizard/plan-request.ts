@@ -6,7 +6,7 @@ import { parseValuesFile } from '../values/file/values-file.ts';
 import { withCurrentPipeline } from './pipeline.ts';
 import { warningsOf } from './sessions/unsaved.ts';
 import { currentValues, isRetrying, replacesApiKey, type WizardState } from './state.ts';
-import { writesMergedFile } from './values-files.ts';
+import { existingFiles, writesMergedFile } from './values-files.ts';
 import { typedLayers } from './values-of.ts';
 
 /** Turns the choices into a request for a plan, in the form that `install` and `upgrade` use. */
@@ -39,7 +39,8 @@ export async function readTopmostFile({
   context,
   choices,
 }: WizardState): Promise<ValuesInput['topmostFile']> {
-  const path = choices.files.at(-1);
+  // A second read of a named pipe would wait forever.
+  const [path] = await existingFiles(choices.files.slice(-1));
   if (path === undefined) return undefined;
   const text = await readTextFile(path, context).catch(() => undefined);
   const parsed = text === undefined ? undefined : parseValuesFile(text, path, true);

@@ -12,8 +12,10 @@ import { endingOf } from './follow.ts';
 import { showLogs } from './home/inspect.ts';
 import { rollBack } from './home/roll-back.ts';
 import { uninstallFlow } from './home/uninstall-flow.ts';
+import { editablePlaces, openFile, openOption } from './open-file.ts';
 import { changeSetting } from './questions/settings.ts';
 import { isChangeable, isOutOfMemory, repairs } from './repairs.ts';
+import { withCurrentFiles } from './reread-files.ts';
 import type { Ending, Failure } from './results.ts';
 import type { WizardState } from './state.ts';
 import type { KeyAction, Option } from './ui.ts';
@@ -36,11 +38,13 @@ export async function recover(
   const backLabel = state.choices.intent === 'change' ? 'back' : 'quit';
   let failure = firstFailure;
   let selected: string | undefined;
+  let editorProblem: string | undefined;
   for (;;) {
-    const options = recoveryOptions(failure);
+    const places = await editablePlaces(state, failure.event.diagnoses);
+    const options = recoveryOptions(failure, places.map(openOption));
     const reply = await state.ui.choose({
       title: `${failure.title} failed`,
-      lines: failureLines(failure),
+      lines: failureLines(failure, places.length, editorProblem),
       options,
       actions: options.some(({ value }) => value === imageKey.id) ? [imageKey] : [],
       backLabel,
@@ -48,14 +52,24 @@ export async function recover(
     });
     if (reply.kind === 'back') return endingOf(state.context, failure);
     const action = reply.kind === 'action' ? reply.id : reply.value;
+
+    const place = places.find((one) => openOption(one).value === action);
+    const edited = place && (await openFile(state, place));
+    if (typeof edited === 'object') return { kind: 'edited', state: edited };
+    editorProblem = edited;
+    selected = action;
+    if (place) continue;
+
+    // A field must show what the files hold now. The review reports a file that cannot be read.
+    const { state: current } = await withCurrentFiles(state);
     // After a failed rollback, trying again must not repeat the change that it was to undo.
     const result = await (action === 'retry' && failure !== firstFailure
       ? recoverBy('rollback', state, firstFailure)
-      : recoverBy(action, state, failure));
+      : recoverBy(action, current, failure));
     if (result && result.kind !== 'failed') return result;
     // A rollback or an uninstall can fail, too. The screen then shows the new failure.
     failure = result ?? failure;
-    selected = result ? undefined : action;
+    if (result) selected = undefined;
   }
 }
 
@@ -94,7 +108,7 @@ async function recoverBy(
   }
 }
 
-function failureLines({ event }: Failure): readonly Line[] {
+function failureLines({ event }: Failure, fileRows: number, editorProblem: string | undefined): readonly Line[] {
   const { message, state, diagnoses, problems } = event;
   const [mainDiagnosis, ...moreDiagnoses] = diagnoses;
   return [
@@ -102,7 +116,9 @@ function failureLines({ event }: Failure): readonly Line[] {
     // Whether XERV is still up matters most, so it comes before the evidence.
     { text: state, tone: 'strong' },
     ...describeCopies(event).map((text) => ({ text })),
-    ...(mainDiagnosis ? evidenceLines(mainDiagnosis) : []),
+    // A small screen has no room for both, and the user has already seen the evidence.
+    ...(editorProblem ? [{ text: editorProblem, sign: 'failed' as const }] : []),
+    ...(mainDiagnosis && !editorProblem ? evidenceLines(mainDiagnosis, fileRows) : []),
     ...moreDiagnoses.map((diagnosis): Line => ({ text: diagnosis.message, sign: 'failed' })),
     ...diagnoses.flatMap(manualAdvice).map((text) => ({ text })),
     ...problems.flatMap(({ why, next }): Line[] => [
@@ -125,12 +141,12 @@ function manualAdvice(diagnosis: Diagnosis): string[] {
 }
 
 /** The options after a failure. Rolling back comes first if an earlier revision ran. */
-function recoveryOptions(failure: Failure): readonly Option[] {
+function recoveryOptions(failure: Failure, files: readonly Option[]): readonly Option[] {
   const { event, outcome, workingRevision, isUninstall } = failure;
   const leave = { value: 'leave', label: 'Leave it as it is' };
   if (isUninstall) return [{ value: 'uninstall', label: 'Try again' }, leave];
   const hasTouched = !event.untouched && outcome.exitCode !== exitCodes.notReady;
-  const edit = { value: 'edit', label: 'Change a setting' };
+  const edit = { value: 'edit', label: 'Change a setting', hint: 'Choose from all settings.' };
   const retry = { value: 'retry', label: 'Try again' };
   return [
     ...(workingRevision === undefined || !hasTouched
@@ -139,6 +155,7 @@ function recoveryOptions(failure: Failure): readonly Option[] {
     ...repairs
       .filter(({ isFor }) => event.diagnoses.some(isFor))
       .map(({ value, label, hint, isNewer }) => ({ value, label, hint, isNewer })),
+    ...files,
     ...(event.diagnoses.some((one) => one[rejectedPipeline]) ? [retry, edit] : [edit, retry]),
     ...(hasTouched
       ? [

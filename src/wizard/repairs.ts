@@ -59,6 +59,7 @@ export const repairs: readonly Repair[] = [
   {
     value: 'value',
     label: 'Correct the values',
+    hint: 'Only those behind this failure.',
     isNewer: true,
     isFor: (diagnosis) =>
       namedPaths(diagnosis).length > 0 && !isAboutImage(diagnosis) && !isOutOfMemory(diagnosis),

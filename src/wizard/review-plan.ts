@@ -1,4 +1,4 @@
-import { applyRelease } from '../apply/apply.ts';
+import { type AfterSteps, applyRelease } from '../apply/apply.ts';
 import type { Problem } from '../base/errors.ts';
 import { byCause } from '../checks/causes.ts';
 import { type Finding, suggestsBackend } from '../checks/types.ts';
@@ -21,6 +21,7 @@ import { reviewOffline } from './first-install/offline.ts';
 import { withFewerReplicasFirst } from './fitting-replicas.ts';
 import { act, actionsFor, isFixedByKey, isListed, warningKeys, whyNotYet } from './fixes.ts';
 import { follow } from './follow.ts';
+import { openFile, openOption } from './open-file.ts';
 import { planRequest } from './plan-request.ts';
 import { askDecision } from './questions/ask.ts';
 import { askOption } from './questions/ask-option.ts';
@@ -28,13 +29,14 @@ import { missingAddOns } from './questions/missing-add-ons.ts';
 import { decisionFor, findQuestion, lacksServer } from './questions/path.ts';
 import { changeSetting } from './questions/settings.ts';
 import { recover } from './recover.ts';
+import { afterFailure, describeReplacedAnswers, withCurrentFiles } from './reread-files.ts';
 import type { Back, Ending, ReviewResult } from './results.ts';
 import { describeDetails, reviewWithDetails } from './review-details.ts';
 import { savePlannedValues } from './save-values.ts';
 import { serverToAsk } from './sessions/unsaved.ts';
 import { currentValues, isRetrying, type WizardState, withAnswers } from './state.ts';
 import type { KeyAction } from './ui.ts';
-import { withCurrentFiles, writesMergedFile } from './values-files.ts';
+import { writesMergedFile } from './values-files.ts';
 
 /** After this time the review may be outdated, so the plan is made again. */
 const maxPlanAgeMilliseconds = 10 * 60_000;
@@ -120,11 +122,19 @@ function checksWith(status: Finding['status'], { findings }: DraftPlan): readonl
 
 async function applyPlan(state: WizardState, plan: DraftPlan): Promise<Ending | Replan> {
   const { session, change } = plan;
-  const events = applyRelease(session.withConsent(consentGiven), change, state.context.signal);
+  let wroteFile = false;
+  // biome-ignore lint/correctness/useYield: It only reads the attempt, and has no event to report.
+  const noteWrite: AfterSteps = async function* ({ progress }, ended) {
+    wroteFile = Boolean(progress.wroteValuesFile);
+    return ended;
+  };
+  const writer = session.withConsent(consentGiven);
+  const events = applyRelease(writer, change, state.context.signal, noteWrite);
   const title = change.action === 'install' ? 'Installing XERV' : 'Upgrading XERV';
   const result = await follow(state, title, events, change.workingRevision);
   if (result.kind === 'ended') return result;
-  const recovery = await recover(state, result);
+
+  const recovery = await recover(await afterFailure(state, change.valuesFile, wroteFile), result);
   return recovery.kind === 'ended' ? recovery : replan(recovery.state);
 }
 
@@ -147,7 +157,9 @@ async function handleKey(
       // Where the key for a fix reduces the replicas, the list has the check's other fix.
       const others = checksWith('fail', plan).filter((finding) => !failed.includes(finding));
       const warnings = checksWith('warn', plan).filter(isListed(state, shown));
-      return replan((await changeSetting(state, [...warnings, ...others])) ?? state);
+      // An edit of a file that came before the answer must not replace it.
+      const { state: current } = await withCurrentFiles(state);
+      return replan((await changeSetting(current, [...warnings, ...others])) ?? current);
     }
     case backendKey.id:
       return replan((await changeBackend(state, suggestedBackend(failed))) ?? state);
@@ -205,7 +217,8 @@ async function showPlan(
       ? [...(suggestedBackend(failed) ? [backendKey] : []), ...actionsFor(failed, { choice })]
       : warningKeys(state, shownWarnings(plan));
   const choices = [...fileLines(state, plan), ...review.choices];
-  const shown = { ...plan, review: { ...review, choices } };
+  const notices = [...describeReplacedAnswers(state), ...review.notices];
+  const shown = { ...plan, review: { ...review, choices, notices } };
   const lacksAddOn = missingAddOns(failed.slice(0, 1)).length > 0;
   const keys = lacksAddOn ? [checkAgainKey, ...fixes, editKey] : [...fixes, editKey, checkAgainKey];
   const typed = typedNameFor(findings, target, preview);
@@ -233,6 +246,7 @@ async function showProblems(
   state: WizardState,
   problems: readonly Problem[],
 ): Promise<Back | Replan> {
+  const { openedPlace } = state;
   const reply = await state.ui.choose({
     title: state.context.writes.any()
       ? 'Cannot continue.'
@@ -240,6 +254,7 @@ async function showProblems(
     lines: problems.flatMap(problemLines),
     actions: [checkAgainKey],
     options: [
+      ...(openedPlace ? [openOption(openedPlace)] : []),
       { value: 'edit', label: 'Change a setting' },
       { value: 'retry', label: 'Try again' },
     ],
@@ -247,6 +262,10 @@ async function showProblems(
   if (reply.kind === 'back') return { kind: 'back', state };
   if (reply.kind === 'chosen' && reply.value === 'edit')
     return replan((await changeSetting(state)) ?? state);
+  if (openedPlace && reply.kind === 'chosen' && reply.value === openOption(openedPlace).value) {
+    const edited = await openFile(state, openedPlace);
+    return typeof edited === 'string' ? showProblems(state, [{ message: edited }]) : replan(edited);
+  }
   await checkAgain(state);
   return replan(state);
 }

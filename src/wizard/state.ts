@@ -1,6 +1,7 @@
 import type { Problem } from '../base/errors.ts';
 import { commandTarget } from '../cli/own-command.ts';
 import type { Unrecorded } from '../cluster/objects/owner.ts';
+import type { FilePlace } from '../cluster/process/editor.ts';
 import type { ReleaseHistory, StoredRelease } from '../cluster/types.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { ManualChoice } from '../facts/check-input.ts';
@@ -21,7 +22,7 @@ import { coalesce, mergeTrees } from '../values/merge.ts';
 import type { PresetFile } from '../values/presets.ts';
 import type { Values } from '../values/schema/index.ts';
 import type { SecretMaterial } from '../values/secret-material.ts';
-import { leaves, type Path, type Tree } from '../values/tree.ts';
+import { leaves, type Path, type Tree, type TreeNode } from '../values/tree.ts';
 import type { Choices } from './choices.ts';
 import { addEdits, type Edits, giveWay } from './edits.ts';
 import type { Followed, Ui } from './ui.ts';
@@ -72,6 +73,19 @@ export interface WizardState {
   readonly files: Readonly<Record<string, Tree>>;
   /** The path in `files` that stands for the release's values with the edits of that file. */
   readonly editedFile?: string;
+  /** The files as they were last read or written. Only set once their edits replace answers. */
+  readonly knownFiles?: WizardState['files'] | undefined;
+  /** The values file that a failed change has written, or was about to write. */
+  readonly writtenFile?: string;
+  /** The release's values before the first failed attempt of this change. */
+  readonly valuesBeforeFailure?: Tree | undefined;
+  /** The values with which edits of the files have replaced answers. */
+  readonly replacedAnswers?: readonly {
+    readonly path: Path;
+    readonly value: TreeNode | undefined;
+  }[];
+  /** Where the wizard last opened the user's editor. */
+  readonly openedPlace?: FilePlace;
   /** The user has chosen to start without a preset and values file. */
   readonly isCustom?: boolean;
   /** The user has chosen to install again on the kept data. */

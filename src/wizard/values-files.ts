@@ -51,17 +51,6 @@ export async function existingFiles(paths: readonly string[]): Promise<string[]>
   return paths.filter((_, index) => found[index]?.isFile());
 }
 
-/** Reads the chosen files again, because the user may have corrected them in another window. */
-export async function withCurrentFiles(
-  state: WizardState,
-): Promise<{ readonly state: WizardState; readonly problems: readonly Problem[] }> {
-  const paths = await existingFiles(
-    state.choices.files.filter((path) => path !== state.editedFile),
-  );
-  const { files, problems } = await readFiles(state.context, paths);
-  return { state: { ...state, files: { ...state.files, ...files } }, problems };
-}
-
 /** Returns the user's files from which the release was deployed. This folder may lack them. */
 export function deployedFiles(state: WizardState): readonly string[] {
   const { workingDirectory } = state.context;

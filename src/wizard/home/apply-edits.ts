@@ -1,16 +1,12 @@
-import { compareOwnFile, countEdits } from '../../plan/values-file/edits.ts';
+import { countEdits } from '../../plan/values-file/edits.ts';
 import type { UnfinishedChange } from '../../release/record/unfinished-change.ts';
 import type { Difference } from '../../values/diff.ts';
-import { valueAfter, valueBefore, withEdits } from '../../values/file/drift.ts';
+import { valueAfter } from '../../values/file/drift.ts';
 import { printPath } from '../../values/path.ts';
-import { contextFor } from '../context-for.ts';
+import { compareValuesFile, withOwnFile } from '../reread-files.ts';
 import type { ReviewResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { isScripted, type WizardState, withChoices } from '../state.ts';
-
-async function compareValuesFile({ context, cluster, choices }: WizardState) {
-  return cluster && compareOwnFile(contextFor(context, choices), cluster.session);
-}
 
 /** Says for the home screen that the values file has edits that do not run yet. */
 export async function findEdits(
@@ -31,31 +27,13 @@ function isPartOf({ replicas, size }: UnfinishedChange, edit: Difference): boole
   return edit.kind !== 'removed' && wanted[printPath(edit.path)] === valueAfter(edit);
 }
 
-/**
- * Reviews the release with the file's edits. Where the file is merely older, the release's values stay.
- */
+/** Reviews the release with the file's edits, and with no other choice. */
 export async function applyEdits(state: WizardState): Promise<ReviewResult | undefined> {
   const file = await compareValuesFile(state);
   if (!file?.edits.length) return undefined;
-  const { shown, live, edits, newer } = file;
-  // The release's newer values become edits, so that the equivalent command keeps them too.
-  const kept = newer
-    .filter((change) => !edits.includes(change) && change.kind !== 'added')
-    .map((change) => [printPath(change.path), JSON.stringify(valueBefore(change))]);
-  return reviewPlan({
-    ...withChoices(state, {
-      intent: 'change',
-      resetValues: true,
-      files: [shown],
-      edits: Object.fromEntries(kept),
-      presets: [],
-      answers: {},
-      pipeline: undefined,
-    }),
-    files: { [shown]: withEdits(live.values, edits) },
-    editedFile: shown,
-    secrets: {},
-    unsaved: undefined,
-    pipeline: [],
-  });
+  const cleared = withChoices(
+    { ...state, secrets: {}, unsaved: undefined, pipeline: [] },
+    { intent: 'change', presets: [], files: [], answers: {}, edits: {}, pipeline: undefined },
+  );
+  return reviewPlan(withOwnFile(cleared, file));
 }

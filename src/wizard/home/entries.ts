@@ -20,6 +20,7 @@ import { restartFlow } from './restart.ts';
 import { rollBack } from './roll-back.ts';
 import { takeOver } from './take-over.ts';
 import { testAddress } from './test-address.ts';
+import { tryAgain } from './try-again.ts';
 import { uninstallFlow } from './uninstall-flow.ts';
 import { upgradeFlow } from './upgrade.ts';
 
@@ -107,7 +108,7 @@ const repairEntries: readonly Entry[] = [
     isOffered: (situation) =>
       needsRepair(situation) && (situation.isScripted || !isStopped(situation)),
     blocked: whyNoChange,
-    run: (state) => reviewPlan({ ...state, isRetry: true }),
+    run: tryAgain,
   },
 ];
 

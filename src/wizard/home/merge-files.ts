@@ -11,10 +11,11 @@ import type { Target } from '../../release/target.ts';
 import { withoutChoices } from '../choose-release.ts';
 import { contextFor } from '../context-for.ts';
 import { planRequest } from '../plan-request.ts';
+import { withCurrentFiles } from '../reread-files.ts';
 import type { ReviewResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { type WizardState, withChoices } from '../state.ts';
-import { deployedFiles, existingFiles, withCurrentFiles } from '../values-files.ts';
+import { deployedFiles, existingFiles } from '../values-files.ts';
 
 /** Reviews the files of the last deploy on top of the release's values, as `upgrade -f` does. */
 export async function mergeFiles(state: WizardState): Promise<ReviewResult | undefined> {

@@ -1,0 +1,45 @@
+import { access, constants } from 'node:fs/promises';
+import type { FilePlace } from '../cluster/process/editor.ts';
+import type { Diagnosis } from '../release/events.ts';
+import { namedValues } from '../release/rollout/name-values.ts';
+import { withCurrentFiles } from './reread-files.ts';
+import type { WizardState } from './state.ts';
+import type { Option } from './ui.ts';
+import { existingFiles } from './values-files.ts';
+
+/** Returns the user's writable files that the diagnoses name, each with its first named line. */
+export async function editablePlaces(
+  { ui }: WizardState,
+  diagnoses: readonly Diagnosis[],
+): Promise<FilePlace[]> {
+  if (!ui.openEditor) return [];
+  const sources = diagnoses
+    .flatMap(namedValues)
+    .flatMap(({ sources = [] }) => sources.toReversed());
+  const paths = await existingFiles([...new Set(sources.flatMap(({ file }) => file ?? []))]);
+  const places = paths.map((path) =>
+    access(path, constants.W_OK).then(
+      () => [{ path, line: sources.find(({ file }) => file === path)?.line }],
+      () => [],
+    ),
+  );
+  return (await Promise.all(places)).flat();
+}
+
+export const openOption = ({ path }: FilePlace): Option => ({
+  value: `open ${path}`,
+  label: `Open ${path} in your editor`,
+  onOneLine: true,
+  isNewer: true,
+});
+
+/** @returns the state with the edited files, or a text that says why no review can follow */
+export async function openFile(
+  start: WizardState,
+  place: FilePlace,
+): Promise<WizardState | string> {
+  const { problem } = (await start.ui.openEditor?.(place)) ?? {};
+  if (problem) return problem;
+  const { state, problems } = await withCurrentFiles(start);
+  return problems[0]?.message ?? { ...state, openedPlace: place };
+}

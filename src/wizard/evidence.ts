@@ -36,9 +36,9 @@ export function errorLineOf(diagnosis: Diagnosis): string | undefined {
 
 /**
  * The evidence that fits on a small screen: what the cluster says, then the log around its last error.
- * @param takenRows the rows that further options take from the log
+ * @param rows the free rows. The status and the error are shown even if they need more.
  */
-export function evidenceLines(diagnosis: Diagnosis, takenRows = 0): readonly Line[] {
+export function evidenceLines(diagnosis: Diagnosis, rows = room.rows): readonly Line[] {
   const { log, errorAt } = readLog(diagnosis);
   const logStart = diagnosis[containerLog]?.start ?? 0;
   const statusLines = briefEvidence(diagnosis).toSpliced(logStart, log.length);
@@ -47,7 +47,7 @@ export function evidenceLines(diagnosis: Diagnosis, takenRows = 0): readonly Lin
   const anchor = errorAt ?? log.length - 1;
   const shown = log.map((text, index) => fitRows(text, index === anchor ? 3 : 1));
   const anchorRows = Math.ceil((shown[anchor]?.length ?? 0) / (room.columns - 10));
-  const neighbours = Math.max(0, room.rows - takenRows - status.length - anchorRows);
+  const neighbours = Math.max(0, Math.min(rows, room.rows) - status.length - anchorRows);
   // The lines after the error get the space first, because a panic prints its reason there.
   const end = Math.min(log.length, anchor + 1 + neighbours);
   const start = Math.max(0, end - 1 - neighbours);
@@ -60,6 +60,13 @@ export function evidenceLines(diagnosis: Diagnosis, takenRows = 0): readonly Lin
       }),
     ),
   ];
+}
+
+/** Estimates the rows that these lines and options leave on an 80x24 screen. */
+export function rowsLeftBy(lines: readonly Line[], options: number): number {
+  const rowsInFrame = 18;
+  const rowsOf = ({ text }: Line) => Math.ceil(text.length / room.columns);
+  return lines.reduce((left, line) => left - rowsOf(line), rowsInFrame - options);
 }
 
 function fitRows(text: string, rows: number): string {

@@ -7,7 +7,7 @@ import { describeCopies } from '../release/file-copies.ts';
 import { isAboutImage } from '../release/rollout/causes/image.ts';
 import { describeValues } from '../release/rollout/name-values.ts';
 import { unpack } from '../shell/command.ts';
-import { evidenceLines } from './evidence.ts';
+import { evidenceLines, rowsLeftBy } from './evidence.ts';
 import { endingOf } from './follow.ts';
 import { showLogs } from './home/inspect.ts';
 import { rollBack } from './home/roll-back.ts';
@@ -44,7 +44,11 @@ export async function recover(
     const options = recoveryOptions(failure, places.map(openOption));
     const reply = await state.ui.choose({
       title: `${failure.title} failed`,
-      lines: failureLines(failure, places.length, editorProblem),
+      lines: failureLines(
+        failure,
+        state.context.terminal.draws ? options.length : undefined,
+        editorProblem,
+      ),
       options,
       actions: options.some(({ value }) => value === imageKey.id) ? [imageKey] : [],
       backLabel,
@@ -108,17 +112,21 @@ async function recoverBy(
   }
 }
 
-function failureLines({ event }: Failure, fileRows: number, editorProblem: string | undefined): readonly Line[] {
+/** @param menuRows undefined for numbered lines, which need not fit on a screen */
+function failureLines(
+  { event }: Failure,
+  menuRows: number | undefined,
+  editorProblem: string | undefined,
+): readonly Line[] {
   const { message, state, diagnoses, problems } = event;
   const [mainDiagnosis, ...moreDiagnoses] = diagnoses;
-  return [
+  const above: Line[] = [
     { text: message, sign: 'failed' },
     // Whether XERV is still up matters most, so it comes before the evidence.
     { text: state, tone: 'strong' },
     ...describeCopies(event).map((text) => ({ text })),
-    // A small screen has no room for both, and the user has already seen the evidence.
-    ...(editorProblem ? [{ text: editorProblem, sign: 'failed' as const }] : []),
-    ...(mainDiagnosis && !editorProblem ? evidenceLines(mainDiagnosis, fileRows) : []),
+  ];
+  const below: Line[] = [
     ...moreDiagnoses.map((diagnosis): Line => ({ text: diagnosis.message, sign: 'failed' })),
     ...diagnoses.flatMap(manualAdvice).map((text) => ({ text })),
     ...problems.flatMap(({ why, next }): Line[] => [
@@ -126,6 +134,11 @@ function failureLines({ event }: Failure, fileRows: number, editorProblem: strin
       ...(next ? [{ text: adviceForKeys(next) }] : []),
     ]),
   ];
+
+  // A small screen has no room for both, and the user has already seen the evidence.
+  if (editorProblem) return [...above, { text: editorProblem, sign: 'failed' }, ...below];
+  const rows = menuRows && rowsLeftBy([...above, ...below], menuRows);
+  return [...above, ...(mainDiagnosis ? evidenceLines(mainDiagnosis, rows) : []), ...below];
 }
 
 /** The advice that no option of the menu carries out. */

@@ -61,4 +61,4 @@ function describeDrop(draft: Draft, path: Path): string {
 
 /** Says what the merge means, in a review and in a run that changes nothing. */
 export const mergeNote = ({ files }: FileMerge): string =>
-  `Merges ${files} into the release's values. A deleted line removes nothing.`;
+  `Merges ${files} into the release's values. A deleted line removes nothing that has run.`;

@@ -1,6 +1,5 @@
 import { chmod, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import type { Tree } from '../../../src/values/tree.ts';
@@ -15,6 +14,7 @@ import {
 } from '../../../src/wizard/reread-files.ts';
 import { currentValues, type WizardState, withChoices } from '../../../src/wizard/state.ts';
 import type { Ui } from '../../../src/wizard/ui.ts';
+import { runCommand } from '../../support/run-command.ts';
 import { followScript } from '../../support/scripted-ui.ts';
 import { stateWith } from '../../support/wizard-state.ts';
 
@@ -128,7 +128,7 @@ const withEditor: Ui = { ...followScript([]).ui, openEditor: async () => ({}) };
 
 test.skipIf(process.platform === 'win32')('a named pipe is never opened again', async () => {
   const { state, path } = await startWith(first, withEditor);
-  await execa('mkfifo', [path]);
+  await runCommand('mkfifo', [path]);
   expect((await withCurrentFiles(state)).state.files[path]).toEqual(first);
   expect(await readTopmostFile(state)).toBeUndefined();
   expect(await editablePlaces(state, naming(path))).toEqual([]);
@@ -158,7 +158,10 @@ test('an editor that does not start returns to the menu with the cause', async (
     },
   });
   await writeFile(path, '{}');
-  const failure = { outcome: { exitCode: 4 }, event: { diagnoses: naming(path), problems: [] } };
+  const failure = {
+    outcome: { exitCode: 4 },
+    event: { message: '', state: '', diagnoses: naming(path), problems: [] },
+  };
   expect(await recover(state, failure as never)).toMatchObject({ kind: 'edited' });
   expect(menus.map((menu) => menu.includes('No editor.'))).toEqual([false, true]);
 });

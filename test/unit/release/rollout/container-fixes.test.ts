@@ -147,7 +147,7 @@ async function chooseFirst(event: object, text = '', more: Partial<Failure> = {}
   const edits = { extraContainers: JSON.stringify(named('first', 'second')) };
   const result = await recover(withChoices(await stateWith(ui), { edits }), {
     outcome: { exitCode: 4 },
-    event: { diagnoses: [], problems: [], ...event },
+    event: { message: '', state: '', diagnoses: [], problems: [], ...event },
     ...more,
   } as never);
   return {

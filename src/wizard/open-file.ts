@@ -41,5 +41,6 @@ export async function openFile(
   const { problem } = (await start.ui.openEditor?.(place)) ?? {};
   if (problem) return problem;
   const { state, problems } = await withCurrentFiles(start);
-  return problems[0]?.message ?? { ...state, openedPlace: place };
+  // One slip in YAML often causes more errors, which would push the menu off the screen.
+  return problems[0]?.message.split('\n')[0] ?? { ...state, openedPlace: place };
 }

@@ -23,7 +23,7 @@ describeCluster('an edit that fails in the wizard', (cluster) => {
     await wizard.on(/XERV failed[\s\S]*❯ Roll back[\s\S]*Leave it as it is/, 'down', 'down');
     await wizard.on(/❯ Open \.\/xerv-values\.yaml in your editor/, 'enter');
     await wizard.on(/New line:\s*$/, 'podAnnotations: {team: [data', 'enter');
-    await wizard.on(/XERV failed[\s\S]*YAML[\s\S]*❯ Open /, 'enter');
+    await wizard.on(/XERV failed[\s\S]*, column 1: [\s\S]*❯ Open /, 'enter');
     await wizard.on(/New line:\s*$/, 'podAnnotations: {team: data}', 'enter');
     expect(await wizard.on(/\by upgrade/, 'y')).not.toContain('not run yet');
     await wizard.on(/revision 3[\s\S]*esc quit/, 'escape');

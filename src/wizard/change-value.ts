@@ -1,5 +1,5 @@
 import type { Problem } from '../base/errors.ts';
-import { type Diagnosis, readyFix } from '../release/events.ts';
+import { type Diagnosis, readyFix, scriptedPaths } from '../release/events.ts';
 import { namedValues } from '../release/rollout/name-values.ts';
 import { chartDefaults } from '../values/chart-values.ts';
 import { parseDocument } from '../values/file/parse-document.ts';
@@ -16,12 +16,12 @@ import {
 } from '../values/tree.ts';
 import { validateValues } from '../values/validate.ts';
 import { toEdits } from './edits.ts';
-import { currentValues, type WizardState, withEdits } from './state.ts';
+import { currentValues, isScripted, type WizardState, withEdits } from './state.ts';
 import type { Option } from './ui.ts';
 
 /** The paths of the values that a diagnosis names, in the order of its advice. */
-export const namedPaths = (diagnosis: Diagnosis): string[] =>
-  namedValues(diagnosis).map(({ path }) => path);
+export const namedPaths = (diagnosis: Diagnosis, isPiped: boolean): readonly string[] =>
+  (isPiped && diagnosis[scriptedPaths]) || namedValues(diagnosis).map(({ path }) => path);
 
 /** Offers the fix of a diagnosis, and an edit of each value that it names. */
 export async function changeValue(
@@ -32,8 +32,12 @@ export async function changeValue(
   const fix = diagnosis[readyFix];
   const options: Option[] = [
     ...(fix ? [{ value: '', label: fix.step }] : []),
-    ...namedPaths(diagnosis).map((path) => ({ value: path, label: `Edit ${path}` })),
+    ...namedPaths(diagnosis, isScripted(state)).map((path) => ({
+      value: path,
+      label: `Edit ${path}`,
+    })),
   ];
+
   const [only, ...others] = options;
   if (only && !fix && others.length === 0) return editValue(state, only.value);
   for (;;) {
@@ -51,6 +55,7 @@ async function editValue(state: WizardState, name: string): Promise<WizardState 
   const tree = getNode(given, path) === undefined ? effective : given;
   const node = getNode(tree, path);
   const isSecret = !areEqual(getNode(maskValues(tree), path), node);
+
   const reply = await state.ui.type({
     title: `Edit ${name}`,
     lines: [
@@ -64,6 +69,7 @@ async function editValue(state: WizardState, name: string): Promise<WizardState 
       return 'message' in read ? read : validateValues(setNode(given, ...read))[0];
     },
   });
+
   const edit = reply.kind === 'chosen' ? readEdit(given, path, reply.value) : undefined;
   return edit && !('message' in edit) ? withEdits(state, toEdits([edit])) : undefined;
 }

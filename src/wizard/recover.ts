@@ -17,7 +17,7 @@ import { changeSetting } from './questions/settings.ts';
 import { isChangeable, isOutOfMemory, repairs } from './repairs.ts';
 import { withCurrentFiles } from './reread-files.ts';
 import type { Ending, Failure } from './results.ts';
-import type { WizardState } from './state.ts';
+import { isScripted, type WizardState } from './state.ts';
 import type { KeyAction, Option } from './ui.ts';
 
 const imageKey: KeyAction = { id: 'image', key: 'i', label: 'another image' };
@@ -39,9 +39,10 @@ export async function recover(
   let failure = firstFailure;
   let selected: string | undefined;
   let editorProblem: string | undefined;
+
   for (;;) {
     const places = await editablePlaces(state, failure.event.diagnoses);
-    const options = recoveryOptions(failure, places.map(openOption));
+    const options = recoveryOptions(failure, places.map(openOption), isScripted(state));
     const reply = await state.ui.choose({
       title: `${failure.title} failed`,
       lines: failureLines(
@@ -94,8 +95,11 @@ async function recoverBy(
   const { event, workingRevision } = failure;
   const attemptWith = (answered: WizardState | undefined): NewAttempt | undefined =>
     answered && { kind: answered.choices === state.choices ? 'retry' : 'edited', state: answered };
+
   const repair = repairs.find(({ value }) => value === action);
-  if (repair) return attemptWith(await repair.ask(state, event.diagnoses.find(repair.isFor)));
+  const diagnosis = event.diagnoses.find((one) => repair?.isFor(one, isScripted(state)));
+  if (repair) return attemptWith(await repair.ask(state, diagnosis));
+
   switch (action) {
     case 'leave':
       return endingOf(state.context, failure);
@@ -154,10 +158,15 @@ function manualAdvice(diagnosis: Diagnosis): string[] {
 }
 
 /** The options after a failure. Rolling back comes first if an earlier revision ran. */
-function recoveryOptions(failure: Failure, files: readonly Option[]): readonly Option[] {
+function recoveryOptions(
+  failure: Failure,
+  files: readonly Option[],
+  isPiped: boolean,
+): readonly Option[] {
   const { event, outcome, workingRevision, isUninstall } = failure;
   const leave = { value: 'leave', label: 'Leave it as it is' };
   if (isUninstall) return [{ value: 'uninstall', label: 'Try again' }, leave];
+
   const hasTouched = !event.untouched && outcome.exitCode !== exitCodes.notReady;
   const edit = { value: 'edit', label: 'Change a setting', hint: 'Choose from all settings.' };
   const retry = { value: 'retry', label: 'Try again' };
@@ -166,7 +175,7 @@ function recoveryOptions(failure: Failure, files: readonly Option[]): readonly O
       ? []
       : [{ value: 'rollback', label: `Roll back to revision ${workingRevision}` }]),
     ...repairs
-      .filter(({ isFor }) => event.diagnoses.some(isFor))
+      .filter(({ isFor }) => event.diagnoses.some((diagnosis) => isFor(diagnosis, isPiped)))
       .map(({ value, label, hint, isNewer }) => ({ value, label, hint, isNewer })),
     ...files,
     ...(event.diagnoses.some((one) => one[rejectedPipeline]) ? [retry, edit] : [edit, retry]),

@@ -11,7 +11,7 @@ export interface Repair {
   readonly label: string;
   readonly hint?: string;
   readonly isNewer?: true;
-  readonly isFor: (diagnosis: Diagnosis) => boolean;
+  readonly isFor: (diagnosis: Diagnosis, isScripted: boolean) => boolean;
   /** @returns undefined if the user goes back */
   readonly ask: (
     state: WizardState,
@@ -61,8 +61,10 @@ export const repairs: readonly Repair[] = [
     label: 'Correct the values',
     hint: 'Only those behind this failure.',
     isNewer: true,
-    isFor: (diagnosis) =>
-      namedPaths(diagnosis).length > 0 && !isAboutImage(diagnosis) && !isOutOfMemory(diagnosis),
+    isFor: (diagnosis, isScripted) =>
+      namedPaths(diagnosis, isScripted).length > 0 &&
+      !isAboutImage(diagnosis) &&
+      !isOutOfMemory(diagnosis),
     ask: changeValue,
   },
 ];

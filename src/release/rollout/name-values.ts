@@ -12,7 +12,7 @@ import type { Layers } from '../../values/layers.ts';
 import { locateValue, type NamedValue, nameValue } from '../../values/name-value.ts';
 import { overlap, parsePath, printPath, summarisePaths } from '../../values/path.ts';
 import { getNode, hasNode, leaves, type Path, type Tree } from '../../values/tree.ts';
-import { changesFirst, type Diagnosis } from '../events.ts';
+import { changesFirst, type Diagnosis, scriptedPaths } from '../events.ts';
 import {
   hasXervImage,
   upgradeWithImage,
@@ -27,10 +27,11 @@ export function nameValues(found: PossibleCause, context: CauseContext): Possibl
   if (!found.suspect) return found;
   const { pod, container, fields, isSymptom } = found.suspect;
   const { failing, target } = context;
-  const paths = fields
-    .flatMap((field) => valuesOfField(pod, field, context))
-    // The chart's own probes work, so one that fails only shows a fault elsewhere.
-    .filter((path) => !isSymptom || !hasDefault(path) || hasNode(failing?.values, path));
+  const fieldPaths = fields.flatMap((field) => valuesOfField(pod, field, context));
+  // The chart's own probes work, so one that fails only shows a fault elsewhere.
+  const paths = fieldPaths.filter(
+    (path) => !isSymptom || !hasDefault(path) || hasNode(failing?.values, path),
+  );
   const { changes, leadsWithChanges } = findChanges(paths, failing, isSymptom);
 
   const diagnosis: Diagnosis = {
@@ -39,6 +40,7 @@ export function nameValues(found: PossibleCause, context: CauseContext): Possibl
     ...(changes.length > 0 && { changes: findSources(changes, failing) }),
     ...(leadsWithChanges && { [changesFirst]: true }),
     ...(changes.length > 0 && failing?.ran && { changedSince: failing.ran.revision }),
+    [scriptedPaths]: listForScripts(fieldPaths, failing, isSymptom),
   };
 
   const advice = [...describeValues(diagnosis), diagnosis.next];
@@ -118,7 +120,7 @@ function findChanges(
   failing: FailingValues | undefined,
   isSymptom = false,
 ) {
-  const changed = findChangedValues((failing?.ran?.values ?? {}) as Tree, failing?.values ?? {});
+  const changed = compareWithLastRun(failing);
   const suspects = named.filter(changed.has);
   // The registry is a part of every image, so it can break a container whose own value is right.
   const hasNewRegistry = changed.paths.some((path) => overlap(path, ['global', 'imageRegistry']));
@@ -130,6 +132,22 @@ function findChanges(
     changes: summarisePaths(others).sort((one, other) => rank(one) - rank(other)),
     leadsWithChanges: suspects.length === 0 && others.length > 0,
   };
+}
+
+const compareWithLastRun = (failing: FailingValues | undefined) =>
+  findChangedValues((failing?.ran?.values ?? {}) as Tree, failing?.values ?? {});
+
+/** Lists the values as 0.10.0 offered them, so that a piped number still edits the same one. */
+function listForScripts(
+  named: readonly Path[],
+  failing: FailingValues | undefined,
+  isSymptom = false,
+): string[] {
+  const changes = isSymptom || named.length === 0 ? compareWithLastRun(failing).paths : [];
+  const others = summarisePaths(changes.filter(reachesPod))
+    .sort((one, other) => rank(one) - rank(other))
+    .filter((change) => !named.some((path) => overlap(path, change)));
+  return [...new Set([...named, ...others.slice(0, 5)].map((path) => printPath(path)))];
 }
 
 /** The image comes first, with the values that the chart passes on to a pod unchecked. */

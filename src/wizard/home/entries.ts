@@ -6,7 +6,7 @@ import { changeSetting } from '../questions/settings.ts';
 import { repairs } from '../repairs.ts';
 import type { Failure, ReviewResult, Switched } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
-import { isScripted } from '../state.ts';
+import { isScripted, isScripted } from '../state.ts';
 import type { Option } from '../ui.ts';
 import { manageApiKey } from './api-key.ts';
 import { applyEdits } from './apply-edits.ts';
@@ -92,12 +92,13 @@ const repairEntries: readonly Entry[] = [
       // Beside the row for the user's changes, one more would push the cause off a small screen.
       isOffered: (situation) =>
         needsRepair(situation) &&
-        situation.status.diagnoses.some(isFor) &&
+        situation.status.diagnoses.some((diagnosis) => isFor(diagnosis, situation.isScripted)) &&
         !(isNewer && situation.hasDraft),
       blocked: whyNoChange,
       keepsDraft: true,
       run: async (state, { status }) => {
-        const answered = await ask(state, status.diagnoses.find(isFor));
+        const diagnosis = status.diagnoses.find((one) => isFor(one, isScripted(state)));
+const answered = await ask(state, diagnosis);
         return answered && reviewPlan({ ...answered, isRetry: true });
       },
     }),

@@ -7,6 +7,7 @@ import type { Api } from '../../../../src/cluster/types.ts';
 import { releaseShape } from '../../../../src/release/rollout/read-snapshot.ts';
 import { type WatchOptions, watchRollout } from '../../../../src/release/rollout/watch.ts';
 import { getNode, type Tree } from '../../../../src/values/tree.ts';
+import { namedPaths } from '../../../../src/wizard/change-value.ts';
 import { printed } from '../../../support/printed.ts';
 import { readSlip, slips } from '../../../support/slips.ts';
 import { makeSet } from '../../../support/snapshots.ts';
@@ -176,6 +177,14 @@ const watchChange = (name: string, before: Tree, changes: Tree) =>
   watchSlip(name, {
     failing: { values: { ...before, ...changes }, ran: { revision: 1, values: before } },
   });
+
+test.each([
+  { answers: 'typed', paths: ['server.host'] },
+  { answers: 'piped', paths: ['startupProbe', 'server.host'] },
+])('$answers answers choose among $paths', async ({ answers, paths }) => {
+  const { diagnosis } = await watchChange('other-port', {}, { server: { host: '127.0.0.1' } });
+  expect(diagnosis && namedPaths(diagnosis, answers === 'piped')).toEqual(paths);
+});
 
 test('a slip among many changes is named, and the default probe is not', async () => {
   const { diagnosis, text } = await watchChange(

@@ -6,7 +6,7 @@ import { changeSetting } from '../questions/settings.ts';
 import { repairs } from '../repairs.ts';
 import type { Failure, ReviewResult, Switched } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
-import { isScripted, isScripted } from '../state.ts';
+import { isScripted } from '../state.ts';
 import type { Option } from '../ui.ts';
 import { manageApiKey } from './api-key.ts';
 import { applyEdits } from './apply-edits.ts';
@@ -98,7 +98,7 @@ const repairEntries: readonly Entry[] = [
       keepsDraft: true,
       run: async (state, { status }) => {
         const diagnosis = status.diagnoses.find((one) => isFor(one, isScripted(state)));
-const answered = await ask(state, diagnosis);
+        const answered = await ask(state, diagnosis);
         return answered && reviewPlan({ ...answered, isRetry: true });
       },
     }),

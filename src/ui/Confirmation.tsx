@@ -35,11 +35,13 @@ export function Confirmation({ screen, onReply }: ConfirmationProps) {
   const isShown = useIsShown();
   const mayAgree = refusal === undefined && isRead && isShown;
   const [text, setText] = useState('');
+
   const { columns, rows } = useWindowSize();
   const lines = (rows < roomyRows && screen.briefLines) || screen.lines || [];
   // A failed check needs the room, and the user cannot agree until it is fixed.
   const divider = refusal === undefined ? lines.findIndex(({ isDivider }) => isDivider) : -1;
   const longest = reasonRows * (columns - 2);
+
   const act = (input: string, key: Key, text = '') => {
     const action = actionsBeside(text, actions).find((action) => action.key === input);
     if (action && key.ctrl === isTyping) onReply({ kind: 'action', id: action.id, value: '' });
@@ -55,6 +57,7 @@ export function Confirmation({ screen, onReply }: ConfirmationProps) {
     if ((isYes || key.return) && refusal !== undefined) setIsRefused(true);
     else if (isYes && mayAgree) onReply({ kind: 'chosen', value: 'y' });
   });
+
   const submit = (text: string) => {
     if (text.trim() === typed?.word) onReply({ kind: 'chosen', value: 'y' });
     else setIsWrong(text !== '');
@@ -63,6 +66,7 @@ export function Confirmation({ screen, onReply }: ConfirmationProps) {
     setText(text);
     setIsWrong(false);
   };
+
   // It takes as many rows as the offer to agree. Otherwise that offer could push the end off the screen again.
   const readOn = refusal === undefined && !isRead && isAtEnd === false && (
     <Text color="yellow">↓ Scroll to the end before you {verb}.</Text>
@@ -81,6 +85,7 @@ export function Confirmation({ screen, onReply }: ConfirmationProps) {
       {isWrong && <Text color="red">That is not {typed.word}. Nothing has changed.</Text>}
     </Box>
   );
+
   return (
     <Screen
       title={title}

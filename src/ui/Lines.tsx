@@ -60,6 +60,7 @@ function Row({
     .split(/\s/)
     .some(({ length }) => length > wholeRow - labelColumns && length <= wholeRow - belowIndent);
   const rows = isBelow ? breakCommands(text, wholeRow - belowIndent, shell) : beside;
+
   return (
     <Box paddingLeft={indent} flexDirection={isBelow ? 'column' : 'row'}>
       {label !== undefined && (

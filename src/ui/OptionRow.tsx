@@ -34,6 +34,7 @@ export function OptionRow(props: OptionRowProps) {
   const { label, blocked, onOneLine } = option;
   const hint = hintOf(option, typed);
   const isBelow = width === undefined;
+
   return (
     <>
       <Box width={2} flexShrink={0}>

@@ -28,11 +28,13 @@ export function Overview({
     room,
     useContext(Look).shell,
   );
+
   // It never shrinks, so that the options do not jump while pods come and go.
   const maxHeight = useRef(0);
   const needed =
     Math.max(pods.length, facts.length) + longFacts.length + Number(hasGap) + notes.length;
   maxHeight.current = Math.min(room, Math.max(maxHeight.current, needed));
+
   return (
     <Box flexDirection="column" height={maxHeight.current} marginBottom={1}>
       <Box columnGap={columnGap}>

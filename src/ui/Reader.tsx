@@ -25,6 +25,7 @@ export function Reader({ title, text, from, onReply }: ReaderProps) {
   const room = rows - frame.rows;
   const last = Math.max(0, lines.length - room);
   const top = Math.min(last, wanted);
+
   const scroll = (by: number) => setTop((now) => Math.max(0, Math.min(last, now) + by));
   useKeys((input, key) => {
     if (key.downArrow) scroll(1);
@@ -36,6 +37,7 @@ export function Reader({ title, text, from, onReply }: ReaderProps) {
     // As in less.
     if (key.escape || input === 'q') onReply({ kind: 'back' });
   });
+
   return (
     <Screen
       title={title}

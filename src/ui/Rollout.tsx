@@ -21,6 +21,7 @@ export function Rollout({
   const rollout = events.findLast((event) => event.type === 'rollout');
   const pods = rollout?.pods ?? [];
   const width = Math.max(0, ...pods.map(({ name }) => name.length));
+
   return (
     <Screen title={title} keys={['ctrl+c stop']}>
       <Lines lines={stepLines(events)} />

@@ -33,6 +33,7 @@ export function TextInput(props: TextInputProps) {
     ...fieldWith(value),
     isDefault: props.isDefault,
   });
+
   const change = (next: Field) => {
     const isEdited = next.text !== newest().text;
     setField(next);
@@ -49,6 +50,7 @@ export function TextInput(props: TextInputProps) {
   usePaste((text) => {
     if (!isHidden) change(typeInto(newest(), text, {}));
   });
+
   if (isHidden) return null;
   const isKnown = field.text === value && !hasPassword(value);
   const shown = isKnown ? value : showTyped(field.text, isSecret);

@@ -25,6 +25,7 @@ export function Typing({ screen, folders, onReply }: TypingProps) {
   );
   const [problem, setProblem] = useState(screen.problem);
   const input = useRef(value ?? '');
+
   const completeText = (typed: string) => {
     const path = isPath ? completeFilePath(typed, folders) : undefined;
     const text = path?.text ?? completed(typed, complete?.(typed) ?? []);
@@ -36,6 +37,7 @@ export function Typing({ screen, folders, onReply }: TypingProps) {
   const onTab = isPath || complete ? completeText : undefined;
   const offersReview = screen.offersReview && !onTab;
   const tabKey = onTab ? 'tab complete' : offersReview && 'tab review now';
+
   const submit = (typed: string, skip?: { readonly skipsToReview: true }) => {
     const text = isPath ? expandHome(typed, folders) : typed;
     const found = check(text);
@@ -48,6 +50,7 @@ export function Typing({ screen, folders, onReply }: TypingProps) {
     if (key.escape) onReply({ kind: 'back', input: input.current });
     if (key.tab && !key.shift && offersReview) submit(input.current, { skipsToReview: true });
   });
+
   return (
     <Screen
       trail={screen.trail}

@@ -34,15 +34,18 @@ export function fitPanel(
 ): FittedPanel {
   const { podColumns, facts, longFacts } = fitColumns(panel, columns, shell);
   const upperRows = Math.max(panel.pods.length, facts.length);
+
   const rowsOf = (note: Line) => wrapNote(note, columns, shell);
   const urgentRowsOf = (all: readonly Line[]) =>
     all.filter((note) => !isWarning(note)).flatMap(rowsOf).length + Number(all.some(isWarning));
   const isTight = urgentRowsOf(panel.notes) >= rows;
   const wanted = isTight ? panel.notes.map((note) => giveWay(note, columns)) : panel.notes;
+
   const urgentRows = urgentRowsOf(wanted);
   const keptRows = Math.min(upperRows, minPodRows, Math.max(1, rows - urgentRows));
   const noteRows = Math.max(1, rows - keptRows);
   const otherFactRows = Math.max(0, facts.length - keptRows);
+
   // Warnings leave rows to the facts. The first one leaves them only to the long facts, which are addresses.
   const limitOf = (note: Line) => {
     if (!isWarning(note)) return noteRows;
@@ -50,6 +53,7 @@ export function fitPanel(
     return noteRows - longFacts.length - (isFirst ? 0 : otherFactRows);
   };
   const notes = fitNotes(wanted, limitOf, rowsOf);
+
   const shownLongFacts = longFacts.slice(0, Math.max(0, rows - keptRows - notes.length));
   const podRows = Math.max(1, rows - notes.length - shownLongFacts.length);
   return {

@@ -101,6 +101,7 @@ const newRelease = '(new)';
 export async function switchRelease(state: WizardState): Promise<WizardState | undefined> {
   const { ui, context, cluster, choices } = state;
   if (!cluster) return undefined;
+
   const found = await ui.busy('Looking for releases', () =>
     findReleases(context, cluster.session, undefined).catch((error): FoundReleases => {
       const notices = problemsOf(error).map(({ message }) => message);
@@ -117,6 +118,7 @@ export async function switchRelease(state: WizardState): Promise<WizardState | u
     ),
     ...found.keptData.map((data) => optionFor(data, `uninstalled, kept ${describeVolumes(data)}`)),
   ].map((option) => ({ ...option, note: option.value === currentValue ? 'current' : undefined }));
+
   let selected = options.find(({ value }) => value !== currentValue)?.value ?? newRelease;
   for (;;) {
     const reply = await ui.choose({
@@ -129,6 +131,7 @@ export async function switchRelease(state: WizardState): Promise<WizardState | u
       selected,
     });
     if (reply.kind !== 'chosen' || reply.value === currentValue) return undefined;
+
     selected = reply.value;
     const [namespace = '', release = ''] = selected.split('/');
     const chosen =

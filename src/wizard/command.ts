@@ -32,6 +32,7 @@ export function chosenCommand(state: WizardState): TypedCommand {
   const { answers, sets } = currentValues(state).chosen;
   const pairs = (record: Readonly<Record<string, string>>) =>
     Object.entries(record).map(([name, text]) => `${name}=${text}`);
+
   return {
     command: isChange ? 'upgrade' : 'install',
     operands: [],

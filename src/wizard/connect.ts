@@ -41,6 +41,7 @@ export async function connect(
   // On the same cluster the user has just chosen the namespace, so no other one is offered.
   let mayOfferNamespace =
     state.choices.context !== state.cluster?.session.target.context || !state.cluster;
+
   for (;;) {
     const { choices } = attempt;
     const name = choices.context ?? currentContext(context);
@@ -57,6 +58,7 @@ export async function connect(
         cluster: result,
       };
     }
+
     const isOffer = 'namespace' in result;
     // Only another command line can say which of the two servers the user means.
     if (!isOffer && result.includes(otherServer)) throw new DeployError(exitCodes.usage, result);
@@ -71,6 +73,7 @@ export async function connect(
       if (state.cluster) ui.setPlace(describeConnection(state.cluster));
       return undefined;
     }
+
     attempt = next;
     mayOfferNamespace = !isOffer;
   }

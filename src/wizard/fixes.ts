@@ -108,6 +108,7 @@ export async function act(
 ): Promise<WizardState | undefined> {
   if (!finding) return undefined;
   if (id === 'keep' || id === 'overwrite') return { ...state, manualChanges: id };
+
   if (id === 'fix') {
     const fix = fixOf(finding);
     const replicas = fix && replicasOf(fix);
@@ -116,6 +117,7 @@ export async function act(
     if (answered) return withChoices(answered, { fixed: ['replicas'] });
     return withEdits(state, toEdits((fix?.changes ?? []).map(({ path, value }) => [path, value])));
   }
+
   const earlier = isScripted(state) ? undefined : await findEarlierSkip(state, finding);
   const reply = await state.ui.type({
     title: `Why skip ${finding.check}?`,
@@ -136,6 +138,7 @@ export async function act(
     check: (text) => (text.trim() === '' ? { message: 'Give a reason.' } : undefined),
   });
   if (reply.kind !== 'chosen') return undefined;
+
   const skips = { ...state.choices.skips, [finding.check]: reply.value.trim() };
   return withChoices(state, { skips });
 }

@@ -8,6 +8,7 @@ export function keepingInput(ui: Ui): Ui {
   const kept = new Map<string, string>();
   const typed = new Set<string>();
   const noteTyped = (title: string, text: string) => void typed.add(`${title}\n${text.trim()}`);
+
   const type = async (screen: TextScreen) => {
     const { title, value = '', isList } = screen;
     const isDefault = !isList && !typed.has(`${title}\n${value.trim()}`);
@@ -16,6 +17,7 @@ export function keepingInput(ui: Ui): Ui {
     if (text !== undefined && text !== value) noteTyped(title, text);
     return reply;
   };
+
   /** @param initial is part of the key, so that a newer answer wins over an unfinished one */
   const ask = async (title: string, initial: string, show: (input: string) => Promise<Reply>) => {
     const key = `${title}\n${initial}`;
@@ -24,6 +26,7 @@ export function keepingInput(ui: Ui): Ui {
     else kept.delete(key);
     return reply;
   };
+
   return {
     ...ui,
     noteTyped,

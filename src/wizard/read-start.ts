@@ -35,6 +35,7 @@ export async function readStart(context: CommandContext): Promise<Start> {
   const edits = editsIn(input.layers);
   const typed = { presets, answers: Object.keys(answers), edits: Object.keys(edits) };
   const secrets = Object.entries(answers).filter(([, text]) => hasPassword(text));
+
   return {
     context,
     given: {

@@ -75,20 +75,24 @@ async function reviewOnce(start: WizardState): Promise<ReviewResult | Replan> {
     const answered = await askDecision(start, decisionFor(findQuestion(`${server}-url`)));
     return answered ? replan(answered) : { kind: 'back', state: start };
   }
+
   const { state, problems } = await withCurrentFiles(start);
   if (problems.length > 0) return showProblems(state, problems);
   const { ui, cluster, choices } = state;
   if (!cluster) return reviewOffline(state);
+
   const planning = await ui.busy('Checking the plan', () => tryPlan(state, cluster.session));
   if (planning.kind === 'refused') return showProblems(state, planning.problems);
   const { plan } = planning;
   const madeAt = Date.now();
+
   const failed = withFewerReplicasFirst(state, checksWith('fail', plan));
   // After a failure, the same values are worth another try: the plan watches the pods again.
   const isRetry = isRetrying(state);
   const hasNothingToDo = !writesToCluster(plan.change.steps) && failed.length === 0 && !isRetry;
   if (choices.intent === 'change' && hasNothingToDo)
     return { kind: 'up-to-date', lines: describeUpToDate(plan) };
+
   // A retry cannot be saved: saving ends with exit code 0, which would hide the failed change.
   const reply = await showPlan(state, plan, failed, isRetry ? [] : [saveKey]);
   if (reply.kind === 'back') return { kind: 'back', state };
@@ -212,6 +216,7 @@ async function showPlan(
   const { ui, context, hasSeenLimits = false, manualChanges: choice } = state;
   const { findings, preview, review } = plan;
   const { target, action } = plan.change;
+
   const fixes =
     failed.length > 0
       ? [...(suggestedBackend(failed) ? [backendKey] : []), ...actionsFor(failed, { choice })]
@@ -221,6 +226,7 @@ async function showPlan(
   const shown = { ...plan, review: { ...review, choices, notices } };
   const lacksAddOn = missingAddOns(failed.slice(0, 1)).length > 0;
   const keys = lacksAddOn ? [checkAgainKey, ...fixes, editKey] : [...fixes, editKey, checkAgainKey];
+
   const typed = typedNameFor(findings, target, preview);
   const hasKey = isFixedByKey(failed[0], fixes);
   const isUpgrade = review.summary?.some(({ id = '' }) =>
@@ -237,6 +243,7 @@ async function showPlan(
     typed,
     actions: [...keys, ...moreKeys],
   };
+
   const command = equivalentCommand(state, typed?.yesIsEnough === false);
   return reviewWithDetails(ui, screen, () => describeDetails(plan, command, context.terminal));
 }

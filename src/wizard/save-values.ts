@@ -42,6 +42,7 @@ export async function savePlannedValues(
   const refusal =
     (await findPasswordRefusal(state, draft.values, file)) ??
     (file ? undefined : whyNoFile(plan.change.notes));
+
   const pending = draft.secrets
     .filter(({ exists, pending }) => !exists && !pending.isGenerated)
     .map(({ name, pending }) => ({ ...pending, name }));
@@ -49,6 +50,7 @@ export async function savePlannedValues(
   const secrets = findMissingSecrets(release).filter(({ name }) =>
     pending.some((secret) => secret.name === name),
   );
+
   const lines = describeSaving(plan, await describeCopy(context, file));
   let problems: readonly Line[] = [];
   for (;;) {
@@ -59,6 +61,7 @@ export async function savePlannedValues(
       refusal: refusal && 'The values cannot be saved.',
     });
     if (reply.kind !== 'chosen' || !file) return undefined;
+
     const saved = await ui.follow(
       savingTitle,
       withCopies(saveValues(state, file, release, secrets)),

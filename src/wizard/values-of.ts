@@ -58,6 +58,7 @@ export function valuesOf(choices: Choices, sources: ValueSources): ChosenValues 
     files: choices.files.map((path) => ({ path, values: sources.files[path] ?? {} })),
     pipeline: sources.pipeline ?? [],
   };
+
   let sets = toSets(choices.edits);
   let merged = merge({});
   const open = new Set<Question>();
@@ -68,6 +69,7 @@ export function valuesOf(choices: Choices, sources: ValueSources): ChosenValues 
     open.add(question);
     apply(question);
   }
+
   // A later answer can make an earlier one count, as "no autoscaling" does for the replicas.
   for (const question of questions)
     if (!open.has(question) && question.id in own && question.purpose?.holds(merged.values)) {

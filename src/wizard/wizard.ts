@@ -35,6 +35,7 @@ export async function wizard(
     saved = choices;
   };
   let state: WizardState = { ...start, onSaved, ui: isScripted(start) ? ui : keepingInput(ui) };
+
   let ending: Ending | Quit;
   try {
     const connected = await connect(state);
@@ -56,6 +57,7 @@ export async function wizard(
     const flags = saved && state.ended.length === 0 && (await resumeFlags(context, saved));
     if (flags) context.show(`Your answers are saved. To continue, start again with ${flags}\n`);
   }
+
   // Without a cluster the wizard has not asked about HELM_NAMESPACE, so it warns instead.
   const { helmNamespace } = context.invocation;
   if (helmNamespace && !state.cluster && state.choices.namespace === defaultNamespace)
@@ -63,6 +65,7 @@ export async function wizard(
   const folder = state.context.workingDirectory;
   if (folder !== context.workingDirectory)
     context.show(`The files of this session are in ${folder}. Run further commands there.\n`);
+
   const { exitCode, lines } = completeEnding(state, ending);
   context.show(`${lines.join('\n')}\n`);
   return exitCode;

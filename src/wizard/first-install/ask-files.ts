@@ -27,10 +27,12 @@ export async function askFiles(state: WizardState): Promise<WizardState | undefi
     const typed = await typeFiles(state, former.join(' '));
     return typed && startFrom(state, typed);
   }
+
   const [only = ''] = former.length === 1 ? former : [];
   const typedPath = found.has(only) ? '' : only;
   let selected = typedPath === '' ? only : otherFile;
   if (former.length > 1) selected = severalFiles;
+
   // Esc leads back through the files that the user has added.
   for (
     let count = former.length > 1 && !isScripted(state) ? former.length : 0;
@@ -41,6 +43,7 @@ export async function askFiles(state: WizardState): Promise<WizardState | undefi
     const files = await askInOrder(state, found, new Map(chosen));
     if (files) return startFrom(state, files);
   }
+
   for (;;) {
     const reply = await state.ui.choose({
       title: 'Which values file?',
@@ -53,6 +56,7 @@ export async function askFiles(state: WizardState): Promise<WizardState | undefi
       selected,
     });
     if (reply.kind !== 'chosen') return undefined;
+
     const files = await (reply.value === severalFiles
       ? askInOrder(state, found, new Map())
       : filesOfReply(state, found, reply, only));
@@ -145,10 +149,12 @@ async function typeFiles(
       check: (text) => (text.trim() === '' ? { message: 'Enter a file path.' } : undefined),
     });
     if (reply.kind !== 'chosen') return undefined;
+
     const answer = reply.value.trim();
     value = isContent(answer) ? '' : answer;
     const paths =
       value === answer ? await splitPaths(context, answer) : [placeholderFor('your answer')];
+
     const files = new Map<string, Tree>();
     problems = [];
     for (const path of paths) {

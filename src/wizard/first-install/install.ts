@@ -42,6 +42,7 @@ export async function installFlow(start: WizardState): Promise<ReleaseResult> {
       })),
     ),
   ];
+
   // On its way back to the review, a resumed session asks only for the password that it lacks.
   const asksOnlyPassword =
     start.isAtReview && (lacksServer(currentValues(start)) || serverToAsk(start) !== undefined);
@@ -140,6 +141,7 @@ async function askOnTrail(
     current: topics.indexOf(topic),
     isFollowUp,
   };
+
   let wantsReview = false;
   let isSkipped = false;
   const onTrail: Ui = {
@@ -160,6 +162,7 @@ async function askOnTrail(
       return reply;
     },
   };
+
   const answered = await stop.ask({ ...state, ui: onTrail });
   if (isSkipped) return { ...state, skipsToReview: true };
   return answered && { ...answered, ui, skipsToReview: state.skipsToReview || wantsReview };

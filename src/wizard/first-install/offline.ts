@@ -28,6 +28,7 @@ import { typedLayers } from '../values-of.ts';
 export async function reviewOffline(state: WizardState): Promise<Ending | Back> {
   const { context, choices, ui } = state;
   await state.remember?.(state);
+
   const { values, layers: layersWithSecrets } = currentValues(state);
   const { layers, pending } = extractSecrets(
     removeUnknownNulls(layersWithSecrets).layers,
@@ -35,6 +36,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
   );
   const given = userValues(layers);
   const problems = [...validateLayers(layers)];
+
   const { path, notice } = await choosePath(contextFor(context, choices), choices);
   const { file, old } = await planOfflineFile(context, path, given, {
     topmostFile: await readTopmostFile(state),
@@ -42,6 +44,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
   });
   const passwordRefusal = await findPasswordRefusal(state, given, file);
   if (passwordRefusal) problems.push({ message: passwordRefusal });
+
   const copy = await describeCopy(context, { ...file, kind: 'replacement' });
   const warnings = [
     ...describeIgnoredChoices(context, {
@@ -55,6 +58,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
     ...describeSuspected(file.shown, given),
     'No cluster was checked.',
   ];
+
   const limits = state.hasSeenLimits ? '' : limitsNote(values);
   const reply = await ui.review({
     title: 'Write the values file?',
@@ -76,6 +80,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
   });
   if (reply.kind === 'back') return { kind: 'back', state };
   if (reply.kind === 'action') return reviewOffline((await changeSetting(state)) ?? state);
+
   const release = { target: targetOf(state), values: given, objects: [], pending };
   // The answer that a server needs a password names its Secret, without a URL to put into it.
   const named = serverNames
@@ -92,6 +97,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
       isOptional: false,
     }),
   );
+
   const result = await follow(state, savingTitle, saveValues(state, file, release, secrets));
   if (result.kind === 'ended') return result;
   const recovery = await recover(state, result);

@@ -49,12 +49,14 @@ export async function changePipeline(
       selected: selected ?? files.find(({ note }) => note === undefined)?.value ?? typeOption,
     });
     if (reply.kind !== 'chosen') return undefined;
+
     selected = reply.value;
     const pipeline =
       selected === typeOption
         ? await typePipeline(state, reply.typed)
         : found.find(({ file }) => file === selected);
     if (!pipeline && selected !== removeOption) continue;
+
     const result = await reviewPlan({
       ...withChoices(state, { pipeline: pipeline?.file ?? false }),
       pipeline: [pipelineLayer(pipeline)],

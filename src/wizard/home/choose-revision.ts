@@ -20,6 +20,7 @@ export async function chooseRevision(
     });
     return undefined;
   }
+
   const entries = await ui.busy('Reading the earlier revisions', () =>
     readHistory(session, history, context.signal),
   );
@@ -30,6 +31,7 @@ export async function chooseRevision(
     unknown.length,
     ...earlier.map((entry) => stateTexts[shownState(entry)].length),
   );
+
   const reply = await ui.choose({
     title: 'Roll back to which revision?',
     lines: hasUnknown ? [{ text: '?: nobody saw its pods become ready.' }] : [],

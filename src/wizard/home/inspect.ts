@@ -53,10 +53,12 @@ async function readRecentLogs(session: Session, signal: AbortSignal): Promise<st
     readLogs(release, { container: xervContainer, tail }, signal),
     readCrashes(release, tail, signal),
   ]);
+
   // While a container waits for its restart, its current log repeats the crash's lines.
   const keyOf = ({ pod, time, text }: LogLine) => `${pod} ${time} ${text}`;
   const crashed = new Set(crashes.flatMap((crash) => crash.lines.map(keyOf)));
   const current = lines.filter((line) => !crashed.has(keyOf(line)));
+
   const sections = [
     ...crashes.filter(({ hasRecovered }) => hasRecovered).map(describeCrash),
     [

@@ -13,6 +13,7 @@ export async function showPortForward(state: ConnectedState): Promise<undefined>
   let screen = screenWith([]);
   let show: ((screen: ChoiceScreen) => void) | undefined;
   let forwarding: Promise<void> | undefined;
+
   try {
     await ui.busy(
       'Opening the API',
@@ -61,6 +62,7 @@ async function forward(
   };
   const notify = (text: string) =>
     openLines ? report(screenWith([{ text, sign: 'running' }])) : say(`${text}\n`);
+
   try {
     const release = await findPods({ ...session, contextNamespace: undefined }, notify, signal);
     const kubectl = createStreamKubectl(context, session.access, (line) => {

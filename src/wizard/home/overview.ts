@@ -66,11 +66,13 @@ export async function readOverview(
     found,
     signal,
   );
+
   // After a failed read, the menu stays as it was.
   const { kind, workloads, problems } = found.state;
   const isUnread =
     kind === 'nothing' ? !workloads.ok : kind !== 'unrecorded' && problems.length > 0;
   const { history, unrecorded } = isUnread ? state.cluster : found.state;
+
   const current = await readRunning(api, target, { workloads, history }, signal);
   const objects = unrecorded ? current.running : withLeftRoutes(current, current.recorded);
   const [addresses, pipeline, unmergedFiles] = await Promise.all([
@@ -78,6 +80,7 @@ export async function readOverview(
     readOwnPipeline(api, target.namespace, pipelineSourceOf(objects), signal),
     findUnmergedFiles({ ...state, cluster: { ...state.cluster, history } }),
   ]);
+
   const [main] = workloadsOf(workloads.ok ? workloads.value : []);
   const unfinished = history ? unfinishedChange(main?.object, history.newest.revision) : {};
   return {

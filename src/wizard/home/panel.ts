@@ -57,6 +57,7 @@ export function hasMovedOn(earlier: ReleaseStatus, now: ReleaseStatus): boolean 
 export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel {
   const { status, addresses } = overview;
   const [inside = overview.unrecorded ? 'unknown' : 'none', ...outside] = addresses;
+
   // Beside the advice to finish a stopped change, the advice to undo it is left to the details.
   const [, undo] = isStopped(overview) ? recoveryCommands(overview.history, status.target) : [];
   const notices = noticesOf(overview).filter((notice) => notice !== undo);
@@ -67,6 +68,7 @@ export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel
   ]
     // Only the first line of a note is shown. The lines after it are advice, which the details show.
     .map((line) => ({ ...line, text: adviceForKeys(line.text.split('\n')[0] ?? '') }));
+
   const facts = [
     ...(status.managedBy ? [{ label: 'Tool', text: status.managedBy }] : []),
     { label: 'Address', text: inside },
@@ -75,6 +77,7 @@ export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel
     { label: 'Pipeline', text: describePipelines(overview) },
     { label: 'Volumes', text: describeVolumes(status) },
   ];
+
   const isFound = status.health !== 'unknown' && status.health !== 'absent';
   return {
     pods: isFound || status.pods.length > 0 ? podRows(status.pods) : [],

@@ -15,6 +15,7 @@ const verb = 'restart';
 export async function restartFlow(state: WizardState): Promise<Ending | Failure | undefined> {
   const { ui, cluster, context, choices } = state;
   if (!cluster) return undefined;
+
   const { session } = cluster;
   const title = `Restart the pods of ${session.target.release} on ${session.target.context}?`;
   const plan = await ui.busy('Planning the restart', () =>
@@ -29,6 +30,7 @@ export async function restartFlow(state: WizardState): Promise<Ending | Failure 
     });
     return undefined;
   }
+
   const failed = plan.findings.filter(({ status }) => status === 'fail');
   const actions = actionsFor(failed);
   const typed = typedNameFor([], session.target, plan.preview);
@@ -44,6 +46,7 @@ export async function restartFlow(state: WizardState): Promise<Ending | Failure 
   if (reply.kind === 'action')
     return restartFlow((await act(state, reply.id, failed, false)) ?? state);
   if (reply.kind !== 'chosen') return undefined;
+
   return follow(
     state,
     'Restarting XERV',

@@ -24,11 +24,13 @@ export async function rollBack(
 ): Promise<Ending | Failure | undefined> {
   const { ui, cluster, context, choices, manualChanges } = state;
   if (!cluster) return undefined;
+
   const typed = { command: 'rollback', operands: [String(revision)], flags: new Map() } as const;
   const target = { ...cluster.session.target, typed: () => typed };
   const session = { ...cluster.session, target };
   const skips = new Map(Object.entries(choices.skips));
   const title = `Roll back to revision ${revision} on ${session.target.context}?`;
+
   const writesValuesFile = await writesMergedFile(state);
   const plan = await ui
     .busy(`Planning the rollback to revision ${revision}`, (onWait) =>
@@ -49,6 +51,7 @@ export async function rollBack(
     await ui.review({ title, lines, verb, refusal: 'This rollback is not possible.' });
     return undefined;
   }
+
   const { findings, preview } = plan;
   const failed = findings.filter(({ status }) => status === 'fail');
   const isManual = failed[0]?.check === manualChangesCheck.id;
@@ -68,6 +71,7 @@ export async function rollBack(
   if (reply.kind === 'back') return undefined;
   if (reply.kind === 'action')
     return rollBack((await act(state, reply.id, failed)) ?? state, revision);
+
   const events = applyRelease(session.withConsent(consentGiven), plan.change, context.signal);
   return follow(state, `Rolling back to revision ${revision}`, events);
 }

@@ -52,6 +52,7 @@ export async function showHome(
   };
   const selected =
     opening.selected ?? unfinished?.option.value ?? firstChoice({ ...opening.overview, ...local });
+
   const contextKeys = canSwitchContext(state) ? [contextKey] : [];
   const screenOf = (overview: ReleaseOverview, news: readonly Line[]): ChoiceScreen => ({
     title: describeRelease(overview.status),
@@ -68,6 +69,7 @@ export async function showHome(
     backLabel: 'quit',
     selected,
   });
+
   let shown: Shown = opening;
   const live: ChoiceScreen['live'] = async (show, closed) => {
     const signal = AbortSignal.any([closed, context.signal]);
@@ -85,6 +87,7 @@ export async function showHome(
       show(screenOf(shown.overview, [{ text, sign: 'failed' }]));
     }
   };
+
   const reply = await ui.choose({ ...screenOf(opening.overview, opening.news), live });
   return { reply, shown };
 }

@@ -27,6 +27,7 @@ export async function takeOver(
         { text: '' },
       ]
     : [];
+
   const reply = await state.ui.choose({
     title: `Take over ${state.choices.release} with helm?`,
     lines: [
@@ -41,6 +42,7 @@ export async function takeOver(
     selected: owner ? 'back' : 'continue',
   });
   if (reply.kind !== 'chosen' || reply.value === 'back') return undefined;
+
   const result = await installFlow(withChoices(state, { intent: 'install' }));
   return result.kind === 'quit' ? undefined : result;
 }

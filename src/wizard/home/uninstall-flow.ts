@@ -14,6 +14,7 @@ import { filesInPlaceOfMerged } from '../values-files.ts';
 export async function uninstallFlow(state: WizardState): Promise<Ending | Failure | undefined> {
   const { ui, cluster, context } = state;
   if (!cluster) return undefined;
+
   const { session } = cluster;
   const { target } = session;
   const events = await confirmUninstall(context, session, {
@@ -41,6 +42,7 @@ export async function uninstallFlow(state: WizardState): Promise<Ending | Failur
       return reply.kind === 'chosen' ? consentGiven : 'back';
     },
   });
+
   const result = events && (await follow(state, 'Uninstalling XERV', events));
   return result?.kind === 'failed' ? { ...result, isUninstall: true } : result;
 }

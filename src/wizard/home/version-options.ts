@@ -48,6 +48,7 @@ export function versionOptions(
         ? { state, value: imageIn(record), hint: `${stateHints[state]} revision ${revision}` }
         : [],
     );
+
   const running = past.filter(({ value }) => imageVersion(value) === version);
   const [newest] = past;
   // The pods may run an image that someone set with kubectl.
@@ -55,6 +56,7 @@ export function versionOptions(
     (health === 'failing' ? running.find(({ state }) => state === 'ran') : undefined)?.value ??
     running[0]?.value ??
     (version && isTag(version) ? `${repository}:${version}` : chosen);
+
   const tasks = [
     current === newest?.value && health !== 'healthy' && 'finish the last change',
     release &&
@@ -62,6 +64,7 @@ export function versionOptions(
       `upgrade the chart to ${bundledChartVersion}`,
   ];
   const currentHint = ['keep it', ...tasks.filter(Boolean)].join(', ');
+
   const options = [
     { value: current, hint: currentHint, note: 'current', isIdle: !tasks.some(Boolean) },
     { value: `${repository}:${bundledServerVersion}`, hint: 'comes with this program' },

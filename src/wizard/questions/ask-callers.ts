@@ -80,6 +80,7 @@ export async function askCallers(state: WizardState): Promise<WizardState | unde
   const { values } = currentValues(state);
   const live = state.choices.intent === 'change' ? liveValuesOf(state) : undefined;
   const current = live && isExposed(live) === isExposed(values) ? callersIn(live) : undefined;
+
   let selected: string = preselected(state, values);
   for (;;) {
     const reply = await state.ui.choose({
@@ -94,6 +95,7 @@ export async function askCallers(state: WizardState): Promise<WizardState | unde
       selected,
     });
     if (reply.kind !== 'chosen') return undefined;
+
     selected = reply.value;
     const answered = withAnswers(
       { ...state, hasOwnLogin: selected === 'login' },

@@ -118,10 +118,12 @@ async function askSource(
   const replacedIds = sources.filter((name) => name !== source).map((name) => `${server}-${name}`);
   const cleared = withoutAnswers(state, replacedIds);
   if (source === 'bundled') return withAnswers(cleared, { [bundled]: 'true' });
+
   const before = currentValues(cleared);
   const unbundled = before.values.dispatch[server].bundled.enabled
     ? withAnswers(cleared, { [bundled]: 'false' })
     : cleared;
+
   switch (source) {
     case 'secret': {
       const question = findQuestion(`${server}-secret`);

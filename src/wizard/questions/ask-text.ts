@@ -47,11 +47,13 @@ export async function askText(
     isSecret,
     check: (text) => problemOf(state, question, text.trim()),
   };
+
   const warningOf = (text: string) => {
     if (question.section === 'connection' && isSecret) return unsupportedScheme(text, values.image);
     const reason = ruledOut(state, question, text);
     return reason && `${capitalise(reason)}.`;
   };
+
   let reply = await takeOrAsk(state.ui, typed, screen);
   let warnedOf: string | undefined;
   while (reply.kind === 'chosen') {

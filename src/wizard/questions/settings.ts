@@ -42,6 +42,7 @@ export async function changeSetting(
   const { values, open } = currentValues(state);
   const summaries = describeChoices(values);
   const differing = changedQuestions(state);
+
   const entries = (Object.keys(sections) as Section[])
     .filter((section) => [...open].some((question) => question.section === section))
     .map((section) => ({
@@ -69,6 +70,7 @@ export async function changeSetting(
     { value: 'namespace', label: 'Namespace', hint: choices.namespace },
     { value: 'release', label: 'Release name', hint: choices.release },
   ];
+
   let selected: string | undefined;
   for (;;) {
     const reply = await ui.choose({
@@ -93,6 +95,7 @@ export async function changeSetting(
       selected,
     });
     if (reply.kind !== 'chosen') return undefined;
+
     selected = reply.value;
     const warning = warnings.find(({ check }) => check === selected);
     const changed = await (warning ? act(state, 'fix', [warning]) : change(state, selected));
@@ -131,6 +134,7 @@ async function changeSection(
   const decisions = [...new Set(sectionQuestions.map(decisionFor))];
   const [firstDecision] = decisions;
   if (firstDecision && decisions.length === 1) return ask(state, firstDecision);
+
   const differing = changedQuestions(state);
   let selected: string | undefined;
   for (;;) {
@@ -152,6 +156,7 @@ async function changeSection(
       ({ title }) => reply.kind === 'chosen' && title === reply.value,
     );
     if (!decision) return undefined;
+
     const changed = await ask(state, decision);
     if (changed) return changed;
     selected = decision.title;

@@ -58,6 +58,7 @@ export async function showOptions(
     question.id === 'replicas' && originOfReplicas(state) === 'preset'
       ? fittingRow(options, await findFailures(state, state.context.signal))
       : undefined;
+
   let failed: readonly Finding[] = [];
   const reply = await state.ui.choose({
     title: decision.title,

@@ -36,76 +36,13 @@ interface ChoiceProps {
 }
 
 /** Choose one of several, or tick some; below them, what the checks say about the highlighted one. */
-export function Choice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
-  const [screen, newestScreen, setScreen] = useLiveState(initialScreen);
-  const { title, lines = [], selected, advise, trail, offersReview, preview, footer = [] } = screen;
-  const [ticked, newestTicked, setTicked] = useLiveState(screen.ticked);
-  const isFiltered = hasFilter(screen);
-  const takesText = isFiltered || screen.options.some(({ isField }) => isField);
-  const [{ text, cursor }, newestTyped, setTyped] = useLiveState(fieldWith(''));
-  const newestText = () => newestTyped().text;
-  const takesPath = screen.options.some(({ isPath }) => isPath);
-  const [matches, setMatches] = useState('');
-  const options = optionsFor(screen, text);
-  const [index, newestIndex, setIndex] = useLiveState(indexOfValue(options, selected));
-  const advice = useAdvice(advise, options[index]?.value ?? '');
-  const actions = [...(screen.actions ?? []), ...advice.actions];
+export function Choice(props: ChoiceProps) {
+  const { screen, options, index, ticked, text, cursor, matches, advice, actions } =
+    useChoice(props);
+  const { title, lines = [], trail, offersReview, preview, footer = [] } = screen;
+  const { isFiltered, takesText, takesPath } = inputOf(screen);
   const highlighted = useRef<DOMElement>(null);
   const { top, height, hasMeasured } = useBoxMetrics(highlighted);
-
-  // biome-ignore lint/correctness/useExhaustiveDependencies: the functions of live state only use refs
-  useEffect(() => {
-    const closed = new AbortController();
-    const show = (updated: ChoiceScreen) => {
-      if (closed.signal.aborted) return;
-      const value = newestScreen().options[newestIndex()]?.value;
-      setScreen(updated);
-      setIndex(indexOfValue(updated.options, value));
-    };
-    void initialScreen.live?.(show, closed.signal);
-    return () => closed.abort();
-  }, [initialScreen]);
-
-  const type = (typed: Field) => {
-    const from = optionsFor(newestScreen(), newestText())[newestIndex()];
-    const isEdited = typed.text !== newestText();
-    setTyped(typed);
-    if (!isEdited) return;
-    setMatches('');
-    setIndex(rowFor(newestScreen(), typed.text, from));
-  };
-  const completePath = () => {
-    const typed = newestTyped();
-    const completion = completeFilePath(typed.text.slice(0, typed.cursor), folders);
-    type(withStart(typed, completion.text));
-    setMatches(completion.note);
-  };
-  useKeys((input, key) => {
-    const list = {
-      options: optionsFor(newestScreen(), newestText()),
-      cursor: newestIndex(),
-      typed: newestTyped(),
-      ticked: newestTicked(),
-      // Fixes belong to the option that is drawn, which the cursor may have left.
-      actions: newestIndex() === index ? actions : (screen.actions ?? []),
-      takesText,
-      offersReview: offersReview === true,
-    };
-    const effect = effectOfKey(list, input, key);
-    switch (effect?.kind) {
-      case 'reply':
-        return onReply(takesPath ? withHome(effect.reply, folders) : effect.reply);
-      case 'tick':
-        return setTicked(effect.ticked);
-      case 'type':
-        return type(effect.typed);
-      case 'complete':
-        return completePath();
-      case 'move':
-        if (effect.clearsText) setTyped(fieldWith(''));
-        return setIndex(effect.cursor);
-    }
-  });
 
   // On the trail, hints line up with the answers.
   const minWidth = trail ? topicWidth - '│ ❯ '.length : 0;
@@ -121,6 +58,7 @@ export function Choice({ screen: initialScreen, folders, onReply }: ChoiceProps)
     hint: hintOf(option, typedIn(option)),
   }));
   const widths = labelColumns(rows, width, room);
+
   const notes = advice.lines.length > 0 ? advice.lines : footer;
   return (
     <Screen
@@ -188,6 +126,89 @@ export function Choice({ screen: initialScreen, folders, onReply }: ChoiceProps)
       ))}
     </Screen>
   );
+}
+
+/** Holds the state of a list, which the keys and the updates of a live screen change. */
+function useChoice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
+  const [screen, newestScreen, setScreen] = useLiveState(initialScreen);
+  const { selected, advise, offersReview } = screen;
+  const { takesText, takesPath } = inputOf(screen);
+  const [ticked, newestTicked, setTicked] = useLiveState(screen.ticked);
+  const [{ text, cursor }, newestTyped, setTyped] = useLiveState(fieldWith(''));
+  const newestText = () => newestTyped().text;
+  const [matches, setMatches] = useState('');
+
+  const options = optionsFor(screen, text);
+  const [index, newestIndex, setIndex] = useLiveState(indexOfValue(options, selected));
+  const advice = useAdvice(advise, options[index]?.value ?? '');
+  const actions = [...(screen.actions ?? []), ...advice.actions];
+
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the functions of live state only use refs
+  useEffect(() => {
+    const closed = new AbortController();
+    const show = (updated: ChoiceScreen) => {
+      if (closed.signal.aborted) return;
+      const value = newestScreen().options[newestIndex()]?.value;
+      setScreen(updated);
+      setIndex(indexOfValue(updated.options, value));
+    };
+    void initialScreen.live?.(show, closed.signal);
+    return () => closed.abort();
+  }, [initialScreen]);
+
+  const type = (typed: Field) => {
+    const from = optionsFor(newestScreen(), newestText())[newestIndex()];
+    const isEdited = typed.text !== newestText();
+    setTyped(typed);
+    if (!isEdited) return;
+    setMatches('');
+    setIndex(rowFor(newestScreen(), typed.text, from));
+  };
+  const completePath = () => {
+    const typed = newestTyped();
+    const completion = completeFilePath(typed.text.slice(0, typed.cursor), folders);
+    type(withStart(typed, completion.text));
+    setMatches(completion.note);
+  };
+
+  useKeys((input, key) => {
+    const list = {
+      options: optionsFor(newestScreen(), newestText()),
+      cursor: newestIndex(),
+      typed: newestTyped(),
+      ticked: newestTicked(),
+      // Fixes belong to the option that is drawn, which the cursor may have left.
+      actions: newestIndex() === index ? actions : (screen.actions ?? []),
+      takesText,
+      offersReview: offersReview === true,
+    };
+    const effect = effectOfKey(list, input, key);
+    switch (effect?.kind) {
+      case 'reply':
+        return onReply(takesPath ? withHome(effect.reply, folders) : effect.reply);
+      case 'tick':
+        return setTicked(effect.ticked);
+      case 'type':
+        return type(effect.typed);
+      case 'complete':
+        return completePath();
+      case 'move':
+        if (effect.clearsText) setTyped(fieldWith(''));
+        return setIndex(effect.cursor);
+    }
+  });
+
+  return { screen, options, index, ticked, text, cursor, matches, advice, actions };
+}
+
+/** Says what the user can type on a list. */
+function inputOf(screen: ChoiceScreen): Record<'isFiltered' | 'takesText' | 'takesPath', boolean> {
+  const isFiltered = hasFilter(screen);
+  return {
+    isFiltered,
+    takesText: isFiltered || screen.options.some(({ isField }) => isField),
+    takesPath: screen.options.some(({ isPath }) => isPath),
+  };
 }
 
 function withHome(reply: Reply, folders: Folders): Reply {

@@ -51,6 +51,8 @@ interface ScreenProps {
   readonly childrenText?: string;
 }
 
+type FrameProps = ScreenProps & { readonly isHelp?: boolean };
+
 /** A screen, or the help that `?` puts over it. */
 export function Screen(props: ScreenProps) {
   const { isOpen, setIsOpen } = useContext(Help);
@@ -110,59 +112,13 @@ function HelpFrame({
  *  ↑↓ move   enter select   esc back   ? help
  * ```
  */
-function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
-  const { title, lines = [], keys = [], actions = [], follow, backLabel, isTyping = false } = props;
-  const { bottom, children, hasHelp, isHelp = false } = props;
-  const { trail, neededRows = 6, below, pinned } = props;
+function Frame(props: FrameProps) {
+  const { title, lines = [], trail, neededRows = 6, children, below, pinned, bottom } = props;
   const { columns, rows } = useWindowSize();
   const wholeTrail = trail && frameRows + trail.topics.length + neededRows <= rows && trail;
   const { place } = useContext(Look);
-  const viewport = useRef<DOMElement>(null);
-  const content = useRef<DOMElement>(null);
-  const room = useBoxMetrics(viewport).height;
-  const { height } = useBoxMetrics(content);
-  const overflow = Math.max(0, height - room);
-  const pinnedContent = useRef<DOMElement>(null);
-  const bottomBox = useRef<DOMElement>(null);
-  const freeRows = rows - frameRows - useBoxMetrics(bottomBox).height;
-  const pinnedRoom = Math.max(minPinnedRows, freeRows - rowsAbovePinned);
-  const last = overflow + Math.max(0, useBoxMetrics(pinnedContent).height - pinnedRoom);
-  const [scroll, setScroll] = useState(0);
-  // After paging, the highlighted row may be off the screen until the cursor moves.
-  const [pagedAt, setPagedAt] = useState<number>();
-  if (pagedAt !== undefined && pagedAt !== follow?.top) setPagedAt(undefined);
-  const above = wholeTrail ? wholeTrail.current + 1 : 0;
-  const followed = follow &&
-    pagedAt === undefined &&
-    room > 0 && { ...follow, top: follow.top + above };
-  const offset = Math.min(last, followed ? scrollIntoView(scroll, followed, room) : scroll);
-  if (follow && offset !== scroll) setScroll(offset);
-  const { onEndVisible } = props;
-  const isAtEnd = room > 0 && height > 0 ? offset >= last : undefined;
-  useEffect(() => {
-    if (isAtEnd !== undefined) onEndVisible?.(isAtEnd);
-  }, [isAtEnd, onEndVisible]);
-
-  // Keys can arrive faster than React draws, so each one moves on from the newest position.
-  // A key that reaches the end stays there: the end can still move, as when a hint appears below the content.
-  const scrollBy = (step: number) =>
-    setScroll((from) => {
-      const to = Math.max(0, Math.min(last, from) + step);
-      return last > 0 && to >= last ? Infinity : Math.min(last, to);
-    });
-  useKeys(
-    (_, key) => {
-      if (follow && !key.pageDown && !key.pageUp && !key.home && !key.end) return;
-      setPagedAt(follow?.top);
-      if (key.downArrow) scrollBy(1);
-      if (key.upArrow) scrollBy(-1);
-      if (key.pageDown) scrollBy(room);
-      if (key.pageUp) scrollBy(-room);
-      if (key.home) setScroll(0);
-      if (key.end) setScroll(Infinity);
-    },
-    isHelp ? 'help' : 'screen',
-  );
+  const { viewport, content, pinnedContent, bottomBox, pinnedRoom, overflow, offset, last } =
+    useScrolling(props, rows, wholeTrail ? wholeTrail.current + 1 : 0);
 
   const { columns: fewest, rows: fewestRows } = minScreenSize;
   if (columns < fewest || rows < fewestRows)
@@ -171,23 +127,14 @@ function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
         Please enlarge the terminal to {fewest} columns and {fewestRows} rows.
       </Text>
     );
-  const [down, up] = follow ? ['pgdn', 'pgup'] : ['↓', '↑'];
+
   const body = (
     <>
       <Lines lines={lines} />
       {children}
     </>
   );
-  const named = actions.map(({ key, label }) => `${isTyping ? '^' : ''}${key} ${label}`);
-  const shown = [
-    // In the middle, a long fix would spread the keys over three rows.
-    ...(named.some((hint) => hint.length > columns / 2)
-      ? [...named, ...keys]
-      : [...keys, ...named]),
-    ...(last > 0 ? [`${offset < last ? down : up} more`] : []),
-    ...(backLabel ? [`esc ${backLabel}`] : []),
-    ...(hasHelp ? ['? help'] : []),
-  ];
+  const keys = describeKeys(props, columns, { offset, last });
   return (
     <Box flexDirection="column" width={columns} height={rows} paddingX={1}>
       <Box justifyContent="space-between" flexShrink={0}>
@@ -245,8 +192,8 @@ function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
       <Box flexShrink={0} height={1}>
         {props.hint && <Text color="yellow">{props.hint}</Text>}
       </Box>
-      <Box flexShrink={0} flexWrap="wrap" columnGap={keyGap(shown, columns - 2)}>
-        {shown.map((key) => (
+      <Box flexShrink={0} flexWrap="wrap" columnGap={keyGap(keys, columns - 2)}>
+        {keys.map((key) => (
           <Text key={key} dimColor>
             {key}
           </Text>
@@ -254,6 +201,86 @@ function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
       </Box>
     </Box>
   );
+}
+
+/**
+ * Measures the boxes of a frame, and scrolls it. `offset` runs from 0 to `last`: first through the
+ * `overflow` of the content, then through the pinned lines.
+ * @param trailRows how many rows of the trail come before the question
+ */
+function useScrolling(
+  { follow, onEndVisible, isHelp }: FrameProps,
+  rows: number,
+  trailRows: number,
+) {
+  const viewport = useRef<DOMElement>(null);
+  const content = useRef<DOMElement>(null);
+  const room = useBoxMetrics(viewport).height;
+  const { height } = useBoxMetrics(content);
+  const overflow = Math.max(0, height - room);
+
+  const pinnedContent = useRef<DOMElement>(null);
+  const bottomBox = useRef<DOMElement>(null);
+  const freeRows = rows - frameRows - useBoxMetrics(bottomBox).height;
+  const pinnedRoom = Math.max(minPinnedRows, freeRows - rowsAbovePinned);
+  const last = overflow + Math.max(0, useBoxMetrics(pinnedContent).height - pinnedRoom);
+
+  const [scroll, setScroll] = useState(0);
+  // After paging, the highlighted row may be off the screen until the cursor moves.
+  const [pagedAt, setPagedAt] = useState<number>();
+  if (pagedAt !== undefined && pagedAt !== follow?.top) setPagedAt(undefined);
+  const followed = follow &&
+    pagedAt === undefined &&
+    room > 0 && { ...follow, top: follow.top + trailRows };
+  const offset = Math.min(last, followed ? scrollIntoView(scroll, followed, room) : scroll);
+  if (follow && offset !== scroll) setScroll(offset);
+
+  const isAtEnd = room > 0 && height > 0 ? offset >= last : undefined;
+  useEffect(() => {
+    if (isAtEnd !== undefined) onEndVisible?.(isAtEnd);
+  }, [isAtEnd, onEndVisible]);
+
+  // Keys can arrive faster than React draws, so each one moves on from the newest position.
+  // A key that reaches the end stays there: the end can still move, as when a hint appears below the content.
+  const scrollBy = (step: number) =>
+    setScroll((from) => {
+      const to = Math.max(0, Math.min(last, from) + step);
+      return last > 0 && to >= last ? Infinity : Math.min(last, to);
+    });
+  useKeys(
+    (_, key) => {
+      if (follow && !key.pageDown && !key.pageUp && !key.home && !key.end) return;
+      setPagedAt(follow?.top);
+      if (key.downArrow) scrollBy(1);
+      if (key.upArrow) scrollBy(-1);
+      if (key.pageDown) scrollBy(room);
+      if (key.pageUp) scrollBy(-room);
+      if (key.home) setScroll(0);
+      if (key.end) setScroll(Infinity);
+    },
+    isHelp ? 'help' : 'screen',
+  );
+
+  return { viewport, content, pinnedContent, bottomBox, pinnedRoom, overflow, offset, last };
+}
+
+/** Lists the keys for the bottom of a frame. */
+function describeKeys(
+  { keys = [], actions = [], follow, backLabel, isTyping, hasHelp }: ScreenProps,
+  columns: number,
+  { offset, last }: Record<'offset' | 'last', number>,
+): readonly string[] {
+  const [down, up] = follow ? ['pgdn', 'pgup'] : ['↓', '↑'];
+  const actionKeys = actions.map(({ key, label }) => `${isTyping ? '^' : ''}${key} ${label}`);
+  return [
+    // In the middle, a long fix would spread the keys over three rows.
+    ...(actionKeys.some((hint) => hint.length > columns / 2)
+      ? [...actionKeys, ...keys]
+      : [...keys, ...actionKeys]),
+    ...(last > 0 ? [`${offset < last ? down : up} more`] : []),
+    ...(backLabel ? [`esc ${backLabel}`] : []),
+    ...(hasHelp ? ['? help'] : []),
+  ];
 }
 
 /** The spaces between keys: two instead of three where the keys then fit one row. */

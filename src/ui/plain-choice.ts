@@ -12,11 +12,14 @@ import {
 } from '../wizard/ui.ts';
 
 /** The input and output of the wizard in plain lines. */
-interface Terminal {
+export interface Terminal {
   /** Prints the beginning of a screen. */
-  readonly open: (title: string, lines: readonly Line[], trail: Trail | undefined) => void;
+  readonly open: (title: string, lines?: readonly Line[], trail?: Trail) => void;
   readonly say: (text: string) => void;
   readonly print: (lines: readonly Line[]) => void;
+  /** Reads a line as it was typed. */
+  readonly readLine: (prompt: string, isHidden?: boolean) => Promise<string>;
+  /** Reads a line without the spaces around it. */
   readonly read: (prompt: string) => Promise<string>;
   readonly signal: AbortSignal;
 }

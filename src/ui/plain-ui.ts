@@ -1,3 +1,4 @@
+import type { Problem } from '../base/errors.ts';
 import { AskCancelled } from '../plain/ask.ts';
 import { createEventFormatter } from '../plain/event-lines.ts';
 import { formatLines, type Line, type Sign } from '../plain/line.ts';
@@ -15,7 +16,7 @@ import {
   type Trail,
   type Ui,
 } from '../wizard/ui.ts';
-import { choose, describeActions } from './plain-choice.ts';
+import { choose, describeActions, type Terminal } from './plain-choice.ts';
 
 interface PlainUiOptions {
   readonly stdin: LineInput;
@@ -35,7 +36,61 @@ interface PlainUiOptions {
 export function openPlainUi(options: PlainUiOptions): Ui {
   const { stdin, say: write, palette, folders, signal, interrupt, runEditor } = options;
   const reader = openLineReader(stdin, write, interrupt);
+  const terminal = createTerminal(reader, options);
+  const { say, print } = terminal;
   let place = '';
+
+  return {
+    choose: async (screen) => {
+      const closed = new AbortController();
+      // A panel changes too often to print it each time: its screen has a key to refresh it.
+      if (!screen.panel) void screen.live?.(({ lines = [] }) => print(lines), closed.signal);
+      return choose(terminal, screen).finally(() => closed.abort());
+    },
+    type: (screen) => askText(terminal, screen, folders),
+    review: async (screen) => {
+      await reader.dropTypedAhead();
+      return askConsent(terminal, screen);
+    },
+    setPlace: (text) => {
+      if (text !== place) say(`${text}\n`);
+      place = text;
+    },
+    busy: async (text, work) => {
+      say(`${text}…\n`);
+      const result = await work((line) => say(line));
+      signal.throwIfAborted();
+      return result;
+    },
+    follow: async (title, events) => {
+      say(`\n${palette.strong(title)}\n`);
+      const format = createEventFormatter(palette);
+      let event: Extract<ReleaseEvent, { type: 'outcome' }> | undefined;
+      for (;;) {
+        const next = await events.next();
+        if (next.done && event) return { outcome: next.value, event };
+        if (next.done) throw new Error('a change ended without an outcome');
+        // The next screen, or the end, shows the outcome.
+        if (next.value.type === 'outcome') event = next.value;
+        else for (const line of format(next.value)) say(`${line}\n`);
+      }
+    },
+    read: async (title, text) => say(`\n${palette.strong(title)}\n${text}\n`),
+    openEditor:
+      runEditor &&
+      ((file) => {
+        stdin.pause();
+        return runEditor(file).finally(() => stdin.resume());
+      }),
+    close: async () => reader.close(),
+  };
+}
+
+/** Returns the functions that print screens and read answers. `?` explains a screen's words. */
+function createTerminal(
+  reader: ReturnType<typeof openLineReader>,
+  { say: write, palette, signal }: PlainUiOptions,
+): Terminal {
   let isFirst = true;
   let lastStep: number | undefined;
   /** What was said since the last screen began. */
@@ -71,6 +126,7 @@ export function openPlainUi(options: PlainUiOptions): Ui {
     say(`\n${palette.strong(title)}\n`);
     print(lines);
   };
+
   const readLine = async (prompt: string, isHidden = false): Promise<string> => {
     for (;;) {
       say(prompt);
@@ -84,100 +140,82 @@ export function openPlainUi(options: PlainUiOptions): Ui {
   };
   const read = async (prompt: string) => (await readLine(prompt)).trim();
 
-  const type = async (screen: TextScreen) => {
-    const { title, lines, check, complete, isSecret, isPath, trail } = screen;
-    let { value = '' } = screen;
-    open(title, lines, trail);
-    if (screen.problem) print([{ text: screen.problem.message, sign: 'warning' }]);
-    if (complete) say('Type part of it to see the matches.\n');
-    if (isPath) say('To complete a path, press Tab and then Enter.\n');
-    // Enter alone keeps the value.
-    const empty = value && !check('') ? `, '' for none` : '';
-    for (;;) {
-      const line = await readLine(
-        `Text${empty}, or b to go back${describeDefault({ ...screen, value })}: `,
-        isSecret,
-      );
-      const answer = line.trim();
-      // The terminal hands over a line only after Enter. A Tab after a whole name changes nothing.
-      const path = isPath && line.endsWith('\t') ? completeFilePath(answer, folders) : undefined;
-      if (path && (path.note !== '' || path.text !== answer)) {
-        if (path.note === '') value = path.text;
-        else print([{ text: path.note }]);
-        continue;
-      }
-      if (answer === 'b') return { kind: 'back' } as const;
-      const given = answer === `''` ? '' : answer || value;
-      const typed = isPath ? expandHome(given, folders) : given;
-      const problem = check(typed);
-      if (!problem) return { kind: 'chosen', value: typed } as const;
-      const completions = complete?.(typed) ?? [];
-      print(completions.map((text) => ({ text })));
-      print([{ text: problem.message, sign: 'failed' }]);
-      if (problem.next) print([{ text: problem.next }]);
-    }
-  };
+  return { open, say, print, readLine, read, signal };
+}
 
-  const review = async (screen: ReviewScreen): Promise<Reply> => {
-    const { title, lines, verb, refusal, typed, actions = [] } = screen;
-    await reader.dropTypedAhead();
-    open(title, lines);
-    const word = typed?.word ?? 'y';
-    const agree = typed ? `Type ${word} to ${verb}, ` : `y: ${verb}, `;
-    const yes = refusal === undefined ? agree : '';
-    if (typed) print([{ text: typed.why, sign: 'warning' }]);
-    for (;;) {
-      const answer = await read(`${yes}${describeActions(actions)}b: back: `);
-      if (answer === 'b') return { kind: 'back' };
-      if (answer === word && refusal === undefined) return { kind: 'chosen', value: 'y' };
-      if (answer === 'y' && refusal !== undefined) print([{ text: refusal, sign: 'failed' }]);
-      const action = actions.find(({ key }) => key === answer);
-      if (action) return { kind: 'action', id: action.id, value: '' };
-      if (typed && !refusal) say(`That is not ${word}. Nothing has changed.\n`);
-    }
-  };
+/** Asks until the text passes the screen's check, or the user goes back. */
+async function askText(terminal: Terminal, screen: TextScreen, folders: Folders): Promise<Reply> {
+  const { print, readLine } = terminal;
+  const { check, complete, isSecret, isPath } = screen;
+  introduceText(terminal, screen);
 
-  return {
-    choose: async (screen) => {
-      const closed = new AbortController();
-      // A panel changes too often to print it each time: its screen has a key to refresh it.
-      if (!screen.panel) void screen.live?.(({ lines = [] }) => print(lines), closed.signal);
-      return choose({ open, say, print, read, signal }, screen).finally(() => closed.abort());
-    },
-    type,
-    review,
-    setPlace: (text) => {
-      if (text !== place) say(`${text}\n`);
-      place = text;
-    },
-    busy: async (text, work) => {
-      say(`${text}…\n`);
-      const result = await work((line) => say(line));
-      signal.throwIfAborted();
-      return result;
-    },
-    follow: async (title, events) => {
-      say(`\n${palette.strong(title)}\n`);
-      const format = createEventFormatter(palette);
-      let event: Extract<ReleaseEvent, { type: 'outcome' }> | undefined;
-      for (;;) {
-        const next = await events.next();
-        if (next.done && event) return { outcome: next.value, event };
-        if (next.done) throw new Error('a change ended without an outcome');
-        // The next screen, or the end, shows the outcome.
-        if (next.value.type === 'outcome') event = next.value;
-        else for (const line of format(next.value)) say(`${line}\n`);
-      }
-    },
-    read: async (title, text) => say(`\n${palette.strong(title)}\n${text}\n`),
-    openEditor:
-      runEditor &&
-      ((file) => {
-        stdin.pause();
-        return runEditor(file).finally(() => stdin.resume());
-      }),
-    close: async () => reader.close(),
-  };
+  let { value = '' } = screen;
+  // Enter alone keeps the value.
+  const empty = value && !check('') ? `, '' for none` : '';
+  for (;;) {
+    const line = await readLine(
+      `Text${empty}, or b to go back${describeDefault({ ...screen, value })}: `,
+      isSecret,
+    );
+    const answer = line.trim();
+
+    // The terminal hands over a line only after Enter. A Tab after a whole name changes nothing.
+    const path = isPath && line.endsWith('\t') ? completeFilePath(answer, folders) : undefined;
+    if (path && (path.note !== '' || path.text !== answer)) {
+      if (path.note === '') value = path.text;
+      else print([{ text: path.note }]);
+      continue;
+    }
+
+    if (answer === 'b') return { kind: 'back' };
+    const given = answer === `''` ? '' : answer || value;
+    const typed = isPath ? expandHome(given, folders) : given;
+    const problem = check(typed);
+    if (!problem) return { kind: 'chosen', value: typed };
+    printRefusal(terminal, problem, complete?.(typed));
+  }
+}
+
+/** Prints the question, and says how to complete the text. */
+function introduceText({ open, say, print }: Terminal, screen: TextScreen): void {
+  open(screen.title, screen.lines, screen.trail);
+  if (screen.problem) print([{ text: screen.problem.message, sign: 'warning' }]);
+  if (screen.complete) say('Type part of it to see the matches.\n');
+  if (screen.isPath) say('To complete a path, press Tab and then Enter.\n');
+}
+
+/** Prints what a refused text may be the start of, and what is wrong with it. */
+function printRefusal(
+  { print }: Terminal,
+  problem: Problem,
+  completions: readonly string[] = [],
+): void {
+  print(completions.map((text) => ({ text })));
+  print([{ text: problem.message, sign: 'failed' }]);
+  if (problem.next) print([{ text: problem.next }]);
+}
+
+/** Prints a review, and asks until the user agrees, chooses an action or goes back. */
+async function askConsent(
+  { open, say, print, read }: Terminal,
+  screen: ReviewScreen,
+): Promise<Reply> {
+  const { title, lines, verb, refusal, typed, actions = [] } = screen;
+  open(title, lines);
+  const word = typed?.word ?? 'y';
+  const agree = typed ? `Type ${word} to ${verb}, ` : `y: ${verb}, `;
+  const yes = refusal === undefined ? agree : '';
+  if (typed) print([{ text: typed.why, sign: 'warning' }]);
+
+  for (;;) {
+    const answer = await read(`${yes}${describeActions(actions)}b: back: `);
+    if (answer === 'b') return { kind: 'back' };
+    if (answer === word && refusal === undefined) return { kind: 'chosen', value: 'y' };
+    if (answer === 'y' && refusal !== undefined) print([{ text: refusal, sign: 'failed' }]);
+    const action = actions.find(({ key }) => key === answer);
+    if (action) return { kind: 'action', id: action.id, value: '' };
+    if (typed && !refusal) say(`That is not ${word}. Nothing has changed.\n`);
+  }
 }
 
 function signOfTopic(index: number, current: number): Sign {

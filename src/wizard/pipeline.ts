@@ -9,13 +9,13 @@ import type { Choices } from './choices.ts';
 /** Reads the pipeline that a saved session names. */
 export async function readSavedPipeline(
   context: CommandContext,
-  { pipeline: file }: Choices,
-  problems: Problem[],
-): Promise<Layers> {
-  if (file === undefined) return [];
-  if (file === false) return [pipelineLayer()];
+  file: Choices['pipeline'],
+): Promise<{ readonly layers: Layers; readonly problems: readonly Problem[] }> {
+  const problems: Problem[] = [];
+  if (file === undefined) return { layers: [], problems };
+  if (file === false) return { layers: [pipelineLayer()], problems };
   const pipeline = await collect(() => readPipelineFile(context, file), problems);
-  return pipeline ? [pipelineLayer(pipeline)] : [];
+  return { layers: pipeline ? [pipelineLayer(pipeline)] : [], problems };
 }
 
 /**

@@ -14,7 +14,7 @@ import { connect } from '../connect.ts';
 import { isScripted, liveOf, type WizardState } from '../state.ts';
 import type { Option } from '../ui.ts';
 import { enterFolder } from './folder.ts';
-import { hasChoices, isAnyChosen, readSavedFiles, resumed, sessionsFor } from './resume.ts';
+import { hasChoices, isAnyChosen, readSavedFiles, sessionsFor, withProgressOf } from './resume.ts';
 import { changesNothing } from './saved-session.ts';
 
 export interface SessionOffer {
@@ -55,7 +55,7 @@ async function offerOf(start: WizardState, session: SessionFile): Promise<Sessio
   if (isOfTarget && intent !== (liveOf(start) ? 'change' : 'install')) return [];
   const choices: Choices = { ...draft, intent, context: start.choices.context };
   const { problems, ...read } = await readSavedFiles(start, session, choices);
-  const state = resumed({ ...start, choices, ...read }, session);
+  const state = withProgressOf({ ...start, choices, ...read }, session);
   if (problems.length > 0 || !hasChoices(state) || (isOfTarget && changesNothing(state))) return [];
   const { namespace, release } = draft;
   const isElsewhere = folder && folder !== start.context.workingDirectory && !isScripted(start);

@@ -17,122 +17,149 @@ import {
 } from '../state.ts';
 import { readFiles } from '../values-files.ts';
 import { enterFolder } from './folder.ts';
+import { isAnswered } from './unsaved.ts';
 
 /**
- * `--resume` continues the last session without asking, on its own cluster and release. Flags win over
- * saved answers. A session of this folder wins over a newer one.
+ * Handles `--resume`: continues with the saved choices without asking, on their own cluster and
+ * release. The flags of this start win over them.
  */
 export async function resumeAsFlagged(start: Start): Promise<Start> {
-  const { context, choices: given } = start;
-  const { flags, invocation } = context;
-  if (!flags.isOn('resume')) return start;
-  const sessions = (await sessionsFor(start)).filter(({ draft: choices }) => {
-    if (invocation.command === 'uninstall' && choices.intent !== 'uninstall') return false;
-    return (['context', 'namespace', 'release'] as const).every((name) => {
-      const named = invocation.fromEnvironment.has(name) ? undefined : flags.text(name);
-      return named === undefined || choices[name] === undefined || choices[name] === named;
-    });
-  });
-  const fromHere = sessions.find(({ folder }) => folder === context.workingDirectory);
-  const session = fromHere && !isScripted(start) ? fromHere : sessions[0];
-  if (!session) {
-    context.showOnStderr('There is no session to resume: starting over.\n');
+  if (!start.context.flags.isOn('resume')) return start;
+
+  const sessionFile = await findSessionFile(start);
+  if (!sessionFile) {
+    start.context.showOnStderr('There is no session to resume: starting over.\n');
     return start;
   }
-  const saved = session.draft;
-  const flagsNameStart = given.presets.length > 0 || given.files.length > 0 || given.resetValues;
-  const { presets, resetValues } = flagsNameStart ? given : saved;
-  // A path on this command line starts in the current folder, wherever the session continues.
-  const typedPath = (path: string) =>
-    otherFolder(start, session) ? resolve(context.workingDirectory, path) : path;
-  const choices: Choices = {
-    ...saved,
-    context: saved.context ?? given.context,
-    presets,
-    files: flagsNameStart ? given.files.map(typedPath) : saved.files,
-    pipeline: given.pipeline ? typedPath(given.pipeline) : (given.pipeline ?? saved.pipeline),
-    resetValues,
-    skips: { ...saved.skips, ...given.skips },
-  };
-  const { problems, ...read } = await readSavedFiles(start, session, choices);
+
+  const choices = choicesToResume(start, sessionFile);
+  const { files, pipeline, problems } = await readSavedFiles(start, sessionFile, choices);
   throwIfProblems(exitCodes.usage, problems);
-  return enterFolder(resumed(withFlagsOf(start, { ...start, choices, ...read }), session));
+
+  const state = withFlagsOf({ ...start, choices, files, pipeline }, start);
+  return enterFolder(withProgressOf(state, sessionFile));
 }
 
-/** Returns the session's folder if the wizard must move there. */
-const otherFolder = (start: Start, { folder }: SessionFile): string | undefined =>
+/** Lists the saved sessions that this start may resume. A script gets none that was set aside. */
+export async function sessionsFor(start: Start): Promise<readonly SessionFile[]> {
+  const sessionFiles = await readSessions(start.context);
+  return sessionFiles.filter(({ isSetAside }) => !isSetAside || !isScripted(start));
+}
+
+/** Finds the newest saved session that fits. On a terminal, one of the current folder wins. */
+async function findSessionFile(start: Start): Promise<SessionFile | undefined> {
+  const candidates = (await sessionsFor(start)).filter((file) => fitsCommandLine(start, file));
+  const localFile = candidates.find(({ folder }) => folder === start.context.workingDirectory);
+  return localFile && !isScripted(start) ? localFile : candidates[0];
+}
+
+/** Whether the saved choices fit the command, and the target that its flags name. */
+function fitsCommandLine({ context }: Start, { draft: savedChoices }: SessionFile): boolean {
+  const { flags, invocation } = context;
+  if (invocation.command === 'uninstall' && savedChoices.intent !== 'uninstall') return false;
+
+  return (['context', 'namespace', 'release'] as const).every((name) => {
+    const flagValue = invocation.fromEnvironment.has(name) ? undefined : flags.text(name);
+    const savedValue = savedChoices[name];
+    return flagValue === undefined || savedValue === undefined || savedValue === flagValue;
+  });
+}
+
+/** Returns the saved choices with the presets, files, pipeline and skips that the flags name. */
+function choicesToResume(start: Start, sessionFile: SessionFile): Choices {
+  const savedChoices = sessionFile.draft;
+  const { context, presets, files, resetValues, pipeline, skips } = start.choices;
+  const hasNewStartingPoint = presets.length > 0 || files.length > 0 || resetValues;
+  // A path on this command line starts in the current folder, wherever the session continues.
+  const locate = (path: string) =>
+    folderToEnter(start, sessionFile) ? resolve(start.context.workingDirectory, path) : path;
+
+  return {
+    ...savedChoices,
+    ...(hasNewStartingPoint && { presets, files: files.map(locate), resetValues }),
+    context: savedChoices.context ?? context,
+    pipeline: pipeline ? locate(pipeline) : (pipeline ?? savedChoices.pipeline),
+    skips: { ...savedChoices.skips, ...skips },
+  };
+}
+
+/** Returns the saved session's folder if the wizard must move there. */
+const folderToEnter = (start: Start, { folder }: SessionFile): string | undefined =>
   isScripted(start) || folder === start.context.workingDirectory ? undefined : folder;
 
-/** Reads the values files and the pipeline of the choices from the session's folder. */
-export async function readSavedFiles(start: Start, session: SessionFile, choices: Choices) {
-  const folder = otherFolder(start, session);
+/** Reads the values files and the pipeline of the choices from the saved session's folder. */
+export async function readSavedFiles(start: Start, sessionFile: SessionFile, choices: Choices) {
+  const folder = folderToEnter(start, sessionFile);
   const locate = (path: string) => (folder ? resolve(folder, path) : path);
-  const { files: found, problems } = await readFiles(start.context, choices.files.map(locate));
-  const files = Object.fromEntries(choices.files.map((path) => [path, found[locate(path)] ?? {}]));
-  const file = choices.pipeline && locate(choices.pipeline);
+
+  const { files: trees, problems } = await readFiles(start.context, choices.files.map(locate));
+  const files = Object.fromEntries(choices.files.map((path) => [path, trees[locate(path)] ?? {}]));
+
+  const pipelinePath = choices.pipeline && locate(choices.pipeline);
   // The pipeline of a flag may come from a pipe, which can be read only once.
-  const pipeline =
-    start.pipeline?.length && file === start.choices.pipeline
-      ? start.pipeline
-      : await readSavedPipeline(start.context, { ...choices, pipeline: file }, problems);
-  return { files, pipeline, problems };
+  if (start.pipeline?.length && pipelinePath === start.choices.pipeline)
+    return { files, pipeline: start.pipeline, problems };
+  const pipeline = await readSavedPipeline(start.context, pipelinePath);
+  return { files, pipeline: pipeline.layers, problems: [...problems, ...pipeline.problems] };
 }
 
-/** Puts the flags of this start on top of the saved answers, as the user's latest choices. */
-function withFlagsOf({ choices: flags, secrets }: Start, saved: Start): Start {
-  // A server has one address, so a typed one replaces the saved one in any of its forms.
-  const addressIds = serverNames
-    .map((server) => idsOf(decisionFor(findQuestion(`${server}-url`))))
-    .filter((ids) =>
-      ids.some((id) => id in secrets || ![undefined, '', 'false'].includes(flags.answers[id])),
-    );
-  const answered = Object.entries(flags.answers).reduce(
-    (state, [id, text]) => withAnswers(state, { [id]: text }),
-    withoutAnswers(saved, addressIds.flat()),
-  );
-  const { edits, typed } = answered.choices;
-  const all = (key: 'presets' | 'answers' | 'edits') => [
-    ...new Set([typed, flags.typed].flatMap((one) => one?.[key] ?? [])),
+/** Puts the answers and edits of this start's flags on top of the saved ones. */
+function withFlagsOf(savedState: Start, start: Start): Start {
+  const { choices: flagChoices, secrets } = start;
+  let state = withoutAnswers(savedState, replacedAddressIds(start));
+  for (const [id, text] of Object.entries(flagChoices.answers))
+    state = withAnswers(state, { [id]: text });
+
+  const edits = addEdits(state.choices.edits, flagChoices.edits);
+  const typed = mergeTyped(state.choices.typed, flagChoices.typed);
+  return withChoices({ ...state, secrets }, { edits, typed });
+}
+
+/**
+ * Lists all questions about each server that the flags name. A server has one address, so the new
+ * one replaces the saved one in any of its forms.
+ */
+function replacedAddressIds(start: Start): readonly string[] {
+  return serverNames.flatMap((server) => {
+    const ids = idsOf(decisionFor(findQuestion(`${server}-url`)));
+    return ids.some((id) => isAnswered(start, id)) ? ids : [];
+  });
+}
+
+/** Joins two records of which choices came from flags. */
+function mergeTyped(earlier: Choices['typed'], later: Choices['typed']): Choices['typed'] {
+  const union = <T>(first: readonly T[] = [], second: readonly T[] = []) => [
+    ...new Set([...first, ...second]),
   ];
-  return withChoices(
-    { ...answered, secrets },
-    {
-      edits: addEdits(edits, flags.edits),
-      typed: { presets: all('presets'), answers: all('answers'), edits: all('edits') },
-    },
-  );
-}
-
-export async function sessionsFor(start: Start): Promise<readonly SessionFile[]> {
-  const sessions = await readSessions(start.context);
-  return sessions.filter(({ isSetAside }) => !isSetAside || !isScripted(start));
-}
-
-export function resumed<State extends Start>(state: State, session: SessionFile): State {
-  const { presets, files, answers, typed } = state.choices;
-  const { isAtReview = false, skipsToReview = false } = isScripted(state) ? {} : session;
-  const hasBegun = isAtReview || Object.keys(answers).length > 0;
-  const isCustom = presets.length === 0 && files.length === 0 && hasBegun;
-  const unsaved = unsavedOf(state, session);
-  const savedIn = session.folder;
-  // As in the first start, the wizard does not ask what a flag has answered.
-  const byFlags = isScripted(state) ? [] : answeredBy(pick(answers, typed?.answers));
-  const given = { ...state.given, answers: [...state.given.answers, ...byFlags] };
   return {
-    ...state,
-    given,
-    isResumed: true,
-    isCustom,
-    isAtReview,
-    skipsToReview,
-    unsaved,
-    savedIn,
+    presets: union(earlier?.presets, later?.presets),
+    answers: union(earlier?.answers, later?.answers),
+    edits: union(earlier?.edits, later?.edits),
   };
 }
 
-/** A session of 0.8.0 or older dropped a URL with a password without a trace. */
-function unsavedOf(state: Start, { unsaved }: SessionFile): Start['unsaved'] {
-  if (unsaved) return unsaved;
+/** Marks a state as resumed, and restores how far the user had come. */
+export function withProgressOf<State extends Start>(state: State, sessionFile: SessionFile): State {
+  const { presets, files, answers, typed } = state.choices;
+  const { isAtReview = false, skipsToReview = false } = isScripted(state) ? {} : sessionFile;
+  const hasBegun = isAtReview || Object.keys(answers).length > 0;
+  // As in the first start, the wizard does not ask what a flag has answered.
+  const flagIds = isScripted(state) ? [] : answeredBy(pick(answers, typed?.answers));
+
+  return {
+    ...state,
+    given: { ...state.given, answers: [...state.given.answers, ...flagIds] },
+    isResumed: true,
+    isCustom: presets.length === 0 && files.length === 0 && hasBegun,
+    isAtReview,
+    skipsToReview,
+    unsaved: sessionFile.unsaved ?? inferUnsaved(state),
+    savedIn: sessionFile.folder,
+  };
+}
+
+/** Infers what a session of 0.8.0 or older left out: it silently dropped a URL with a password. */
+function inferUnsaved(state: Start): Start['unsaved'] {
   const chosen = currentValues(state);
   const server = serverOf(chosen.values.dispatch.backend);
   if (!server || !lacksAddress(server, chosen)) return undefined;
@@ -142,10 +169,11 @@ function unsavedOf(state: Start, { unsaved }: SessionFile): Start['unsaved'] {
 /** Whether the user has chosen anything, even if a session could not save it. */
 export function hasChoices({ choices, secrets, unsaved }: Start): boolean {
   const { urls = {}, answers = [], edits = [] } = unsaved ?? {};
-  const withPassword = [...Object.keys({ ...secrets, ...urls }), ...answers, ...edits];
-  return isAnyChosen(choices) || withPassword.length > 0;
+  const namesWithPassword = [...Object.keys({ ...secrets, ...urls }), ...answers, ...edits];
+  return isAnyChosen(choices) || namesWithPassword.length > 0;
 }
 
+/** Whether the choices hold a preset, a file, an answer, an edit or a pipeline. */
 export function isAnyChosen(choices: Choices): boolean {
   const { presets, files, answers, edits, pipeline } = choices;
   if (pipeline !== undefined) return true;

@@ -23,7 +23,7 @@ export function withoutLogin(server: ServerName, text: string): UnsavedUrl {
   };
 }
 
-const isAnswered = ({ choices, secrets }: Answered, id: string): boolean =>
+export const isAnswered = ({ choices, secrets }: Answered, id: string): boolean =>
   id in secrets || ![undefined, '', 'false'].includes(choices.answers[id]);
 
 /** Returns what the session kept of a server's URL, until the user says again where the server is. */

@@ -73,42 +73,46 @@ const hasPresetBackend = (state: WizardState) =>
 type TopicStop = Stop & { readonly isRequired?: boolean };
 
 function stopsOf(topic: Topic, start: WizardState): readonly TopicStop[] {
-  const isGiven = (id: string) => start.given.answers.includes(id);
-  const [mainId = ''] = topic.ids;
   if (topic.isList)
     return [
       {
-        isAsked: (state) => isWalking(state) && !topic.ids.every(isGiven),
-        isBehind: wasPassed(start, mainId),
+        isAsked: (state) =>
+          isWalking(state) && !topic.ids.every((id) => start.given.answers.includes(id)),
+        isBehind: wasPassed(start, topic.ids[0] ?? ''),
         ask: askObservability,
       },
     ];
-  return topic.ids.map((id) => {
-    const decision = decisionFor(findQuestion(id));
-    const { server, section } = decision;
-    const isLacking = (state: WizardState) =>
-      server !== undefined &&
-      (lacksAddress(server, currentValues(state)) || serverToAsk(state) === server);
-    return {
-      isAsked: (state) => {
-        // Skipping to the review must not skip the question about an open API.
-        if (id === keyQuestion.id && lacksProtection(state)) return true;
-        if (!server && !isWalking(state)) return false;
-        if (!isOpen(state, decision)) return false;
-        if (isLacking(state)) return true;
-        if (state.skipsToReview || idsOf(decision).some(isGiven)) return false;
-        // No option stands for both an Ingress and a Gateway, so any answer would drop a flag.
-        if (id === 'expose' && ['ingress-host', 'gateway'].every(isGiven)) return isScripted(state);
-        if (id === mainId) return topic.decided?.(currentValues(state).values) === undefined;
-        return section === 'storage' || isWorthAsking(state, decision);
-      },
-      // A session saves no passwords, so the wizard asks again for an address that had a password.
-      isBehind: server ? start.isResumed === true && !isLacking(start) : wasPassed(start, id),
-      isSettled: (state) => id === 'backend' && hasPresetBackend(state),
-      isRequired: server !== undefined || id === keyQuestion.id,
-      ask: (state) => askDecision(state, decision),
-    };
-  });
+  return topic.ids.map((id) => questionStop(id, topic, start));
+}
+
+/** Returns the stop for one question of a topic. */
+function questionStop(id: string, topic: Topic, start: WizardState): TopicStop {
+  const isGiven = (otherId: string) => start.given.answers.includes(otherId);
+  const decision = decisionFor(findQuestion(id));
+  const { server, section } = decision;
+  const isLacking = (state: WizardState) =>
+    server !== undefined &&
+    (lacksAddress(server, currentValues(state)) || serverToAsk(state) === server);
+
+  return {
+    isAsked: (state) => {
+      // Skipping to the review must not skip the question about an open API.
+      if (id === keyQuestion.id && lacksProtection(state)) return true;
+      if (!server && !isWalking(state)) return false;
+      if (!isOpen(state, decision)) return false;
+      if (isLacking(state)) return true;
+      if (state.skipsToReview || idsOf(decision).some(isGiven)) return false;
+      // No option stands for both an Ingress and a Gateway, so any answer would drop a flag.
+      if (id === 'expose' && ['ingress-host', 'gateway'].every(isGiven)) return isScripted(state);
+      if (id === topic.ids[0]) return topic.decided?.(currentValues(state).values) === undefined;
+      return section === 'storage' || isWorthAsking(state, decision);
+    },
+    // A session saves no passwords, so the wizard asks again for an address that had a password.
+    isBehind: server ? start.isResumed === true && !isLacking(start) : wasPassed(start, id),
+    isSettled: (state) => id === 'backend' && hasPresetBackend(state),
+    isRequired: server !== undefined || id === keyQuestion.id,
+    ask: (state) => askDecision(state, decision),
+  };
 }
 
 /** Whether the user had already passed this question when the resumed session was saved. */

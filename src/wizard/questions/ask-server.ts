@@ -11,7 +11,8 @@ import {
   withAnswers,
   withoutAnswers,
 } from '../state.ts';
-import { takeOrAsk } from '../ui.ts';
+import { type Option, takeOrAsk } from '../ui.ts';
+import type { ChosenValues } from '../values-of.ts';
 import { askOption } from './ask-option.ts';
 import { askPassword, askUnsaved, askWhetherPassword } from './ask-password.ts';
 import { askText, withText } from './ask-text.ts';
@@ -19,6 +20,7 @@ import { decisionOn, findQuestion, lacksAddress } from './path.ts';
 
 /** The ways to name a server. Each has a question of its own, such as `redis-url`. */
 const sources = ['bundled', 'secret', 'url'] as const;
+type Source = (typeof sources)[number];
 
 /** Without a cluster, a password has nowhere to go. A script still sends its line for it. */
 const takesPassword = (state: WizardState) => state.cluster !== undefined || isScripted(state);
@@ -36,18 +38,12 @@ export async function askServer(
   const unsaved = isScripted(state) ? undefined : missingUrl(state, server);
   const completed = unsaved && (await askUnsaved(state, server, unsaved));
   if (completed) return completed;
+
   const chosen = currentValues(state);
-  const current =
-    unsaved || lacksAddress(server, chosen)
-      ? undefined
-      : sources.find(
-          (source) =>
-            !['', 'false'].includes(findQuestion(`${server}-${source}`).read(chosen.values) ?? ''),
-        );
-  const hintOf = (source: string, hint: string) =>
-    source === current ? answerOf(findQuestion(`${server}-${source}`), chosen.values) : hint;
+  const current = unsaved ? undefined : sourceOf(server, chosen);
   let selected: string | undefined = unsaved ? 'url' : current;
   await refreshFacts(state, ['knownServices']);
+
   for (;;) {
     const hosts = cluster ? await findServerHosts(cluster.reads, server, choices.namespace) : [];
     const reply = await ui.choose({
@@ -55,36 +51,7 @@ export async function askServer(
       lines: unsaved ? [{ text: describeUnsavedUrl(server, unsaved) }] : [],
       options: [
         ...hosts.map((host) => ({ value: host, label: host, hint: 'found in this cluster' })),
-        {
-          value: 'bundled',
-          label: 'Run one for me',
-          hint: bundledLimit(server) ?? 'for evaluation: one pod, no volume',
-          stays: true,
-        },
-        {
-          value: 'host',
-          label: 'Type its host…',
-          hint: takesPassword(state)
-            ? 'then its password, if it has one'
-            : 'or say that it needs a password',
-          isField: true,
-        },
-        {
-          value: 'url',
-          label: 'Type its URL…',
-          hint: hintOf(
-            'url',
-            takesPassword(state) ? 'a password goes into a Secret' : 'if it has no password',
-          ),
-          isField: true,
-          isSecret: true,
-        },
-        {
-          value: 'secret',
-          label: 'Use a Secret…',
-          hint: hintOf('secret', 'one that holds the URL'),
-          isField: true,
-        },
+        ...sourceOptions(state, server, chosen, current),
       ],
       selected,
       actions: cluster ? [checkAgainKey] : [],
@@ -95,6 +62,7 @@ export async function askServer(
       await checkAgain(state);
       continue;
     }
+
     const { typed } = reply;
     if (reply.skipsToReview && selected === current && typed === undefined) return state;
     // Text that is typed on the list lands in the host's field, even if it is a whole URL.
@@ -102,6 +70,59 @@ export async function askServer(
     const answered = await askSource(state, server, selected, typed);
     if (answered) return answered;
   }
+}
+
+/** Returns the way in which the values name the server, if they do. */
+function sourceOf(server: ServerName, chosen: ChosenValues): Source | undefined {
+  if (lacksAddress(server, chosen)) return undefined;
+  return sources.find(
+    (source) =>
+      !['', 'false'].includes(findQuestion(`${server}-${source}`).read(chosen.values) ?? ''),
+  );
+}
+
+/** Lists the ways to name a server. A current URL or Secret replaces the hint of its option. */
+function sourceOptions(
+  state: WizardState,
+  server: ServerName,
+  chosen: ChosenValues,
+  current: Source | undefined,
+): readonly Option[] {
+  const hintOf = (source: Source, hint: string) =>
+    source === current ? answerOf(findQuestion(`${server}-${source}`), chosen.values) : hint;
+
+  return [
+    {
+      value: 'bundled',
+      label: 'Run one for me',
+      hint: bundledLimit(server) ?? 'for evaluation: one pod, no volume',
+      stays: true,
+    },
+    {
+      value: 'host',
+      label: 'Type its host…',
+      hint: takesPassword(state)
+        ? 'then its password, if it has one'
+        : 'or say that it needs a password',
+      isField: true,
+    },
+    {
+      value: 'url',
+      label: 'Type its URL…',
+      hint: hintOf(
+        'url',
+        takesPassword(state) ? 'a password goes into a Secret' : 'if it has no password',
+      ),
+      isField: true,
+      isSecret: true,
+    },
+    {
+      value: 'secret',
+      label: 'Use a Secret…',
+      hint: hintOf('secret', 'one that holds the URL'),
+      isField: true,
+    },
+  ];
 }
 
 /**

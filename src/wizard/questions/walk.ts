@@ -32,40 +32,58 @@ export async function walk<T>(
   stops: readonly Stop[],
   finish: (state: WizardState) => Promise<Arrival<T>>,
 ): Promise<T | undefined> {
-  const asked: Stop[] = [];
+  const passedStops: Stop[] = [];
   let state = start;
   let ahead = stops;
   let isResuming = true;
   let previous: Stop | undefined;
+
   for (;;) {
     const [stop, ...laterStops] = ahead;
-    // Esc also leads to the screens that the user answered before skipping to the review.
-    const unskipped = isResuming && stop?.isBehind ? { ...state, skipsToReview: false } : state;
-    if (stop && !(await stop.isAsked(unskipped))) {
+    if (stop && !(await isOnPath(stop, state, isResuming))) {
       state = (await stop.skip?.(state)) ?? state;
       ahead = laterStops;
       continue;
     }
+
     const isSettled = stop !== previous && stop?.isSettled?.(state) === true;
     isResuming &&= isSettled || stop?.isBehind === true;
     const answered = stop && (isResuming || isSettled ? state : await stop.ask(state));
     if (stop && answered) {
-      asked.push(stop);
+      passedStops.push(stop);
       ahead = laterStops;
       state = answered;
       if (!isResuming) await state.remember?.(state);
       continue;
     }
+
     if (!stop) {
       const arrival = await finish(state);
       if ('end' in arrival) return arrival.end;
       state = arrival.back;
     }
+
     state = { ...state, skipsToReview: false };
-    // An edit on the review may have made an earlier screen unnecessary, so Esc skips that screen.
-    previous = asked.pop();
-    while (previous && !(await previous.isAsked(state))) previous = asked.pop();
+    const index = await findLastAsked(passedStops, state);
+    previous = passedStops[index];
     if (!previous) return undefined;
+    passedStops.splice(index);
     ahead = stops.slice(stops.indexOf(previous));
   }
+}
+
+/** Whether the walk asks the stop, or passes it so that Esc can return to it. */
+function isOnPath(stop: Stop, state: WizardState, isResuming: boolean): boolean | Promise<boolean> {
+  // Esc also leads to the screens that the user answered before skipping to the review.
+  return stop.isAsked(isResuming && stop.isBehind ? { ...state, skipsToReview: false } : state);
+}
+
+/**
+ * Returns the index of the stop that Esc leads to, or -1. An edit on the review may have made an
+ * earlier screen unnecessary, so Esc skips that screen.
+ */
+async function findLastAsked(stops: readonly Stop[], state: WizardState): Promise<number> {
+  for (const stop of stops.toReversed())
+    if (await stop.isAsked(state)) return stops.lastIndexOf(stop);
+  return -1;
 }

@@ -1,7 +1,9 @@
 // Ends a change before its last step: undoes what can be undone, and reports the release's state.
 
+import type { ServerName } from '../base/backends.ts';
 import { environmentVariable } from '../base/environment-variable.ts';
 import type { Problem } from '../base/errors.ts';
+import type { QuestionId } from '../base/question-id.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import type { HelmFailure, ReleaseHistory } from '../cluster/types.ts';
 import type { Diagnosis, ReleaseEvent } from '../release/events.ts';
@@ -248,7 +250,9 @@ function describeRevision({ deps, change: { target, live } }: Attempt): string {
 /** The values file holds only the name of the removed Secret, so the user must give its content again. */
 function askForInputAgain({ pending: { backend } }: PlannedSecret): string {
   if (backend === 'pipeline') return 'The pipeline is not in it: pass --pipeline FILE again.';
-  return `The URL of ${backend} with its password is not in it: set ${environmentVariable({ name: `${backend}-url` })} again.`;
+  // The API key is generated, so the user never gives it.
+  const name: QuestionId = `${backend as ServerName}-url`;
+  return `The URL of ${backend} with its password is not in it: set ${environmentVariable({ name })} again.`;
 }
 
 function describeSecrets({ removed, used, reserved, left }: SecretFates): string[] {

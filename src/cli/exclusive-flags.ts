@@ -1,22 +1,23 @@
 import { serverNames, servers } from '../base/backends.ts';
 import { environmentVariable } from '../base/environment-variable.ts';
 import type { Problem } from '../base/errors.ts';
+import type { QuestionId } from '../base/question-id.ts';
 import { namesVersion } from '../questions/image.ts';
 
 /** Two flags that exclude each other: with both, one would have no effect. */
 interface Exclusion {
-  readonly flag: string;
+  readonly flag: QuestionId | 'reset-values' | 'no-pipeline' | 'resume' | 'delete-data';
   /** The only value that excludes the other flag; by default any but an empty one. */
   readonly value?: string;
   /** The kind of value that excludes it, such as `with a version`. */
   readonly only?: { readonly text: string; readonly holds: (value: string) => boolean };
-  readonly other: string;
+  readonly other: QuestionId | 'reuse-values' | 'pipeline' | 'fresh' | 'keep-data';
   /** Refused even if one is a variable. Otherwise the typed flag wins. */
   readonly always?: true;
 }
 
 export const exclusions: readonly Exclusion[] = [
-  ...serverNames.map((name) => ({ flag: `${name}-secret`, other: `${name}-url` })),
+  ...serverNames.map((name): Exclusion => ({ flag: `${name}-secret`, other: `${name}-url` })),
   { flag: 'expose', value: 'none', other: 'ingress-host' },
   { flag: 'expose', value: 'none', other: 'gateway' },
   { flag: 'image', only: { text: 'with a version', holds: namesVersion }, other: 'xerv-version' },
@@ -27,15 +28,24 @@ export const exclusions: readonly Exclusion[] = [
   { flag: 'delete-data', other: 'keep-data', always: true },
 ];
 
+interface Contradiction {
+  readonly flag: QuestionId;
+  readonly answer: string;
+  readonly other: QuestionId;
+  readonly why: string;
+}
+
 /** Answers that rule out another flag, with the reason. */
-export const contradictions = [
+export const contradictions: readonly Contradiction[] = [
   ...serverNames.flatMap((server) =>
-    [`${server}-url`, `${server}-secret`].map((other) => ({
-      flag: `${server}-bundled`,
-      answer: 'true',
-      other,
-      why: `runs a new ${servers[server].product}, but --${other} names yours`,
-    })),
+    ([`${server}-url`, `${server}-secret`] as const).map(
+      (other): Contradiction => ({
+        flag: `${server}-bundled`,
+        answer: 'true',
+        other,
+        why: `runs a new ${servers[server].product}, but --${other} names yours`,
+      }),
+    ),
   ),
   {
     flag: 'require-api-key',

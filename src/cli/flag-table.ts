@@ -1,4 +1,4 @@
-import type { ServerName } from '../base/backends.ts';
+import type { QuestionId } from '../base/question-id.ts';
 import { questions } from '../questions/catalogue.ts';
 import { type Question, sections, yesNo } from '../questions/question.ts';
 import type { FlagGroup } from './command-table.ts';
@@ -24,7 +24,7 @@ export const flagTable: readonly Flag[] = [
   ...targetFlags.filter(isRendered).map((flag) => ({ ...flag, group: 'render' }) as const),
   ...readingFlags,
   ...screenFlags,
-  ...questions.map(questionFlag),
+  ...questions.map(toFlag),
 ];
 
 type FixedFlags =
@@ -36,7 +36,7 @@ type FixedFlags =
   | typeof screenFlags;
 
 /** The flags that code reads by name. */
-export type FlagName = FixedFlags[number]['name'] | `${ServerName}-${'url' | 'secret' | 'bundled'}`;
+export type FlagName = FixedFlags[number]['name'] | QuestionId;
 
 /** The only file flag of commands that take no values. */
 function isFile({ name }: Flag): boolean {
@@ -53,7 +53,7 @@ function isRendered({ name }: Flag): boolean {
   return name === 'namespace' || name === 'release';
 }
 
-function questionFlag({ flag, section, placeholder, choices, help }: Question): Flag {
+function toFlag({ flag, section, placeholder, choices, help }: Question): Flag {
   const parts = { name: flag, group: 'questions', heading: sections[section], help } as const;
   if (choices === yesNo) return { ...parts, kind: 'boolean', hasOpposite: true };
   return { ...parts, kind: 'text', placeholder, ...(choices && { choices }) };

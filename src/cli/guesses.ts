@@ -1,3 +1,4 @@
+import { questionFlag } from '../base/question-id.ts';
 import type { Flag } from './flag.ts';
 import type { Operands } from './helm/operands.ts';
 
@@ -25,7 +26,8 @@ export function findGuesses(
       meant: `${flag}=${value}`,
       message: `The ${what} ${value} needs ${flag} before it.`,
     });
-    if (/^v?\d+(?:\.\d+){1,2}(?:-[\w.-]+)?$/.test(value)) return needs('--xerv-version', 'version');
+    if (/^v?\d+(?:\.\d+){1,2}(?:-[\w.-]+)?$/.test(value))
+      return needs(questionFlag('xerv-version'), 'version');
     return word !== release && isPreset(value) ? needs('--preset', 'preset') : [];
   });
 }

@@ -1,4 +1,5 @@
 import type { Problem } from '../base/errors.ts';
+import type { QuestionId } from '../base/question-id.ts';
 import { cmd } from '../shell/command.ts';
 import type { Flag } from './flag.ts';
 import type { Word } from './tokens.ts';
@@ -16,7 +17,7 @@ export interface ReceivedArguments {
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** npm has flags of the same name, whose values may come from an .npmrc. */
-const sharedWithNpm = new Set(['yes', 'cpu']);
+const sharedWithNpm = new Set(['yes', 'cpu' satisfies QuestionId]);
 
 /**
  * Short flags that npm also has, with the npm setting that each one changes: npm reads -n as

@@ -1,5 +1,6 @@
 import { DeployError } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
+import { questionFlag } from '../base/question-id.ts';
 import { throwIfProblems } from '../base/refuse.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import { optional } from '../cluster/api/api-result.ts';
@@ -81,7 +82,9 @@ async function findSource(reader: Reader, signal: AbortSignal) {
   if (source) return { source, pods };
   throw new DeployError(exitCodes.notReady, {
     message: `Release ${target.release} has no API key: its API asks for none.`,
-    next: adviceFor(found)(`To require one: ${ownCommand(target, 'upgrade', '--require-api-key')}`),
+    next: adviceFor(found)(
+      `To require one: ${ownCommand(target, 'upgrade', questionFlag('require-api-key'))}`,
+    ),
   });
 }
 

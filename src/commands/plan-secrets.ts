@@ -2,6 +2,7 @@ import { hasSameContent } from '../apply/secrets.ts';
 import { environmentVariable } from '../base/environment-variable.ts';
 import type { Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
+import type { QuestionId } from '../base/question-id.ts';
 import { throwIfProblems } from '../base/refuse.ts';
 import { maskUrl } from '../base/url-credentials.ts';
 import { paths } from '../cluster/api/paths.ts';
@@ -81,7 +82,7 @@ function findUrl(
   { backend, url }: SavedSecret,
   live: Tree,
 ): string | undefined {
-  const flag = `${backend}-url`;
+  const flag = `${backend}-url` satisfies QuestionId;
   const given = invocation.fromEnvironment.has(flag) ? flags.text(flag)?.trim() : undefined;
   const running = getNode(live, connectionPaths(backend).url);
   return [given, typeof running === 'string' ? running.trim() : undefined]
@@ -90,7 +91,7 @@ function findUrl(
 }
 
 function missing({ backend, name, url }: SavedSecret): Problem {
-  const variable = environmentVariable({ name: `${backend}-url` });
+  const variable = environmentVariable({ name: `${backend}-url` satisfies QuestionId });
   return {
     message: `The plan creates Secret ${name} with the ${backend} URL ${url}, and a plan file holds no passwords.`,
     next: `Give the URL again in the environment variable ${variable}.`,

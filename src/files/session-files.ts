@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import * as z from 'zod/mini';
+import type { QuestionId } from '../base/question-id.ts';
 import { stateDirectory } from './state-directory.ts';
 import { type WriteOptions, writeFileAtomically } from './write-file.ts';
 
@@ -18,6 +19,8 @@ const lifetimeMilliseconds = 30 * 24 * 60 * 60 * 1000;
 
 const texts = z.record(z.string(), z.string());
 const names = z.readonly(z.array(z.string()));
+/** Any text passes, so that an id of another version does not make the session unreadable. */
+const questionIds = z.readonly(z.array(z.custom<QuestionId>((id) => typeof id === 'string')));
 
 const unsavedUrl = z.object({
   /** The scheme and the address, if they are known. */
@@ -26,7 +29,11 @@ const unsavedUrl = z.object({
   lacks: z.enum(['password', 'login', 'url']),
 });
 /** What held a password: URLs by server, the ids of other answers, and the paths of edits. */
-const unsaved = z.object({ urls: z.record(z.string(), unsavedUrl), answers: names, edits: names });
+const unsaved = z.object({
+  urls: z.record(z.string(), unsavedUrl),
+  answers: questionIds,
+  edits: names,
+});
 
 export type UnsavedUrl = z.infer<typeof unsavedUrl>;
 export type Unsaved = z.infer<typeof unsaved>;
@@ -49,9 +56,9 @@ const fileSchema = z.object({
       pipeline: z.optional(z.union([z.string(), z.literal(false)])),
       resetValues: z.boolean(),
       answers: texts,
-      fixed: z.optional(names),
+      fixed: z.optional(questionIds),
       edits: texts,
-      typed: z.optional(z.object({ presets: names, answers: names, edits: names })),
+      typed: z.optional(z.object({ presets: names, answers: questionIds, edits: names })),
       skips: texts,
     }),
     /** The working directory. Sessions of 0.8.0 and older lack it, and `unsaved` too. */

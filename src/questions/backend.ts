@@ -36,7 +36,7 @@ export const backendQuestions: readonly Question[] = [
       },
     ],
     followedBy: [
-      ...serverNames.map((name) => `${name}-url`),
+      ...serverNames.map((name) => `${name}-url` as const),
       'replicas',
       'storage-class',
       'storage-size',

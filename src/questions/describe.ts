@@ -1,4 +1,5 @@
 import { serverOf } from '../base/backends.ts';
+import type { ByQuestion, QuestionId } from '../base/question-id.ts';
 import { maskValue } from '../base/suspected-passwords.ts';
 import { pipelineSecretPath } from '../values/pipeline.ts';
 import { scalerOf } from '../values/scale.ts';
@@ -25,7 +26,7 @@ export function describeChoices(values: Values): readonly SectionSummary[] {
 }
 
 /** Metrics are on by default, and the walk does not ask for them. So a summary names only their absence. */
-const metricsText = ({ metrics }: Values) => ({
+const metricsText = ({ metrics }: Values): ByQuestion<string | undefined> => ({
   metrics: metrics.enabled ? undefined : 'no metrics',
 });
 
@@ -34,14 +35,14 @@ function hostText({ dispatch }: Values): Settings['texts'] {
   const server = serverOf(dispatch.backend);
   if (!server || dispatch[server].existingSecret) return {};
   const address = addressOf(server, encodeCredentials(dispatch[server].url));
-  return address ? { [`${server}-url`]: address } : {};
+  return address ? { [`${server}-url` satisfies QuestionId]: address } : {};
 }
 
 /** The choices of a release. */
 export interface Settings {
   readonly values: Values;
   /** By question, texts that replace what the values say; undefined leaves the answer out. */
-  readonly texts?: Readonly<Record<string, string | undefined>>;
+  readonly texts?: ByQuestion<string | undefined>;
 }
 
 /** A setting that a change alters, such as `Volumes  50Gi → 80Gi`. */
@@ -54,7 +55,7 @@ export interface ChangedRow {
   /** Empty if choices only leave those that stay. */
   readonly after: string;
   /** The ids of the questions whose answers differ. */
-  readonly ids?: readonly string[];
+  readonly ids?: readonly QuestionId[];
   /** The new number of replicas, unless an autoscaler decides it. */
   readonly replicas?: number | undefined;
   /** Set if the row shows a size to which the volumes grow. */
@@ -124,7 +125,7 @@ export function changedRows(before: Settings, after: Settings): readonly Changed
     const isInTopic = (question: Question) => has(question) && !isOwnRow(question);
     const was = answersOf(before, isInTopic);
     const now = answersOf(after, isInTopic);
-    const differing = (answers: Answers, others: Answers, { values }: Settings) =>
+    const differing = (answers: AnswerTexts, others: AnswerTexts, { values }: Settings) =>
       answers.size === 0
         ? (off?.(values) ?? 'none')
         : join(new Map([...answers].filter(([id, text]) => others.get(id) !== text)));
@@ -136,7 +137,7 @@ export function changedRows(before: Settings, after: Settings): readonly Changed
   return [...topicRows, ...keyRows].filter((row) => row.before !== row.after);
 }
 
-const keySource = 'api-key-secret';
+const keySource: QuestionId = 'api-key-secret';
 
 /** Where the API key comes from, if both sides require one. */
 function keySourceRows(...sides: readonly [Settings, Settings]): readonly ChangedRow[] {
@@ -191,9 +192,9 @@ function summarised(values: Values): readonly Question[] {
 }
 
 /** The texts of the choices that are on, by question. */
-type Answers = ReadonlyMap<string, string>;
+type AnswerTexts = ReadonlyMap<QuestionId, string>;
 
-function answersOf(settings: Settings, has: Row['has']): Answers {
+function answersOf(settings: Settings, has: Row['has']): AnswerTexts {
   return new Map(
     summarised(settings.values)
       .filter(has)
@@ -212,7 +213,7 @@ function textOf(question: Question, { values, texts = {} }: Settings): string | 
 
 export const markNoEffect = (text: string): string => `${text} (no effect)`;
 
-const join = (answers: Answers) => [...answers.values()].join(', ');
+const join = (answers: AnswerTexts) => [...answers.values()].join(', ');
 
 /** Undefined if the choice is off, or cannot be described. */
 function summaryOf(question: Question, values: Values): string | undefined {

@@ -1,5 +1,7 @@
+import type { Answers } from '../base/question-id.ts';
+
 /** What a typed answer looks like, by question. The wizard shows it below the field. */
-export const examples: Readonly<Record<string, string>> = {
+export const examples: Answers = {
   replicas: '3',
   'storage-class': 'fast-ssd',
   'storage-size': '50Gi',

@@ -1,4 +1,5 @@
 import { bundledServerVersion } from '../base/bundled-chart.ts';
+import type { Answers } from '../base/question-id.ts';
 import { mirroredImage } from '../values/global.ts';
 import { isBareVersion, isImageName, isTag, joinImage, splitImage } from '../values/image-name.ts';
 import { textQuestion } from './kinds.ts';
@@ -23,8 +24,6 @@ export function namesVersion(answer: string): boolean {
   return isOnlyVersion(answer) || splitImage(answer).repository !== answer;
 }
 
-type Answers = Readonly<Record<string, string>>;
-
 /** Adds later answers. The last version counts, and one that comes alone keeps an earlier repository. */
 export function addAnswers(earlier: Answers, later: Answers): Answers {
   const { image, 'xerv-version': _, ...others } = { ...earlier, ...later };
@@ -33,7 +32,11 @@ export function addAnswers(earlier: Answers, later: Answers): Answers {
   const tag = isBare ? later.image : later['xerv-version'];
   if (tag === undefined) return { ...earlier, ...later };
   const kept = earlier.image && !isOnlyVersion(earlier.image) && splitImage(earlier.image);
-  return { ...others, ...(kept && { image: kept.repository }), 'xerv-version': tag };
+  return {
+    ...others,
+    ...(kept && ({ image: kept.repository } satisfies Answers)),
+    'xerv-version': tag,
+  };
 }
 
 export const imageQuestions: readonly Question[] = [

@@ -6,6 +6,7 @@ import { knownFact, plainOption, words } from './options.ts';
 import { parseList, parseName } from './parse.ts';
 import {
   accept,
+  type Need,
   onlyFor,
   type Purpose,
   type Question,
@@ -28,7 +29,7 @@ const forMetrics = onlyFor({
 });
 
 /** Objects of the Prometheus Operator, which the chart creates only with metrics. */
-const operatorObjects = (name: string, flags: string, isOn: Purpose['holds']): Purpose => ({
+const operatorObjects = (name: string, flags: Need, isOn: Purpose['holds']): Purpose => ({
   name,
   holds: (values) => values.metrics.enabled && isOn(values),
   needs: (values) => [!values.metrics.enabled && '--metrics', !isOn(values) && flags],

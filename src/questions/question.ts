@@ -1,4 +1,5 @@
 import type { Problem } from '../base/errors.ts';
+import type { QuestionFlag, QuestionId } from '../base/question-id.ts';
 import type { ClusterFacts, FactName } from '../facts/facts.ts';
 import type { Values } from '../values/schema/index.ts';
 import type { Path, Tree } from '../values/tree.ts';
@@ -44,13 +45,16 @@ export interface QuestionOption {
   readonly saysDefault?: true;
 }
 
+/** What an answer needs: a flag, with its value if it takes one, or a value that must be empty. */
+export type Need = QuestionFlag | `${QuestionFlag | '--set'} ${string}` | `an empty ${string}`;
+
 /** The feature that an answer configures. Without that feature, the chart ignores the answer. */
 export interface Purpose {
   /** Completes "--api-clients is for …". */
   readonly name: string;
   readonly holds: (values: Values) => boolean;
   /** What would make the answer count. Each entry completes "It needs …". */
-  readonly needs: (values: Values) => readonly (string | false)[];
+  readonly needs: (values: Values) => readonly (Need | false)[];
   /** The check that may already say so. */
   readonly check?: string;
 }
@@ -63,7 +67,7 @@ export const onlyFor = (purpose: Purpose) => ({ purpose, when: purpose.holds });
  * them. Without a terminal, a flag gives the same answer.
  */
 export interface Question {
-  readonly id: string;
+  readonly id: QuestionId;
   readonly section: Section;
   /** A sentence that ends with a question mark. */
   readonly title: string;
@@ -76,7 +80,7 @@ export interface Question {
   readonly short?: string | ((answer: string, values: Values) => string);
   /** Its text in the review if the values hold something that no answer stands for. */
   readonly otherwise?: (values: Values) => string | undefined;
-  readonly flag: string;
+  readonly flag: QuestionId;
   readonly placeholder: string;
   /** Whether the answer holds several items, separated by commas. */
   readonly isList?: true;
@@ -99,7 +103,7 @@ export interface Question {
   /** For an answer that writes several values: the purpose of each, by the first key of its path. */
   readonly valuePurposes?: Readonly<Record<string, Purpose>>;
   /** The question that sets the same for another purpose, and a name for that purpose. */
-  readonly counterpart?: { readonly id: string; readonly name: string };
+  readonly counterpart?: { readonly id: QuestionId; readonly name: string };
   /** An answer that turns the feature off, besides `false`, `none` and the empty one. */
   readonly off?: string;
   /** Not asked in the wizard's normal flow; available as a flag and in the advanced view. */
@@ -109,7 +113,7 @@ export interface Question {
   /** What an empty answer to a question without options means: `any host name`. */
   readonly ifEmpty?: string;
   /** Questions that its answer can raise. They come next where `when` holds. */
-  readonly followedBy?: readonly string[];
+  readonly followedBy?: readonly QuestionId[];
   /** The options on this cluster. */
   readonly options?: (context: QuestionContext) => readonly QuestionOption[];
   /**
@@ -128,7 +132,7 @@ export interface Question {
   readonly suggest?: (context: SuggestionContext) => string | undefined;
   /** The answer that follows when the user changes the question `by` and leaves this one open. */
   readonly implied?: {
-    readonly by: string;
+    readonly by: QuestionId;
     readonly answer: (values: Values, given: Tree) => string | undefined;
   };
   /** The path of a switch that cannot stay on with this answer. The wizard turns it off. */

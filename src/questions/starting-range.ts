@@ -1,3 +1,4 @@
+import { type QuestionFlag, questionFlag } from '../base/question-id.ts';
 import { chartDefaults, typedValues } from '../values/chart-values.ts';
 import { type Layers, userValues } from '../values/layers.ts';
 import { coalesce } from '../values/merge.ts';
@@ -32,7 +33,7 @@ export function startingMaximum(values: Values, given: Tree): string | undefined
  * @param layers all of them, with the live values and `--set`
  */
 export function withStartingRange(layers: Layers): Layers {
-  const has = (flag: string) =>
+  const has = (flag: QuestionFlag) =>
     layers.some(({ origin }) => origin.kind === 'flag' && origin.flag === flag);
   if (!has('--replicas') || !has('--autoscaling')) return layers;
   return withBound(withBound(layers, 'minimum'), 'maximum');
@@ -44,6 +45,6 @@ function withBound(layers: Layers, bound: 'minimum' | 'maximum'): Layers {
   const find = bound === 'minimum' ? startingMinimum : startingMaximum;
   const count = scalerOf(values) && find(values, given);
   if (count === undefined) return layers;
-  const origin = { kind: 'flag', flag: '--replicas' } as const;
+  const origin = { kind: 'flag', flag: questionFlag('replicas') } as const;
   return [...layers, { origin, values: setNode({}, pathsOf(values)[bound], Number(count)) }];
 }

@@ -1,6 +1,7 @@
 import { serverNames } from '../base/backends.ts';
 import { environmentVariable } from '../base/environment-variable.ts';
 import type { Problem } from '../base/errors.ts';
+import { type QuestionId, questionFlag } from '../base/question-id.ts';
 import {
   hasSuspectedForm,
   isSuspectedArgument,
@@ -129,9 +130,9 @@ export function findPasswordsInSets(
 
 function passwordInArgument(flag: string): Problem {
   const variables = serverNames
-    .map((name) => environmentVariable({ name: `${name}-url` }))
+    .map((name) => environmentVariable({ name: `${name}-url` satisfies QuestionId }))
     .join(' or ');
-  const flags = serverNames.map((name) => `--${name}-secret`).join(' or ');
+  const flags = serverNames.map((name) => questionFlag(`${name}-secret`)).join(' or ');
   return {
     message: 'The arguments hold a URL with a password.',
     why: 'Other users of this machine can read them, and the shell keeps them in its history.',

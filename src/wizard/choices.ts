@@ -1,3 +1,5 @@
+import { type Answers, idsIn, type QuestionId } from '../base/question-id.ts';
+
 /** What the user wants to happen. `change` is an upgrade of an installed release. */
 export type Intent = 'install' | 'change' | 'uninstall';
 
@@ -21,9 +23,9 @@ export interface Choices {
   /** Whether a change ignores the release's current values. */
   readonly resetValues: boolean;
   /** The answers by question id, written as for their flags. `valuesOf` leaves out the void ones. */
-  readonly answers: Readonly<Record<string, string>>;
+  readonly answers: Answers;
   /** The ids of the answers that the fix of a check has given, or Tab for a skipped question. */
-  readonly fixed?: readonly string[] | undefined;
+  readonly fixed?: readonly QuestionId[] | undefined;
   /** Single values as JSON text by path, such as the fixes of checks. They override the answers. */
   readonly edits: Readonly<Record<string, string>>;
   /** The choices that came from flags and variables. Sessions of 0.8.0 and older lack this. */
@@ -35,7 +37,7 @@ export interface Choices {
 interface Typed {
   readonly presets: readonly string[];
   /** Question ids. As in a command, these answers count even where the wizard hides their questions. */
-  readonly answers: readonly string[];
+  readonly answers: readonly QuestionId[];
   /** The paths of edits. */
   readonly edits: readonly string[];
 }
@@ -45,5 +47,5 @@ export const pick = (record: Readonly<Record<string, string>>, keys: readonly st
   Object.fromEntries(Object.entries(record).filter(([key]) => keys.includes(key)));
 
 /** Returns the ids of the questions that flags answer. The key's Secret also says who may call the API. */
-export const answeredBy = (flags: Choices['answers']): readonly string[] =>
-  flags['api-key-secret'] ? [...Object.keys(flags), 'require-api-key'] : Object.keys(flags);
+export const answeredBy = (flags: Choices['answers']): readonly QuestionId[] =>
+  flags['api-key-secret'] ? [...idsIn(flags), 'require-api-key'] : idsIn(flags);

@@ -1,3 +1,4 @@
+import type { Answers } from '../base/question-id.ts';
 import { asClause } from '../base/text.ts';
 import { manualChangesCheck } from '../checks/release/manual-changes.ts';
 import { type Finding, type Remedy, standaloneText } from '../checks/types.ts';
@@ -19,7 +20,7 @@ import type { KeyAction } from './ui.ts';
 
 interface Chosen {
   /** The answers of the highlighted option, which no fix may revert. */
-  readonly answers?: Readonly<Record<string, string>>;
+  readonly answers?: Answers;
   /** The user's choice about manual changes, if there is one yet. */
   readonly choice?: ManualChoice | undefined;
 }
@@ -157,10 +158,7 @@ async function findEarlierSkip({ ui, cluster, context }: WizardState, { check }:
   return undefined;
 }
 
-function revertsAnswer(
-  { changes = [] }: Remedy,
-  answers: Readonly<Record<string, string>>,
-): boolean {
+function revertsAnswer({ changes = [] }: Remedy, answers: Answers): boolean {
   const written = writtenPaths(answers);
   return changes.some(({ path }) => written.some((writtenPath) => overlap(path, writtenPath)));
 }

@@ -1,3 +1,4 @@
+import type { Answers } from '../base/question-id.ts';
 import { findKeptValues } from '../plan/values-file/kept-values.ts';
 import { describeFileOwner } from '../plan/values-file/values-owner.ts';
 import { answersToMount, describeVolumes, type KeptData } from '../release/volumes/kept-data.ts';
@@ -9,7 +10,7 @@ export interface OwnData {
   /** The values file that fits the data, if this folder has one. */
   readonly path: string | undefined;
   /** The answers that lead to these volumes, on top of that file. Undefined if none do. */
-  readonly answers: Readonly<Record<string, string>> | undefined;
+  readonly answers: Answers | undefined;
 }
 
 const isOwn = ({ choices }: WizardState, { namespace, name }: KeptData): boolean =>

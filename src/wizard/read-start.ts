@@ -1,5 +1,6 @@
 import type { Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
+import { idsIn } from '../base/question-id.ts';
 import { throwIfProblems } from '../base/refuse.ts';
 import { hasPassword } from '../base/url-credentials.ts';
 import { withFlags } from '../cli/flag-values.ts';
@@ -33,7 +34,7 @@ export async function readStart(context: CommandContext): Promise<Start> {
   const { answers, files, pipeline, setFiles } = input.chosen;
   const presets = flags.list('preset');
   const edits = editsIn(input.layers);
-  const typed = { presets, answers: Object.keys(answers), edits: Object.keys(edits) };
+  const typed = { presets, answers: idsIn(answers), edits: Object.keys(edits) };
   const secrets = Object.entries(answers).filter(([, text]) => hasPassword(text));
 
   return {

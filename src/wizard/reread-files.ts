@@ -1,6 +1,8 @@
 // Users correct their files while the wizard is open, so each review reads them again. After a
 // failure, the later word on a value wins: an edit of a file replaces an earlier answer.
+
 import type { Problem } from '../base/errors.ts';
+import { idsIn, type QuestionId } from '../base/question-id.ts';
 import { joinWithAnd } from '../base/text.ts';
 import type { Note } from '../plan/notice.ts';
 import { includesFile } from '../plan/values-file/edit-files.ts';
@@ -139,10 +141,8 @@ function withoutReplacedAnswers(start: WizardState, changes: readonly Difference
   const { edits, answers } = start.choices;
   const { chosen, given } = currentValues(start);
   const isChanged = (path: Path) => changes.some((change) => overlap(change.path, path));
-  const pathsOf = (id: string) => writtenPaths(pick({ ...answers, ...chosen.answers }, [id]));
-  const ids = Object.keys({ ...answers, ...start.secrets }).filter((id) =>
-    pathsOf(id).some(isChanged),
-  );
+  const pathsOf = (id: QuestionId) => writtenPaths(pick({ ...answers, ...chosen.answers }, [id]));
+  const ids = idsIn({ ...answers, ...start.secrets }).filter((id) => pathsOf(id).some(isChanged));
   const keptEdits = Object.keys(edits).filter((name) => !isChanged(pathOf(name)));
   const state = withChoices(withoutAnswers(start, ids), { edits: pick(edits, keptEdits) });
 

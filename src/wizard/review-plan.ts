@@ -1,4 +1,5 @@
 import { type AfterSteps, applyRelease } from '../apply/apply.ts';
+import { serverOf } from '../base/backends.ts';
 import type { Problem } from '../base/errors.ts';
 import { byCause } from '../checks/causes.ts';
 import { type Finding, suggestsBackend } from '../checks/types.ts';
@@ -180,8 +181,8 @@ async function changeBackend(start: WizardState, backend = ''): Promise<WizardSt
   const decision = decisionFor(findQuestion('backend'));
   const state = await askOption(withAnswers(start, { backend }), decision);
   if (!state || !lacksServer(currentValues(state))) return state;
-  const server = currentValues(state).values.dispatch.backend;
-  return askDecision(state, decisionFor(findQuestion(`${server}-url`)));
+  const server = serverOf(currentValues(state).values.dispatch.backend);
+  return server && askDecision(state, decisionFor(findQuestion(`${server}-url`)));
 }
 
 /** Names several files in their order. Files that go into a running release get their folder, too. */

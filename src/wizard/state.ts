@@ -1,4 +1,5 @@
 import type { Problem } from '../base/errors.ts';
+import { type ByQuestion, entriesIn, idsIn, type QuestionId } from '../base/question-id.ts';
 import { commandTarget } from '../cli/own-command.ts';
 import type { Unrecorded } from '../cluster/objects/owner.ts';
 import type { FilePlace } from '../cluster/process/editor.ts';
@@ -47,7 +48,7 @@ export interface Given {
   /** Whether the invocation names presets or values files. */
   readonly start: boolean;
   /** Ids of the questions that flags and variables have answered. */
-  readonly answers: readonly string[];
+  readonly answers: readonly QuestionId[];
   readonly setFiles?: ValueChoices['setFiles'];
   /** Warnings of the flags that are not used, because they contradict another choice. */
   readonly warnings?: readonly Problem[];
@@ -66,7 +67,7 @@ export interface WizardState {
   readonly cluster: ConnectedCluster | undefined;
   readonly choices: Choices;
   /** The typed URLs that hold a password, by question id. They are never saved. */
-  readonly secrets: Readonly<Record<string, SecretMaterial>>;
+  readonly secrets: ByQuestion<SecretMaterial>;
   /** The layer of `choices.pipeline`, with the definition. It is never saved. */
   readonly pipeline?: Layers;
   /** Values files by path. */
@@ -150,7 +151,7 @@ export function withEdits(state: WizardState, edits: Edits): WizardState {
 export function withAnswers<State extends Start>(state: State, answers: Choices['answers']): State {
   const { typed, edits, fixed } = state.choices;
   const written = userValues(stackLayers({ answers }).layers);
-  return withChoices(withoutAnswers(state, Object.keys(answers)), {
+  return withChoices(withoutAnswers(state, idsIn(answers)), {
     answers: addAnswers(state.choices.answers, answers),
     fixed: fixed?.filter((id) => !(id in answers)),
     edits: giveWay(edits, written),
@@ -159,7 +160,11 @@ export function withAnswers<State extends Start>(state: State, answers: Choices[
 }
 
 /** Leaves out the questions that the wizard asks now, but would hide with the written values. */
-function withoutHidden(ids: readonly string[], state: Start, written: Tree): readonly string[] {
+function withoutHidden(
+  ids: readonly QuestionId[],
+  state: Start,
+  written: Tree,
+): readonly QuestionId[] {
   if (ids.length === 0) return ids;
   const { values, effective } = currentValues(state);
   const after = typedValues(mergeTrees(effective, written));
@@ -174,9 +179,12 @@ export const writtenPaths = (answers: Choices['answers']): readonly Path[] =>
   );
 
 /** The state as if these questions were not answered. */
-export function withoutAnswers<State extends Start>(state: State, ids: readonly string[]): State {
-  const keep = <T>(record: Readonly<Record<string, T>>) =>
-    Object.fromEntries(Object.entries(record).filter(([id]) => !ids.includes(id)));
+export function withoutAnswers<State extends Start>(
+  state: State,
+  ids: readonly QuestionId[],
+): State {
+  const keep = <T>(record: ByQuestion<T>) =>
+    Object.fromEntries(entriesIn(record).filter(([id]) => !ids.includes(id)));
   return {
     ...withChoices(state, { answers: keep(state.choices.answers) }),
     secrets: keep(state.secrets),
@@ -184,13 +192,13 @@ export function withoutAnswers<State extends Start>(state: State, ids: readonly 
 }
 
 /** Whether the user gave this answer, and not a fix. A script counts on the defaults of later screens. */
-export const isOwnAnswer = (state: WizardState, id: string): boolean =>
+export const isOwnAnswer = (state: WizardState, id: QuestionId): boolean =>
   id in { ...state.choices.answers, ...state.secrets } &&
   !state.choices.fixed?.includes(id) &&
   !isScripted(state);
 
 /** Clears answers that were given in another context. Those from flags and variables stay. */
-export function forgetAnswers(state: WizardState, ids: readonly string[]): WizardState {
+export function forgetAnswers(state: WizardState, ids: readonly QuestionId[]): WizardState {
   const typed = [...state.given.answers, ...(state.choices.typed?.answers ?? [])];
   return withoutAnswers(
     state,

@@ -1,3 +1,4 @@
+import type { ByQuestion, QuestionId } from '../base/question-id.ts';
 import type { ClusterFacts } from '../facts/facts.ts';
 import { stackLayers, type ValueChoices } from '../plan/input/stack-layers.ts';
 import { questions } from '../questions/catalogue.ts';
@@ -20,7 +21,7 @@ export interface ValueSources {
   /** Values files by path. */
   readonly files: Readonly<Record<string, Tree>>;
   /** Passwords and URLs that were typed, by question id. They are never saved. */
-  readonly secrets: Readonly<Record<string, SecretMaterial>>;
+  readonly secrets: ByQuestion<SecretMaterial>;
   /** The layer of `--pipeline` or `--no-pipeline`. */
   readonly pipeline?: Layers;
   /** The release that a change starts from. */
@@ -62,7 +63,7 @@ export function valuesOf(choices: Choices, sources: ValueSources): ChosenValues 
   let sets = toSets(choices.edits);
   let merged = merge({});
   const open = new Set<Question>();
-  const changed = new Set<string>();
+  const changed = new Set<QuestionId>();
   for (const question of questions) {
     if (question.id in typed) apply(question);
     if (question.when?.(merged.values) === false) continue;

@@ -1,5 +1,6 @@
 import { serverNames, servers } from '../../base/backends.ts';
 import { environmentVariable } from '../../base/environment-variable.ts';
+import type { QuestionId } from '../../base/question-id.ts';
 import { counted } from '../../base/text.ts';
 import { eraseVolumes, freeVolumes } from '../../checks/shared/released-volumes.ts';
 import { ownCommand } from '../../cli/own-command.ts';
@@ -215,7 +216,7 @@ function describeRemovedUrls({ release, secrets }: UninstallPlan): string[] {
     )
     .map(
       (server) =>
-        `That install needs the ${servers[server].product} URL again, in ${environmentVariable({ name: `${server}-url` })}.`,
+        `That install needs the ${servers[server].product} URL again, in ${environmentVariable({ name: `${server}-url` satisfies QuestionId })}.`,
     );
 }
 

@@ -1,4 +1,5 @@
 import { serverNames, servers } from '../../base/backends.ts';
+import { type ByQuestion, type QuestionId, questionFlag } from '../../base/question-id.ts';
 import { typedCommand } from '../../cli/own-command.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { addressPaths, isBundled } from '../../values/bundled-server.ts';
@@ -31,20 +32,21 @@ export function offerAnotherBackend(
   const chosenBy = kindOf(['dispatch', 'backend']) ?? 'live';
   const presets = layers.flatMap(({ origin }) => (origin.kind === 'preset' ? origin.name : []));
   const set = [...typed('set'), `dispatch.backend=${server}`];
-  const byFlag = chosenBy === 'set' ? { set } : { backend: [server] };
+  const byFlag =
+    chosenBy === 'set' ? { set } : ({ backend: [server] } satisfies ByQuestion<unknown>);
   // On a release, the backend's preset would also replace settings such as the resources.
   const isAddition = !live && kindOf(request) === 'preset' && chosenBy === 'live';
   const changes = {
     // The backend's preset goes first, so that the user's presets override it.
     ...(isAddition ? { preset: [server, ...presets] } : byFlag),
-    ...(!named && { [`${server}-bundled`]: [true] }),
+    ...(!named && { [`${server}-bundled` satisfies QuestionId]: [true] }),
     ...(kindOf(request) === 'live' && command !== 'upgrade' && { 'reuse-values': [true] }),
   };
 
   const loss = live ? ' Queued work does not move to it.' : '';
   const own = {
     text: `For production, name your own ${product} in place of the bundled one.`,
-    flags: `--${server}-url URL, or --${server}-secret NAME`,
+    flags: `${questionFlag(`${server}-url`)} URL, or ${questionFlag(`${server}-secret`)} NAME`,
   };
   const text = `Use a backend for several replicas, such as ${product}.${loss}`;
   const offer = { text, command: typedCommand(target, changes), [suggestsBackend]: server };

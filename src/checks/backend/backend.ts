@@ -1,5 +1,6 @@
 import { serverOf, servers } from '../../base/backends.ts';
 import { bundledServerVersion } from '../../base/bundled-chart.ts';
+import { questionFlag } from '../../base/question-id.ts';
 import { backupGuide } from '../../base/repository.ts';
 import { hasFeature, unknownVersion } from '../../base/xerv-features.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
@@ -194,7 +195,7 @@ function describeSeparatePods(
         remedies: [
           {
             text: 'Scale on CPU usage instead.',
-            flags: `--keda-triggers cpu${hasFallback ? ' --set keda.fallback.enabled=false' : ''}`,
+            flags: `${questionFlag('keda-triggers')} cpu${hasFallback ? ' --set keda.fallback.enabled=false' : ''}`,
             changes: [
               ...(hasFallback ? [{ path: fallback, value: false }] : []),
               { path: ['keda', 'triggers', 'cpu', 'enabled'], value: true },

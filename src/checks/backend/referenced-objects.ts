@@ -2,6 +2,7 @@ import * as z from 'zod/mini';
 import { serverOf, servers } from '../../base/backends.ts';
 import { environmentVariable } from '../../base/environment-variable.ts';
 import type { Problem } from '../../base/errors.ts';
+import type { QuestionId } from '../../base/question-id.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { type ManifestWorkload, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { mapOf } from '../../cluster/objects/parts.ts';
@@ -127,7 +128,7 @@ function missing({ kind, name }: NeededObject, namespace: string): Problem {
 function missingUrlAdvice(name: string): string | undefined {
   const backend = backendOfSecret(name);
   if (!backend) return undefined;
-  const variable = environmentVariable({ name: `${backend}-url` });
+  const variable = environmentVariable({ name: `${backend}-url` satisfies QuestionId });
   return `It held the ${servers[backend].product} URL with its password. Set ${variable} to that URL, and the Secret is created again.`;
 }
 

@@ -1,4 +1,5 @@
 import { defaultPort, type ServerName, serverOf, servers, urlKey } from '../../base/backends.ts';
+import { type QuestionId, questionFlag } from '../../base/question-id.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
 import { bundledLoginNote, describeMissing, hasFeature } from '../../base/xerv-features.ts';
 import { paths } from '../../cluster/api/paths.ts';
@@ -60,7 +61,10 @@ export async function serverAddressProblems(
     return addressPaths(effective, server).map((path) =>
       warn(`${path.join('.')} is not used: the release runs its own ${servers[server].product}.`, {
         remedies: [
-          { text: `Use your ${servers[server].product} instead.`, flags: `--no-${server}-bundled` },
+          {
+            text: `Use your ${servers[server].product} instead.`,
+            flags: `--no-${server}-bundled` satisfies `--no-${QuestionId}`,
+          },
         ],
       }),
     );
@@ -195,11 +199,11 @@ function adviseAddress(server: ServerName, hosts: readonly string[]): Remedy[] {
   return [
     {
       text: withFound(`Give the address of your ${product}, or a Secret that holds it.`, found),
-      flags: `--${server}-url URL, or --${server}-secret NAME`,
+      flags: `${questionFlag(`${server}-url`)} URL, or ${questionFlag(`${server}-secret`)} NAME`,
     },
     {
       text: `Or let the release run a ${product}, for evaluation.${bundledLoginNote(server)}`,
-      flags: `--${server}-bundled`,
+      flags: questionFlag(`${server}-bundled`),
     },
   ];
 }

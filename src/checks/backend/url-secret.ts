@@ -1,5 +1,6 @@
 import { defaultPort, type ServerName, servers, urlKey } from '../../base/backends.ts';
 import type { Problem } from '../../base/errors.ts';
+import type { QuestionId } from '../../base/question-id.ts';
 import { typedCommand } from '../../cli/own-command.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import { secret, service } from '../../cluster/objects/objects.ts';
@@ -30,7 +31,7 @@ export async function adviseUrlSecret(
   const read = (name: string) => Buffer.from(data[name] ?? '', 'base64').toString();
   const holder = Object.keys(data).find((name) => urlProblem(server, read(name)) === undefined);
   const using = (secretName: string) =>
-    typedCommand(target, { [`${server}-secret`]: [secretName] });
+    typedCommand(target, { [`${server}-secret` satisfies QuestionId]: [secretName] });
   if (holder) return { next: `Name the key that holds it: ${using(`${source}/${holder}`)}` };
 
   const { product, example } = servers[server];

@@ -1,3 +1,4 @@
+import { questionFlag } from '../../base/question-id.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
@@ -96,7 +97,7 @@ function newExposures({ objects, current }: CheckInput, classes?: IngressClasses
 
 const requireKey: Remedy = {
   text: 'Require an API key.',
-  flags: '--require-api-key',
+  flags: questionFlag('require-api-key'),
   changes: [{ path: ['auth', 'enabled'], value: true }],
 };
 
@@ -185,7 +186,10 @@ function judgeWithoutKey(
     remedies: [
       requireKey,
       isBalanced
-        ? { text: 'Or let in known addresses only.', flags: '--known-addresses CIDR' }
+        ? {
+            text: 'Or let in known addresses only.',
+            flags: `${questionFlag('known-addresses')} CIDR`,
+          }
         : { text: 'Or put your own login in front of XERV, such as oauth2-proxy.' },
       ...(isDeclared ? [probe] : []),
     ],

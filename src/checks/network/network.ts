@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { questionFlag } from '../../base/question-id.ts';
 import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import { listOf, objectMetadata } from '../../cluster/objects/parts.ts';
 import { findExposures } from '../../facts/access/exposures.ts';
@@ -62,7 +63,7 @@ export const networkChecks: readonly Check[] = [
           remedies: [
             {
               text: 'Give XERV a NetworkPolicy of its own, which allows what it needs, and name the namespaces of its clients.',
-              flags: '--network-policy --api-clients NAMESPACE',
+              flags: `${questionFlag('network-policy')} ${questionFlag('api-clients')} NAMESPACE`,
               changes: [{ path: ['networkPolicy', 'enabled'], value: true }],
             },
           ],

@@ -1,3 +1,4 @@
+import type { QuestionId } from '../../base/question-id.ts';
 import { joinWithAnd } from '../../base/text.ts';
 import { isNewer } from '../../base/versions.ts';
 import {
@@ -110,7 +111,8 @@ function matchWorkload(
 ): Remedy {
   const claim = object.spec.volumeClaimTemplates?.[0]?.spec;
   const size = getNode(claim, ['resources', 'requests', 'storage']);
-  const settings: readonly (ValueChange & { readonly flag?: string })[] = isCanary(object)
+  type Setting = ValueChange & { readonly flag?: QuestionId };
+  const settings: readonly Setting[] = isCanary(object)
     ? [
         { path: ['serviceMesh', 'enabled'], value: true },
         { path: ['serviceMesh', 'provider'], value: 'linkerd' },
@@ -120,12 +122,12 @@ function matchWorkload(
         ...(name === wanted?.name ? [] : [{ path: ['fullnameOverride'], value: name }]),
         ...(kind === wanted?.kind
           ? []
-          : [
+          : ([
               { flag: 'backend', path: ['dispatch', 'backend'], value: backend },
               { flag: 'replicas', path: ['replicaCount'], value: object.spec.replicas },
               { flag: 'storage-size', path: ['storage', 'size'], value: size },
               { flag: 'storage-class', path: ['storage', 'class'], value: claim?.storageClassName },
-            ]),
+            ] satisfies Setting[])),
       ];
 
   const known = settings.filter(({ value }) => value != null);

@@ -1,4 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
+import { questionFlag } from '../../base/question-id.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { claimsOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
@@ -266,7 +267,8 @@ function classProblems(
   { dispatch }: CheckInput['values'],
 ): Problem[] {
   const names = classes.map(({ metadata }) => metadata.name);
-  const flag = dispatch.backend === 'raft' ? '--storage-class' : '--persistence-class';
+  const flag =
+    dispatch.backend === 'raft' ? questionFlag('storage-class') : questionFlag('persistence-class');
   return [...new Set(stranded.map((claim) => claim.storageClass))].map((name) => {
     const message = name
       ? `The cluster has no StorageClass ${name}.`

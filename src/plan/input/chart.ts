@@ -1,6 +1,7 @@
 import { bundledChart, bundledChartVersion } from '../../base/bundled-chart.ts';
 import type { Problem } from '../../base/errors.ts';
 import { findHiddenContent } from '../../base/hidden-content.ts';
+import type { ByQuestion } from '../../base/question-id.ts';
 import { isInRange } from '../../base/versions.ts';
 import { commandTarget, typedCommand } from '../../cli/own-command.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -44,7 +45,9 @@ function versionMismatch({ invocation }: CommandContext, version: string): Probl
     message: `This asks for chart version ${version}, but this program has chart ${bundledChartVersion}.`,
     next: [
       ...(exact
-        ? [`For XERV ${exact}: ${typedCommand(bundled, { 'xerv-version': [exact] })}`]
+        ? [
+            `For XERV ${exact}: ${typedCommand(bundled, { 'xerv-version': [exact] } satisfies ByQuestion<unknown>)}`,
+          ]
         : []),
       `For that chart, from your helm repository: ${typedCommand(targetWith({ chart: [reference] }))}`,
       `For chart ${bundledChartVersion}: ${typedCommand(bundled)}`,

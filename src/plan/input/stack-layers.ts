@@ -1,4 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
+import type { Answers } from '../../base/question-id.ts';
 import { readAgain } from '../../files/read-text.ts';
 import { questions } from '../../questions/catalogue.ts';
 import { flagOf } from '../../questions/question.ts';
@@ -12,7 +13,7 @@ export interface ValueChoices {
   readonly presets?: readonly { readonly name: string; readonly values: Tree }[];
   readonly files?: readonly { readonly path: string; readonly values: Tree }[];
   /** The answers by question id, written as for their flags. A URL may hold a password. */
-  readonly answers?: Readonly<Record<string, string>>;
+  readonly answers?: Answers;
   /** The layer of `--pipeline` or `--no-pipeline`. */
   readonly pipeline?: Layers;
   readonly sets?: readonly SetExpression[];

@@ -1,4 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
+import type { Answers } from '../../base/question-id.ts';
 import { collect } from '../../base/refuse.ts';
 import { maskUrl } from '../../base/url-credentials.ts';
 import { contradictions } from '../../cli/exclusive-flags.ts';
@@ -150,7 +151,7 @@ function findOverruled({ flags, invocation }: CommandContext, problems: Problem[
   });
 }
 
-function readAnswers(context: CommandContext, conflicts: Problem[]): Record<string, string> {
+function readAnswers(context: CommandContext, conflicts: Problem[]): Answers {
   const overruled = findOverruled(context, conflicts);
   return Object.fromEntries(
     questions.flatMap(({ id, flag }) => {
@@ -161,7 +162,7 @@ function readAnswers(context: CommandContext, conflicts: Problem[]): Record<stri
 }
 
 /** Finds the question flags that other given values would override. */
-function findConflicts(answers: Record<string, string>, layers: Layers): readonly Problem[] {
+function findConflicts(answers: Answers, layers: Layers): readonly Problem[] {
   const given = questions.flatMap(({ id, flag, conflict }) => {
     const answer = answers[id];
     return conflict && answer !== undefined ? [{ flag, answer, conflict }] : [];

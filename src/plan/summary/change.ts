@@ -1,3 +1,4 @@
+import { type QuestionId, questionFlag } from '../../base/question-id.ts';
 import { isNewer } from '../../base/versions.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
@@ -76,7 +77,7 @@ function describeKeptDigest({ layers, effective, session }: Draft): string[] {
   const stays = ofDigest === 'live' || (ofDigest === 'file' && ofTag !== 'file');
   if (!stays || tag.includes('@')) return [];
   const step = `The old digest stays and overrides the tag, so the pods may not run ${tag}. Set image.digest to the digest of ${tag}, or drop the digest`;
-  return [advise(step, ownCommand(session.target, 'upgrade', '--xerv-version', tag))];
+  return [advise(step, ownCommand(session.target, 'upgrade', questionFlag('xerv-version'), tag))];
 }
 
 const differing = (row: ChangedRow): ChangedRow[] => (row.before === row.after ? [] : [row]);
@@ -124,7 +125,7 @@ function compareSizes(former: Rendered, wanted: Rendered, data: Preview['data'])
   return { before: before && smallest, after: grows ? after : smallest, grows };
 }
 
-const sizeQuestions = ['storage-size', 'persistence-size'];
+const sizeQuestions: readonly QuestionId[] = ['storage-size', 'persistence-size'];
 
 /** Adds what the outcome says about replicas and volumes. */
 function withAmounts(

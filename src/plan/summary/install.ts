@@ -1,3 +1,4 @@
+import type { ByQuestion, QuestionId } from '../../base/question-id.ts';
 import { claimsOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
@@ -32,11 +33,19 @@ export async function describeInstall(
   const limit = queue?.place === 'bundled' && bundledLimit(queue.server, values.image);
   const rows = reviewRows(values, {
     ...texts,
-    ...(queue?.place === 'own' && { backend: queue.text, [`${queue.server}-url`]: undefined }),
+    ...(queue?.place === 'own' &&
+      ({
+        backend: queue.text,
+        [`${queue.server}-url` satisfies QuestionId]: undefined,
+      } satisfies ByQuestion<string | undefined>)),
     ...(!hasImage &&
-      texts?.image === defaultImage && { image: `${defaultImage} (may need building)` }),
+      texts?.image === defaultImage &&
+      ({ image: `${defaultImage} (may need building)` } satisfies ByQuestion<string | undefined>)),
     replicas: workloadOf(objects).replicas?.toString(),
-    ...(text && { 'storage-class': text, 'persistence-class': text }),
+    ...(text &&
+      ({ 'storage-class': text, 'persistence-class': text } satisfies ByQuestion<
+        string | undefined
+      >)),
   });
   return limit ? [...rows, { label: 'Queue', text: limit }] : rows;
 }

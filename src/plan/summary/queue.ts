@@ -55,8 +55,8 @@ async function readUrl(name: string, key: string, source: QueueSource): Promise<
 
 /** Names the server instead of the backend, and omits the connection settings. */
 export function withQueue({ values, texts }: Settings, queue: Queue | undefined): Settings {
-  const cleared = connectionQuestions.map(({ id }) => [id, undefined]);
-  const named = queue && { backend: queue.text, ...Object.fromEntries(cleared) };
+  const cleared = connectionQuestions.map(({ id }) => [id, undefined] as const);
+  const named: Settings['texts'] = queue && { backend: queue.text, ...Object.fromEntries(cleared) };
   return { values, texts: { ...texts, ...named } };
 }
 

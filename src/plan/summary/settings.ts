@@ -43,16 +43,18 @@ export function settingsOf(
     values,
     texts: {
       ...(chart.bundled && withoutRemoved(values, effective)),
-      ...(!hasApiKey(objects) && {
-        'require-api-key': surroundings && describeOtherProtection(objects, surroundings),
-        'api-key-secret': undefined,
-      }),
-      ...(server && {
-        replicas: replicas === undefined ? undefined : counted(replicas, 'replica'),
-        image: server.image,
-        cpu: describeAmounts(server, 'cpu', 'CPU'),
-        memory: describeAmounts(server, 'memory', 'memory'),
-      }),
+      ...(!hasApiKey(objects) &&
+        ({
+          'require-api-key': surroundings && describeOtherProtection(objects, surroundings),
+          'api-key-secret': undefined,
+        } satisfies Settings['texts'])),
+      ...(server &&
+        ({
+          replicas: replicas === undefined ? undefined : counted(replicas, 'replica'),
+          image: server.image,
+          cpu: describeAmounts(server, 'cpu', 'CPU'),
+          memory: describeAmounts(server, 'memory', 'memory'),
+        } satisfies Settings['texts'])),
     },
   };
 }

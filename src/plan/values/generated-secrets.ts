@@ -3,6 +3,7 @@ import { isOurs } from '../../apply/secrets.ts';
 import { serverOf, servers } from '../../base/backends.ts';
 import { DeployError, type Problem } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
+import type { QuestionId } from '../../base/question-id.ts';
 import { ownCommand, typedCommand } from '../../cli/own-command.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { secret } from '../../cluster/objects/objects.ts';
@@ -62,7 +63,10 @@ function refuseWithoutGeneratedKey(target: CommandTarget, values: Tree): void {
   const source = apiKeySecretIn(values, target.release);
   if (source?.isGenerated) return;
   if (source) throw new DeployError(exitCodes.usage, notOurKey(target, source.name));
-  const turnOn = typedCommand(target, { 'new-api-key': [], 'require-api-key': [true] });
+  const turnOn = typedCommand(target, {
+    'new-api-key': [],
+    ['require-api-key' satisfies QuestionId]: [true],
+  });
   throw new DeployError(exitCodes.usage, {
     message: 'There is no API key to replace: with these values, the API asks for none.',
     next: `To require one: ${turnOn}`,

@@ -1,6 +1,7 @@
 // `status --probe` asks the outside addresses from the user's machine. Nothing calls this unasked.
 
 import { inParallel } from '../../base/in-parallel.ts';
+import { questionFlag } from '../../base/question-id.ts';
 import { withTimeLimit } from '../../base/time-limit.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
@@ -103,7 +104,10 @@ function judge(replies: Replies, target: CommandTarget): Omit<ProbeResult, 'url'
       ...answers,
       access: 'open',
       message: 'XERV answers, and the API is open: anyone gets in from here.',
-      next: advise('Require an API key', ownCommand(target, 'upgrade', '--require-api-key')),
+      next: advise(
+        'Require an API key',
+        ownCommand(target, 'upgrade', questionFlag('require-api-key')),
+      ),
     };
 
   const atHealth = identify(health);

@@ -1,6 +1,7 @@
 // A tool reverts what our commands change, and without helm's record they refuse. So advice names
 // the change in the tool's source instead.
 
+import { questionFlag } from '../../base/question-id.ts';
 import { startedAs } from '../../cli/own-command.ts';
 import type { Owner } from '../../cluster/objects/object-owner.ts';
 import { passwordCommand } from '../../cluster/secret-command.ts';
@@ -11,11 +12,11 @@ import type { LocatedRelease } from './context-namespace.ts';
 /** The values behind the flags of `upgrade` that advice uses. */
 const valuesOfFlags: ReadonlyMap<string, string> = new Map(
   Object.entries({
-    '--image': 'image.repository and image.tag',
-    '--image-pull-secret': 'imagePullSecrets',
+    [questionFlag('image')]: 'image.repository and image.tag',
+    [questionFlag('image-pull-secret')]: 'imagePullSecrets',
     '--pipeline': 'pipeline.existingSecret',
-    '--replicas': 'replicaCount',
-    '--require-api-key': 'auth.enabled=true',
+    [questionFlag('replicas')]: 'replicaCount',
+    [questionFlag('require-api-key')]: 'auth.enabled=true',
   }),
 );
 
@@ -32,7 +33,7 @@ export function adviceFor({ target, state }: LocatedRelease): (text: string) => 
       const inSource = call?.program === start?.program && describeInSource(words, owner);
       if (!inSource) return pack(calls);
       const key = apiKeySecretIn(
-        { auth: { enabled: words.includes('--require-api-key') } },
+        { auth: { enabled: words.includes(questionFlag('require-api-key')) } },
         target.release,
       );
       if (key) return `${inSource}. Create its Secret first: ${passwordCommand(target, key)}`;

@@ -1,5 +1,6 @@
 import type { Problem } from '../../base/errors.ts';
 import { ownAnnotations } from '../../base/labels.ts';
+import { questionFlag } from '../../base/question-id.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { type ManifestWorkload, workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Workload } from '../../cluster/objects/objects.ts';
@@ -75,7 +76,7 @@ export function unfinishedProblems(
       : [
           {
             message: `The change to ${countReplicas(main, replicas)} is not finished${now === replicas ? '' : `: there are ${now}`}.`,
-            next: `${finish}\nOr return to ${countReplicas(main, before)}: ${ownCommand(target, 'upgrade', '--replicas', String(before))}`,
+            next: `${finish}\nOr return to ${countReplicas(main, before)}: ${ownCommand(target, 'upgrade', questionFlag('replicas'), String(before))}`,
           },
         ]),
     ...(size === undefined

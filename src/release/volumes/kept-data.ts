@@ -1,4 +1,5 @@
 import { inParallel } from '../../base/in-parallel.ts';
+import type { Answers } from '../../base/question-id.ts';
 import { counted } from '../../base/text.ts';
 import { byLabels } from '../../cluster/api/paths.ts';
 import { persistentVolumeClaim } from '../../cluster/objects/objects.ts';
@@ -74,7 +75,7 @@ export function describeVolumes({ volumes }: KeptData): string {
 export function answersToMount(
   { name: release, volumes }: Pick<KeptData, 'name' | 'volumes'>,
   values: unknown,
-): Readonly<Record<string, string>> | undefined {
+): Answers | undefined {
   const read = (path: string) => getNode(values, path.split('.'));
   // The chart builds the names of its objects in the same way, and shortens long ones.
   const chart = String(read('nameOverride') || 'xerv');
@@ -90,9 +91,8 @@ export function answersToMount(
   const isRaft = read('dispatch.backend') === 'raft';
   if (isRaft ? member : single && read('persistence.enabled')) return {};
 
-  const unscaled = Boolean(read('autoscaling.enabled') || read('keda.enabled')) && {
-    autoscaling: 'none',
-  };
+  const hasAutoscaler = read('autoscaling.enabled') || read('keda.enabled');
+  const unscaled: Answers = hasAutoscaler ? { autoscaling: 'none' } : {};
   if (member)
     return {
       backend: 'raft',
@@ -103,8 +103,8 @@ export function answersToMount(
     };
   return (
     single && {
-      ...(isRaft && { backend: 'memory' }),
-      ...(Number(read('replicaCount')) > 1 && { replicas: '1' }),
+      ...(isRaft && ({ backend: 'memory' } satisfies Answers)),
+      ...(Number(read('replicaCount')) > 1 && ({ replicas: '1' } satisfies Answers)),
       persistence: 'true',
       'persistence-class': single.storageClass,
       'persistence-size': single.size,

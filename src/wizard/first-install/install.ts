@@ -1,3 +1,4 @@
+import type { QuestionId } from '../../base/question-id.ts';
 import { getNode } from '../../values/tree.ts';
 import { askDecision, isOpen, isWorthAsking } from '../questions/ask.ts';
 import { keyQuestion, lacksProtection } from '../questions/ask-callers.ts';
@@ -73,12 +74,13 @@ const hasPresetBackend = (state: WizardState) =>
 type TopicStop = Stop & { readonly isRequired?: boolean };
 
 function stopsOf(topic: Topic, start: WizardState): readonly TopicStop[] {
+  const [mainId] = topic.ids;
   if (topic.isList)
     return [
       {
         isAsked: (state) =>
           isWalking(state) && !topic.ids.every((id) => start.given.answers.includes(id)),
-        isBehind: wasPassed(start, topic.ids[0] ?? ''),
+        isBehind: mainId !== undefined && wasPassed(start, mainId),
         ask: askObservability,
       },
     ];
@@ -86,8 +88,8 @@ function stopsOf(topic: Topic, start: WizardState): readonly TopicStop[] {
 }
 
 /** Returns the stop for one question of a topic. */
-function questionStop(id: string, topic: Topic, start: WizardState): TopicStop {
-  const isGiven = (otherId: string) => start.given.answers.includes(otherId);
+function questionStop(id: QuestionId, topic: Topic, start: WizardState): TopicStop {
+  const isGiven = (otherId: QuestionId) => start.given.answers.includes(otherId);
   const decision = decisionFor(findQuestion(id));
   const { server, section } = decision;
   const isLacking = (state: WizardState) =>
@@ -103,7 +105,8 @@ function questionStop(id: string, topic: Topic, start: WizardState): TopicStop {
       if (isLacking(state)) return true;
       if (state.skipsToReview || idsOf(decision).some(isGiven)) return false;
       // No option stands for both an Ingress and a Gateway, so any answer would drop a flag.
-      if (id === 'expose' && ['ingress-host', 'gateway'].every(isGiven)) return isScripted(state);
+      if (id === 'expose' && isGiven('ingress-host') && isGiven('gateway'))
+        return isScripted(state);
       if (id === topic.ids[0]) return topic.decided?.(currentValues(state).values) === undefined;
       return section === 'storage' || isWorthAsking(state, decision);
     },
@@ -116,16 +119,15 @@ function questionStop(id: string, topic: Topic, start: WizardState): TopicStop {
 }
 
 /** Whether the user had already passed this question when the resumed session was saved. */
-function wasPassed(start: WizardState, id: string): boolean {
+function wasPassed(start: WizardState, id: QuestionId): boolean {
   const { isResumed, isAtReview, skipsToReview, choices } = start;
   // An edit in the review may have exposed the API just before the user quit.
   if (isAtReview && !skipsToReview && id !== keyQuestion.id) return true;
   const ids = topics.flatMap((topic) => topic.ids);
   // Earlier releases took the backend from the preset, and an unchanged list to tick saves no answer.
   // For these questions, an answer to any later question also shows that the user passed them.
-  const provingIds = ['backend', ...observabilityIds].includes(id)
-    ? ids.slice(ids.indexOf(id))
-    : [id];
+  const provingIds =
+    id === 'backend' || observabilityIds.includes(id) ? ids.slice(ids.indexOf(id)) : [id];
   return isResumed === true && provingIds.some((provingId) => provingId in choices.answers);
 }
 

@@ -1,3 +1,4 @@
+import { entriesIn, idsIn } from '../../base/question-id.ts';
 import { type Choices, pick } from '../choices.ts';
 import { forgetAnswers, type WizardState, withAnswers, withChoices } from '../state.ts';
 
@@ -16,7 +17,7 @@ export function withFittingAnswers(state: WizardState, chosen: WizardState): Wiz
   if (nameOf(chosen) === nameOf(state)) return chosen;
   const cleared = forgetAnswers(
     withChoices(chosen, { edits: pick(chosen.choices.edits, chosen.choices.typed?.edits) }),
-    Object.keys({ ...chosen.choices.answers, ...chosen.secrets }),
+    idsIn({ ...chosen.choices.answers, ...chosen.secrets }),
   );
   // The user accepted or declined the saved pipeline for the previous preset or file, so that answer goes too.
   return state.hasSavedPipeline
@@ -30,7 +31,7 @@ export function asReinstall(
   start: WizardState,
   answers: Choices['answers'] = {},
 ): WizardState {
-  const fitting = Object.entries(answers).filter(([id]) => !state.given.answers.includes(id));
+  const fitting = entriesIn(answers).filter(([id]) => !state.given.answers.includes(id));
   const cleared = withFittingAnswers(state, { ...start, isReinstall: true });
   return withAnswers(cleared, Object.fromEntries(fitting));
 }

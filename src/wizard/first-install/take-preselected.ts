@@ -1,3 +1,4 @@
+import { idsIn } from '../../base/question-id.ts';
 import { areEqual } from '../../values/tree.ts';
 import type { Stop } from '../questions/walk.ts';
 import { currentValues, isScripted, type WizardState, withChoices } from '../state.ts';
@@ -24,7 +25,7 @@ export async function takePreselected(state: WizardState, stop: Stop): Promise<W
 
   // The user has not seen these answers, so another backend drops them, as it drops those of a fix.
   const { answers, fixed = [] } = answered.choices;
-  const unseen = Object.keys(answers).filter((id) => !(id in state.choices.answers));
+  const unseen = idsIn(answers).filter((id) => !(id in state.choices.answers));
   return withChoices({ ...answered, ui, skipsToReview }, { fixed: [...fixed, ...unseen] });
 }
 

@@ -1,3 +1,4 @@
+import { entriesIn } from '../../base/question-id.ts';
 import { describeAbsent } from '../../checks/results.ts';
 import type { Finding } from '../../checks/types.ts';
 import type { Line } from '../../plain/line.ts';
@@ -47,7 +48,7 @@ export async function postponedAddOns(
 ): Promise<readonly string[]> {
   const position = questions.findIndex(({ id }) => id in answers);
   const ids = questions.slice(0, position).map(({ id }) => id);
-  const earlier = Object.entries(state.choices.answers).filter(([id]) => ids.includes(id));
+  const earlier = entriesIn(state.choices.answers).filter(([id]) => ids.includes(id));
   const failed = await failuresWith(state, Object.fromEntries(earlier));
   return missingAddOns(failed).map(({ name }) => name);
 }

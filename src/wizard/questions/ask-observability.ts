@@ -1,3 +1,4 @@
+import { type Answers, entriesIn, idsIn, type QuestionId } from '../../base/question-id.ts';
 import { knownFact } from '../../questions/options.ts';
 import type { Values } from '../../values/schema/index.ts';
 import { checkAgain, checkAgainKey } from '../connect.ts';
@@ -9,16 +10,16 @@ import { type Decision, decisionOn, findQuestion } from './path.ts';
 
 interface Item {
   /** The id of the item's question. */
-  readonly id: string;
+  readonly id: QuestionId;
   readonly label: string;
   readonly hint: string;
   /** The answers that turn the item on. */
-  readonly on: Readonly<Record<string, string>>;
+  readonly on: Answers;
   /** The answer to the item's question that turns it off. */
   readonly off: string;
 }
 
-const tracing = 'tracing-endpoint';
+const tracing = 'tracing-endpoint' satisfies QuestionId;
 
 const items: readonly Item[] = [
   {
@@ -52,21 +53,21 @@ const items: readonly Item[] = [
   { id: tracing, label: 'Tracing', hint: 'to an OpenTelemetry collector', on: {}, off: '' },
 ];
 
-export const observabilityIds: readonly string[] = items.map(({ id }) => id);
+export const observabilityIds: readonly QuestionId[] = items.map(({ id }) => id);
 
 /** Returns the items that these values turn on. */
 export function tickedItems(values: Values): readonly Item[] {
   return items.filter(({ id, on }) =>
     id === tracing
       ? values.monitoring.tracing.enabled
-      : Object.entries(on).every(
+      : entriesIn(on).every(
           ([questionId, answer]) => findQuestion(questionId).read(values) === answer,
         ),
   );
 }
 
 const answersOf = (ticked: readonly Item[]): Item['on'] =>
-  Object.fromEntries(ticked.flatMap(({ on }) => Object.entries(on)));
+  Object.fromEntries(ticked.flatMap(({ on }) => entriesIn(on)));
 
 /**
  * Asks how to monitor XERV, in one list to tick.
@@ -114,10 +115,7 @@ function withTicks(state: WizardState, ticked: readonly Item[]): WizardState {
   const changed = items.filter((item) => current.includes(item) !== ticked.includes(item));
   const unticked = items.filter((item) => !ticked.includes(item));
   // An untouched item keeps its answer, which may be one that no tick gives, such as pretty logs.
-  const base = forgetAnswers(state, [
-    ...Object.keys(answersOf(changed)),
-    ...changed.map(({ id }) => id),
-  ]);
+  const base = forgetAnswers(state, [...idsIn(answersOf(changed)), ...changed.map(({ id }) => id)]);
   const before = tickedItems(currentValues(base).values);
   const removed = unticked.filter((item) => before.includes(item));
   return withAnswers(base, {

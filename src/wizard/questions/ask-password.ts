@@ -1,4 +1,5 @@
 import { type ServerName, servers } from '../../base/backends.ts';
+import type { QuestionId } from '../../base/question-id.ts';
 import type { UnsavedUrl } from '../../files/session-files.ts';
 import { describeUnsavedUrl } from '../sessions/unsaved.ts';
 import { type WizardState, withAnswers } from '../state.ts';
@@ -80,7 +81,8 @@ export async function askWhetherPassword(
     });
     if (reply.kind !== 'chosen') return undefined;
     selected = reply.value;
-    if (selected === 'yes') return withAnswers(state, { [`${server}-secret`]: secret });
+    if (selected === 'yes')
+      return withAnswers(state, { [`${server}-secret` satisfies QuestionId]: secret });
     const answered = await askAddress();
     if (answered) return answered;
   }

@@ -1,4 +1,5 @@
 import { defaultPort, type ServerName, servers } from '../../base/backends.ts';
+import type { QuestionId } from '../../base/question-id.ts';
 import { findServerHosts } from '../../facts/reads/server-services.ts';
 import { bundledLimit } from '../../questions/connection.ts';
 import { answerOf } from '../../questions/describe.ts';
@@ -135,8 +136,10 @@ async function askSource(
   source: string,
   typed: string | undefined,
 ): Promise<WizardState | undefined> {
-  const bundled = `${server}-bundled`;
-  const replacedIds = sources.filter((name) => name !== source).map((name) => `${server}-${name}`);
+  const bundled: QuestionId = `${server}-bundled`;
+  const replacedIds = sources
+    .filter((name) => name !== source)
+    .map((name) => `${server}-${name}` as const);
   const cleared = withoutAnswers(state, replacedIds);
   if (source === 'bundled') return withAnswers(cleared, { [bundled]: 'true' });
 

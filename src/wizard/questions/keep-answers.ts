@@ -1,3 +1,4 @@
+import type { QuestionId } from '../../base/question-id.ts';
 import { currentValues, forgetAnswers, isOwnAnswer, type WizardState } from '../state.ts';
 import { keyQuestion } from './ask-callers.ts';
 import { findingsOf, ruledOut } from './blocked-options.ts';
@@ -18,7 +19,7 @@ export async function keepFittingAnswers(
 }
 
 /** An answer fits if it still has an effect, and no check newly fails or warns of it. */
-async function fits(before: WizardState, state: WizardState, id: string): Promise<boolean> {
+async function fits(before: WizardState, state: WizardState, id: QuestionId): Promise<boolean> {
   const question = findQuestion(id);
   const { values, open } = currentValues(state);
   if (!open.has(question) || ruledOut(state, question, question.read(values) ?? '')) return false;

@@ -1,4 +1,10 @@
 import { type ServerName, serverNames, serverOf, servers } from '../../base/backends.ts';
+import {
+  type Answers,
+  type ByQuestion,
+  entriesIn,
+  type QuestionId,
+} from '../../base/question-id.ts';
 import type { Category } from '../../checks/types.ts';
 import type { ClusterFacts, FactName } from '../../facts/facts.ts';
 import { questions } from '../../questions/catalogue.ts';
@@ -11,7 +17,7 @@ import type { ChosenValues } from '../values-of.ts';
 export interface DecisionOption extends Pick<QuestionOption, 'saysDefault'> {
   readonly label: string;
   readonly hint: string;
-  readonly answers: Readonly<Record<string, string>>;
+  readonly answers: Answers;
 }
 
 /** A screen of the wizard, which usually asks one question. */
@@ -38,7 +44,7 @@ export const sectionCategories: Readonly<Record<Section, readonly Category[]>> =
   resources: ['pods'],
 };
 
-export const findQuestion = (id: string): Question => {
+export const findQuestion = (id: QuestionId): Question => {
   const found = questions.find((question) => question.id === id);
   if (!found) throw new Error(`there is no question ${id}`);
   return found;
@@ -111,19 +117,19 @@ export function followUps({ questions: [{ followedBy = [] }] }: Decision): reado
   });
 }
 
-export const idsOf = (decision: Decision): readonly string[] =>
+export const idsOf = (decision: Decision): readonly QuestionId[] =>
   decision.questions.map(({ id }) => id);
 
-const replicaRangeIds = ['min-replicas', 'max-replicas'];
+const replicaRangeIds: readonly QuestionId[] = ['min-replicas', 'max-replicas'];
 
 /** For each question, the questions of later topics whose answers depend on it. */
-const dependents: Readonly<Record<string, readonly string[]>> = {
+const dependents: ByQuestion<readonly QuestionId[]> = {
   backend: ['autoscaling', ...replicaRangeIds],
   replicas: replicaRangeIds,
 };
 
 /** Returns the questions whose answers may no longer fit when this decision changes. */
-export function dependentIds(decision: Decision): readonly string[] {
+export function dependentIds(decision: Decision): readonly QuestionId[] {
   return [...followUps(decision).flatMap(idsOf), ...(dependents[decision.questions[0].id] ?? [])];
 }
 
@@ -140,8 +146,6 @@ export function selectedOption<T extends DecisionOption>(
   { values }: ChosenValues,
 ): T | undefined {
   return options.find(({ answers }) =>
-    Object.entries(answers).every(
-      ([id, answer]) => (findQuestion(id).read(values) ?? '') === answer,
-    ),
+    entriesIn(answers).every(([id, answer]) => (findQuestion(id).read(values) ?? '') === answer),
   );
 }

@@ -1,3 +1,4 @@
+import type { QuestionId } from '../../base/question-id.ts';
 import type { Finding } from '../../checks/types.ts';
 import { questions } from '../../questions/catalogue.ts';
 import { answerOf, describeChoices } from '../../questions/describe.ts';
@@ -164,7 +165,10 @@ async function changeSection(
 }
 
 /** Asks one question by its id. */
-export async function askSetting(state: WizardState, id: string): Promise<WizardState | undefined> {
+export async function askSetting(
+  state: WizardState,
+  id: QuestionId,
+): Promise<WizardState | undefined> {
   return ask(state, decisionFor(findQuestion(id)));
 }
 

@@ -1,3 +1,4 @@
+import type { Answers } from '../../base/question-id.ts';
 import { hasFeature } from '../../base/xerv-features.ts';
 import { serverAddressCheck } from '../../checks/backend/server-address.ts';
 import type { Finding } from '../../checks/types.ts';
@@ -160,7 +161,7 @@ async function offerCheckAgain(
   return state.cluster && listsNames(decision) ? { actions: [checkAgainKey] } : {};
 }
 
-function adviceOn(failed: readonly Finding[], answers: Readonly<Record<string, string>>) {
+function adviceOn(failed: readonly Finding[], answers: Answers) {
   const actions = actionsFor(failed, { answers });
   const lines = failed.flatMap((finding, index) => [
     ...(finding.check === serverAddressCheck.id ? [{ text: 'About an earlier answer:' }] : []),

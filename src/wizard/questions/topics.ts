@@ -1,4 +1,5 @@
 import { serverNames, serverOf } from '../../base/backends.ts';
+import type { QuestionId } from '../../base/question-id.ts';
 import { answerOf } from '../../questions/describe.ts';
 import { words } from '../../questions/options.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
@@ -12,7 +13,7 @@ import { findQuestion, lacksAddress } from './path.ts';
 export interface Topic {
   readonly label: string;
   /** The ids of the topic's questions in their order, beginning with the main question. */
-  readonly ids: readonly string[];
+  readonly ids: readonly QuestionId[];
   /** Whether one list to tick answers all of the topic's questions. */
   readonly isList?: true;
   readonly answer: (chosen: ChosenValues) => string;
@@ -20,9 +21,9 @@ export interface Topic {
   readonly decided?: (values: Values) => string | undefined;
 }
 
-const answerTo = (id: string, values: Values) => answerOf(findQuestion(id), values);
-const isNone = (id: string, values: Values) => findQuestion(id).read(values) === 'none';
-const withFollowUps = (id: string) => [id, ...(findQuestion(id).followedBy ?? [])];
+const answerTo = (id: QuestionId, values: Values) => answerOf(findQuestion(id), values);
+const isNone = (id: QuestionId, values: Values) => findQuestion(id).read(values) === 'none';
+const withFollowUps = (id: QuestionId) => [id, ...(findQuestion(id).followedBy ?? [])];
 
 const cannotScale: Readonly<Record<string, string>> = {
   raft: 'none: Raft has fixed members',
@@ -36,7 +37,7 @@ const cannotScale: Readonly<Record<string, string>> = {
 export const topics: readonly Topic[] = [
   {
     label: 'Backend',
-    ids: ['backend', ...serverNames.map((name) => `${name}-url`)],
+    ids: ['backend', ...serverNames.map((name) => `${name}-url` as const)],
     answer: describeBackend,
   },
   {

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { serverNames, serverOf } from '../../base/backends.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
+import type { QuestionId } from '../../base/question-id.ts';
 import { throwIfProblems } from '../../base/refuse.ts';
 import { readSessions, type SessionFile } from '../../files/session-files.ts';
 import { answeredBy, type Choices, pick } from '../choices.ts';
@@ -119,7 +120,7 @@ function withFlagsOf(savedState: Start, start: Start): Start {
  * Lists all questions about each server that the flags name. A server has one address, so the new
  * one replaces the saved one in any of its forms.
  */
-function replacedAddressIds(start: Start): readonly string[] {
+function replacedAddressIds(start: Start): readonly QuestionId[] {
   return serverNames.flatMap((server) => {
     const ids = idsOf(decisionFor(findQuestion(`${server}-url`)));
     return ids.some((id) => isAnswered(start, id)) ? ids : [];

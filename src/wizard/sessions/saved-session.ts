@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { serverNames } from '../../base/backends.ts';
+import { idsIn, type QuestionId } from '../../base/question-id.ts';
 import { hasSuspectedForm } from '../../base/suspected-passwords.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
 import { deleteSavedAnswers, type Unsaved, writeSession } from '../../files/session-files.ts';
@@ -39,8 +40,10 @@ function leftOut(state: Progress, draft: Choices): Unsaved {
     const url = typed ? withoutLogin(server, typed) : missingUrl(state, server);
     if (url) urls[server] = url;
   }
-  const urlIds = Object.keys(urls).map((server) => `${server}-url`);
-  const answers = Object.keys({ ...choices.answers, ...secrets }).filter(
+  const urlIds = serverNames
+    .filter((server) => server in urls)
+    .map((server): QuestionId => `${server}-url`);
+  const answers = idsIn({ ...choices.answers, ...secrets }).filter(
     (id) => !(id in draft.answers) && !urlIds.includes(id),
   );
   const edits = Object.keys(choices.edits).filter((path) => !(path in draft.edits));

@@ -1,6 +1,8 @@
 // A session holds no password. It records what it left out, so that no default takes that place.
+
 import { type ServerName, serverOf, servers } from '../../base/backends.ts';
 import type { Problem } from '../../base/errors.ts';
+import type { QuestionId } from '../../base/question-id.ts';
 import type { UnsavedUrl } from '../../files/session-files.ts';
 import { encodeCredentials, urlProblem } from '../../values/server-url.ts';
 import { currentValues, isScripted, type Start } from '../state.ts';
@@ -23,12 +25,14 @@ export function withoutLogin(server: ServerName, text: string): UnsavedUrl {
   };
 }
 
-export const isAnswered = ({ choices, secrets }: Answered, id: string): boolean =>
+export const isAnswered = ({ choices, secrets }: Answered, id: QuestionId): boolean =>
   id in secrets || ![undefined, '', 'false'].includes(choices.answers[id]);
 
 /** Returns what the session kept of a server's URL, until the user says again where the server is. */
 export function missingUrl(state: Answered, server: ServerName): UnsavedUrl | undefined {
-  const isKnown = ['url', 'secret', 'bundled'].some((way) => isAnswered(state, `${server}-${way}`));
+  const isKnown = (['url', 'secret', 'bundled'] as const).some((way) =>
+    isAnswered(state, `${server}-${way}`),
+  );
   return isKnown ? undefined : state.unsaved?.urls[server];
 }
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { idsIn } from '../../../src/base/question-id.ts';
 import type { Choices } from '../../../src/wizard/choices.ts';
 import { installFlow } from '../../../src/wizard/first-install/install.ts';
 import { changeSetting } from '../../../src/wizard/questions/settings.ts';
@@ -76,7 +77,7 @@ describe('the first pass through the questions', () => {
   async function walk(answers: Choices['answers'], ...steps: Steps) {
     const { ui, seen } = followScript(steps);
     const state = withChoices(await stateWith(ui), { presets: ['evaluation'], answers });
-    const given = { start: true, answers: Object.keys(answers) };
+    const given = { start: true, answers: idsIn(answers) };
     await expect(installFlow({ ...state, given })).rejects.toThrow('Ctrl+C');
     return seen;
   }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { QuestionId } from '../../../src/base/question-id.ts';
 import { optionsOf } from '../../../src/wizard/questions/ask-option.ts';
 import { decisionFor, findQuestion } from '../../../src/wizard/questions/path.ts';
 import { type WizardState, withAnswers, withChoices } from '../../../src/wizard/state.ts';
@@ -8,7 +9,7 @@ import { stateWith } from '../../support/wizard-state.ts';
 
 const { ui } = followScript([]);
 
-async function reasons(state: WizardState, id: string) {
+async function reasons(state: WizardState, id: QuestionId) {
   const options = await optionsOf(state, decisionFor(findQuestion(id)));
   return options.map(({ label, blocked }) => [label, blocked].filter(Boolean).join(': '));
 }

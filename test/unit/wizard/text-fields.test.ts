@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { QuestionId } from '../../../src/base/question-id.ts';
 import { stackLayers } from '../../../src/plan/input/stack-layers.ts';
 import { questions } from '../../../src/questions/catalogue.ts';
 import type { Diagnosis } from '../../../src/release/events.ts';
@@ -47,7 +48,7 @@ const natsQueue = { ...nats, autoscaling: 'keda', 'keda-triggers': 'queue' };
 const ingress = { expose: 'ingress' };
 const gateway = { expose: 'gateway' };
 
-type Row = readonly [id: string, live: string, typed: string, others?: Record<string, string>];
+type Row = readonly [id: QuestionId, live: string, typed: string, others?: Record<string, string>];
 
 const singleValues: readonly Row[] = [
   ['replicas', '3', '4', redis],

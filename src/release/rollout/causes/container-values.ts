@@ -1,5 +1,6 @@
 // Advice for a failed container must change that container, and not XERV's.
 
+import { type ByQuestion, type QuestionId, questionFlag } from '../../../base/question-id.ts';
 import { advise, commandForValues, ownCommand, typedCommand } from '../../../cli/own-command.ts';
 import type { Pod } from '../../../cluster/objects/objects.ts';
 import { flag, type RepeatedFlags } from '../../../shell/cluster-commands.ts';
@@ -141,12 +142,19 @@ export function upgradeWithImage(
   const sets = policy.map(printAssignment);
   const set = [...typedFlag(context, 'set'), ...sets];
   return losesValues(context)
-    ? repeatWith(context, { image: [image], 'xerv-version': [], set })
-    : ownCommand(context.target, 'upgrade', '--image', image, ...flag('set', sets));
+    ? repeatWith(context, {
+        ...({ image: [image], 'xerv-version': [] } satisfies ByQuestion<unknown>),
+        set,
+      })
+    : ownCommand(context.target, 'upgrade', questionFlag('image'), image, ...flag('set', sets));
 }
 
 /** The command that makes the failed change with another value of a flag. */
-export function upgradeWithFlag(context: AdviceContext, name: string, value: string): Command {
+export function upgradeWithFlag(
+  context: AdviceContext,
+  name: QuestionId | 'pipeline',
+  value: string,
+): Command {
   return losesValues(context)
     ? repeatWith(context, { [name]: [value] })
     : ownCommand(context.target, 'upgrade', `--${name}`, value);

@@ -28,10 +28,19 @@ export async function editablePlaces(
 
 export const openOption = ({ path }: FilePlace): Option => ({
   value: `open ${path}`,
-  label: `Open ${path} in your editor`,
-  onOneLine: true,
+  label: `Open ${shortenPath(path)} in your editor`,
   isNewer: true,
 });
+
+/** A longer label would make the menu's hints wrap at 80 columns. */
+const maxPathLength = 27;
+
+/** Leaves out the first folders of a long path. */
+function shortenPath(path: string): string {
+  if (path.length <= maxPathLength) return path;
+  const end = path.slice(1 - maxPathLength);
+  return `…${end.slice(Math.max(0, end.search(/[\\/]/)))}`;
+}
 
 /** @returns the state with the edited files, or a text that says why no review can follow */
 export async function openFile(

@@ -5,7 +5,7 @@ import { readLiveState } from '../plan/live-state.ts';
 import { type Diagnosis, rejectedPipeline } from '../release/events.ts';
 import { describeCopies } from '../release/file-copies.ts';
 import { isAboutImage } from '../release/rollout/causes/image.ts';
-import { describeValues } from '../release/rollout/name-values.ts';
+import { describeValues, withoutRepeatedFiles } from '../release/rollout/name-values.ts';
 import { unpack } from '../shell/command.ts';
 import { evidenceLines, rowsLeftBy } from './evidence.ts';
 import { endingOf } from './follow.ts';
@@ -132,7 +132,10 @@ function failureLines(
   ];
   const below: Line[] = [
     ...moreDiagnoses.map((diagnosis): Line => ({ text: diagnosis.message, sign: 'failed' })),
-    ...diagnoses.flatMap(manualAdvice).map((text) => ({ text })),
+    ...diagnoses
+      .map(withoutRepeatedFiles)
+      .flatMap(manualAdvice)
+      .map((text) => ({ text })),
     ...problems.flatMap(({ why, next }): Line[] => [
       ...(why ? [{ text: why, tone: 'faint' as const }] : []),
       ...(next ? [{ text: adviceForKeys(next) }] : []),

@@ -59,7 +59,7 @@ export const repairs: readonly Repair[] = [
   {
     value: 'value',
     label: 'Correct the values',
-    hint: 'Only those behind this failure.',
+    hint: 'Only those named above.',
     isNewer: true,
     isFor: (diagnosis, isScripted) =>
       namedPaths(diagnosis, isScripted).length > 0 &&

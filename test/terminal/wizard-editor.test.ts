@@ -22,6 +22,8 @@ describeCluster('an edit that fails in the wizard', (cluster) => {
     await wizard.on(/\by upgrade/, 'y');
     await wizard.on(/XERV failed[\s\S]*❯ Roll back[\s\S]*Leave it as it is/, 'down', 'down');
     await wizard.on(/❯ Open \.\/xerv-values\.yaml in your editor/, 'enter');
+    await wizard.on(/New line:\s*$/, '\u0003');
+    await wizard.on(/interrupted[\s\S]*❯ Open /, 'enter');
     await wizard.on(/New line:\s*$/, 'podAnnotations: {team: [data', 'enter');
     await wizard.on(/XERV failed[\s\S]*, column 1: [\s\S]*❯ Open /, 'enter');
     await wizard.on(/New line:\s*$/, 'podAnnotations: {team: data}', 'enter');

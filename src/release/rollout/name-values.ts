@@ -97,11 +97,26 @@ export function namedValues(diagnosis: Diagnosis): NamedValue[] {
 
 /** Finds the lines of a diagnosis' values again, because a file has another text by now. */
 export function withCurrentLines(diagnosis: Diagnosis, layers: Layers): Diagnosis {
-  const { values, changes, next } = diagnosis;
-  const locate = (named: NamedValue) => {
+  return withSources(diagnosis, (named) => {
     const path = parsePath(named.path);
     return path ? locateValue(path, layers) : named;
-  };
+  });
+}
+
+/** Saves room on a screen: a value from the same file as the one before it names only its line. */
+export function withoutRepeatedFiles(diagnosis: Diagnosis): Diagnosis {
+  const all = namedValues(diagnosis);
+  return withSources(diagnosis, (named) => {
+    const [source, ...others] = named.sources ?? [];
+    const previous = all[all.indexOf(named) - 1]?.sources?.at(-1);
+    const repeatsFile = source?.line && others.length === 0 && source.file === previous?.file;
+    return repeatsFile ? { ...named, source: `line ${source.line}` } : named;
+  });
+}
+
+/** Replaces the named values, also in the sentences with which the advice begins. */
+function withSources(diagnosis: Diagnosis, locate: (named: NamedValue) => NamedValue): Diagnosis {
+  const { values, changes, next } = diagnosis;
   const located = {
     ...diagnosis,
     ...(values && { values: values.map(locate) }),

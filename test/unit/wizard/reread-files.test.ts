@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import type { Tree } from '../../../src/values/tree.ts';
 import type { Choices } from '../../../src/wizard/choices.ts';
-import { editablePlaces } from '../../../src/wizard/open-file.ts';
+import { editablePlaces, openOption } from '../../../src/wizard/open-file.ts';
 import { readTopmostFile } from '../../../src/wizard/plan-request.ts';
 import { recover } from '../../../src/wizard/recover.ts';
 import {
@@ -164,4 +164,12 @@ test('an editor that does not start returns to the menu with the cause', async (
   };
   expect(await recover(state, failure as never)).toMatchObject({ kind: 'edited' });
   expect(menus.map((menu) => menu.includes('No editor.'))).toEqual([false, true]);
+});
+
+test.each([
+  { path: './xerv-values.yaml', shown: './xerv-values.yaml' },
+  { path: '/srv/platform/clusters/prod/values.yaml', shown: '…/clusters/prod/values.yaml' },
+  { path: '/srv/platform/playground/xerv-values.yaml', shown: '…/xerv-values.yaml' },
+])('the menu shows $path as $shown', ({ path, shown }) => {
+  expect(openOption({ path }).label).toBe(`Open ${shown} in your editor`);
 });

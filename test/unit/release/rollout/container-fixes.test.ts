@@ -213,3 +213,15 @@ test.each([
   expect(diagnosis?.next).toContain('Changes from the defaults: ');
   expect(diagnosis?.next.includes('another image')).toBe(isAdvised);
 });
+
+test('the failure’s screen does not repeat a file for each of its values', async () => {
+  const at = (path: string, file: string, line: number) => {
+    const name = `${file}, line ${line}`;
+    return { path, source: name, sources: [{ name, file, line }] };
+  };
+  const changes = [at('args', 'a.yaml', 1), at('command', 'a.yaml', 2), at('server', 'b.yaml', 3)];
+  const { lines } = await chooseFirst({ diagnoses: [{ changes, evidence: [], next: '' }] });
+  expect(lines).toContain(
+    'Changes from the defaults: args (a.yaml, line 1), command (line 2) and server (b.yaml, line 3).',
+  );
+});

@@ -144,9 +144,7 @@ function childrenOf({ path, before, after }: Part): readonly Part[] {
   if (isTree(before.masked) && isTree(after.masked))
     return Object.keys({ ...before.masked, ...after.masked }).map(partAt);
   if (!isList(before.masked) || !isList(after.masked)) return [];
-  // If only a password changes, the masked lists look alike, so the entry must be named.
-  if ([before.masked, after.masked].every(isShortList) && !areEqual(before.masked, after.masked))
-    return [];
+  if (isShownWhole(before, after)) return [];
   if (before.masked.length === after.masked.length) return [...after.masked.keys()].map(partAt);
 
   // Entries that only move up or down are no change.
@@ -158,6 +156,15 @@ function childrenOf({ path, before, after }: Part): readonly Part[] {
     ...onlyIn(before, after).map((index) => ({ ...partAt(index), after: absent })),
     ...onlyIn(after, before).map((index) => ({ ...partAt(index), before: absent })),
   ];
+}
+
+/** An entry that stays is left out, because it may be a password that no rule recognises. */
+function isShownWhole(before: Side, after: Side): boolean {
+  const entriesOf = ({ node }: Side) => (isList(node) ? node : []);
+  return (
+    [before, after].every(({ masked }) => isList(masked) && isShortList(masked)) &&
+    !entriesOf(before).some((entry) => entriesOf(after).some((other) => areEqual(entry, other)))
+  );
 }
 
 const isShortList = (list: readonly TreeNode[]): boolean =>

@@ -63,6 +63,11 @@ describe('a change in words', () => {
     ]);
   });
 
+  it('leaves out the entries that stay, because one may be an unknown password', () => {
+    const call = (verb: string) => ({ args: ['redis-cli', '-a', 'hunter22', verb] });
+    expect(transitions(call('ping'), call('info'))).toEqual(['args[3]: ping → info']);
+  });
+
   it('names the entry of a long list that comes or goes, not those that move', () => {
     const long = 'x'.repeat(100);
     expect(transitions({ a: [2, long] }, { a: [1, 2, long] })).toEqual(['a[0]: none → 1']);

@@ -1,12 +1,15 @@
 import { countEdits } from '../../plan/values-file/edits.ts';
+import { readOwnFile } from '../../plan/values-file/written-file.ts';
 import type { UnfinishedChange } from '../../release/record/unfinished-change.ts';
 import type { Difference } from '../../values/diff.ts';
 import { valueAfter } from '../../values/file/drift.ts';
 import { printPath } from '../../values/path.ts';
+import { contextFor } from '../context-for.ts';
 import { compareValuesFile, withOwnFile } from '../reread-files.ts';
 import type { ReviewResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { isScripted, type WizardState, withChoices } from '../state.ts';
+import { readValues } from '../values-files.ts';
 
 /** Says for the home screen that the values file has edits that do not run yet. */
 export async function findEdits(
@@ -19,6 +22,18 @@ export async function findEdits(
     ? file.edits
     : file.edits.filter((edit) => !isPartOf(unfinished, edit));
   return edits.length > 0 ? `${countEdits(file, edits)}.` : undefined;
+}
+
+/** Returns the first error in the values file, which hides all of its edits. */
+export async function findFileError({
+  context,
+  choices,
+  cluster,
+}: WizardState): Promise<string | undefined> {
+  const file = cluster && (await readOwnFile(contextFor(context, choices), cluster.session.target));
+  if (!file || file.document) return undefined;
+  const read = await readValues(context, file.shown);
+  return typeof read === 'string' ? read.split('\n')[0] : undefined;
 }
 
 /** A change writes the file first, so the values of a stopped change look like edits. */

@@ -3,13 +3,19 @@ import { exitCodes } from '../../base/exit-codes.ts';
 import { joinWithAnd } from '../../base/text.ts';
 import type { ReleaseHistory } from '../../cluster/types.ts';
 import { makeDraft } from '../../plan/draft.ts';
+import { findInherited } from '../../plan/values/inherited-values.ts';
 import { changesOf } from '../../plan/values-file/files-note.ts';
 import { listPaths } from '../../plan/values-file/list-paths.ts';
 import { describeOtherOwner } from '../../plan/values-file/values-path.ts';
 import { readWritten } from '../../plan/values-file/written-file.ts';
+import { hasYetToRun, ranBefore, readRevision } from '../../release/record/working-revisions.ts';
 import type { Target } from '../../release/target.ts';
+import { coalesce } from '../../values/merge.ts';
+import { overlap } from '../../values/path.ts';
+import { areEqual, getNode, type Tree } from '../../values/tree.ts';
 import { withoutChoices } from '../choose-release.ts';
 import { contextFor } from '../context-for.ts';
+import { type Edits, pathOf, toEdits } from '../edits.ts';
 import { planRequest } from '../plan-request.ts';
 import { withCurrentFiles } from '../reread-files.ts';
 import type { ReviewResult } from '../results.ts';
@@ -68,6 +74,34 @@ export async function findUnmergedFiles(start: WizardState): Promise<string | un
     return error.exitCode === exitCodes.usage
       ? 'There is an error in your values files.'
       : undefined;
+  }
+}
+
+/** Returns the edits that undo the lines which never ran, and which the user has since deleted. */
+export async function undoDeletedLines(start: WizardState): Promise<Edits> {
+  const { session, history } = start.cluster ?? {};
+  if (!session || !history || !hasYetToRun(history)) return {};
+  if (!(await canMerge(start, session.target))) return {};
+
+  const { state, problems } = await withCurrentFiles(withDeployedFiles(start));
+  const { context, choices } = state;
+  const working = await readRevision(session, history.newest, ranBefore(history), context.signal);
+  if (!working || problems.length > 0) return {};
+
+  try {
+    const draft = await makeDraft(contextFor(context, choices), session, await planRequest(state));
+    const byFlags = history.newest.filesNote?.changed.map(pathOf) ?? [];
+    const before = coalesce(draft.chartDefaults, working.values as Tree);
+    return toEdits(
+      findInherited(draft)
+        .filter((path) => !byFlags.some((other) => overlap(other, path)))
+        .filter((path) => !areEqual(getNode(before, path), getNode(draft.values, path)))
+        .map((path) => [path, getNode(before, path)]),
+    );
+  } catch (error) {
+    if (!(error instanceof DeployError)) throw error;
+    // The review reports this problem.
+    return {};
   }
 }
 

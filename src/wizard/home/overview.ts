@@ -22,7 +22,7 @@ import type { ReleaseStatus } from '../../release/status/release-status.ts';
 import { readStatusOf } from '../../release/status/status.ts';
 import { describeOtherData } from '../kept-data.ts';
 import type { ConnectedCluster, WizardState } from '../state.ts';
-import { findEdits } from './apply-edits.ts';
+import { findEdits, findFileError } from './apply-edits.ts';
 import { findUnmergedFiles } from './merge-files.ts';
 
 /** What the home screen knows of the release. */
@@ -38,6 +38,8 @@ export interface ReleaseOverview {
   readonly isUnfinished: boolean;
   /** The notice that the values file has edits that do not run yet. */
   readonly edits: string | undefined;
+  /** The notice that the values file cannot be read. */
+  readonly fileError?: string | undefined;
   /** The notice that the user's own files differ from the release. */
   readonly unmergedFiles: string | undefined;
   /** The notice that uninstalled releases have left data. */
@@ -91,6 +93,7 @@ export async function readOverview(
     pipeline,
     isUnfinished: Object.keys(unfinished).length > 0,
     edits: await findEdits(state, unfinished),
+    fileError: await findFileError(state),
     unmergedFiles,
     keptData: describeOtherData(state),
   };

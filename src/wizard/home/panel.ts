@@ -89,6 +89,7 @@ export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel
 /** The notices of the status, and those that only the wizard has. */
 export function noticesOf({
   edits,
+  fileError,
   unmergedFiles,
   status,
   keptData,
@@ -96,7 +97,9 @@ export function noticesOf({
 }: ReleaseOverview): readonly string[] {
   // The unnamed file may explain every difference.
   const differences = hasUnnamedFile(history) ? undefined : unmergedFiles;
-  return [edits, differences, ...status.notices, keptData].filter((notice) => notice !== undefined);
+  return [edits, fileError, differences, ...status.notices, keptData].filter(
+    (notice) => notice !== undefined,
+  );
 }
 
 /** Causes come before the summary: a small screen has room for only a few lines. */

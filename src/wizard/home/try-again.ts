@@ -1,9 +1,11 @@
+import { userValues } from '../../values/layers.ts';
+import { addEdits, giveWay } from '../edits.ts';
 import { compareValuesFile, withOwnFile } from '../reread-files.ts';
 import type { ReviewResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
-import { isScripted, type WizardState, withChoices } from '../state.ts';
+import { currentValues, isScripted, type WizardState, withChoices } from '../state.ts';
 import { deployedFiles } from '../values-files.ts';
-import { findUnmergedFiles, hasUnnamedFile } from './merge-files.ts';
+import { findUnmergedFiles, hasUnnamedFile, undoDeletedLines } from './merge-files.ts';
 
 /** Reviews a failing release again, with what the user has corrected in its files. */
 export async function tryAgain(state: WizardState): Promise<ReviewResult> {
@@ -13,8 +15,18 @@ export async function tryAgain(state: WizardState): Promise<ReviewResult> {
 async function withCorrections(state: WizardState): Promise<WizardState> {
   // A script would agree to edits that it has not asked for. The review reads given files itself.
   if (isScripted(state) || state.given.start) return state;
-  if (!hasUnnamedFile(state.cluster?.history) && (await findUnmergedFiles(state)))
-    return withChoices(state, { files: deployedFiles(state) });
+
+  if (!hasUnnamedFile(state.cluster?.history)) {
+    const undone = await undoDeletedLines(state);
+    // The user's flags and answers win over a deleted line.
+    const edits = addEdits(
+      giveWay(undone, userValues(currentValues(state).layers)),
+      state.choices.edits,
+    );
+    if (Object.keys(undone).length > 0 || (await findUnmergedFiles(state)))
+      return withChoices(state, { files: deployedFiles(state), edits });
+  }
+
   const file = await compareValuesFile(state);
   return file?.edits.length ? withOwnFile(state, file) : state;
 }

@@ -1,4 +1,5 @@
 import type { Finding, Remedy } from '../checks/types.ts';
+import type { Note } from '../plan/notice.ts';
 import { type Origin, originOf } from '../values/layers.ts';
 import { currentValues, isScripted, type WizardState } from './state.ts';
 
@@ -31,4 +32,10 @@ export function withFewerReplicasFirst(
     const fewer = remedies.slice(1).find(replicasOf);
     return fewer ? { ...finding, remedies: [...new Set([fewer, ...remedies])] } : finding;
   });
+}
+
+/** Tells the review why it has fewer replicas than the preset, until the user chooses a number. */
+export function describeFewerReplicas({ presetReplicas, choices }: WizardState): Note[] {
+  if (!presetReplicas || !choices.fixed?.includes('replicas')) return [];
+  return [{ label: 'Preset', text: `Its ${presetReplicas} replicas do not fit this cluster.` }];
 }

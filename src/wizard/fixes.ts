@@ -70,8 +70,19 @@ export function warningKeys(state: WizardState, warnings: readonly Finding[]): K
 }
 
 /** Piped answers choose a fix by its number, so their list keeps the warnings that the review omits. */
-export const isListed = (state: WizardState, shown: readonly Finding[]) => (warning: Finding) =>
-  isScripted(state) || shown.includes(warning);
+export function listedWarnings(
+  state: WizardState,
+  warnings: readonly Finding[],
+  shown: readonly Finding[],
+): Finding[] {
+  if (!isScripted(state)) return warnings.filter((warning) => shown.includes(warning));
+  // Scripts count on the last fix of XV-303. The first would scale their release down unseen.
+  return warnings.map((warning) =>
+    warning.check === 'XV-303'
+      ? { ...warning, remedies: (warning.remedies ?? []).slice(-1) }
+      : warning,
+  );
+}
 
 /**
  * Says why the user cannot agree yet. Returns undefined if no check failed.

@@ -19,8 +19,8 @@ import { chosenCommand, equivalentCommand } from './command.ts';
 import { checkAgain, checkAgainKey, problemLines, problemsOf } from './connect.ts';
 import { contextFor } from './context-for.ts';
 import { reviewOffline } from './first-install/offline.ts';
-import { withFewerReplicasFirst } from './fitting-replicas.ts';
-import { act, actionsFor, isFixedByKey, isListed, warningKeys, whyNotYet } from './fixes.ts';
+import { describeFewerReplicas, withFewerReplicasFirst } from './fitting-replicas.ts';
+import { act, actionsFor, isFixedByKey, listedWarnings, warningKeys, whyNotYet } from './fixes.ts';
 import { follow } from './follow.ts';
 import { openFile, openOption } from './open-file.ts';
 import { planRequest } from './plan-request.ts';
@@ -161,7 +161,7 @@ async function handleKey(
     case editKey.id: {
       // Where the key for a fix reduces the replicas, the list has the check's other fix.
       const others = checksWith('fail', plan).filter((finding) => !failed.includes(finding));
-      const warnings = checksWith('warn', plan).filter(isListed(state, shown));
+      const warnings = listedWarnings(state, checksWith('warn', plan), shown);
       // An edit of a file that came before the answer must not replace it.
       const { state: current } = await withCurrentFiles(state);
       return replan((await changeSetting(current, [...warnings, ...others])) ?? current);
@@ -223,7 +223,11 @@ async function showPlan(
       ? [...(suggestedBackend(failed) ? [backendKey] : []), ...actionsFor(failed, { choice })]
       : warningKeys(state, shownWarnings(plan));
   const choices = [...fileLines(state, plan), ...review.choices];
-  const notices = [...describeReplacedAnswers(state), ...review.notices];
+  const notices = [
+    ...describeReplacedAnswers(state),
+    ...describeFewerReplicas(state),
+    ...review.notices,
+  ];
   const shown = { ...plan, review: { ...review, choices, notices } };
   const lacksAddOn = missingAddOns(failed.slice(0, 1)).length > 0;
   const keys = lacksAddOn ? [checkAgainKey, ...fixes, editKey] : [...fixes, editKey, checkAgainKey];

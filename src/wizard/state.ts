@@ -115,6 +115,8 @@ export interface WizardState {
   readonly remember?: (state: WizardState) => Promise<void>;
   /** The user wants to try a failed change again, even with the same values. */
   readonly isRetry?: boolean;
+  /** The preset's number of replicas, if Tab has taken a lower one. */
+  readonly presetReplicas?: number;
   /** The first screen has listed XERV's limits, so the review need not repeat them. */
   readonly hasSeenLimits?: boolean;
   /** The choice about manual changes. It is not saved, because there may be new ones later. */

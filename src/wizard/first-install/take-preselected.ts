@@ -1,5 +1,6 @@
 import { idsIn } from '../../base/question-id.ts';
 import { areEqual } from '../../values/tree.ts';
+import { originOfReplicas } from '../fitting-replicas.ts';
 import type { Stop } from '../questions/walk.ts';
 import { currentValues, isScripted, type WizardState, withChoices } from '../state.ts';
 import { indexOfValue, type Ui } from '../ui.ts';
@@ -26,7 +27,11 @@ export async function takePreselected(state: WizardState, stop: Stop): Promise<W
   // The user has not seen these answers, so another backend drops them, as it drops those of a fix.
   const { answers, fixed = [] } = answered.choices;
   const unseen = idsIn(answers).filter((id) => !(id in state.choices.answers));
-  return withChoices({ ...answered, ui, skipsToReview }, { fixed: [...fixed, ...unseen] });
+  const presetReplicas = currentValues(state).values.replicaCount;
+  const isLowered =
+    originOfReplicas(state) === 'preset' && Number(answers.replicas) < presetReplicas;
+  const next = { ...answered, ui, skipsToReview, ...(isLowered && { presetReplicas }) };
+  return withChoices(next, { fixed: [...fixed, ...unseen] });
 }
 
 /** Accepts the first list unseen, and leaves any other screen, because that needs the user. */

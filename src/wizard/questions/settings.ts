@@ -1,5 +1,5 @@
 import type { QuestionId } from '../../base/question-id.ts';
-import type { Finding } from '../../checks/types.ts';
+import { type Finding, standaloneText } from '../../checks/types.ts';
 import { questions } from '../../questions/catalogue.ts';
 import { answerOf, describeChoices } from '../../questions/describe.ts';
 import { type Section, sections } from '../../questions/question.ts';
@@ -89,7 +89,13 @@ export async function changeSetting(
         ...warnings.flatMap((warning) => {
           const fix = fixOf(warning);
           return fix
-            ? [{ value: warning.check, label: `Fix ${warning.check}`, hint: fix.text }]
+            ? [
+                {
+                  value: warning.check,
+                  label: `Fix ${warning.check}`,
+                  hint: fix[standaloneText] ?? fix.text,
+                },
+              ]
             : [];
         }),
       ],

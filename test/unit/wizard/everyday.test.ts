@@ -145,3 +145,36 @@ describe('the text', () => {
     );
   });
 });
+
+test('the home screen names a slip in the values file', async () => {
+  const { run, wizard, directory } = await openLab();
+  const readPanel = async () => JSON.stringify((await wizard([], here)).last?.panel);
+  await run('install --yes');
+  expect(await readPanel()).not.toContain('xerv-values.yaml');
+  await appendFile(join(directory, 'xerv-values.yaml'), 'podLabels: {team: [a}\n');
+  expect(await readPanel()).toMatch(/xerv-values\.yaml, line \d/);
+});
+
+test('a retried merge drops only the deleted lines that never ran', async () => {
+  const { run, wizard, directory } = await openLab();
+  const write = (text: string) => writeFile(join(directory, 'team.yaml'), text);
+  await write('podLabels: {ran: a, stays: a}');
+  await run('install -f team.yaml --yes');
+  await write('podLabels: {stays: a}\nimage: {repository: registry.example/unpullable}');
+  expect((await run('upgrade -f team.yaml --set podLabels.flag=a --yes')).code).toBe(4);
+  await write('podLabels: {stays: a}');
+
+  await wizard(['Try again', 'y'], here);
+  const { stdout } = await run('get values');
+  expect(stdout).not.toContain('unpullable');
+  for (const label of ['ran', 'stays', 'flag']) expect(stdout).toContain(`${label}: a`);
+});
+
+test.each([
+  { user: 'a person', line: here, fix: 'run one replica' },
+  { user: 'a script', line: piped, fix: 'without the volume' },
+])('for $user, the fix of XV-303 is "$fix"', async ({ line, fix }) => {
+  const { wizard } = await openLab('install --backend redis --redis-bundled --replicas 2');
+  const { last } = await wizard(['enter', 'e'], `${line} --set persistence.enabled=true`);
+  expect(last?.options?.find(({ label }) => label === 'Fix XV-303')?.hint).toContain(fix);
+});

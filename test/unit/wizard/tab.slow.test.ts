@@ -60,3 +60,13 @@ test('a resumed review keeps its replicas, although they no longer fit', async (
   api.remove('Node', 'node-4');
   expect((await wizard([], '--context lab --resume')).last?.text).toContain('Replicas  5');
 });
+
+test.each([
+  { nodes: 4, open: openSmallLab, isSaid: true },
+  { nodes: 5, open: openLab, isSaid: false },
+])('on $nodes nodes, the review explains fewer replicas: $isSaid', async ({ open, isSaid }) => {
+  const { wizard } = await open();
+  const { last } = await wizard(['Production Raft cluster', 'esc', 'tab'], '--context lab');
+  expect(last?.verb).toBe('install');
+  expect(last?.text.includes('Its 5 replicas do not fit')).toBe(isSaid);
+});

@@ -5,6 +5,7 @@ import { xervContainer } from '../../../cluster/objects/xerv-workloads.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
 import type { Command } from '../../../shell/command.ts';
 import { defaultRepository, registryOf } from '../../../values/image-name.ts';
+import { getNode } from '../../../values/tree.ts';
 import {
   adviseBuild,
   adviseLoad,
@@ -135,6 +136,15 @@ function adviseImage(step: string, pod: Pod, container: string, context: CauseCo
     : adviseWithoutValues(pod, container, 'image', context);
 }
 
+/** `global.imageRegistry` applies to any image, so another image cannot make up for a wrong one. */
+function adviseOnRegistry(context: CauseContext): string[] {
+  const path = ['global', 'imageRegistry'];
+  const registry = getNode(context.failing?.values, path);
+  if (!registry || registry === getNode(context.failing?.ran?.values, path)) return [];
+  const command = upgradeWithValues(context, [[path, 'REGISTRY']]);
+  return [advise('If the registry is wrong, correct it first', command)];
+}
+
 /** Finds images that cannot be pulled. */
 export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[] {
   return containersOf(pod).flatMap((status): PossibleCause[] => {
@@ -178,7 +188,7 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
             `image ${image}${pod.spec.nodeName ? `, on node ${pod.spec.nodeName}` : ''}`,
             ...(longest ? [longest] : []),
           ],
-          next: failure.next(context),
+          next: [...(values ? adviseOnRegistry(context) : []), failure.next(context)].join('\n'),
         },
       },
     ];

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import * as z from 'zod/mini';
 import { pod as podSchema } from '../../../../src/cluster/objects/objects.ts';
 import { lacksDefaultImage } from '../../../../src/release/rollout/causes/image.ts';
+import type { FailingValues } from '../../../../src/release/rollout/causes/possible-cause.ts';
 import { unpack } from '../../../../src/shell/command.ts';
 import { applySets, type SetExpression } from '../../../../src/values/set.ts';
 import { changeValue } from '../../../../src/wizard/change-value.ts';
@@ -30,12 +31,13 @@ const unwritable = {
 interface Situation {
   readonly isFirstInstall?: boolean;
   readonly labels?: object;
+  readonly failing?: FailingValues;
   readonly flags?: Readonly<Record<string, readonly (string | boolean)[]>>;
 }
 
 /** Diagnoses a pod in which one container fails. A webhook has added `proxy` in front. */
 function failureOf(name: string, state: object, situation: Situation = {}) {
-  const { labels, flags = {}, isFirstInstall = false } = situation;
+  const { labels, failing, flags = {}, isFirstInstall = false } = situation;
   const { metadata } = makePod('xerv-0');
   const pod = z.parse(podSchema, {
     metadata: { ...metadata, labels: { ...metadata.labels, ...labels } },
@@ -50,6 +52,7 @@ function failureOf(name: string, state: object, situation: Situation = {}) {
     target,
     now: 0,
     isFirstInstall,
+    failing,
   });
   if (!diagnosis) throw new Error('nothing was found');
   return diagnosis;
@@ -69,6 +72,19 @@ test.each([
   const diagnosis = failureOf(name, state);
   expect(printed(diagnosis.next)).toContain(fix);
   expect(lacksDefaultImage(diagnosis)).toBe(false);
+});
+
+test.each([
+  { registry: 'a new registry', before: '', after: 'own', isOffered: true },
+  { registry: 'a registry that has worked', before: 'own', after: 'own', isOffered: false },
+  { registry: 'no registry', before: undefined, after: '', isOffered: false },
+  { registry: 'an injected image', name: 'proxy', before: '', after: 'own', isOffered: false },
+])('a failed pull with $registry offers another registry: $isOffered', (row) => {
+  const valuesWith = (imageRegistry?: string) => ({ global: { imageRegistry } });
+  const ran = { revision: 1, values: valuesWith(row.before) };
+  const failing = { values: valuesWith(row.after), ran } as FailingValues;
+  const advice = printed(failureOf(row.name ?? 'xerv', unpulled, { failing }).next);
+  expect(/--set global\.imageRegistry=REGISTRY/.test(advice)).toBe(row.isOffered);
 });
 
 test('the fix for a canary changes the canary', () => {

@@ -1,4 +1,4 @@
-// An autoscaler may add pods while the watch waits for containers to stay up. They may find no
+// An autoscaler may add pods while the watch waits for the new ones to stay up. They may find no
 // room, but that says nothing about the change.
 
 import type { Metadata } from '../../cluster/objects/objects.ts';
@@ -6,7 +6,7 @@ import { isPodReady, type Snapshot, type WorkloadSnapshot } from './snapshot.ts'
 
 /**
  * Leaves out the pods and PVCs that a scale-up has added.
- * @param complete the first snapshot that showed a complete rollout
+ * @param complete an earlier snapshot in which all pods were new and ready
  */
 export function withoutAddedPods(snapshot: Snapshot, complete: Snapshot | undefined): Snapshot {
   if (!complete) return snapshot;
@@ -28,7 +28,15 @@ function atEarlierSize(
   const pods = workload.pods.filter(isAmong(earlier.pods));
   // The replacement of a pod that has gone looks like an added pod, so all pods count again.
   if (pods.length < earlier.replicas) return workload;
-  const status = { ...earlier.live.status, readyReplicas: pods.filter(isPodReady).length };
+
+  const readyReplicas = pods.filter(isPodReady).length;
+  // The controller does not say which pods are available, so any added pod that is ready may be.
+  const readyAddedPods = workload.pods.filter(isPodReady).length - readyReplicas;
+  const availableReplicas = Math.max(
+    earlier.live.status.availableReplicas ?? 0,
+    (workload.live.status?.availableReplicas ?? 0) - readyAddedPods,
+  );
+  const status = { ...earlier.live.status, readyReplicas, availableReplicas };
   return { ...earlier, pods, live: { ...earlier.live, status } };
 }
 

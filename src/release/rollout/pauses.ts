@@ -39,6 +39,17 @@ export const findPauses = ({ workloads }: Snapshot): Pause[] =>
         .map((pod) => ({ pod, seconds: pauseSecondsOf(workload) })),
     );
 
+/** Counts every ready pod as available. */
+export function withoutPause(snapshot: Snapshot): Snapshot {
+  const workloads = snapshot.workloads.map((workload) => {
+    const { live } = workload;
+    if (!live?.status) return workload;
+    const status = { ...live.status, availableReplicas: live.status.readyReplicas };
+    return { ...workload, live: { ...live, status } };
+  });
+  return { ...snapshot, workloads };
+}
+
 /**
  * Returns a function that says whether a ready pod has stayed ready for `minReadySeconds`. The
  * pod's own timestamp counts only if its controller agrees, because a node's clock may be wrong.

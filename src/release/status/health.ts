@@ -68,20 +68,6 @@ function measureWait(
   return { seconds, isOverdue: seconds > startSeconds(workload.live) };
 }
 
-/**
- * Counts every ready pod as available. Use it for a revision that has run: a pod that comes back
- * from an eviction, or that an autoscaler adds, serves at once and has nothing left to prove.
- */
-export function withoutPause(snapshot: Snapshot): Snapshot {
-  const workloads = snapshot.workloads.map((workload) => {
-    const { live } = workload;
-    if (!live?.status) return workload;
-    const status = { ...live.status, availableReplicas: live.status.readyReplicas };
-    return { ...workload, live: { ...live, status } };
-  });
-  return { ...snapshot, workloads };
-}
-
 /** When a workload last got closer to its goal, in milliseconds since the epoch. */
 function lastProgressTime(workload: WorkloadSnapshot): number {
   const startingPods = workload.pods.filter(

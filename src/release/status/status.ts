@@ -27,6 +27,7 @@ import {
   stateOf,
 } from '../record/working-revisions.ts';
 import { findPossibleCauses } from '../rollout/diagnose.ts';
+import { withoutPause } from '../rollout/pauses.ts';
 import { addDetails, looksWrong, readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
 import { rolloutState } from '../rollout/rollout-state.ts';
 import type { Snapshot } from '../rollout/snapshot.ts';
@@ -39,7 +40,7 @@ import { versionIn } from '../xerv-version.ts';
 import { findShortfall } from './autoscaler-minimum.ts';
 import { callersOf, liveObjectsOf, readSurroundings } from './callers.ts';
 import { handOverNotice } from './hand-over-notice.ts';
-import { type Health, judgeHealth, withoutPause } from './health.ts';
+import { type Health, judgeHealth } from './health.ts';
 import { type ObjectState, objectProblems, readObjectStates } from './object-states.ts';
 import { readAddresses } from './read-addresses.ts';
 import { describeRecentEnds } from './recent-ends.ts';
@@ -169,6 +170,7 @@ async function readRecordedRelease(
   ]);
   const stale = [...outdated.notices, ...(await describeEditedFile(target, own))];
 
+  // Once a revision has run, a pod that comes back or is added has nothing left to prove.
   const hasRun = stateOf(revisions, newest.revision) === 'ran';
   const progress = hasRun ? withoutPause(snapshot) : snapshot;
   const rollout = rolloutState(progress, now);

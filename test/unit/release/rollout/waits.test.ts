@@ -144,6 +144,26 @@ describe('a scale-up that a quota refuses in part', () => {
     });
   });
 
+  test('does not fail a rollout in its last pause, and does not shorten that pause', async () => {
+    const momentAt = (second: number) => ({
+      ...scaleAt(2, () => podWith('xerv'))(second),
+      available: Number(second >= 18),
+    });
+    expect(await watch(momentAt)).toMatchObject({ kind: 'ready', seconds: 18 });
+  });
+
+  test.each([
+    { pod: 'never becomes available', availableAt: 12, kind: 'timeout' },
+    { pod: 'was available before', availableAt: 1, kind: 'ready' },
+  ])('ends as $kind beside a ready added pod if the first pod $pod', async (row) => {
+    const momentAt = (second: number) => ({
+      pods: [podWith('helper'), ...(second < 2 ? [] : [makePod('xerv-1', { ready: true })])],
+      replicas: second < 2 ? 1 : 3,
+      available: Number(second >= row.availableAt),
+    });
+    expect(await watch(momentAt, { timeoutSeconds: 20 })).toMatchObject({ kind: row.kind });
+  });
+
   test('fails a rollout that was never complete', async () => {
     expect(await watch(scaleAt(0, () => podWith('helper')))).toMatchObject({
       diagnoses: [{ cause: 'pods-refused' }],

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { type AfterSteps, applyRelease } from '../apply/apply.ts';
 import { serverOf } from '../base/backends.ts';
 import type { Problem } from '../base/errors.ts';
@@ -188,11 +189,18 @@ async function changeBackend(start: WizardState, backend = ''): Promise<WizardSt
 /** Names several files in their order. Files that go into a running release get their folder, too. */
 function fileLines(
   { choices: { files }, context }: WizardState,
-  { review: { merge } }: DraftPlan,
+  { review: { merge }, change: { live, valuesFile } }: DraftPlan,
 ): DraftPlan['review']['choices'] {
   const order =
     files.length > 1 ? [{ label: merge ? 'Order' : 'Files', text: files.join(', then ') }] : [];
-  return merge ? [{ label: 'Folder', text: context.workingDirectory }, ...order] : order;
+  // An answer goes into this file, even if another one holds its value. An install lists that step.
+  const isWritten = (file: string) => resolve(context.workingDirectory, file) === valuesFile?.path;
+  const written =
+    live && valuesFile && files.length > 1 && files.some(isWritten)
+      ? [{ label: 'Writes to', text: valuesFile.shown }]
+      : [];
+  const folder = merge ? [{ label: 'Folder', text: context.workingDirectory }] : [];
+  return [...folder, ...order, ...written];
 }
 
 /** Saving asks for a merged file, also where applying the plan would write none. */

@@ -178,3 +178,15 @@ test.each([
   const { last } = await wizard(['enter', 'e'], `${line} --set persistence.enabled=true`);
   expect(last?.options?.find(({ label }) => label === 'Fix XV-303')?.hint).toContain(fix);
 });
+
+test.each([
+  { change: 'an answer', flags: '--set podLabels.team=b', isWritten: true },
+  { change: 'the files alone', flags: '', isWritten: false },
+])('for $change, the review says that one of two files is written: $isWritten', async (row) => {
+  const { run, wizard, directory } = await openLab();
+  await run('install --log-level debug --yes');
+  await writeFile(join(directory, 'team.yaml'), 'podLabels: {team: a}');
+  const { last } = await wizard(['enter'], `${here} -f xerv-values.yaml -f team.yaml ${row.flags}`);
+  expect(last?.verb).toBe('upgrade');
+  expect(last?.text.includes('Writes to  ./xerv-values.yaml')).toBe(row.isWritten);
+});

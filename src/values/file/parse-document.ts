@@ -33,6 +33,12 @@ const tooDeep = {
   next: 'Remove levels of maps or lists.',
 } as const;
 
+/** It does not quote the alias, which may be a password that begins with a star. */
+const missingAnchor = {
+  message: 'A value begins with *, but there is no anchor of that name before it.',
+  next: 'Add the anchor, or quote the value.',
+} as const;
+
 /** Explains the parser's error codes to people who do not know YAML's grammar. */
 const explanations: Readonly<Record<string, Problem>> = {
   BAD_INDENT: { message: 'The indentation does not match the lines above.' },
@@ -94,6 +100,9 @@ export function parseDocument(text: string, name: string, linesAbove = 0): Parse
     const unreadable = [...invisible, ...otherErrors];
     if (unreadable.length > 0) return { ok: false, problems: unreadable.map(located) };
 
+    const looseAliases = findLooseAliases(parsed);
+    if (looseAliases.length > 0) return { ok: false, problems: looseAliases.map(located) };
+
     const { mistakes, warnings } = inspect(parsed);
     if (mistakes.length > 0) return { ok: false, problems: mistakes.map(located) };
 
@@ -129,6 +138,18 @@ function invisibleAt(offset: number, character: string): Mistake {
     next: 'Replace it with a space, or put the text in double quotes.',
     offset,
   };
+}
+
+function findLooseAliases(document: Document.Parsed): readonly Mistake[] {
+  const anchors = new Set<string | undefined>();
+  const mistakes: Mistake[] = [];
+  visit(document, {
+    Value: (_, { anchor }) => void anchors.add(anchor),
+    Alias: (_, { source, range }) => {
+      if (!anchors.has(source)) mistakes.push({ ...missingAnchor, offset: range?.[0] ?? 0 });
+    },
+  });
+  return mistakes;
 }
 
 function findMistakes(document: Document.Parsed): readonly Mistake[] {
@@ -239,9 +260,7 @@ function overriddenKeys(document: Document, { items }: YAMLMap): readonly Mistak
 
 /** Explains errors that the yaml package throws only when it converts the document to values. */
 function describeThrown({ message }: Error): Problem {
-  const alias = /^Unresolved alias.*: (.*)$/.exec(message)?.[1];
-  if (alias !== undefined)
-    return { message: `There is no anchor &${alias} before *${alias}.`, next: 'Add it.' };
+  if (/^Unresolved alias/.test(message)) return missingAnchor;
   if (/^Merge sources/.test(message))
     return { message: 'Only a map, or a list of maps, can be merged with <<.' };
   if (/circular/.test(message))

@@ -197,7 +197,7 @@ describe('a document that cannot be read', () => {
     ['a: x\u0000\n', /U\+0000/],
     ['a: 1\rb: 2\n', /line 1, column 5: There is an invisible character \(U\+000D/],
     ['%YAML 1.2\n---\na: 1\n', /directive/],
-    ['a: *gone\n', /no anchor &gone before/],
+    ['a: *gone\n', /^(?!.*gone).*line 1, column 4: .*no anchor of that name/s],
     ['~: 1\n', /A key must be text/],
     ['a: 0\n<<: {a: 1}\n', /line 1, column 1: helm takes a from the << below/],
     ['replicaCount:\u00a03\n', /line 1, column 14: There is a no-break space/],

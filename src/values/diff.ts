@@ -158,13 +158,15 @@ function childrenOf({ path, before, after }: Part): readonly Part[] {
   ];
 }
 
-/** An entry that stays is left out, because it may be a password that no rule recognises. */
+/** A password after such a flag, as in `redis-cli -a` or `curl --user`, may go unrecognised. */
+const vagueFlag = /(^|\s)(-[a-z]|--user\b)/i;
+
+/** Whether two lists are short, and showing them reveals no unchanged entry that may be a password. */
 function isShownWhole(before: Side, after: Side): boolean {
-  const entriesOf = ({ node }: Side) => (isList(node) ? node : []);
-  return (
-    [before, after].every(({ masked }) => isList(masked) && isShortList(masked)) &&
-    !entriesOf(before).some((entry) => entriesOf(after).some((other) => areEqual(entry, other)))
-  );
+  if (![before, after].every(({ masked }) => isList(masked) && isShortList(masked))) return false;
+  // If only a password changes, the masked lists look alike, so the entry must be named.
+  if (areEqual(before.masked, after.masked)) return false;
+  return !(isList(before.node) && before.node.some((entry) => vagueFlag.test(String(entry))));
 }
 
 const isShortList = (list: readonly TreeNode[]): boolean =>

@@ -63,7 +63,12 @@ describe('a change in words', () => {
     ]);
   });
 
-  it('leaves out the entries that stay, because one may be an unknown password', () => {
+  it('shows a short list whole if one entry changes', () => {
+    const [line] = transitions({ args: ['serve', '--prot'] }, { args: ['serve', '--port'] });
+    expect(line).toMatch(/^args: .*serve.*--prot.* → .*serve.*--port/);
+  });
+
+  it('leaves out the entries that stay if one may be an unknown password', () => {
     const call = (verb: string) => ({ args: ['redis-cli', '-a', 'hunter22', verb] });
     expect(transitions(call('ping'), call('info'))).toEqual(['args[3]: ping → info']);
   });

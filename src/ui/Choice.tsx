@@ -7,6 +7,7 @@ import {
   filterOptions,
   hasFilter,
   indexOfValue,
+  linesFor,
   type Option,
   type Reply,
   type TopicRow,
@@ -39,7 +40,9 @@ interface ChoiceProps {
 export function Choice(props: ChoiceProps) {
   const { screen, options, index, ticked, text, cursor, matches, advice, actions } =
     useChoice(props);
-  const { title, lines = [], trail, offersReview, preview, footer = [] } = screen;
+  const { title, trail, offersReview, preview, footer = [] } = screen;
+  const size = useWindowSize();
+  const lines = linesFor(screen, size.rows);
   const { isFiltered, takesText, takesPath } = inputOf(screen);
   const highlighted = useRef<DOMElement>(null);
   const { top, height, hasMeasured } = useBoxMetrics(highlighted);
@@ -48,8 +51,7 @@ export function Choice(props: ChoiceProps) {
   const minWidth = trail ? topicWidth - '│ ❯ '.length : 0;
   const width = Math.max(minWidth, ...screen.options.map(({ label }) => label.length + 2));
   // The frame keeps a column free on each side.
-  const room =
-    useWindowSize().columns - 2 - (trail ? '│ ❯ ' : '❯ ').length - (ticked ? '[x] '.length : 0);
+  const room = size.columns - 2 - (trail ? '│ ❯ ' : '❯ ').length - (ticked ? '[x] '.length : 0);
   const isOnField = options[index]?.isField === true;
   const field = isOnField ? options[index] : options.find(({ isField }) => isField);
   const typedIn = (option: Option) => (option === field ? text : '');

@@ -1,7 +1,7 @@
 import { Box, type Key, useApp, useWindowSize } from 'ink';
 import { useEffect, useState } from 'react';
 import { afterPendingInput } from '../plain/pending-input.ts';
-import type { Reply, ReviewScreen } from '../wizard/ui.ts';
+import { linesFor, type Reply, type ReviewScreen } from '../wizard/ui.ts';
 import { Lines } from './Lines.tsx';
 import { Screen } from './Screen.tsx';
 import { Text } from './Text.tsx';
@@ -16,9 +16,6 @@ interface ConfirmationProps {
 
 /** The reasons for a typed name take no more rows than this; the review above has them, too. */
 const reasonRows = 3;
-
-/** A terminal of this height holds the choices of an install, and three warnings with their fixes. */
-const roomyRows = 32;
 
 /**
  * Draws a review whose lines `review/layout.ts` has put in order. The user agrees with y, or types a
@@ -37,7 +34,7 @@ export function Confirmation({ screen, onReply }: ConfirmationProps) {
   const [text, setText] = useState('');
 
   const { columns, rows } = useWindowSize();
-  const lines = (rows < roomyRows && screen.briefLines) || screen.lines || [];
+  const lines = linesFor(screen, rows);
   // A failed check needs the room, and the user cannot agree until it is fixed.
   const divider = refusal === undefined ? lines.findIndex(({ isDivider }) => isDivider) : -1;
   const longest = reasonRows * (columns - 2);

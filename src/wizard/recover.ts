@@ -1,24 +1,20 @@
 import { exitCodes } from '../base/exit-codes.ts';
-import { adviceForKeys } from '../cli/own-command.ts';
-import type { Line } from '../plain/line.ts';
+import { formatLines } from '../plain/line.ts';
 import { readLiveState } from '../plan/live-state.ts';
-import { type Diagnosis, rejectedPipeline } from '../release/events.ts';
-import { describeCopies } from '../release/file-copies.ts';
-import { isAboutImage } from '../release/rollout/causes/image.ts';
-import { describeValues, withoutRepeatedFiles } from '../release/rollout/name-values.ts';
-import { unpack } from '../shell/command.ts';
-import { evidenceLines, rowsLeftBy } from './evidence.ts';
+import { rejectedPipeline } from '../release/events.ts';
+import { noColors } from './evidence.ts';
+import { failureLines } from './failure-lines.ts';
 import { endingOf } from './follow.ts';
 import { showLogs } from './home/inspect.ts';
 import { rollBack } from './home/roll-back.ts';
 import { uninstallFlow } from './home/uninstall-flow.ts';
 import { editablePlaces, openFile, openOption } from './open-file.ts';
 import { changeSetting } from './questions/settings.ts';
-import { isChangeable, isOutOfMemory, repairs } from './repairs.ts';
+import { repairs } from './repairs.ts';
 import { withCurrentFiles } from './reread-files.ts';
 import type { Ending, Failure } from './results.ts';
 import { isScripted, type WizardState } from './state.ts';
-import type { KeyAction, Option } from './ui.ts';
+import { detailsKey, type KeyAction, type Option } from './ui.ts';
 
 const imageKey: KeyAction = { id: 'image', key: 'i', label: 'another image' };
 
@@ -43,20 +39,24 @@ export async function recover(
   for (;;) {
     const places = await editablePlaces(state, failure.event.diagnoses);
     const options = recoveryOptions(failure, places.map(openOption), isScripted(state));
+    const title = `${failure.title} failed`;
+    const lines = failureLines(failure, editorProblem);
     const reply = await state.ui.choose({
-      title: `${failure.title} failed`,
-      lines: failureLines(
-        failure,
-        state.context.terminal.draws ? options.length : undefined,
-        editorProblem,
-      ),
+      title,
+      lines,
+      briefLines: failureLines(failure, editorProblem, options.length),
       options,
-      actions: options.some(({ value }) => value === imageKey.id) ? [imageKey] : [],
+      actions: keysBeside(options, state),
       backLabel,
       selected,
     });
     if (reply.kind === 'back') return endingOf(state.context, failure);
     const action = reply.kind === 'action' ? reply.id : reply.value;
+    if (action === detailsKey.id) {
+      selected = reply.value;
+      await state.ui.read(title, formatLines(lines, noColors).join('\n'));
+      continue;
+    }
 
     const place = places.find((one) => openOption(one).value === action);
     const edited = place && (await openFile(state, place));
@@ -77,6 +77,12 @@ export async function recover(
     if (result) selected = undefined;
   }
 }
+
+/** Numbered lines show the whole failure, so they need no key for the details. */
+const keysBeside = (options: readonly Option[], { context }: WizardState): KeyAction[] => [
+  ...(options.some(({ value }) => value === imageKey.id) ? [imageKey] : []),
+  ...(context.terminal.draws ? [detailsKey] : []),
+];
 
 /** The failed change may have added a revision. */
 async function withCurrentHistory(state: WizardState): Promise<WizardState> {
@@ -114,50 +120,6 @@ async function recoverBy(
     default:
       return { kind: 'retry', state };
   }
-}
-
-/** @param menuRows undefined for numbered lines, which need not fit on a screen */
-function failureLines(
-  { event }: Failure,
-  menuRows: number | undefined,
-  editorProblem: string | undefined,
-): readonly Line[] {
-  const { message, state, diagnoses, problems } = event;
-  const [mainDiagnosis, ...moreDiagnoses] = diagnoses;
-  const above: Line[] = [
-    { text: message, sign: 'failed' },
-    // Whether XERV is still up matters most, so it comes before the evidence.
-    { text: state, tone: 'strong' },
-    ...describeCopies(event).map((text) => ({ text })),
-  ];
-  const below: Line[] = [
-    ...moreDiagnoses.map((diagnosis): Line => ({ text: diagnosis.message, sign: 'failed' })),
-    ...diagnoses
-      .map(withoutRepeatedFiles)
-      .flatMap(manualAdvice)
-      .map((text) => ({ text })),
-    ...problems.flatMap(({ why, next }): Line[] => [
-      ...(why ? [{ text: why, tone: 'faint' as const }] : []),
-      ...(next ? [{ text: adviceForKeys(next) }] : []),
-    ]),
-  ];
-
-  // A small screen has no room for both, and the user has already seen the evidence.
-  if (editorProblem) return [...above, { text: editorProblem, sign: 'failed' }, ...below];
-  const rows = menuRows && rowsLeftBy([...above, ...below], menuRows);
-  return [...above, ...(mainDiagnosis ? evidenceLines(mainDiagnosis, rows) : []), ...below];
-}
-
-/** The advice that no option of the menu carries out. */
-function manualAdvice(diagnosis: Diagnosis): string[] {
-  const definition = diagnosis[rejectedPipeline];
-  if (definition) return [`Correct ${definition}, then try again.`];
-  const values = describeValues(diagnosis);
-  if (isAboutImage(diagnosis) || isOutOfMemory(diagnosis))
-    return isChangeable(diagnosis) ? values : [adviceForKeys(diagnosis.next)];
-  // The advice begins with the values. The options stand for its commands.
-  const hasNoCommand = (line: string) => unpack(line).calls.length === 0;
-  return values.length > 0 ? diagnosis.next.split('\n').filter(hasNoCommand) : [];
 }
 
 /** The options after a failure. Rolling back comes first if an earlier revision ran. */

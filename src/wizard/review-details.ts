@@ -6,7 +6,7 @@ import { notesIn, noticeText, warningsIn } from '../plan/notice.ts';
 import type { Plan } from '../plan/plan.ts';
 import { formatChanges } from '../values/diff.ts';
 import { maskManifest } from '../values/masked-manifest.ts';
-import type { Reply, ReviewScreen, Ui } from './ui.ts';
+import { detailsKey, type Reply, type ReviewScreen, type Ui } from './ui.ts';
 
 /** Shows a review whose key `d` opens the details. */
 export async function reviewWithDetails(
@@ -14,11 +14,10 @@ export async function reviewWithDetails(
   screen: ReviewScreen,
   describe: () => string,
 ): Promise<Reply> {
-  const details = { id: 'details', key: 'd', label: 'details' };
-  const actions = [...(screen.actions ?? []), details];
+  const actions = [...(screen.actions ?? []), detailsKey];
   for (;;) {
     const reply = await ui.review({ ...screen, actions });
-    if (reply.kind !== 'action' || reply.id !== details.id) return reply;
+    if (reply.kind !== 'action' || reply.id !== detailsKey.id) return reply;
     await ui.read('Details', describe());
   }
 }

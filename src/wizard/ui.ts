@@ -11,6 +11,8 @@ export interface KeyAction {
   readonly label: string;
 }
 
+export const detailsKey: KeyAction = { id: 'details', key: 'd', label: 'details' };
+
 export interface Option {
   readonly value: string;
   readonly label: string;
@@ -103,8 +105,19 @@ interface Screen {
   readonly title: string;
   readonly trail?: Trail | undefined;
   readonly lines?: readonly Line[];
+  /** Replaces the `lines` of a list or a review on a small terminal. */
+  readonly briefLines?: readonly Line[];
   readonly actions?: readonly KeyAction[];
 }
+
+/** A terminal of this height holds the choices of an install, and three warnings with their fixes. */
+const roomyRows = 32;
+
+/** Returns the lines that a terminal of this height shows. */
+export const linesFor = (
+  { lines = [], briefLines = lines }: Screen,
+  rows: number,
+): readonly Line[] => (rows < roomyRows ? briefLines : lines);
 
 /** What the checks say about the highlighted option, and the keys that act on it. */
 export interface Advice {
@@ -183,8 +196,6 @@ export interface TextScreen extends Screen {
 
 /** A screen that shows what will happen, and asks for consent. */
 export interface ReviewScreen extends Screen {
-  /** Replaces `lines` on a small terminal. */
-  readonly briefLines?: readonly Line[];
   /** The action that the user agrees to, such as `install`. */
   readonly verb: string;
   /** Why the user cannot agree yet, and what to do first. */

@@ -114,19 +114,28 @@ export function withoutRepeatedFiles(diagnosis: Diagnosis): Diagnosis {
   });
 }
 
-/** Replaces the named values, also in the sentences with which the advice begins. */
+/** Shortens the list of changes for a screen, and says where the rest is. */
+export function withFirstChanges(diagnosis: Diagnosis, count: number, place: string): Diagnosis {
+  const { changes = [] } = diagnosis;
+  if (changes.length <= count) return diagnosis;
+  const rest = { path: `${changes.length - count} more in ${place}` };
+  return withCurrentAdvice({ ...diagnosis, changes: [...changes.slice(0, count), rest] });
+}
+
 function withSources(diagnosis: Diagnosis, locate: (named: NamedValue) => NamedValue): Diagnosis {
-  const { values, changes, next } = diagnosis;
-  const located = {
+  const { values, changes } = diagnosis;
+  return withCurrentAdvice({
     ...diagnosis,
     ...(values && { values: values.map(locate) }),
     ...(changes && { changes: changes.map(locate) }),
-  };
-  const sentences = describeValues(located);
-  return {
-    ...located,
-    next: [...sentences, ...next.split('\n').slice(sentences.length)].join('\n'),
-  };
+  });
+}
+
+/** Rewrites the sentences about the values, with which the advice begins. */
+function withCurrentAdvice(diagnosis: Diagnosis): Diagnosis {
+  const sentences = describeValues(diagnosis);
+  const rest = diagnosis.next.split('\n').slice(sentences.length);
+  return { ...diagnosis, next: [...sentences, ...rest].join('\n') };
 }
 
 /** Finds the changes since the last revision that ran, unless a named value explains the failure. */

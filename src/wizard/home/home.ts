@@ -11,12 +11,12 @@ import { acceptOffer, findOffers, type SessionOffer } from '../sessions/offer.ts
 import { isSavedChange, withSaving } from '../sessions/saved-session.ts';
 import { type ConnectedCluster, isScripted, type WizardState, withChoices } from '../state.ts';
 import { contextKey, switchContext } from '../switch-context.ts';
-import type { Followed } from '../ui.ts';
+import { detailsKey, type Followed } from '../ui.ts';
 import { type Entry, type EntryResult, entries, suggestedRepair } from './entries.ts';
 import { showStatus } from './inspect.ts';
 import { type ConnectedState, type ReleaseOverview, readOverview } from './overview.ts';
 import { hasMovedOn, noticesOf } from './panel.ts';
-import { detailsKey, discardKey, showHome } from './screen.ts';
+import { discardKey, showHome } from './screen.ts';
 
 /** What one round of the home screen passes to the next. */
 interface Home {

@@ -4,7 +4,7 @@ import type { SessionOffer } from '../sessions/offer.ts';
 import { hasChoices } from '../sessions/resume.ts';
 import { isScripted } from '../state.ts';
 import { canSwitchContext, contextKey } from '../switch-context.ts';
-import type { ChoiceScreen, KeyAction, Reply } from '../ui.ts';
+import { type ChoiceScreen, detailsKey, type KeyAction, type Reply } from '../ui.ts';
 import { firstChoice, menuOptions } from './entries.ts';
 import {
   type ConnectedState,
@@ -14,7 +14,6 @@ import {
 } from './overview.ts';
 import { describeRelease, hasMovedOn, healthSigns, panelOf } from './panel.ts';
 
-export const detailsKey: KeyAction = { id: 'details', key: 'd', label: 'details' };
 export const discardKey: KeyAction = { id: 'discard', key: 'x', label: 'discard' };
 const refreshKey: KeyAction = { id: 'refresh', key: 'r', label: 'refresh' };
 

@@ -169,6 +169,7 @@ async function chooseFirst(event: object, text = '', more: Partial<Failure> = {}
   return {
     labels: screens[0]?.options.map(({ label }) => label),
     lines: screens[0]?.lines?.map((line) => line.text),
+    briefLines: screens[0]?.briefLines?.map((line) => line.text),
     containers: result.kind === 'edited' && currentValues(result.state).given.extraContainers,
   };
 }
@@ -240,4 +241,17 @@ test('the failure’s screen does not repeat a file for each of its values', asy
   expect(lines).toContain(
     'Changes from the defaults: args (a.yaml, line 1), command (line 2) and server (b.yaml, line 3).',
   );
+});
+
+test.each([
+  { count: 3, end: /value2 \(--set\)\.$/ },
+  { count: 60, end: / and \d+ more in the details\.$/ },
+])('on a small screen, $count changes end in $end', async ({ count, end }) => {
+  const changes = Array.from({ length: count }, (_, at) => ({
+    path: `value${at}`,
+    source: '--set',
+  }));
+  const screen = await chooseFirst({ diagnoses: [{ changes, evidence: [], next: '' }] });
+  expect(screen.briefLines?.at(-1)).toMatch(end);
+  expect(screen.lines?.at(-1)).toContain(`value${count - 1} `);
 });

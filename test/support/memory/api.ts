@@ -51,6 +51,12 @@ export class MemoryApi implements Transport {
     };
   }
 
+  /** Takes a copy of another server's objects. Later writes must get higher versions than theirs. */
+  load(objects: readonly Stored[]): void {
+    this.objects = structuredClone([...objects]);
+    this.#version = Math.max(...objects.map(({ metadata }) => Number(metadata.resourceVersion)));
+  }
+
   all(kind: string): Stored[] {
     return this.objects.filter((object) => object.kind === kind);
   }

@@ -127,7 +127,7 @@ export async function openLab(...history: readonly string[]) {
   }
 
   const known = prepared.get(history.join());
-  if (known) api.objects = structuredClone(known);
+  if (known) api.load(known);
   else {
     env.XERV_DEPLOY_VALUES_OUT = '/dev/null';
     for (const line of history) {

@@ -29,7 +29,12 @@ describe('an image that the nodes lack, with the pull policy Never', () => {
     { name: 'another name', values: local('dev'), history: [] },
     { name: 'the default image', values: { image: { pullPolicy: 'Never' } }, history: [] },
     { name: 'a sidecar', values: { extraContainers: [sidecar] }, history: [] },
-    { name: 'a trial', values: local('dev'), history: ['install'] },
+    { name: 'an upgrade', values: local('dev'), history: ['install'] },
+    {
+      name: 'a trial',
+      values: { ...local('dev'), persistence: { enabled: true } },
+      history: ['install --persistence'],
+    },
   ])('the printed command works for $name', async ({ values, history }) => {
     const { run } = await withFile(values, ...history);
     const { text } = await run(install);

@@ -9,11 +9,13 @@ unshare --net --mount --pid --fork --kill-child bash -c '
   mount -t proc proc /proc
   # containerd, runc, the kubelet and CNI plugins write here.
   for folder in /run /var/lib /var/log; do mount -t tmpfs tmpfs "$folder"; done
-  # The kubelet sets these for the whole machine: it gets copies.
-  for file in vm/overcommit_memory vm/panic_on_oom kernel/panic kernel/panic_on_oops \
-    kernel/keys/root_maxkeys kernel/keys/root_maxbytes; do
+  # The kubelet sets these for the whole machine, so it gets copies. They hold its values already:
+  # a kubelet exits if it reads a copy while another one writes it.
+  for setting in vm/overcommit_memory=1 vm/panic_on_oom=0 kernel/panic=10 kernel/panic_on_oops=1 \
+    kernel/keys/root_maxkeys=1000000 kernel/keys/root_maxbytes=25000000; do
+    file=${setting%=*}
     copy=/run/${file##*/}
-    cat "/proc/sys/$file" > "$copy"
+    echo "${setting#*=}" > "$copy"
     mount --bind "$copy" "/proc/sys/$file"
   done
   ip link set lo up

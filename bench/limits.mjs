@@ -1,4 +1,4 @@
-// Measures speed and size of the program, and prints the table of docs/performance.md:
+// Measures speed and size of the program, and prints the rows of docs/performance.md:
 // node bench/limits.mjs [ROUNDS] [PART…]. All parts take about 20 minutes on an otherwise idle machine.
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -193,7 +193,7 @@ async function measureSlips() {
   if (!result) return say(noRealNodes);
   const { count, seconds, helmSeconds, helmSuccesses } = result;
   const ratio = seconds / helmSeconds;
-  const measured = `${seconds.toFixed(0)} s, ${ratio.toFixed(2)} × \`helm upgrade --wait\`, which reports success for ${helmSuccesses} of them`;
+  const measured = `${seconds.toFixed(0)} s, ${ratio.toFixed(2)} × \`helm upgrade --wait\`, which reports success for ${helmSuccesses || 'none'} of them`;
   const name = `\`upgrade\` explains a mistake in the values, median of ${count} mistakes on real nodes`;
   addRow(name, measured, ratio <= 0.17, '0.17');
 }

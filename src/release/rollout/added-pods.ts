@@ -2,11 +2,22 @@
 // room, but that says nothing about the change.
 
 import type { Metadata } from '../../cluster/objects/objects.ts';
+import { withoutPause } from './pauses.ts';
+import { rolloutState } from './rollout-state.ts';
 import { isPodReady, type Snapshot, type WorkloadSnapshot } from './snapshot.ts';
+
+/** Whether the rollout waits only for its last pause, or for pods that are already stopping. */
+export function isNearlyComplete(snapshot: Snapshot, now: number): boolean {
+  const workloads = snapshot.workloads.map((workload) => ({
+    ...workload,
+    pods: workload.pods.filter(({ metadata }) => !metadata.deletionTimestamp),
+  }));
+  return rolloutState(withoutPause({ ...snapshot, workloads }), now).done;
+}
 
 /**
  * Leaves out the pods and PVCs that a scale-up has added.
- * @param complete an earlier snapshot in which all pods were new and ready
+ * @param complete an earlier snapshot in which the rollout was nearly complete
  */
 export function withoutAddedPods(snapshot: Snapshot, complete: Snapshot | undefined): Snapshot {
   if (!complete) return snapshot;

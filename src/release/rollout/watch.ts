@@ -3,7 +3,7 @@ import type { ApiFailure, ReadApi } from '../../cluster/types.ts';
 import type { Diagnosis, ReleaseEvent } from '../events.ts';
 import { notice } from '../outcome.ts';
 import type { ReleaseWriter } from '../types.ts';
-import { withoutAddedPods } from './added-pods.ts';
+import { isNearlyComplete, withoutAddedPods } from './added-pods.ts';
 import {
   type AdviceContext,
   defaultGracePeriods,
@@ -14,7 +14,7 @@ import { type ContainerWait, findAwaitedContainers } from './container-wait.ts';
 import { type DiagnoseOptions, findPossibleCauses, toDiagnoses } from './diagnose.ts';
 import { createLivenessCheck } from './liveness.ts';
 import { createNodeWait, type NodeWait } from './node-wait.ts';
-import { type AnnouncedWaits, createTimeLimit, findPauses, withoutPause } from './pauses.ts';
+import { type AnnouncedWaits, createTimeLimit, findPauses } from './pauses.ts';
 import {
   addDetails,
   isTransient,
@@ -94,7 +94,7 @@ interface Watching {
   /** When the API server last answered. */
   readonly answeredAt: number;
   readonly hasReportedOutage: boolean;
-  /** The latest snapshot in which the rollout lacked nothing but its last pause. */
+  /** The latest snapshot that passed `isNearlyComplete`. */
   readonly complete: Snapshot | undefined;
   /** When the events and logs were last read. */
   readonly detailsReadAt: number;
@@ -197,7 +197,7 @@ async function* handleSnapshot(
   }
 
   const unproven = awaited?.unproven ?? containers.filter(({ hasStayedUp }) => !hasStayedUp);
-  const complete = rolloutState(withoutPause(judged), time).done ? judged : before.complete;
+  const complete = isNearlyComplete(judged, time) ? judged : before.complete;
   const answered = { ...before, state, answeredAt: time, hasReportedOutage: false, complete };
   const { watching, causes } = yield* findConfirmedCauses(watch, answered, judged, unproven, time);
   if (causes.length > 0) return { kind: 'failing', state, diagnoses: toDiagnoses(causes) };

@@ -152,6 +152,15 @@ describe('a scale-up that a quota refuses in part', () => {
     expect(await watch(momentAt)).toMatchObject({ kind: 'ready', seconds: 18 });
   });
 
+  test('does not fail a rollout whose last old pod is stopping, and waits for that pod', async () => {
+    const old = makePod('xerv-9', { revision: 'old', deleted: timeAt(60) });
+    const momentAt = (second: number) => {
+      const moment = scaleAt(2, () => podWith('xerv'))(second);
+      return { replicas: 1, ...moment, pods: [...moment.pods, ...(second < 50 ? [old] : [])] };
+    };
+    expect(await watch(momentAt)).toMatchObject({ kind: 'ready', seconds: 50 });
+  });
+
   test.each([
     { pod: 'never becomes available', availableAt: 12, kind: 'timeout' },
     { pod: 'was available before', availableAt: 1, kind: 'ready' },

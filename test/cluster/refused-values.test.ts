@@ -96,6 +96,20 @@ describeCluster('a refusal of the API server', (cluster) => {
     ]);
   });
 
+  test('names the values of fields that Kubernetes reports under another path', async () => {
+    const { write, refusedIn } = await open('helm4');
+    await write(
+      'extraVolumes: [{name: a, emptyDir: {}}, {name: B, emptyDir: {}}]',
+      'extraVolumeMounts: [{name: B, mountPath: /b}, {name: a, mountPath: /a, subPath: /absolute}]',
+      'service: {type: LoadBalancer, loadBalancerSourceRanges: [10.0.0.0/99]}',
+    );
+    expect(await refusedIn()).toEqual([
+      'extraVolumeMounts[1].subPath (my.yaml, line 2)',
+      'extraVolumes[1].name (my.yaml, line 1)',
+      'service.loadBalancerSourceRanges[0] (my.yaml, line 3)',
+    ]);
+  });
+
   test('has ways on for an IP address as the host', { timeout: 120_000 }, async () => {
     const { run } = await open('helm4');
     const install = ['install', '--ingress-host=192.0.2.10', '--require-api-key', '--dry-run'];

@@ -38,7 +38,9 @@ export function headerFor(target: Target, shown: string, checksums?: Checksums):
  */
 export function fileText(base: ValuesDocument | undefined, values: Tree, header?: string): string {
   const document = base?.copy().with(values) ?? ValuesDocument.of(values);
-  return withHeader(maskComments(document.toString()), header);
+  const text = maskComments(document.toString());
+  // Users append lines to a release's file, and YAML allows none after `{}`.
+  return withHeader(header !== undefined && text.trim() === '{}' ? '' : text, header);
 }
 
 export function losesComments(before: string, after: string): boolean {

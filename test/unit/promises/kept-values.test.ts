@@ -1,4 +1,4 @@
-import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { root } from '../../../scripts/setup.mjs';
@@ -31,6 +31,15 @@ describe('a call without values', () => {
     const { run, read, saved } = await installed();
     expect(await run('--yes')).toMatchObject({ code: 0, writes: [] });
     expect(await read('xerv-values.yaml')).toBe(saved);
+  });
+
+  test('writes a file to which the user can append a line', async () => {
+    const { run, directory, api } = await openLab();
+    await run('--yes');
+    expect(await run('install -f xerv-values.yaml --yes')).toMatchObject({ code: 0, writes: [] });
+    await appendFile(join(directory, 'xerv-values.yaml'), 'podLabels: {team: orders}\n');
+    expect(await run('install -f xerv-values.yaml --yes')).toMatchObject({ code: 0 });
+    expect(api.find('Deployment', 'xerv')?.spec.template.metadata.labels.team).toBe('orders');
   });
 
   test('is upgrade --install in the commands that it prints', async () => {

@@ -62,7 +62,7 @@ export async function installSavedPlan(context: CommandContext, path: string): P
       skips: new Map([...Object.entries(saved.skips), ...skips]),
       requestedAction: 'install',
       startsFromLive: false,
-      valuesFilePolicy: saved.valuesFrom === undefined ? 'update-with-copy' : 'update',
+      valuesFilePolicy: 'update',
     });
 
     const { liveObjects, findings } = plan;

@@ -42,17 +42,19 @@ async function changeRelease(
   try {
     await refuseOtherRelease(context, request.files, session);
     const startsFromLive = keepsLiveValues(context, request);
-    const layers = request.layers.filter((layer) => !isEmptyFile(layer));
-    const hasFileValues = layers.some(({ origin }) => origin.kind === 'file');
-    // A command that reads no file may remove values that the user has nowhere else.
-    const valuesFilePolicy = hasFileValues ? 'update' : 'update-with-copy';
-    const planRequest = { ...request, requestedAction, startsFromLive, valuesFilePolicy } as const;
+    const planRequest = {
+      ...request,
+      requestedAction,
+      startsFromLive,
+      valuesFilePolicy: 'update',
+    } as const;
 
     const plan = await planWithPrompts(context, async (manualChanges) => {
       const plan = await makePlan(context, session, { ...planRequest, manualChanges });
       refuseNameInUse(context, plan);
       return plan;
     });
+    const layers = request.layers.filter((layer) => !isEmptyFile(layer));
     const resetWarning = await describeReset(context, plan, layers);
     return await confirmAndApply(context, { ...plan, review: { ...plan.review, resetWarning } });
   } finally {

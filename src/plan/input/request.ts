@@ -36,7 +36,7 @@ export interface PlanRequest extends Omit<DraftRequest, 'withoutRecord' | 'liveS
   readonly skips: Skips;
   /** `upgrade` fails if nothing is installed. The change's own `action` depends only on whether a release exists. */
   readonly requestedAction?: InstallChange['action'];
-  readonly valuesFilePolicy: UpdatePolicy | 'none';
+  readonly valuesFilePolicy: Extract<UpdatePolicy, 'update' | 'replace-unapplied'> | 'none';
   /** Whether the user tries a failed change again, so that pods must repeat a failed pull at once. */
   readonly isRetry?: boolean;
   /** Whether to look for values that change no object. This takes up to eight more renderings. */

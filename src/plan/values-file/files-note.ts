@@ -21,7 +21,7 @@ import type { Draft } from '../draft.ts';
 import type { ValuesInput } from '../input/values-input.ts';
 import { isStream } from './edit-files.ts';
 import { findGivenOwnFile } from './edits.ts';
-import { describeForgotten, findLacking, isSameFile } from './forgotten-files.ts';
+import { describeForgotten, findLacking, isSameFile, removesValue } from './forgotten-files.ts';
 import { describeLeftBehind, type NotedChange } from './left-behind.ts';
 import { describeMerge, type FileMerge } from './merged-files.ts';
 
@@ -37,6 +37,8 @@ export interface FilesReport {
   readonly forgotten?: ForgottenFiles | undefined;
   /** Set if the command merges files into the live values. */
   readonly merge?: FileMerge | undefined;
+  /** True if each value that goes counts as a line that the user has deleted from the given files. */
+  readonly explainsRemovals?: boolean;
 }
 
 export interface FilesRequest {
@@ -111,6 +113,7 @@ export async function compareUserFiles(
     filesNote,
     forgotten,
     merge,
+    explainsRemovals: !lacking && cameFromFiles(draft, changes.filter(removesValue)),
     undone: givesNotedFile ? describeUndone(given, undone) : [],
     leftBehind: await describeLeftBehind(context, draft, {
       files: filesNote.files,
@@ -118,6 +121,18 @@ export async function compareUserFiles(
       hasFiles: true,
     }),
   };
+}
+
+/**
+ * Whether these values count as those of the last deploy's files, because nothing else has changed
+ * them since. Files without any value may be an accident, so they explain nothing.
+ */
+function cameFromFiles({ live, layers }: Draft, removals: readonly Difference[]): boolean {
+  const note = live?.filesNote;
+  const hasValues = layers.some(
+    ({ origin, values }) => origin.kind === 'file' && Object.keys(values).length > 0,
+  );
+  return note !== undefined && hasValues && !removals.some((change) => isNoted(note, change));
 }
 
 /** Returns the report for a change by flags, the wizard or a rollback. */

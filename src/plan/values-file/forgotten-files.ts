@@ -61,7 +61,7 @@ export function describeForgotten(
 }
 
 /** A list is one value, so the list of a weaker file removes the entries of a forgotten file. */
-function removesValue(change: Difference): boolean {
+export function removesValue(change: Difference): boolean {
   if (change.kind === 'added') return false;
   if (change.kind === 'removed') return change.before !== null;
   const { before, after } = change;

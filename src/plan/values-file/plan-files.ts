@@ -7,6 +7,7 @@ import { describeCopy } from './describe-copy.ts';
 import { findCompleteFiles } from './edit-files.ts';
 import { comparedReleaseOf, describeUndone } from './edits.ts';
 import { compareUserFiles, type FilesReport } from './files-note.ts';
+import type { UpdatePolicy } from './rewrite.ts';
 import {
   type FileOptions,
   type PlannedValuesFile,
@@ -35,10 +36,11 @@ export async function planFiles(
   const completeFiles = await findCompleteFiles(context, draft, request.input);
   const editArguments = skipArguments(request.skips);
 
-  const [{ problems, ...valuesFile }, headerWarnings, userFiles] = await Promise.all([
-    planFileIfWanted(context, draft, request, { live, completeFiles, editArguments }),
+  const userFiles = await compareUserFiles(context, draft, request);
+  const policy = choosePolicy(request, draft, userFiles);
+  const [{ problems, ...valuesFile }, headerWarnings] = await Promise.all([
+    planFileIfWanted(context, draft, request, { live, completeFiles, editArguments, policy }),
     describeUndone(context, session.target, request.input, live, values),
-    compareUserFiles(context, draft, request),
   ]);
   const backupNotices = await describeCopy(context, valuesFile.file);
 
@@ -58,28 +60,26 @@ async function planFileIfWanted(
   request: PlanRequest,
   options: FileOptions,
 ): Promise<ValuesFileResult> {
-  const policy = choosePolicy(request, draft);
-  if (policy === 'none' || wantsNoFile(context))
+  if (request.valuesFilePolicy === 'none' || wantsNoFile(context))
     return { file: undefined, notices: [], editFiles: options.completeFiles ?? [], problems: [] };
 
   const { session, values } = draft;
-  return planValuesFile(context, session.target, request.input, values, { ...options, policy });
+  return planValuesFile(context, session.target, request.input, values, options);
 }
 
 /** Chooses what happens to an existing values file, now that the release's state is known. */
 function choosePolicy(
   { valuesFilePolicy: policy, startsFromLive }: PlanRequest,
   { live, copy, state }: Draft,
-): PlanRequest['valuesFilePolicy'] {
+  { explainsRemovals }: FilesReport,
+): UpdatePolicy {
   const record = live ?? copy;
 
   // Only a first install may replace the file. Once XERV is installed, the file is edited in place.
   const isFirstInstall = !record && !state.unrecorded;
-  if (policy === 'replace-unapplied' && !isFirstInstall) return 'update';
+  if (policy === 'replace-unapplied' && isFirstInstall) return policy;
 
-  // The backup saves values that the user has left out. A change on top of the live values keeps
-  // those, so it needs no backup.
-  if (policy === 'update-with-copy' && record && startsFromLive) return 'update';
-
-  return policy;
+  // The copy saves values that the user has left out, and may have nowhere else. A change on top of
+  // the live values keeps those.
+  return (record && startsFromLive) || explainsRemovals ? 'update' : 'update-with-copy';
 }

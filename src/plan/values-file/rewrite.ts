@@ -27,7 +27,7 @@ import { headerFor, losesComments } from './file-text.ts';
 /** What a change does with a values file that already exists. */
 export type UpdatePolicy =
   | 'update'
-  /** The old file stays as a copy if the change removes values from it. */
+  /** The old file stays as a copy if the change removes values from it, unless the command has read it. */
   | 'update-with-copy'
   /** The user has not chosen the values one by one, so a copy stays if any goes or changes. */
   | 'rollback'
@@ -106,6 +106,7 @@ export function rewrite(document: ValuesDocument, change: FileChange): Rewritten
       : changed.filter(losesValue);
   const removes =
     change.policy === 'update-with-copy' &&
+    !isTopmostFile &&
     changed.some((one) => isRemoval(one) && losesValue(one));
   return {
     text,

@@ -3,7 +3,7 @@ import { chmod, realpath, rename, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { expectMode } from '../../support/file-mode.ts';
-import { openLab, raft } from '../../support/memory/lab.ts';
+import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
 import type { Seen } from '../../support/memory/user.ts';
 
 const file = 'xerv-values.yaml';
@@ -158,6 +158,15 @@ describe('the wizard', () => {
     expect(stdout).toContain(inOutcome());
   });
 
+  test('names the copy when it resets the values', async () => {
+    const { wizard, read } = await withAppliedEdit(label);
+    const line = `${here} --reset-values --log-level debug`;
+    const { screens } = await wizard(['Review my changes', 'y', 'esc'], line);
+    expect(read()).not.toContain('orders');
+    expect(screens[1]?.text).toContain(inReview());
+    expect(read('.1')).toContain(label);
+  });
+
   test('names no copy if it has nothing to change', async () => {
     const { wizard } = await withEdit(label);
     const line = `${here} --log-level warn --values-out ${file}`;
@@ -175,6 +184,52 @@ test.each([
   const { stdout } = await run(`upgrade ${flags} --yes`);
   for (const text of [inReview(), inOutcome()]) expect(stdout).toContain(text);
   expect(read('.1')).toContain(label);
+});
+
+describe('an install from other files', () => {
+  const level = 'monitoring: {logging: {level: warn}}\n';
+
+  /** Installs from files with these texts. */
+  async function deploy({ run, directory }: Lab, files: Record<string, string>) {
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
+    const given = Object.keys(files).map((name) => `-f ${name}`);
+    const { code, text } = await run(`install ${given.join(' ')} --yes`);
+    expect(code, text).toBe(0);
+    return text;
+  }
+
+  test('keeps a copy of the lines that the user has applied', async () => {
+    const lab = await withAppliedEdit(label);
+    expect(await deploy(lab, { 'team.yaml': level })).toContain(inReview());
+    expect(lab.read('.1')).toContain(label);
+  });
+
+  test('keeps a copy of the lines that were applied since the same files ran', async () => {
+    const lab = await withEdit('', 'install');
+    await deploy(lab, { 'team.yaml': level });
+    appendFileSync(lab.path, label);
+    await lab.run(`install -f ${file} --yes`);
+    expect(await deploy(lab, { 'team.yaml': level })).toContain(inReview());
+    expect(lab.read('.1')).toContain(label);
+  });
+
+  test.each([
+    { cause: 'a deleted line', next: { 'a.yaml': level, 'b.yaml': level }, count: 0 },
+    { cause: 'a forgotten file', next: { 'a.yaml': level }, count: 1 },
+    { cause: 'emptied files', next: { 'a.yaml': '', 'b.yaml': '' }, count: 1 },
+  ])('makes $count copies after $cause', async ({ next, count }) => {
+    const lab = await withEdit('', 'install');
+    await deploy(lab, { 'a.yaml': level, 'b.yaml': level + label });
+    await deploy(lab, next);
+    expect(lab.read()).not.toContain('orders');
+    expect(lab.copies()).toHaveLength(count);
+  });
+});
+
+test('an install from the values file makes no copy for a list that a flag shortens', async () => {
+  const { run, copies } = await withAppliedEdit('extraEnv: [{name: A, value: a}]\n');
+  const { code } = await run(`install -f ${file} --set-json extraEnv=[] --yes`);
+  expect([code, copies()]).toEqual([0, []]);
 });
 
 test.each(['text', 'json'])('an uninstall names its copy, as %s', async (format) => {

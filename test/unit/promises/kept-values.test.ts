@@ -79,7 +79,10 @@ describe('a call without values', () => {
 
   test('needs no copy if the user’s own file has the values', async () => {
     const { run, directory } = await installed();
-    await writeFile(join(directory, 'mine.yaml'), 'auth: {enabled: true}');
+    await writeFile(
+      join(directory, 'mine.yaml'),
+      'auth: {enabled: true}\nmonitoring: {logging: {level: warn, filter: ""}}',
+    );
     expect(await run('install -f mine.yaml --yes')).toMatchObject({ code: 0, stderr: '' });
     expect(await readdir(directory)).not.toContain('xerv-values.yaml.1');
   });

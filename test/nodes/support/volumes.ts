@@ -10,7 +10,12 @@ const classes = {
   /** Cannot be mounted. */
   missing: () => ({ local: { path: '/nonexistent' } }),
 };
-const volumesOfClass = 12;
+
+/**
+ * No volume is used twice, so this must cover the PVCs of all tests in one run, with their retries.
+ * A test that gets no volume waits until it times out.
+ */
+const volumesOfClass = 50;
 
 /** The StorageClasses and enough volumes for the tests, each a folder of its own. */
 export async function makeVolumes(directory: string): Promise<object[]> {

@@ -13,7 +13,7 @@ import type { InstallChange } from '../release/types.ts';
 import { confirmAndApply } from '../review/confirm-and-apply.ts';
 import { misnamedConsent } from '../review/consent.ts';
 import { planWithPrompts } from '../review/plan-with-prompts.ts';
-import type { Layer, Layers } from '../values/layers.ts';
+import { isEmptyFile, type Layers } from '../values/layers.ts';
 import { installSavedPlan } from './install-saved-plan.ts';
 
 /** `install`: gives the release exactly the values of presets, files and flags, or of a saved plan. */
@@ -61,9 +61,6 @@ async function changeRelease(
     await session.close();
   }
 }
-
-const isEmptyFile = ({ values, origin }: Layer): boolean =>
-  origin.kind === 'file' && Object.keys(values).length === 0;
 
 /** Warns if live values are dropped by `install` without values, or by flags without a command, which mean `install`. */
 async function describeReset(

@@ -31,6 +31,9 @@ export interface Layer {
 /** Later layers override earlier ones. */
 export type Layers = readonly Layer[];
 
+export const isEmptyFile = ({ values, origin }: Layer): boolean =>
+  origin.kind === 'file' && Object.keys(values).length === 0;
+
 /** Replaces the pipeline of the layers below; without a new pipeline, removes it. */
 export function pipelineLayer(pipeline?: Pipeline): Layer {
   return {

@@ -13,7 +13,7 @@ import { portablePath } from '../../files/stored-path.ts';
 import type { ForgottenFiles } from '../../release/preview.ts';
 import { type Difference, describeValue } from '../../values/diff.ts';
 import { compareValues } from '../../values/file/drift.ts';
-import { type Layer, userValues } from '../../values/layers.ts';
+import { isEmptyFile, type Layer, userValues } from '../../values/layers.ts';
 import { coalesce, mergeTrees } from '../../values/merge.ts';
 import { parsePath, printPath } from '../../values/path.ts';
 import { areEqual, getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
@@ -129,9 +129,7 @@ export async function compareUserFiles(
  */
 function cameFromFiles({ live, layers }: Draft, removals: readonly Difference[]): boolean {
   const note = live?.filesNote;
-  const hasValues = layers.some(
-    ({ origin, values }) => origin.kind === 'file' && Object.keys(values).length > 0,
-  );
+  const hasValues = layers.some((layer) => layer.origin.kind === 'file' && !isEmptyFile(layer));
   return note !== undefined && hasValues && !removals.some((change) => isNoted(note, change));
 }
 

@@ -122,6 +122,7 @@ export const shortGraces: GracePeriods = {
   newNode: 2,
   claim: 2,
   refused: 3,
+  backOff: 3,
   blocked: 5,
   gone: 2,
 };

@@ -11,6 +11,7 @@ import {
   type PossibleCause,
 } from '../../release/rollout/causes/possible-cause.ts';
 import { findPossibleCauses, toDiagnoses } from '../../release/rollout/diagnose.ts';
+import { createGraceWait } from '../../release/rollout/grace-wait.ts';
 import { createNodeWait, type NodeWait } from '../../release/rollout/node-wait.ts';
 import {
   createTimeLimit,
@@ -20,7 +21,6 @@ import {
 } from '../../release/rollout/pauses.ts';
 import { restartedAt } from '../../release/rollout/pod-template.ts';
 import { addDetails, readSnapshot, releaseShape } from '../../release/rollout/read-snapshot.ts';
-import { confirmedCauses, type Sighting } from '../../release/rollout/sightings.ts';
 import { isPodReady, type RunningWorkload, type Snapshot } from '../../release/rollout/snapshot.ts';
 import { ownFields } from '../field-manager.ts';
 import { readAdviceContext } from '../watched-pods.ts';
@@ -109,10 +109,10 @@ async function* awaitReplacement(
   { name, uid, ownerReferences }: Pod['metadata'],
   timeLimit: TimeLimit,
 ): AsyncGenerator<ReleaseEvent, StepResult> {
-  const { deps, change, signal } = attempt;
+  const { deps, change, signal, progress } = attempt;
   const { api, now, gracePeriods = defaultGracePeriods } = deps;
   const { namespace } = change.target;
-  const sightings = new Map<string, Sighting>();
+  const confirmCauses = createGraceWait(timeLimit, progress.announcedWaits);
   const waitForNodes = createNodeWait(api, change.timeoutSeconds);
   const hasStayedReady = timeReadiness();
   const advice = await readAdviceContext(attempt);
@@ -133,7 +133,9 @@ async function* awaitReplacement(
       yield* timeLimit.allowFor(pod ? [{ pod, seconds: pauseSecondsOf(owner) }] : [], now());
 
       causes = yield* findCauses(attempt, read.value, advice, name, waitForNodes);
-      const [diagnosis] = toDiagnoses(confirmedCauses(causes, sightings, now(), gracePeriods));
+      const [diagnosis] = toDiagnoses(
+        yield* confirmCauses(causes, read.value, now(), gracePeriods),
+      );
       if (diagnosis) return diagnosedFailure(`Pod ${name} did not come back`, diagnosis);
     }
     await deps.sleep(pauseMilliseconds, signal);

@@ -64,7 +64,7 @@ function podCauses(workload: WorkloadSnapshot, context: CauseContext): PossibleC
         ...findImageCauses(pod, context),
         ...findContainerCauses(pod, context),
         ...findPreparationCauses(pod, context),
-        ...findSchedulingCauses(pod, context),
+        ...findSchedulingCauses(workload, pod, context),
       ];
       return clear.length > 0
         ? clear.map((one) => waitingForController(one, pod, context))

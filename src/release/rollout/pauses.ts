@@ -3,7 +3,8 @@
 import type { Pod } from '../../cluster/objects/objects.ts';
 import type { ReleaseEvent } from '../events.ts';
 import { notice } from '../outcome.ts';
-import { containersOf, secondsSince } from './pod-state.ts';
+import type { GracePeriods } from './causes/possible-cause.ts';
+import { conditionTime, containersOf, secondsSince } from './pod-state.ts';
 import {
   hasUnavailableReadyPods,
   isCurrentPod,
@@ -13,7 +14,7 @@ import {
 } from './snapshot.ts';
 
 /** The waits that a change has announced. It announces each once, however many steps wait. */
-export type AnnouncedWaits = Set<'pause' | 'stay-up' | 'liveness'>;
+export type AnnouncedWaits = Set<'pause' | 'stay-up' | 'liveness' | keyof GracePeriods>;
 
 /** A ready pod for which the rollout may be pausing. */
 interface Pause {
@@ -23,8 +24,8 @@ interface Pause {
 
 /** A controller can take twice the time to count a pod: kubernetes/kubernetes#113878. */
 const allowanceFactor = 2;
-/** A shorter pause may only be a controller that lags. */
-const noticeMilliseconds = 2000;
+/** A shorter wait gets no notice: it may only be a controller that lags. */
+export const noticeMilliseconds = 2000;
 
 export const pauseSecondsOf = (workload: WorkloadSnapshot | undefined): number =>
   workload?.live?.spec.minReadySeconds ?? 0;
@@ -38,6 +39,11 @@ export const findPauses = ({ workloads }: Snapshot): Pause[] =>
         .filter((pod) => isCurrentPod(workload, pod) && isPodReady(pod))
         .map((pod) => ({ pod, seconds: pauseSecondsOf(workload) })),
     );
+
+/** Whether the rollout pauses for this ready pod. A controller that backs off may not count it for minutes. */
+export const isInPause = (workload: WorkloadSnapshot, pod: Pod, now: number): boolean =>
+  hasUnavailableReadyPods(workload) &&
+  secondsSince(conditionTime(pod, 'Ready'), now) < allowanceFactor * pauseSecondsOf(workload);
 
 /** Counts every ready pod as available. */
 export function withoutPause(snapshot: Snapshot): Snapshot {
@@ -61,7 +67,7 @@ export function timeReadiness(): (
 ) => boolean {
   let readiness: { readonly key: string; readonly since: number } | undefined;
   return (pod, owner, now) => {
-    const readyAt = pod.status.conditions.find(({ type }) => type === 'Ready')?.lastTransitionTime;
+    const readyAt = conditionTime(pod, 'Ready');
     const restarts = containersOf(pod).map(({ restartCount }) => restartCount);
     const key = `${pod.metadata.uid}/${readyAt}/${restarts}`;
     if (readiness?.key !== key) readiness = { key, since: now };

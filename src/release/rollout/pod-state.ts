@@ -148,7 +148,14 @@ export function claimsOfPod({ spec }: Pick<Pod, 'spec'>): readonly string[] {
   );
 }
 
-function restartsOf(pod: Pod): number {
+/** When a condition of the pod last changed. */
+export const conditionTime = (
+  { status }: Pod,
+  type: 'PodScheduled' | 'Ready',
+): string | undefined =>
+  status.conditions.find((one) => one.type === type)?.lastTransitionTime ?? undefined;
+
+export function restartsOf(pod: Pod): number {
   return containersOf(pod).reduce((sum, { restartCount }) => sum + restartCount, 0);
 }
 

@@ -17,6 +17,12 @@ const sightingExpiryMilliseconds = 10_000;
 const stageOf = ({ settles, diagnosis, missing }: PossibleCause): string =>
   JSON.stringify([settles, diagnosis.cause, missing]);
 
+/** When the grace period of a cause began, if `confirmedCauses` has seen that cause. */
+export const graceStart = (
+  cause: PossibleCause,
+  sightings: ReadonlyMap<string, Sighting>,
+): number | undefined => sightings.get(cause.key)?.starts[stageOf(cause)];
+
 /**
  * The possible causes that have lasted long enough, and the others of their groups. `sightings`
  * remembers when each one began. A key that was gone for a while starts again.

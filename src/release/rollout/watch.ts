@@ -12,6 +12,7 @@ import {
 import { awaitsFirstNode } from './causes/scheduling.ts';
 import { type ContainerWait, findAwaitedContainers } from './container-wait.ts';
 import { type DiagnoseOptions, findPossibleCauses, toDiagnoses } from './diagnose.ts';
+import { createGraceWait, type GraceWait } from './grace-wait.ts';
 import { createLivenessCheck } from './liveness.ts';
 import { createNodeWait, type NodeWait } from './node-wait.ts';
 import { type AnnouncedWaits, createTimeLimit, findPauses } from './pauses.ts';
@@ -24,7 +25,6 @@ import {
   readSnapshot,
 } from './read-snapshot.ts';
 import { type RolloutState, rolloutState } from './rollout-state.ts';
-import { confirmedCauses, type Sighting } from './sightings.ts';
 import { isPodReady, type Snapshot } from './snapshot.ts';
 import { timeContainers, type Unproven } from './staying-up.ts';
 
@@ -80,8 +80,7 @@ interface Watch extends ContainerWait {
   readonly options: WatchOptions;
   readonly signal: AbortSignal;
   readonly startedAt: number;
-  /** `confirmedCauses` keeps this map up to date. */
-  readonly sightings: Map<string, Sighting>;
+  readonly confirmCauses: GraceWait;
   readonly waitForNodes: NodeWait;
   readonly timeContainers: ReturnType<typeof timeContainers>;
 }
@@ -117,17 +116,18 @@ export async function* watchRollout(
   const { api, now, sleep } = deps;
   const startedAt = now();
   const announced = options.announcedWaits ?? new Set();
+  const timeLimit = createTimeLimit(startedAt, options.timeoutSeconds, announced);
   const watch: Watch = {
     deps,
     options,
     signal,
     startedAt,
     announced,
-    timeLimit: createTimeLimit(startedAt, options.timeoutSeconds, announced),
+    timeLimit,
     checkLiveness: createLivenessCheck(({ metadata }) =>
       readEvents(api, options.target.namespace, metadata.uid ?? '', signal),
     ),
-    sightings: new Map(),
+    confirmCauses: createGraceWait(timeLimit, announced),
     waitForNodes: createNodeWait(api, options.timeoutSeconds),
     timeContainers: timeContainers(options.mustStayUp ?? (() => false)),
   };
@@ -216,7 +216,7 @@ const podsOf = ({ workloads }: Snapshot): Pod[] => workloads.flatMap(({ pods }) 
 
 /** Reads the events and logs of a rollout that looks wrong, and finds what waiting will not fix. */
 async function* findConfirmedCauses(
-  { deps, options, signal, sightings, waitForNodes }: Watch,
+  { deps, options, signal, confirmCauses, waitForNodes }: Watch,
   watching: Watching,
   snapshot: Snapshot,
   unproven: readonly Unproven[],
@@ -239,7 +239,7 @@ async function* findConfirmedCauses(
     : yield* waitForNodes(possibleCauses, details.events);
   return {
     watching: { ...watching, detailsReadAt: time, events: details.events, hasAwaitedFirstNode },
-    causes: confirmedCauses(causes, sightings, time, grace),
+    causes: yield* confirmCauses(causes, snapshot, time, grace),
   };
 }
 

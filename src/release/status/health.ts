@@ -5,6 +5,8 @@ import { isPending } from '../record/release-state.ts';
 import { specificationTime } from '../rollout/causes/controller.ts';
 import type { PossibleCause } from '../rollout/causes/possible-cause.ts';
 import { startSeconds } from '../rollout/expected-seconds.ts';
+import { awaitsTurn } from '../rollout/movement.ts';
+import { conditionTime } from '../rollout/pod-state.ts';
 import { rolloutState } from '../rollout/rollout-state.ts';
 import {
   isCurrentPod,
@@ -46,8 +48,10 @@ export function judgeHealth(
   if (overdueSeconds.length > 0)
     return { health: 'failing', waitedSeconds: Math.max(...overdueSeconds) };
 
-  if (possibleCauses.some(isClearFault) || status === 'failed' || status === 'uninstalling')
-    return { health: 'failing' };
+  const hasFault = possibleCauses.some(
+    (one) => isClearFault(one) && !awaitsTurn(one, snapshot, now),
+  );
+  if (hasFault || status === 'failed' || status === 'uninstalling') return { health: 'failing' };
   return { health: waits.length > 0 || isPending(status) ? 'progressing' : 'healthy' };
 }
 
@@ -85,8 +89,8 @@ function lastProgressTime(workload: WorkloadSnapshot): number {
 }
 
 /** When a pod was created, was deleted or changed its readiness, whichever came last. */
-function podChangeTime({ metadata, status }: Pod): number {
-  const ready = status.conditions.find(({ type }) => type === 'Ready');
-  const times = [metadata.creationTimestamp, metadata.deletionTimestamp, ready?.lastTransitionTime];
+function podChangeTime(pod: Pod): number {
+  const { creationTimestamp, deletionTimestamp } = pod.metadata;
+  const times = [creationTimestamp, deletionTimestamp, conditionTime(pod, 'Ready')];
   return Math.max(0, ...times.map((time) => (time ? Date.parse(time) : 0)));
 }

@@ -8,13 +8,7 @@ import {
 import type { Workload } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand, onCluster } from '../../../shell/cluster-commands.ts';
 import { cmd } from '../../../shell/command.ts';
-import {
-  isCurrentPod,
-  isObserved,
-  lacksPods,
-  podControllerOf,
-  type WorkloadSnapshot,
-} from '../snapshot.ts';
+import { isObserved, lacksPods, podControllerOf, type WorkloadSnapshot } from '../snapshot.ts';
 import {
   type CauseContext,
   eventsOf,
@@ -26,6 +20,12 @@ import {
 
 /** Refusals that no other pod or controller resolves. */
 const permanentReasons: readonly RefusalReason[] = ['pod-security', 'limit-range'];
+
+/** Whether the same pod may be admitted later. A quota also refuses pods that lack resources. */
+const isTemporary = (reason: RefusalReason | undefined, said: string): boolean =>
+  reason === 'webhook-down' ||
+  reason === 'busy' ||
+  (reason === 'quota' && said.includes('exceeded quota'));
 
 /** Finds deleted workloads, and pods that the API server refuses to create. */
 export function findControllerCauses(
@@ -59,13 +59,12 @@ export function findControllerCauses(
         command: cmd`kubectl -n ${context.target.namespace} describe ${kind.toLowerCase()} ${name}`,
       };
 
-  const newPods = workload.pods.filter((pod) => isCurrentPod(workload, pod));
   return [
     {
-      // A full quota can hold up each pod in turn.
-      key: `${live.metadata.uid}/refused/${newPods.length}`,
+      key: `${live.metadata.uid}/refused`,
       group: `refused ${name}`,
       settles: refusal && permanentReasons.includes(refusal.reason) ? 'now' : 'refused',
+      queuesIn: isTemporary(refusal?.reason, said) ? workload : undefined,
       diagnosis: {
         cause: 'pods-refused',
         object: `${kind} ${name}`,

@@ -9,7 +9,7 @@ import type { Layers } from '../../../values/layers.ts';
 import { redact } from '../../../values/redact.ts';
 import type { Path, Tree } from '../../../values/tree.ts';
 import { containerLog, type Diagnosis, type readyFix } from '../../events.ts';
-import { logKey, type Snapshot } from '../snapshot.ts';
+import { logKey, type Snapshot, type WorkloadSnapshot } from '../snapshot.ts';
 import type { Unproven } from '../staying-up.ts';
 
 /**
@@ -55,10 +55,15 @@ export const defaultGracePeriods = {
    */
   claim: 30,
   /**
-   * A full quota while old pods stop, or a webhook that is restarting.
+   * A pod that the API server refuses, as while a webhook restarts.
    * The controller retries after 5 ms, and doubles that pause each time.
    */
   refused: 10,
+  /**
+   * A full quota or a silent webhook in the middle of a rollout.
+   * The controller has retried often by then, so its pause can last a minute or more.
+   */
+  backOff: 120,
   /**
    * An old pod that is broken or does not stop, and so blocks the update.
    * The kubelet retries a start or a stop after 10 to 15 s.
@@ -82,6 +87,8 @@ export interface PossibleCause {
    * still resolve itself.
    */
   readonly settles: 'now' | keyof GracePeriods | 'never';
+  /** The workload in which the pod may only be waiting for its turn: see `movement.ts`. */
+  readonly queuesIn?: WorkloadSnapshot | undefined;
   /** Whether a new node may help a pod, and no autoscaler is adding one or has ruled it out. */
   readonly mayGetNode?: boolean;
   /** Whether the scheduler says that the cluster has no node at all. */

@@ -10,7 +10,7 @@ import { lacksVolumeNode } from '../../volumes/read-lost-volumes.ts';
 import { templateOf } from '../pod-fields.ts';
 import { claimsOfPod } from '../pod-state.ts';
 import { hadTaints } from '../read-nodes.ts';
-import { isPodReady, xervWorkloads } from '../snapshot.ts';
+import { isPodReady, type WorkloadSnapshot, xervWorkloads } from '../snapshot.ts';
 import {
   type CauseContext,
   eventsOf,
@@ -51,7 +51,11 @@ function mayFitNewNode(said: string, { wasUp, snapshot }: CauseContext): boolean
 export const awaitsFirstNode = ({ hasNoNodes = false }: PossibleCause): boolean => hasNoNodes;
 
 /** Finds pods that fit on no node. Pods that wait for a PVC are handled with the PVC. */
-export function findSchedulingCauses(pod: Pod, context: CauseContext): PossibleCause[] {
+export function findSchedulingCauses(
+  workload: WorkloadSnapshot,
+  pod: Pod,
+  context: CauseContext,
+): PossibleCause[] {
   const scheduled = pod.status.conditions.find(({ type }) => type === 'PodScheduled');
   if (scheduled?.status !== 'False' || scheduled.reason !== 'Unschedulable') return [];
   const said = scheduled.message ?? '';
@@ -72,7 +76,7 @@ export function findSchedulingCauses(pod: Pod, context: CauseContext): PossibleC
     next,
     fields = [],
   }: Obstacle = lost
-    ? { why: describeLostVolume(lost), next: replaceVolume(lost, pod, context) }
+    ? { why: describeLostVolume(lost), next: replaceVolume(lost, workload, pod, context) }
     : findObstacle(said, pod, context);
   const lacksVolume = lacksVolumeNode(pod) || noFreeVolume.test(said);
 
@@ -81,6 +85,7 @@ export function findSchedulingCauses(pod: Pod, context: CauseContext): PossibleC
       key: `${uid}/${gracePeriod}`,
       group: `unschedulable ${said.replace(/\d+/g, '#')}`,
       settles: isScalingUp ? 'never' : gracePeriod,
+      queuesIn: workload,
       ...(fields.length > 0 && {
         suspect: { pod, fields: fields.flatMap((field) => expand(field, pod, context)) },
       }),
@@ -104,13 +109,11 @@ export function findSchedulingCauses(pod: Pod, context: CauseContext): PossibleC
 /** Two fixes, with the command for the second. */
 function replaceVolume(
   lost: LostVolume,
+  { kind }: WorkloadSnapshot,
   { metadata }: Pod,
-  { snapshot, target }: CauseContext,
+  { target }: CauseContext,
 ): string {
-  const workload = snapshot.workloads.find(({ pods }) =>
-    pods.some((one) => one.metadata.uid === metadata.uid),
-  );
-  const isMember = workload?.kind === 'StatefulSet';
+  const isMember = kind === 'StatefulSet';
   return lostVolumeRemedies(lost, target.namespace, isMember ? metadata.name : undefined)
     .flatMap(({ text, command }) => [text, ...(command ? [onCluster(target, command)] : [])])
     .join('\n');

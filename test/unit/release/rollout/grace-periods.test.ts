@@ -1,90 +1,23 @@
 // Replays slow rollouts through the watch. Each must succeed if it recovers, and fail if it does not.
 
 import { describe, expect, test } from 'vitest';
-import { createApi } from '../../../../src/cluster/api/api.ts';
-import { parseManifest } from '../../../../src/cluster/objects/manifest.ts';
-import type { Pod } from '../../../../src/cluster/objects/objects.ts';
 import {
   defaultGracePeriods,
   type GracePeriods,
 } from '../../../../src/release/rollout/causes/possible-cause.ts';
-import { releaseShape } from '../../../../src/release/rollout/read-snapshot.ts';
-import { watchRollout } from '../../../../src/release/rollout/watch.ts';
-import { makeClaim, makeEvent, makePod, makeSet } from '../../../support/snapshots.ts';
-import { fakeTransport } from '../../cluster/fake-transport.ts';
-
-const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined };
-const start = Date.parse('2026-01-31T10:00:10Z');
-const shape = releaseShape(
-  parseManifest(`
-apiVersion: apps/v1
-kind: StatefulSet
-metadata: {name: xerv}
-spec: {volumeClaimTemplates: [{metadata: {name: data}, spec: {}}]}
----
-apiVersion: cert-manager.io/v1
-kind: Certificate
-metadata: {name: tls}
-spec: {secretName: tls}
-`),
-);
-
-/** The cluster from one second on. Its event stays, as in a real cluster. */
-interface Moment {
-  readonly pods: readonly Pod[];
-  readonly event?: readonly [object: string, reason: string, message: string];
-  readonly replicas?: number;
-  readonly isClaimPending?: boolean;
-  readonly isGone?: boolean;
-}
-
-/** Moments by the second at which they begin. */
-type Timeline = Readonly<Record<number, Moment>>;
-
-function answersAt(timeline: Timeline, seconds: number) {
-  const past = Object.entries(timeline).filter(([second]) => Number(second) <= seconds);
-  const { pods = [], replicas = 1, isClaimPending, isGone } = past.at(-1)?.[1] ?? {};
-  const events = past.flatMap(([second, { event }]) => {
-    const lastTimestamp = new Date(start + Number(second) * 1000).toISOString();
-    return event ? { ...makeEvent(...event), lastTimestamp } : [];
-  });
-  const readyReplicas = Number(pods.includes(readyPod));
-  const status = { readyReplicas, availableReplicas: readyReplicas };
-  return Object.entries({
-    '/statefulsets/': isGone ? undefined : makeSet({ replicas, status }),
-    '/pods': { items: pods },
-    '/events': { items: events },
-    '/persistentvolumeclaims': {
-      items: [makeClaim('data-xerv-0', { phase: isClaimPending ? 'Pending' : 'Bound' })],
-    },
-    '/cluster-autoscaler-status': {},
-  });
-}
-
-async function replay(timeline: Timeline, gracePeriods: GracePeriods = defaultGracePeriods) {
-  let seconds = 0;
-  const transport = fakeTransport(({ path }) => {
-    const json = answersAt(timeline, seconds).find(([part]) => path.includes(part))?.[1];
-    return json ? { json } : { status: 404, json: { kind: 'Status', message: path } };
-  });
-  const sleep = async () => {
-    // Larger steps keep the long waits quick.
-    seconds += seconds < 80 ? 1 : 10;
-  };
-  const watch = watchRollout(
-    { api: createApi(transport, 1000), now: () => start + seconds * 1000, sleep, gracePeriods },
-    { target, shape, timeoutSeconds: 900 },
-    new AbortController().signal,
-  );
-  for (;;) {
-    const { done, value } = await watch.next();
-    if (done) return { kind: value.kind, seconds };
-  }
-}
-
-const readyPod = makePod('xerv-0', { ready: true });
-const ready: Moment = { pods: [readyPod] };
-const starting: Moment = { pods: [makePod('xerv-0')] };
+import { makePod } from '../../../support/snapshots.ts';
+import {
+  type Moment,
+  quotaIsFull,
+  ready,
+  readyPod,
+  refuses,
+  replay,
+  starting,
+  type Timeline,
+  unscheduled,
+  watchTimeline,
+} from './replay.ts';
 
 const waiting = (reason: string, message = '', more = {}): Moment => ({
   pods: [makePod('xerv-0', { container: { state: { waiting: { reason, message } }, ...more } })],
@@ -109,13 +42,6 @@ const preparing = (reason: string, message: string): Moment => ({
 const mountFails = preparing('FailedMount', 'MountVolume.SetUp failed: device is busy');
 const sandboxFails = preparing('FailedCreatePodSandBox', 'failed to assign an IP address');
 
-const unscheduled = (message: string, reason = 'FailedScheduling', answer = ''): Moment => {
-  const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }];
-  return {
-    pods: [makePod('xerv-0', { node: null, phase: 'Pending', conditions })],
-    event: ['xerv-0', reason, answer],
-  };
-};
 const lacksCpu = (reason?: string, answer?: string) =>
   unscheduled('Insufficient cpu', reason, answer);
 const scalesUp = lacksCpu('TriggeredScaleUp');
@@ -125,11 +51,6 @@ const provisioning = (reason: string): Moment => ({
   ...unscheduled('pod has unbound immediate PersistentVolumeClaims'),
   isClaimPending: true,
   event: ['data-xerv-0', reason, ''],
-});
-const quotaIsFull = (pods: readonly Pod[]): Moment => ({
-  pods,
-  replicas: 2,
-  event: ['xerv', 'FailedCreate', 'pods "xerv" is forbidden: exceeded quota: pods'],
 });
 const oldPod = (restartCount: number): Moment => ({
   pods: [makePod('xerv-0', { revision: 'old', container: { restartCount } })],
@@ -265,10 +186,24 @@ const slowRollouts: Record<keyof GracePeriods, readonly [SlowRollout, ...SlowRol
   ],
   refused: [
     {
+      when: 'a quota is full for a moment',
+      timeline: { 0: quotaIsFull([]) },
+      readyAt: 7,
+      failsAt: 10,
+    },
+  ],
+  backOff: [
+    {
+      when: 'a webhook stops answering after the first pod',
+      timeline: { 0: refuses('failed calling webhook "mesh"', [readyPod]) },
+      readyAt: 110,
+      failsAt: 120,
+    },
+    {
       when: 'a quota holds up two pods in turn',
       timeline: { 0: quotaIsFull([]), 7: quotaIsFull([readyPod]) },
       readyAt: 14,
-      failsAt: 17,
+      failsAt: 130,
     },
   ],
   blocked: [
@@ -336,4 +271,36 @@ test('a container that runs after a failed load of the pipeline may take its tim
 
   expect(await replay({ 0: fails, 20: runs, 50: ready })).toEqual({ kind: 'ready', seconds: 50 });
   expect(await replay({ 0: fails, 20: runs, 50: fails })).toEqual({ kind: 'failing', seconds: 50 });
+});
+
+describe('the notice of a grace period', () => {
+  test.each(periods)('appears once for %s', async (period) => {
+    const { notices } = await watchTimeline(slowRollouts[period][0].timeline);
+    const limit = period === 'newNode' ? '5 minutes' : `${defaultGracePeriods[period]} s`;
+
+    expect(notices).toEqual([expect.stringContaining(limit)]);
+  });
+
+  test('says what the watch waits for, and when it gives up', async () => {
+    const { notices } = await watchTimeline({ 0: pullFails('init'), 14: pullFails('xerv') });
+
+    expect(notices).toEqual([
+      'Waiting for Pod xerv-0 to pull its image. Giving up after 20 s without progress.',
+    ]);
+  });
+
+  test('names the time limit if that comes first', async () => {
+    const { notices } = await watchTimeline({ 0: pullFails('xerv') }, { timeoutSeconds: 10 });
+
+    expect(notices).toEqual([
+      'Waiting for Pod xerv-0 to pull its image. Giving up at the time limit.',
+    ]);
+  });
+
+  test.each([
+    { when: 'a problem passes at once', timeline: { 0: mountFails, 2: ready } },
+    { when: 'a pod only starts slowly', timeline: { 0: starting, 60: ready } },
+  ])('does not appear if $when', async ({ timeline }) => {
+    expect(await watchTimeline(timeline)).toMatchObject({ kind: 'ready', notices: [] });
+  });
 });

@@ -82,5 +82,7 @@ test.each([
     if (event.type === 'notice') notices.push(event.message);
 
   expect(seconds).toBe(row.seconds);
-  expect(notices).toEqual(row.seconds > 20 ? [expect.stringContaining('may add one')] : []);
+  expect(notices).toEqual([
+    expect.stringContaining(row.seconds > 20 ? 'may add one' : 'after 20 s'),
+  ]);
 });

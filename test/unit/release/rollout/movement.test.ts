@@ -1,0 +1,154 @@
+// A pod that waits for its turn has not failed.
+
+import { describe, expect, test } from 'vitest';
+import type { Pod } from '../../../../src/cluster/objects/objects.ts';
+import { findPossibleCauses } from '../../../../src/release/rollout/diagnose.ts';
+import { judgeHealth } from '../../../../src/release/status/health.ts';
+import { makePod, makeSet, makeSnapshot, type PodOptions } from '../../../support/snapshots.ts';
+import {
+  type Moment,
+  quotaIsFull,
+  ready,
+  refuses,
+  replay,
+  target,
+  timeAt,
+  unscheduled,
+  watchTimeline,
+} from './replay.ts';
+
+/** A pod that was created as the watch began. */
+function otherPod(options: PodOptions = {}): Pod {
+  const pod = makePod('xerv-1', options);
+  return { ...pod, metadata: { ...pod.metadata, creationTimestamp: timeAt(0) } };
+}
+
+const since = (type: string, second: number) =>
+  otherPod({ conditions: [{ type, status: 'True', lastTransitionTime: timeAt(second) }] });
+const stoppingUntil = (second: number) => otherPod({ revision: 'old', deleted: timeAt(second) });
+
+const { pods: waitingPods } = unscheduled("didn't have free ports");
+const beside = (...pods: Pod[]): Moment => ({ pods: [...waitingPods, ...pods], replicas: 2 });
+const pausingSince = (second: number): Moment => ({
+  ...beside(since('Ready', second)),
+  isPausing: true,
+});
+
+describe('a pod that fits on no node', () => {
+  const turns = {
+    0: beside(stoppingUntil(30)),
+    25: beside(otherPod()),
+    50: pausingSince(50),
+    75: ready,
+  };
+
+  test.each([0, 600, -600])(
+    'waits while others stop, start and pause, with our clock %i s ahead',
+    async (secondsAhead) => {
+      expect(await watchTimeline(turns, { secondsAhead })).toMatchObject({
+        kind: 'ready',
+        seconds: 75,
+      });
+    },
+  );
+
+  test.each([
+    {
+      when: 'an old pod has stopped',
+      timeline: { 0: beside(stoppingUntil(30)), 26: beside() },
+      failsAt: 45,
+    },
+    {
+      when: 'an old pod has had its time to stop',
+      timeline: { 0: beside(stoppingUntil(31)) },
+      failsAt: 50,
+    },
+    {
+      when: 'a new pod has had its time to start',
+      timeline: { 0: beside(otherPod()) },
+      failsAt: 160,
+    },
+    {
+      when: 'a new pod that got its node late has had that time',
+      timeline: { 0: beside(stoppingUntil(60)), 60: beside(since('PodScheduled', 60)) },
+      failsAt: 220,
+    },
+    {
+      when: 'a new pod has restarted',
+      timeline: { 0: beside(otherPod()), 16: beside(otherPod({ container: { restartCount: 1 } })) },
+      failsAt: 35,
+    },
+    {
+      when: 'a pause has ended',
+      timeline: { 0: pausingSince(0), 11: beside(since('Ready', 0)) },
+      failsAt: 30,
+    },
+    { when: 'a pause has lasted twice its time', timeline: { 0: pausingSince(1) }, failsAt: 40 },
+    {
+      when: 'its creation, beside an unready old pod',
+      timeline: { 0: beside(otherPod({ revision: 'old' })) },
+      failsAt: 20,
+    },
+    {
+      when: 'its creation, beside an evicted pod',
+      timeline: { 0: beside(otherPod({ phase: 'Failed' })) },
+      failsAt: 20,
+    },
+  ])('fails 20 s after $when', async ({ timeline, failsAt }) => {
+    expect(await replay(timeline)).toEqual({ kind: 'failing', seconds: failsAt });
+  });
+
+  test('does not wait beyond the time limit', async () => {
+    expect(await watchTimeline(turns, { timeoutSeconds: 40 })).toEqual({
+      kind: 'timeout',
+      seconds: 40,
+      notices: [],
+    });
+  });
+});
+
+describe('a pod that is refused while an old pod stops', () => {
+  test.each([
+    ['exceeded quota: team', 150],
+    ['failed calling webhook "mesh"', 150],
+    ['status unknown for quota: team', 150],
+    ['failed quota: team: must specify limits.cpu', 10],
+    ['admission webhook "rules" denied the request: exceeded quota', 10],
+    ["ValidatingAdmissionPolicy 'rules' denied request", 10],
+  ])('with "%s" fails after %i s', async (why, seconds) => {
+    const timeline = { 0: refuses(why, [stoppingUntil(60)]), 31: refuses(why) };
+
+    expect(await replay(timeline)).toEqual({ kind: 'failing', seconds });
+  });
+});
+
+test('a ready old pod does not lengthen the wait for a full quota', async () => {
+  const timeline = { 0: quotaIsFull([otherPod({ revision: 'old', ready: true })]) };
+
+  expect(await replay(timeline)).toEqual({ kind: 'failing', seconds: 10 });
+});
+
+test.each([
+  { when: 'its own workload moves', own: [otherPod()], others: [], health: 'progressing' },
+  {
+    when: 'another workload makes room',
+    own: [],
+    others: [stoppingUntil(30)],
+    health: 'progressing',
+  },
+  { when: 'another workload only starts', own: [], others: [otherPod()], health: 'failing' },
+  { when: 'nothing moves', own: [], others: [], health: 'failing' },
+])('the status of a pod without a node is $health if $when', ({ own, others, health }) => {
+  const main = makeSnapshot({
+    pods: [...waitingPods, ...own],
+    live: makeSet({ replicas: 2, status: { readyReplicas: 0 } }),
+  });
+  const canary = makeSnapshot({ name: 'canary', pods: others });
+  const snapshot = { ...main, workloads: [...main.workloads, ...canary.workloads] };
+  const now = Date.parse(timeAt(5));
+  const causes = findPossibleCauses(snapshot, { target, now });
+
+  expect(judgeHealth({ status: 'deployed', updated: timeAt(0) }, snapshot, causes, now)).toEqual({
+    health,
+  });
+});

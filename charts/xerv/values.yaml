@@ -1404,8 +1404,8 @@ updateStrategy: {}
 # Number of old workload revisions to keep.
 revisionHistoryLimit: 10
 
-# Seconds for which a new pod of XERV must stay ready before the rollout continues. A pod that
-# dies sooner stops a rolling update. 0: no pause.
+# Seconds for which a new pod of XERV must stay ready before the rollout continues. A death that
+# the node reports in that time stops a rolling update. 0: no pause.
 minReadySeconds: 10
 
 # Seconds that a pod has to stop; longer than shutdownDelaySeconds.

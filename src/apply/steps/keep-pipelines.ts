@@ -29,7 +29,7 @@ export interface PipelineInput {
   readonly answered: readonly string[];
 }
 
-/** Returns the steps that save the pipelines before pods stop, and deploy them when the new pods are ready. */
+/** Returns the steps that save the pipelines before pods stop, and deploy them after the rollout. */
 export function pipelineSteps(
   target: Target,
   { returning, leftOut, hasStash, answered }: PipelineInput,
@@ -51,7 +51,7 @@ export function pipelineSteps(
   const restore: Step = {
     kind: 'supporting',
     name: [...parts, `${parts.length > 0 ? 'then ' : ''}delete ${secret}`].join(', '),
-    why: 'as soon as the pods are ready',
+    why: 'after the whole rollout',
     writes: true,
     run: (attempt) => deployAgain(attempt, { answered, leftOut }),
   };

@@ -134,7 +134,11 @@ function describeSaving(pipelines: AtRiskPipelines['pipelines']): string {
   const back = pipelines.filter(({ isLeftOut }) => !isLeftOut);
   const left = pipelines.filter(({ isLeftOut }) => isLeftOut);
   return [
-    ...(back.length > 0 ? [`This saves ${listIds(back)} for the new pods.`] : []),
+    ...(back.length > 0
+      ? [
+          `This saves ${listIds(back)} for the new pods. A saved pipeline returns only after the whole rollout, unlike one from --pipeline.`,
+        ]
+      : []),
     ...(left.length > 0
       ? [`No pod will be free for ${listIds(left)}, so this saves it to a file instead.`]
       : []),

@@ -23,7 +23,7 @@ export const workloadSettings = {
   minReadySeconds: value(
     whole(0),
     10,
-    'Seconds for which a new pod of XERV must stay ready before the rollout continues. A pod that dies sooner stops a rolling update. 0: no pause.',
+    'Seconds for which a new pod of XERV must stay ready before the rollout continues. A death that the node reports in that time stops a rolling update. 0: no pause.',
   ),
   terminationGracePeriodSeconds: value(
     whole(0),

@@ -85,3 +85,11 @@ test('without an answer, the warning names the pod and the reason', async () => 
     /clears the deployed pipelines.*Some pods could not be queried.*xerv-2: the API server cannot reach it/,
   );
 });
+
+test('the review says how long a saved pipeline is away', async () => {
+  const found = await find(2);
+
+  expect(found && describeAtRisk(found, 'all')).toContain(
+    'returns only after the whole rollout, unlike one from --pipeline',
+  );
+});

@@ -31,9 +31,8 @@ export async function checkRestart(
     text: 'Or restart anyway:',
     command: typedCommand(target, { 'skip-check': [`${id}=REASON`] }, 'restart'),
   };
-  return [
-    { ...finding, remedies: [...remedies.map((remedy) => asCommands(remedy, target)), skip] },
-  ];
+  const fixes = remedies.map((remedy) => asCommands(remedy, target));
+  return [{ ...finding, remedies: result.status === 'fail' ? [...fixes, skip] : fixes }];
 }
 
 /** Turns a fix into commands. A restart takes no values, so an upgrade must set them first. */

@@ -3,8 +3,9 @@
 
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
+import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { getNode, setNode, type Tree } from '../../values/tree.ts';
-import { stopFirst, withStopFirst } from '../pods/rollouts.ts';
+import { stopFirstChanges, withStopFirst } from '../pods/rollouts.ts';
 import { orElse } from '../results.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 import {
@@ -62,9 +63,11 @@ export const blameProxySize = (check: Check): Check => ({
     const replacing = input.live
       ? [await check.run({ ...optedOut, replacesPods: true }, cluster)].flat()
       : [];
-    const stopsFirst = replacing.some(
-      ({ status, remedies }) => status === 'fail' && remedies?.includes(stopFirst),
+    const lacksRoom = replacing.some(
+      ({ status, remedies }) =>
+        status === 'fail' && remedies?.some(({ changes }) => changes === stopFirstChanges),
     );
+    const [stopsFirst] = lacksRoom ? scheduledWorkloads(input.objects) : [];
     return results.map((result) => {
       if (!isProblem(result)) return result;
       if (without.some(({ status }) => status === 'fail' || status === result.status))
@@ -113,14 +116,15 @@ const quotedIn = ({ message, evidence = [] }: CheckResult, defaults: readonly Me
 interface OptOutExtras {
   /** Changes of XERV's own container. */
   readonly more?: NonNullable<Remedy['changes']>;
-  readonly stopsFirst?: boolean;
+  /** XERV's workload, if its pods must stop before their replacements start. */
+  readonly stopsFirst?: ScheduledWorkload | undefined;
 }
 
 /** Leaving the mesh is the last choice, because the namespace's owner has asked for it. */
 function withOptOut(
   result: CheckResult,
   defaults: readonly MeshDefault[],
-  { more = [], stopsFirst = false }: OptOutExtras,
+  { more = [], stopsFirst }: OptOutExtras,
 ): CheckResult {
   const { message, remedies = [] } = result;
   const proxies = defaults.map(({ mode }) => meshModes[mode].words).join(' and ');
@@ -130,7 +134,7 @@ function withOptOut(
   return {
     ...result,
     message: withCause(message, defaults),
-    remedies: [...remedies, stopsFirst ? withStopFirst(optOut) : optOut],
+    remedies: [...remedies, stopsFirst ? withStopFirst(optOut, stopsFirst) : optOut],
   };
 }
 

@@ -40,7 +40,9 @@ export function capacityFixes(
   const [main] = scheduledWorkloads(input.objects);
   const workload = unplaced.workload.server && main ? main : unplaced.workload;
   const first = (attempts: readonly Attempt[]) =>
-    [...attempts, ...attempts.map(andStopFirst)].find(({ change }) => fits(change));
+    [...attempts, ...attempts.map((attempt) => andStopFirst(attempt, main))].find(({ change }) =>
+      fits(change),
+    );
   return [
     first(withoutInheritedLabels(input)),
     first(sharedNodes(input)),
@@ -56,8 +58,11 @@ const withPod =
   (change: (pod: PodSpec) => Partial<PodSpec>): Change =>
   (workload) => ({ ...workload, pod: { ...workload.pod, ...change(workload.pod) } });
 
-const andStopFirst = ({ change, ...fix }: Attempt): Attempt => ({
-  ...withStopFirst(fix),
+const andStopFirst = (
+  { change, ...fix }: Attempt,
+  main: ScheduledWorkload | undefined,
+): Attempt => ({
+  ...withStopFirst(fix, main && change(main)),
   change: (workload) => ({ ...change(workload), startsFirst: () => false }),
 });
 

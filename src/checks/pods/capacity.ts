@@ -178,7 +178,7 @@ function judgeUpdate(
   if (!unplaced) return fitting;
   const isUpgrade = input.action === 'upgrade';
   const evidence = evidenceOf(unplaced, room, isUpgrade ? 'stay' : 'leave');
-  const details = { evidence, remedies: [stopFirst] };
+  const details = { evidence, remedies: [stopFirst(workloads[0])] };
   const { name } = unplaced.workload;
   const grows = findGrowth(room.nodes);
   if (isUpgrade && grows)

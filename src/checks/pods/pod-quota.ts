@@ -30,17 +30,25 @@ import {
 } from '../shared/workloads.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 import { type LimitRanges, leavesRanges } from './limit-ranges.ts';
-import { needsOneMore, type Rollouts, rolloutsOf, stopFirst, withStopFirst } from './rollouts.ts';
+import {
+  needsOneMore,
+  type Rollouts,
+  rolloutsOf,
+  steadyReplicas,
+  stopFirst,
+  surgePods,
+  withStopFirst,
+} from './rollouts.ts';
 
 /** Quotas on pods and their requests. */
 export const podQuotaCheck: Check = {
   id: 'XV-802',
   category: 'pods',
   title: 'The namespace’s quota has room for the pods',
-  why: 'The API server accepts the workload, then refuses each pod that exceeds the quota; only the namespace’s events say so.',
-  fix: 'Run fewer or smaller replicas, set the resources that the quota demands, or ask the namespace’s owner to raise it.',
+  why: 'The API server accepts the workload, then refuses each pod that exceeds the quota; only the namespace’s events say so. If only the extra pods of a rolling update (maxSurge) do not fit, Kubernetes waits longer after each refusal, so the update may stall for many minutes.',
+  fix: 'Run fewer or smaller replicas, set the resources that the quota demands, or ask the namespace’s owner to raise it. If only the extra pods do not fit, let each pod stop before its replacement starts. With one pod, XERV is down meanwhile.',
   reads:
-    'the namespace’s quotas and their usage; the rendered pods, with mesh sidecars, and how many an autoscaler may want; in an upgrade, whether pods are replaced; in a restart, the live pods',
+    'the namespace’s quotas and their usage; the rendered pods, with mesh sidecars, and how many an autoscaler may want; in an upgrade, whether pods are replaced, and how many start in addition; in a restart, the live pods',
   applies: ({ objects }) => hasPods(objects),
   run: async (input, cluster) => {
     const found = await cluster.read(quotas);
@@ -56,7 +64,7 @@ async function checkPodQuota(
   input: CheckInput,
   quotas: readonly Quota[],
   cluster: ClusterReader,
-): Promise<CheckResult> {
+): Promise<CheckResult | readonly CheckResult[]> {
   const [workloads, rollouts] = await Promise.all([
     workloadsWithDefaults(input.objects, cluster),
     rolloutsOf(input, cluster),
@@ -78,10 +86,22 @@ async function checkPodQuota(
         needsOneMore(one, rollouts) ? { ...one, replicas: one.replicas + 1 } : one,
       ),
     );
+  const shortInSurge: ShortWith = (changed) =>
+    changed.some((one) => surgePods(one, rollouts) > 0)
+      ? shortWith(
+          changed.map((one) => ({
+            ...one,
+            replicas: steadyReplicas(one, rollouts) + surgePods(one, rollouts),
+          })),
+        )
+      : [];
 
   if (shortWith(workloads).length > 0) {
     const ranges = (await cluster.hint(limitRanges)) ?? [];
-    return describeShortage(input, workloads, ranges, shortWith, shortInUpdate);
+    return describeShortage(input, workloads, ranges, shortWith, (changed) => [
+      ...shortInUpdate(changed),
+      ...shortInSurge(changed),
+    ]);
   }
 
   const unclear = quotas.filter((quota) =>
@@ -102,16 +122,33 @@ async function checkPodQuota(
   if (updating.length > 0)
     return (input.live ? fail : warn)(
       'The quota has no room for the extra pod that an upgrade starts first.',
-      { evidence: updating.map(shortageText), remedies: [stopFirst] },
+      { evidence: updating.map(shortageText), remedies: [stopFirst(workloads[0])] },
     );
-  return (
-    judgeMaxReplicas(input, workloads, shortWith) ??
-    pass('They have room.', {
-      evidence: unclear.map(
-        ({ name, scopes }) =>
-          `ResourceQuota ${name} counts only some pods (${scopes.map(({ scope }) => scope).join(', ')}), and was not checked`,
-      ),
-    })
+
+  const surging = shortInSurge(workloads).map(shortageText);
+  const warnings = [
+    judgeMaxReplicas(input, workloads, shortWith),
+    judgeSurge(input.live ? 'this upgrade' : 'a later upgrade', surging, workloads[0]),
+  ].filter((result) => result !== undefined);
+  if (warnings.length > 0) return warnings;
+  return pass('They have room.', {
+    evidence: unclear.map(
+      ({ name, scopes }) =>
+        `ResourceQuota ${name} counts only some pods (${scopes.map(({ scope }) => scope).join(', ')}), and was not checked`,
+    ),
+  });
+}
+
+/** Kubernetes waits longer after each refused pod, and does not notice when the quota has room again. */
+export function judgeSurge(
+  change: string,
+  shortages: readonly string[],
+  main: ScheduledWorkload | undefined,
+): CheckResult | undefined {
+  if (shortages.length === 0) return undefined;
+  return warn(
+    `The quota has no room for all the extra pods that ${change} starts, so the rollout may stall.`,
+    { evidence: shortages, remedies: [stopFirst(main), raiseQuota] },
   );
 }
 
@@ -211,10 +248,12 @@ function describeShortage(
   const [main, ...others] = workloads;
   const fits = (changed: ScheduledWorkload) => shortWith([changed, ...others]).length === 0;
   const remedies: Remedy[] = [];
-  // A running release also needs room for the extra pod of the upgrade.
+  // A running release also needs room for the extra pods of the upgrade.
   const offer = (changed: ScheduledWorkload, fix: Remedy) =>
     remedies.push(
-      input.live && shortInUpdate([changed, ...others]).length > 0 ? withStopFirst(fix) : fix,
+      input.live && shortInUpdate([changed, ...others]).length > 0
+        ? withStopFirst(fix, changed)
+        : fix,
     );
 
   if (main && main.replicas === input.values.replicaCount) {
@@ -223,7 +262,7 @@ function describeShortage(
     );
     if (count)
       offer(
-        { ...main, replicas: count },
+        { ...main, replicas: count, maxReplicas: count },
         {
           text: `Run ${count} of ${main.replicas} replicas.`,
           changes: [{ path: ['replicaCount'], value: count }],

@@ -10,8 +10,8 @@ import { fail, pass } from '../results.ts';
 import { amountForPods, type Quota, shortagesOf, shortageText } from '../shared/quotas.ts';
 import { workloadsWithDefaults } from '../shared/workloads.ts';
 import type { CheckResult } from '../types.ts';
-import { describeUnsetResources, findUnsetResources, raiseQuota } from './pod-quota.ts';
-import { needsOneMore, stopFirst } from './rollouts.ts';
+import { describeUnsetResources, findUnsetResources, judgeSurge, raiseQuota } from './pod-quota.ts';
+import { needsOneMore, stopFirst, surgePods } from './rollouts.ts';
 
 /** A live workload that restarts, with the pods that it has now. */
 export interface Restarting {
@@ -49,16 +49,18 @@ export async function judgeRestartQuota(
       remedies: [{ text: 'Ask the namespace’s owner to raise the quota.' }],
     });
 
-  const surging = workloads
+  const [main] = scheduledWorkloads(restarting.map(({ object }) => object));
+  const blocked = workloads
     .filter(({ next }) => needsOneMore(next, {}))
     .flatMap((one) => shortWith(found, one, 1));
-  if (surging.length === 0) return pass('They have room.');
-  const text =
-    'Let each pod stop before its replacement starts. With one pod, XERV is down meanwhile.';
-  return fail('The quota has no room for the extra pod that a restart starts first.', {
-    evidence: surging,
-    remedies: [{ ...stopFirst, text }, raiseQuota],
-  });
+  if (blocked.length > 0)
+    return fail('The quota has no room for the extra pod that a restart starts first.', {
+      evidence: blocked,
+      remedies: [stopFirst(main), raiseQuota],
+    });
+
+  const surging = workloads.flatMap((one) => shortWith(found, one, surgePods(one.next, {})));
+  return judgeSurge('a restart', surging, main) ?? pass('They have room.');
 }
 
 interface PodSizes {

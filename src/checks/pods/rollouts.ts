@@ -5,7 +5,7 @@ import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import type { DryRunResult } from '../cluster/refusals.ts';
-import { type Remedy, standaloneText } from '../types.ts';
+import { type Remedy, standaloneText, type ValueChange } from '../types.ts';
 
 export type Rollouts = ValueOf<typeof rollouts>;
 
@@ -36,24 +36,52 @@ export function needsOneMore(
   return (always || restarts) && startsFirst(Math.min(replicas, running || replicas));
 }
 
-export const stopFirst: Remedy = {
-  text: 'Let an upgrade stop a pod before it starts its replacement.',
-  changes: [
-    {
-      path: ['updateStrategy'],
-      value: { type: 'RollingUpdate', rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } },
-    },
-  ],
-};
+/** How many pods the workload has outside of an update. An autoscaler keeps the live number. */
+export function steadyReplicas(
+  { kind, name, replicas, maxReplicas }: ScheduledWorkload,
+  changes: Rollouts,
+): number {
+  return Math.min(maxReplicas, Math.max(replicas, changes[`${kind}/${name}`]?.replicas ?? 0));
+}
 
-/** Extends a fix that leaves no room for an extra pod while the running ones are replaced. */
-export function withStopFirst({ text, changes = [], [standaloneText]: alone }: Remedy) {
+/** How many pods the update adds to the steady ones. Each of them runs beside an old pod. */
+export function surgePods(workload: ScheduledWorkload, changes: Rollouts): number {
+  const steady = steadyReplicas(workload, changes);
+  const { replicas: running = steady, restarts = true } =
+    changes[`${workload.kind}/${workload.name}`] ?? {};
+  return restarts ? Math.min(running, workload.surge(steady)) : 0;
+}
+
+export const stopFirstChanges: readonly ValueChange[] = [
+  {
+    path: ['updateStrategy'],
+    value: { type: 'RollingUpdate', rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } },
+  },
+];
+
+/** The fix for an update without room for extra pods. */
+export const stopFirst = (main: ScheduledWorkload | undefined): Remedy => ({
+  text: `Let each pod stop before its replacement starts.${downtimeOf(main)}`,
+  changes: stopFirstChanges,
+});
+
+const downtimeOf = (main: ScheduledWorkload | undefined): string =>
+  main?.replicas === 1 ? ' With one pod, XERV is down meanwhile.' : '';
+
+/**
+ * Extends a fix that leaves no room for an extra pod while the running ones are replaced.
+ * @param main XERV's workload after the fix
+ */
+export function withStopFirst(
+  { text, changes = [], [standaloneText]: alone }: Remedy,
+  main: ScheduledWorkload | undefined,
+) {
   const extend = (words: string) =>
-    `${withoutFullStop(words)}, and stop a pod before its replacement starts.`;
+    `${withoutFullStop(words)}, and stop a pod before its replacement starts.${downtimeOf(main)}`;
   return {
     text: extend(text),
     ...(alone && { [standaloneText]: extend(alone) }),
-    changes: [...changes, ...(stopFirst.changes ?? [])],
+    changes: [...changes, ...stopFirstChanges],
   };
 }
 

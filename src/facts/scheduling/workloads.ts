@@ -27,6 +27,8 @@ export interface ScheduledWorkload {
   readonly maxReplicas: number;
   /** Whether an update of this many pods starts a new one before it stops an old one. */
   readonly startsFirst: (replicas: number) => boolean;
+  /** How many pods an update of this many may run in addition. */
+  readonly surge: (replicas: number) => number;
   readonly selector: Labels;
   /** Labels of the pods. */
   readonly labels: Labels;
@@ -75,7 +77,8 @@ function toScheduled(
     server: bundledServerOf({ metadata }),
     replicas,
     maxReplicas: Math.max(replicas, scaled?.maxReplicas ?? scaled?.maxReplicaCount ?? 0),
-    startsFirst: (count) => kind === 'Deployment' && count > 0 && startsFirst(spec.strategy, count),
+    startsFirst: (count) => kind === 'Deployment' && startsFirst(spec.strategy, count),
+    surge: (count) => (kind === 'Deployment' ? surge(spec.strategy, count) : 0),
     selector: spec.selector?.matchLabels ?? {},
     labels: template?.metadata.labels ?? {},
     annotations: template?.metadata.annotations ?? {},
@@ -92,9 +95,18 @@ function toScheduled(
  * https://kubernetes.io/docs/concepts/workloads/controllers/deployment/#rolling-update-deployment
  */
 function startsFirst(strategy: Workload['spec']['strategy'], replicas: number): boolean {
-  const { type, rollingUpdate } = strategy ?? {};
-  const surge = Number.parseFloat(String(rollingUpdate?.maxSurge ?? '25%'));
-  const written = String(rollingUpdate?.maxUnavailable ?? '25%');
-  const share = written.endsWith('%') ? replicas / 100 : 1;
-  return type !== 'Recreate' && surge > 0 && Math.floor(Number.parseFloat(written) * share) === 0;
+  const unavailable = Math.floor(inPods(strategy?.rollingUpdate?.maxUnavailable, replicas));
+  return surge(strategy, replicas) > 0 && unavailable === 0;
+}
+
+function surge(strategy: Workload['spec']['strategy'], replicas: number): number {
+  if (strategy?.type === 'Recreate') return 0;
+  return Math.min(replicas, Math.ceil(inPods(strategy?.rollingUpdate?.maxSurge, replicas)));
+}
+
+/** Reads maxSurge or maxUnavailable, without rounding. */
+function inPods(setting: number | string | null | undefined, replicas: number): number {
+  const written = String(setting ?? '25%');
+  const amount = Number.parseFloat(written);
+  return written.endsWith('%') ? (amount * replicas) / 100 : amount;
 }

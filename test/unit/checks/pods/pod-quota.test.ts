@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Tree } from '../../../../src/values/tree.ts';
-import { runCheck } from '../../../support/check-input.ts';
+import { fix, runCheck } from '../../../support/check-input.ts';
 import {
   type Amounts,
   fixed,
@@ -197,5 +197,86 @@ describe('XV-802: the quota', () => {
       });
       expect(result?.remedies?.flatMap(({ changes = [] }) => changes)).toEqual([]);
     }
+  });
+});
+
+describe('XV-802: the extra pods of a rolling update', () => {
+  interface Update {
+    readonly replicas: number;
+    readonly room: number;
+    /** The replicas before the update. */
+    readonly running?: number;
+    readonly restarts?: boolean;
+    readonly strategy?: Tree;
+    readonly maxReplicas?: number;
+    readonly isInstall?: boolean;
+  }
+
+  function judgeUpdate({ replicas, room, maxReplicas, isInstall, ...update }: Update) {
+    const { running = isInstall ? 0 : replicas, restarts = true, strategy = {} } = update;
+    const autoscaler = {
+      apiVersion: 'autoscaling/v2',
+      kind: 'HorizontalPodAutoscaler',
+      metadata: { name: 'xerv', labels: {}, annotations: {} },
+      spec: { scaleTargetRef: { name: 'xerv' }, minReplicas: replicas, maxReplicas },
+    };
+    return runCheck('XV-802', {
+      ...(!isInstall && { live: {} }),
+      values: { replicaCount: replicas },
+      objects: [
+        makeWorkload({ ...half, replicas, spec: { strategy } }),
+        ...(maxReplicas ? [autoscaler] : []),
+      ],
+      facts: {
+        quotas: [quota({ pods: `${room}` }, { pods: `${running}` })],
+        limitRanges: [],
+        namespace: makeNamespaceFact(),
+        ...(!isInstall && {
+          workload: { ...liveWorkload, kind: 'Deployment', replicas: running },
+          nodes: allNodes(makeNode('n1')),
+          rollouts: { 'Deployment/xerv': { replicas: running, restarts } },
+        }),
+      },
+    });
+  }
+  const surge = (maxSurge: number | string) => ({ rollingUpdate: { maxSurge } });
+
+  test.each<[Update, string]>([
+    [{ replicas: 10, room: 12 }, 'warn'],
+    [{ replicas: 10, room: 13 }, 'pass'],
+    [{ replicas: 4, room: 4 }, 'warn'],
+    [{ replicas: 3, room: 3 }, 'fail'],
+    [{ replicas: 3, room: 4 }, 'pass'],
+    [{ replicas: 3, room: 4, strategy: surge(2) }, 'warn'],
+    [{ replicas: 2, room: 4, strategy: surge(5) }, 'pass'],
+    [{ replicas: 10, room: 10, strategy: surge('0%') }, 'pass'],
+    [{ replicas: 10, room: 10, strategy: { type: 'Recreate' } }, 'pass'],
+    [{ replicas: 10, room: 10, restarts: false }, 'pass'],
+    [{ replicas: 10, room: 10, running: 0 }, 'pass'],
+    [{ replicas: 4, room: 10, running: 10 }, 'pass'],
+    [{ replicas: 10, room: 12, isInstall: true }, 'warn'],
+    [{ replicas: 10, room: 13, isInstall: true }, 'pass'],
+    [{ replicas: 2, maxReplicas: 10, room: 10, running: 8 }, 'pass'],
+    [{ replicas: 2, maxReplicas: 10, room: 10, running: 9 }, 'warn'],
+    [{ replicas: 2, maxReplicas: 20, room: 10, running: 9 }, 'warn,warn'],
+  ])('%j gives %s', async (update, statuses) => {
+    expect((await judgeUpdate(update)).map(({ status }) => status).join()).toBe(statuses);
+  });
+
+  test.each([12, 8])('the fix for 10 replicas in %i places leaves no warning', async (room) => {
+    const update = { replicas: 10, running: 8, room };
+    const [result] = await judgeUpdate(update);
+    const { replicaCount = 10, updateStrategy } = fix(result, {});
+    const changed = { replicas: Number(replicaCount), strategy: updateStrategy as Tree };
+    expect(await judgeUpdate({ ...update, ...changed })).toMatchObject([{ status: 'pass' }]);
+  });
+
+  test.each<[Update, boolean]>([
+    [{ replicas: 1, room: 1 }, true],
+    [{ replicas: 2, room: 1, running: 1 }, true],
+    [{ replicas: 2, room: 2 }, false],
+  ])('the fix for %j names a downtime: %s', async (update, isDown) => {
+    const [result] = await judgeUpdate(update);
+    expect(result?.remedies?.[0]?.text.includes('XERV is down meanwhile')).toBe(isDown);
   });
 });

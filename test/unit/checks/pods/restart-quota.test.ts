@@ -17,6 +17,7 @@ const podWith = (phase: string, ...names: string[]) =>
     status: { phase },
   }) as unknown as Pod;
 const one = podWith('Running', 'xerv');
+const five = Array.from({ length: 5 }, () => one);
 const evicted = podWith('Failed', 'xerv');
 const withProxy = podWith('Running', 'xerv', 'istio-proxy');
 
@@ -28,6 +29,8 @@ test.each<[string, WorkloadOptions, Pod[], hard: string, used: string, string]>(
   ['a failed rollout has the extra pod', rolling, [one, one], '2Gi', '2Gi', 'They have room'],
   ['a proxy that does not run', meshed, [one], '2Gi', '1Gi', 'They have room'],
   ['a proxy that runs', meshed, [withProxy], '3Gi', '2Gi', 'extra pod'],
+  ['room for one of two extra pods', { ...rolling, replicas: 5 }, five, '6Gi', '5Gi', 'may stall'],
+  ['room for both extra pods', { ...rolling, replicas: 5 }, five, '7Gi', '5Gi', 'They have room'],
   ['a quota below its use', half, [one], '512Mi', '1Gi', 'even after the old ones'],
   ['a limit that the pod lacks', { limits: {} }, [one], '9Gi', '0', 'to set resources'],
 ])('XV-802 says $5 before a restart: %s', async (_, workload, pods, hard, used, said) => {

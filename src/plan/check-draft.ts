@@ -177,7 +177,7 @@ function prepareDryRun(
   serverSide: boolean,
   signal: AbortSignal,
 ) {
-  const { session, api, live, current } = draft;
+  const { session, api, live, current, secrets } = draft;
   const { namespace } = session.target;
   const dryRunInput = dryRunInputOf(session.target, draft, objects, serverSide);
   let answers: Promise<readonly ObjectDryRun[]> | undefined;
@@ -188,7 +188,7 @@ function prepareDryRun(
   const compared = { namespace, wanted: objects, recorded: current.recorded, serverSide };
   const readers: FactReaders = {
     dryRun: async () => (await send()).map(({ entry }) => entry),
-    rollouts: () => findRollouts(api, { ...compared, dryRuns: send() }, signal),
+    rollouts: () => findRollouts(api, { ...compared, secrets, dryRuns: send() }, signal),
     manualChanges: async () => {
       const input = { ...compared, dryRuns: send(), isDeployed: live?.status === 'deployed' };
       const changes = await findManualChanges(api, input, signal);

@@ -8,6 +8,7 @@ import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { unaskedProxies } from '../mesh/mesh-defaults.ts';
 import { serviceNumbersCheck } from '../network/service-numbers.ts';
 import { irrelevantRefusal, type Rollouts, rolloutsOf } from '../pods/rollouts.ts';
+import { judgeDryRun } from '../pods/way-back.ts';
 import { immutableFieldCheck } from '../release/immutable-fields.ts';
 import { foreignObjectCheck } from '../release/ownership.ts';
 import { fail, pass, skip, unknown, warn } from '../results.ts';
@@ -58,7 +59,10 @@ export const apiServerChecks: readonly Check[] = [
     anyChart: true,
     stopsHelm: true,
     applies: () => true,
-    run: async (input, cluster) => checkDryRun(await cluster.read(dryRun), input, cluster),
+    run: async (input, cluster) =>
+      judgeDryRun(await cluster.read(dryRun), input, cluster, (answers) =>
+        checkDryRun(answers, input, cluster),
+      ),
   },
   {
     id: 'XV-104',
@@ -77,7 +81,9 @@ export const apiServerChecks: readonly Check[] = [
         cluster.ifKnown(quotas),
         rolloutsOf(input, cluster),
       ]);
-      return judgeQuota(results, room ?? [], changes, input);
+      return judgeDryRun(results, input, cluster, (answers) =>
+        judgeQuota(answers, room ?? [], changes, input),
+      );
     },
   },
 ];

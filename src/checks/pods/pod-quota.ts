@@ -39,6 +39,7 @@ import {
   surgePods,
   withStopFirst,
 } from './rollouts.ts';
+import { asPrediction, returnsToRunningPods } from './way-back.ts';
 
 /** Quotas on pods and their requests. */
 export const podQuotaCheck: Check = {
@@ -52,9 +53,10 @@ export const podQuotaCheck: Check = {
   applies: ({ objects }) => hasPods(objects),
   run: async (input, cluster) => {
     const found = await cluster.read(quotas);
-    return found.length === 0
-      ? pass('The namespace has no quota.')
-      : checkPodQuota(input, found, cluster);
+    if (found.length === 0) return pass('The namespace has no quota.');
+    const results = [await checkPodQuota(input, found, cluster)].flat();
+    const isWayBack = returnsToRunningPods(input, await rolloutsOf(input, cluster));
+    return isWayBack ? results.map(asPrediction) : results;
   },
 };
 

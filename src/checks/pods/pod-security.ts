@@ -8,6 +8,7 @@ import { type DryRunResult, isPodResult, podSecurity } from '../cluster/refusals
 import { fail, pass, unknown, warn } from '../results.ts';
 import { hasPods } from '../shared/workloads.ts';
 import type { Check, CheckResult, ValueChange } from '../types.ts';
+import { judgeDryRun } from './way-back.ts';
 
 /** Pod Security, and the user IDs that OpenShift allows. */
 export const podSecurityChecks: readonly Check[] = [
@@ -22,7 +23,9 @@ export const podSecurityChecks: readonly Check[] = [
     anyChart: true,
     applies: () => true,
     run: async (input, cluster) =>
-      judgePodSecurity(await cluster.read(dryRun, 'what Pod Security says'), input),
+      judgeDryRun(await cluster.read(dryRun, 'what Pod Security says'), input, cluster, (answers) =>
+        judgePodSecurity(answers, input),
+      ),
   },
   {
     id: 'XV-809',

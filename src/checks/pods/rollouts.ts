@@ -17,7 +17,10 @@ export async function rolloutsOf(
   const found = (live && (await cluster.hint(rollouts))) ?? {};
   if (!replacesPods) return found;
   return Object.fromEntries(
-    Object.entries(found).map(([workload, one]) => [workload, { ...one, restarts: true }]),
+    Object.entries(found).map(([workload, { replicas }]) => [
+      workload,
+      { replicas, restarts: true },
+    ]),
   );
 }
 
@@ -47,9 +50,14 @@ export function steadyReplicas(
 /** How many pods the update adds to the steady ones. Each of them runs beside an old pod. */
 export function surgePods(workload: ScheduledWorkload, changes: Rollouts): number {
   const steady = steadyReplicas(workload, changes);
-  const { replicas: running = steady, restarts = true } =
-    changes[`${workload.kind}/${workload.name}`] ?? {};
-  return restarts ? Math.min(running, workload.surge(steady)) : 0;
+  const {
+    replicas: running = steady,
+    pods = running,
+    restarts = true,
+  } = changes[`${workload.kind}/${workload.name}`] ?? {};
+  // The extra pods of an unfinished update count towards the surge, and are in the quota already.
+  const started = Math.max(0, pods - running);
+  return restarts ? Math.max(0, Math.min(running, workload.surge(steady)) - started) : 0;
 }
 
 export const stopFirstChanges: readonly ValueChange[] = [

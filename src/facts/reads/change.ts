@@ -43,14 +43,26 @@ export const dryRun = defineRead({
 });
 
 /**
- * The change's effect on each rendered workload, by `Kind/name`: its current number of pods, and
- * whether they restart. Leaves out workloads whose effect is unknown.
+ * The change's effect on each rendered workload, by `Kind/name`: its current replicas, and
+ * whether its pods restart. Leaves out workloads whose effect is unknown.
  */
 export const rollouts = defineRead({
   name: 'rollouts',
   words: 'which pods restart',
   isSaved: false,
-  schema: z.record(z.string(), z.strictObject({ replicas: z.number(), restarts: z.boolean() })),
+  schema: z.record(
+    z.string(),
+    z.strictObject({
+      replicas: z.number(),
+      restarts: z.boolean(),
+      /** How many pods it has. After a failed update, they may exceed the replicas. */
+      pods: z.optional(z.number()),
+      /** Whether the ready pods stay until their replacements exist. */
+      keepsReadyPods: z.optional(z.boolean()),
+      /** Whether the template changes back to that of a ready pod. */
+      returns: z.optional(z.boolean()),
+    }),
+  ),
 });
 
 /** Fields that somebody changed since helm set them, and that the change would set again. */

@@ -1,18 +1,22 @@
 import * as z from 'zod/mini';
-import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { workload } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { rollouts } from '../../facts/reads/change.ts';
 import type { ValueOf } from '../../facts/reads.ts';
-import { changesPods } from '../../release/preview.ts';
-import type { ObjectDryRun } from '../dry-run/dry-run.ts';
-import { type LiveObject, type ObjectsInput, planObjects } from './objects.ts';
+import { changesPods, type PlannedObject } from '../../release/preview.ts';
+import { isPodReady } from '../../release/rollout/snapshot.ts';
+import type { PlannedSecret } from '../../values/secrets.ts';
+import { keepReplicas, type LiveObject, type ObjectsInput, planObjects } from './objects.ts';
 import { readLiveObjects } from './read-live.ts';
+import { hasWantedPods, keepsReadyPods } from './ready-pods.ts';
+import { readWorkloadChanges, type WorkloadChange } from './stopping-pods.ts';
 
 type Rollouts = ValueOf<typeof rollouts>;
 
 export interface RolloutsInput extends Pick<ObjectsInput, 'wanted' | 'recorded' | 'serverSide'> {
   readonly namespace: string;
+  readonly secrets: readonly Pick<PlannedSecret, 'exists' | 'isReplaced'>[];
   /** The API server's dry-run results. */
   readonly dryRuns: Promise<ObjectsInput['dryRuns']>;
 }
@@ -23,41 +27,50 @@ export interface RolloutsInput extends Pick<ObjectsInput, 'wanted' | 'recorded' 
  */
 export async function findRollouts(
   api: ReadApi,
-  { namespace, wanted, recorded, serverSide, dryRuns }: RolloutsInput,
+  { namespace, serverSide, secrets, ...input }: RolloutsInput,
   signal?: AbortSignal,
 ): Promise<Rollouts> {
-  const workloads = wanted.filter(({ kind }) => kind === 'Deployment' || kind === 'StatefulSet');
-  const [live, answers] = await Promise.all([
-    readLiveObjects(api, namespace, workloads, signal),
-    dryRuns,
+  const wanted = input.wanted.filter(isWorkload);
+  const recorded = input.recorded.filter(isWorkload);
+  const [live, dryRuns] = await Promise.all([
+    readLiveObjects(api, namespace, wanted, signal),
+    input.dryRuns,
   ]);
-  return rolloutsOf(workloads, { recorded, live, serverSide, dryRuns: answers });
-}
+  const objects = keepReplicas({ ...input, live, serverSide, dryRuns, claimsToKeep: [] });
 
-function rolloutsOf(
-  workloads: readonly ManifestObject[],
-  {
-    recorded,
-    ...input
-  }: Pick<ObjectsInput, 'recorded' | 'live' | 'serverSide'> & {
-    readonly dryRuns: readonly ObjectDryRun[];
-  },
-): Rollouts {
-  const names = new Set(workloads.map(keyOf));
-  const planned = planObjects({
-    ...input,
-    wanted: workloads,
-    recorded: recorded.filter((object) => names.has(keyOf(object))),
-    claimsToKeep: [],
-  });
+  // A new password or key may restart even the pods that have the wanted template.
+  const renewsSecret = secrets.some(({ exists, isReplaced }) => !exists || isReplaced);
+  const changes = renewsSecret ? [] : await readWorkloadChanges(api, namespace, objects, signal);
+
   return Object.fromEntries(
-    planned
-      .filter(({ action }) => ['created', 'changed', 'unchanged'].includes(action))
-      .map((workload) => {
-        const replicas = replicasOf(input.live.get(workload.object));
-        return [workload.object, { replicas, restarts: changesPods(workload) }];
+    planObjects({ ...objects, wanted, recorded })
+      .filter(
+        ({ object, action }) =>
+          live.has(object) && ['created', 'changed', 'unchanged'].includes(action),
+      )
+      .map((planned) => {
+        const replicas = replicasOf(live.get(planned.object));
+        return [planned.object, { replicas, ...effectOnPods(planned, changes) }];
       }),
   );
+}
+
+const isWorkload = ({ kind }: ManifestObject): boolean =>
+  kind === 'Deployment' || kind === 'StatefulSet';
+
+function effectOnPods(
+  planned: PlannedObject,
+  changes: readonly WorkloadChange[],
+): Omit<Rollouts[string], 'replicas'> {
+  const changesTemplate = changesPods(planned);
+  const change = changes.find(({ object }) => object === planned.object);
+  if (!change?.pods) return { restarts: changesTemplate };
+  return {
+    restarts: changesTemplate && !hasWantedPods(change),
+    pods: change.pods.length,
+    keepsReadyPods: keepsReadyPods(change, changes),
+    returns: changesTemplate && change.upToDate.some(isPodReady),
+  };
 }
 
 function replicasOf(live: LiveObject | undefined): number {

@@ -32,6 +32,8 @@ export interface WorkloadChange {
   readonly surplus: readonly Pod[];
   /** Pods that restart because they were made from another template. */
   readonly outdated: readonly Pod[];
+  /** Pods that already have the wanted template. */
+  readonly upToDate: readonly Pod[];
   /** Returns the spec that a pod was made from. The pod's own spec also has what webhooks added. */
   readonly templateOf: (pod: Pod) => Pod['spec'];
 }
@@ -64,14 +66,14 @@ export function readWorkloadChanges(
         z.safeParse(podTemplate, templates.get(pod)).data?.spec ?? pod.spec;
 
       const change = { object, before, after, pods, templateOf, leftovers: read?.leftovers ?? [] };
-      if (!after || !pods) return { ...change, surplus: pods ?? [], outdated: [] };
+      if (!after || !pods) return { ...change, surplus: pods ?? [], outdated: [], upToDate: [] };
       const wanted = comparable(getNode(after, templatePath));
+      const upToDate = pods.filter((pod) => areEqual(comparable(templates.get(pod)), wanted));
       return {
         ...change,
         surplus: pods.filter((pod) => isSurplus(pod, before, after)),
-        outdated: pods.filter(
-          (pod) => isRolled(pod, after) && !areEqual(comparable(templates.get(pod)), wanted),
-        ),
+        outdated: pods.filter((pod) => isRolled(pod, after) && !upToDate.includes(pod)),
+        upToDate,
       };
     }),
   );

@@ -89,6 +89,7 @@ function change(from: string | undefined, to: string | undefined, options: Optio
     after: deployment(to),
     pods,
     leftovers: [],
+    upToDate: [],
     templateOf: ({ spec }) => spec,
     surplus: [],
     outdated: from === to ? [] : pods,

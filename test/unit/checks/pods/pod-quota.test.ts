@@ -206,6 +206,7 @@ describe('XV-802: the extra pods of a rolling update', () => {
     readonly room: number;
     /** The replicas before the update. */
     readonly running?: number;
+    readonly pods?: number;
     readonly restarts?: boolean;
     readonly strategy?: Tree;
     readonly maxReplicas?: number;
@@ -214,6 +215,7 @@ describe('XV-802: the extra pods of a rolling update', () => {
 
   function judgeUpdate({ replicas, room, maxReplicas, isInstall, ...update }: Update) {
     const { running = isInstall ? 0 : replicas, restarts = true, strategy = {} } = update;
+    const { pods = running } = update;
     const autoscaler = {
       apiVersion: 'autoscaling/v2',
       kind: 'HorizontalPodAutoscaler',
@@ -228,13 +230,13 @@ describe('XV-802: the extra pods of a rolling update', () => {
         ...(maxReplicas ? [autoscaler] : []),
       ],
       facts: {
-        quotas: [quota({ pods: `${room}` }, { pods: `${running}` })],
+        quotas: [quota({ pods: `${room}` }, { pods: `${pods}` })],
         limitRanges: [],
         namespace: makeNamespaceFact(),
         ...(!isInstall && {
           workload: { ...liveWorkload, kind: 'Deployment', replicas: running },
           nodes: allNodes(makeNode('n1')),
-          rollouts: { 'Deployment/xerv': { replicas: running, restarts } },
+          rollouts: { 'Deployment/xerv': { replicas: running, restarts, pods } },
         }),
       },
     });
@@ -244,6 +246,8 @@ describe('XV-802: the extra pods of a rolling update', () => {
   test.each<[Update, string]>([
     [{ replicas: 10, room: 12 }, 'warn'],
     [{ replicas: 10, room: 13 }, 'pass'],
+    [{ replicas: 10, room: 13, pods: 13 }, 'pass'],
+    [{ replicas: 10, room: 12, pods: 12 }, 'warn'],
     [{ replicas: 4, room: 4 }, 'warn'],
     [{ replicas: 3, room: 3 }, 'fail'],
     [{ replicas: 3, room: 4 }, 'pass'],

@@ -18,6 +18,7 @@ const change = {
   surplus: [],
   outdated: [],
   leftovers: [],
+  upToDate: [],
   templateOf: ({ spec }: Pod) => spec,
 };
 

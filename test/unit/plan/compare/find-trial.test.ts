@@ -68,6 +68,7 @@ function trialOf(upgrade: Upgrade = {}) {
     outdated: pods,
     surplus: [],
     leftovers: [],
+    upToDate: [],
     templateOf: () => z.parse(podSpec, running),
   };
   const workloads = replaces

@@ -1,0 +1,57 @@
+import type { CheckInput } from '../../facts/check-input.ts';
+import type { ClusterReader } from '../../facts/reads.ts';
+import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
+import { type DryRunResult, isPodResult } from '../cluster/refusals.ts';
+import type { CheckResult } from '../types.ts';
+import { type Rollouts, rolloutsOf } from './rollouts.ts';
+
+/** Whether an upgrade only goes back to pods that still run, and keeps them running. */
+export function returnsToRunningPods({ objects }: CheckInput, changes: Rollouts): boolean {
+  return (
+    Object.values(changes).some(({ returns }) => returns) &&
+    scheduledWorkloads(objects).every(({ kind, name, replicas }) => {
+      const change = changes[`${kind}/${name}`];
+      return (
+        change?.keepsReadyPods &&
+        replicas <= change.replicas &&
+        (change.returns || !change.restarts)
+      );
+    })
+  );
+}
+
+/** Turns a failure that predicts refused pods into a warning. */
+export const asPrediction = (result: CheckResult): CheckResult =>
+  result.status === 'fail'
+    ? {
+        ...result,
+        status: 'warn',
+        message: `${result.message} New pods may not start, but no ready pod stops to make way for them.`,
+      }
+    : result;
+
+type Results = CheckResult | readonly CheckResult[];
+
+/**
+ * Judges the answers to a dry run. On the way back, a refused pod only warns unless a ready pod is at
+ * stake: helm creates no pods, and the failed change itself may be what causes the refusal.
+ */
+export async function judgeDryRun(
+  answers: readonly DryRunResult[],
+  input: CheckInput,
+  cluster: ClusterReader,
+  judge: (answers: readonly DryRunResult[]) => Results | Promise<Results>,
+): Promise<readonly CheckResult[]> {
+  const results = [await judge(answers)].flat();
+  if (!results.some(isFailure) || !answers.some(isPodResult)) return results;
+  const changes = await rolloutsOf(input, cluster);
+  if (!input.isRollback && !returnsToRunningPods(input, changes)) return results;
+
+  const harmless = scheduledWorkloads(input.objects)
+    .filter(({ kind, name }) => changes[`${kind}/${name}`]?.keepsReadyPods)
+    .map(({ name }) => `Pod/${name}-*`);
+  const others = [await judge(answers.filter(({ object }) => !harmless.includes(object)))].flat();
+  return others.some(isFailure) ? others : results.map(asPrediction);
+}
+
+const isFailure = ({ status }: CheckResult): boolean => status === 'fail';

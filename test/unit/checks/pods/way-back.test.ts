@@ -1,0 +1,160 @@
+import { expect, test } from 'vitest';
+import { catalogue } from '../../../../src/checks/catalogue.ts';
+import { runChecks } from '../../../../src/checks/run.ts';
+import type { CheckId } from '../../../../src/checks/types.ts';
+import { createApi } from '../../../../src/cluster/api/api.ts';
+import { findRollouts } from '../../../../src/plan/compare/rollouts.ts';
+import type { Tree } from '../../../../src/values/tree.ts';
+import { checkInput, clusterOf } from '../../../support/check-input.ts';
+import { quota } from '../../../support/limit-situations.ts';
+import { MemoryApi, type Stored } from '../../../support/memory/api.ts';
+import { makeNamespaceFact, makeWorkload } from '../../../support/workloads.ts';
+
+type Kind = 'Deployment' | 'StatefulSet';
+
+/** A change from the template `new` back to `old`, while the cluster refuses every pod. */
+interface WayBack {
+  /** Each pod is `old`, `new` or `broken`. A broken pod has the new template and is not ready. */
+  readonly pods: string;
+  readonly replicas?: number;
+  readonly kind?: Kind;
+  readonly strategy?: Tree;
+  /** What else differs in the live workload. */
+  readonly live?: { readonly kind?: Kind; readonly replicas?: number; readonly version?: string };
+  readonly hidesPods?: true;
+  readonly renewsSecret?: true;
+  readonly refusesService?: true;
+}
+
+function workloadOf(
+  { kind = 'Deployment', replicas = 1, strategy = {} }: WayBack,
+  version: string,
+) {
+  return makeWorkload({ kind, replicas, spec: { strategy }, podAnnotations: { version } });
+}
+
+function putPods(api: MemoryApi, way: WayBack): void {
+  for (const [index, state] of way.pods.split(' ').entries()) {
+    const version = state === 'old' ? 'old' : 'new';
+    const { spec }: Stored = workloadOf(way, version);
+    const metadata = { name: `xerv-${version}` };
+    const isMember = way.kind === 'StatefulSet';
+    api.put(
+      isMember
+        ? { kind: 'ControllerRevision', metadata, data: { spec } }
+        : { kind: 'ReplicaSet', metadata, spec },
+    );
+    const hash = isMember
+      ? { 'controller-revision-hash': metadata.name }
+      : { 'pod-template-hash': version };
+    api.put({
+      kind: 'Pod',
+      metadata: {
+        name: `xerv-${index}`,
+        labels: { ...spec.selector.matchLabels, ...hash },
+        ownerReferences: isMember ? [] : [{ kind: 'ReplicaSet', uid: version, ...metadata }],
+      },
+      spec: spec.template.spec,
+      status: {
+        phase: 'Running',
+        conditions: state === 'broken' ? [] : [{ type: 'Ready', status: 'True' }],
+      },
+    });
+  }
+}
+
+const reasons: Record<CheckId, string> = { 'XV-102': 'policy', 'XV-103': 'pod-security' };
+
+async function statusOf(id: CheckId, way: WayBack, isRollback: boolean): Promise<string> {
+  const before = { ...way, ...way.live };
+  const live = workloadOf(before, before.version ?? 'new');
+  const objects = [workloadOf(way, 'old')];
+  const api = new MemoryApi();
+  api.put(live);
+  putPods(api, before);
+  if (way.hidesPods) api.refuse(/GET pods/);
+  const rollouts = await findRollouts(createApi(api, 1_000), {
+    namespace: 'xerv',
+    wanted: objects,
+    recorded: [live],
+    serverSide: true,
+    secrets: [{ exists: !way.renewsSecret }],
+    dryRuns: Promise.resolve([]),
+  });
+
+  const full = { pods: `${api.all('Pod').length}` };
+  const { kind = 'Deployment', replicas = 1 } = before;
+  const facts = {
+    rollouts,
+    dryRun: ['Pod/xerv-*', ...(way.refusesService ? ['Service/xerv'] : [])].map((object) => ({
+      object,
+      outcome: 'refused' as const,
+      reason: reasons[id] ?? 'quota',
+      message: 'refused',
+      warnings: [],
+      elsewhere: false,
+    })),
+    quotas: [quota(full, full)],
+    limitRanges: [],
+    namespace: makeNamespaceFact(),
+    workload: {
+      kind,
+      name: 'xerv',
+      replicas,
+      readyReplicas: 1,
+      podManagementPolicy: '',
+      claimTemplates: [],
+    },
+  };
+  const input = { ...checkInput({ objects, live: {} }), isRollback };
+  const findings = await runChecks(
+    catalogue.filter((check) => check.id === id),
+    input,
+    clusterOf({ facts }),
+  );
+  return findings.map(({ status }) => status).join();
+}
+
+const recreate = { type: 'Recreate' };
+
+test.each<[WayBack, string]>([
+  [{ pods: 'old broken' }, 'warn'],
+  [{ pods: 'new' }, 'warn'],
+  [{ pods: 'new new', live: { replicas: 2 } }, 'warn'],
+  [{ pods: 'new', strategy: recreate }, 'fail'],
+  [{ pods: 'broken', strategy: recreate }, 'warn'],
+  [{ pods: 'old new', strategy: recreate }, 'warn'],
+  [{ pods: 'new new new new', replicas: 4 }, 'fail'],
+  [{ pods: 'old old new broken broken', replicas: 4 }, 'warn'],
+  [{ pods: 'old old broken', replicas: 3, kind: 'StatefulSet' }, 'warn'],
+  [{ pods: 'old broken new', replicas: 3, kind: 'StatefulSet' }, 'fail'],
+  [{ pods: 'new old', kind: 'StatefulSet', live: { replicas: 2 } }, 'fail'],
+  [{ pods: 'new', live: { kind: 'StatefulSet' } }, 'fail'],
+  [{ pods: 'broken', live: { kind: 'StatefulSet' } }, 'warn'],
+  [{ pods: 'old broken', hidesPods: true }, 'fail'],
+  [{ pods: 'old broken', renewsSecret: true }, 'fail'],
+  [{ pods: 'old broken', refusesService: true }, 'fail'],
+])('a policy that refuses the pods of the rollback %j gives %s', async (way, status) => {
+  expect(await statusOf('XV-102', way, true)).toBe(status);
+});
+
+test.each<[WayBack, string]>([
+  [{ pods: 'old broken' }, 'pass'],
+  [{ pods: 'old new broken', replicas: 2 }, 'warn'],
+  [{ pods: 'new', strategy: recreate }, 'fail'],
+  [{ pods: 'old broken', refusesService: true }, 'fail'],
+])('a quota that refuses the pods of the rollback %j gives %s', async (way, status) => {
+  expect(await statusOf('XV-104', way, true)).toBe(status);
+});
+
+test.each<[WayBack, string]>([
+  [{ pods: 'old broken' }, 'warn warn pass pass'],
+  [{ pods: 'old new broken', replicas: 2 }, 'warn warn warn warn'],
+  [{ pods: 'new' }, 'fail fail fail fail'],
+  [{ pods: 'old broken', replicas: 3, live: { replicas: 1 } }, 'fail fail fail fail'],
+  [{ pods: 'old new', replicas: 2, strategy: recreate }, 'fail fail fail pass'],
+  [{ pods: 'old', live: { version: 'old' } }, 'fail fail pass pass'],
+])('the upgrade %j gives %s for XV-102, XV-103, XV-104 and XV-802', async (way, statuses) => {
+  const ids = ['XV-102', 'XV-103', 'XV-104', 'XV-802'] as const;
+  expect((await Promise.all(ids.map((id) => statusOf(id, way, false)))).join(' ')).toBe(statuses);
+});

@@ -41,6 +41,7 @@ const projects: Readonly<Record<string, Project>> = {
     ...retryOn('cluster'),
     isolate: false,
     globalSetup: ['test/cluster/global-setup.ts'],
+    maxConcurrency: Number(process.env.ROLLOUTS_AT_ONCE ?? 10),
     // Most take seconds; a rollout pod by pod takes minutes where others use the cores too.
     testTimeout: 300_000,
     // The first run of a machine builds the control plane, which takes minutes.

@@ -116,7 +116,8 @@ export class Pod {
       this.#does('stuck-terminating') && annotations?.['test.xerv.io/release'] !== 'true';
     if (!deletionTimestamp || isHeld || this.#isStopping) return;
     this.#isStopping = true;
-    await sleep(this.#does('slow-stop') ? this.#delay() : 50);
+    const stopDelay = annotations?.['test.xerv.io/stop-delay'];
+    await sleep(stopDelay || this.#does('slow-stop') ? this.#delay(stopDelay) : 50);
     this.end();
     const body = { gracePeriodSeconds: 0, preconditions: { uid } };
     await write(this.client, 'DELETE', this.path, body);
@@ -331,12 +332,11 @@ export class Pod {
     return this.containers.some((container) => this.#wordFor(container) === word);
   }
 
-  /** How long a slow pod takes. */
-  #delay() {
-    const text = this.object.metadata.annotations?.['test.xerv.io/delay'] ?? '5s';
+  /** How long a slow pod takes. @param {string} [text] a duration, such as `3s` */
+  #delay(text = this.object.metadata.annotations?.['test.xerv.io/delay'] ?? '5s') {
     const [, count, unit = ''] = /^(\d+)(ms|s|m)$/.exec(text) ?? [];
     const milliseconds = { ms: 1, s: 1000, m: 60_000 }[unit];
-    if (!milliseconds) throw new Error(`test.xerv.io/delay is no duration: ${text}`);
+    if (!milliseconds) throw new Error(`The delay of ${this.path} is no duration: ${text}`);
     return Number(count) * milliseconds;
   }
 

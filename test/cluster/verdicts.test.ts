@@ -1,0 +1,107 @@
+import { appendFile } from 'node:fs/promises';
+import { afterAll, beforeAll, type TestContext, test } from 'vitest';
+import { describeCluster, type SharedCluster } from '../support/cluster.ts';
+import { useOwnCluster } from '../support/own-cluster.ts';
+import { type Judgement, judge } from '../support/verdicts/judge.ts';
+import { crash, installRelease, serveNats, skipRoomChecks } from '../support/verdicts/release.ts';
+import { describeRollout, draw, type Rollout } from '../support/verdicts/rollout.ts';
+import { wholeNumber } from '../support/whole-number.ts';
+
+const settings = {
+  count: wholeNumber('ROLLOUTS', 36),
+  firstSeed: wholeNumber('ROLLOUTS_SEED', 1),
+  log: process.env.ROLLOUTS_LOG,
+};
+
+/** Ten slow pods take ten minutes one by one, and Kubernetes may get three more. */
+const timeout = 1_200_000;
+
+const usual: Rollout = {
+  change: 'upgrade',
+  replicas: 1,
+  strategy: 'default',
+  limit: 'pod quota',
+  spare: 1,
+  startSeconds: 3,
+  stopSeconds: 0,
+};
+
+/** Healthy changes in which a pod has to wait for room, or a broken pod fills it. */
+const fixed: readonly Rollout[] = [
+  { ...usual, replicas: 6, limit: 'anti-affinity', spare: 0 },
+  { ...usual, replicas: 2, stopSeconds: 20 },
+  { ...usual, replicas: 5, stopSeconds: 5 },
+  { ...usual, change: 'automatic rollback' },
+];
+
+const faults = [
+  { name: 'a crash', cause: 'crash-loop', flags: [crash] },
+  {
+    name: 'a pod that fits nowhere',
+    cause: 'unschedulable',
+    flags: ['--set=resources.requests.cpu=16,resources.limits.cpu=16', ...skipRoomChecks],
+  },
+];
+
+const roomy: Rollout = { ...usual, limit: 'node CPU', spare: 6, stopSeconds: 5 };
+const controls: readonly Rollout[] = [
+  roomy,
+  { ...roomy, replicas: 6 },
+  { ...roomy, replicas: 6, strategy: 'Recreate' },
+];
+
+describeCluster('Kubernetes judges our verdicts', (shared) => {
+  // The rollouts add nodes, which the tests on the shared cluster do not expect.
+  let cluster: SharedCluster;
+  useOwnCluster(shared, (own) => (cluster = own), { nodes: { count: 1, zones: 1 } });
+  beforeAll(() => serveNats(cluster));
+
+  const counts = { completed: 0, 'failed rightly': 0, exempt: 0, wrong: 0 };
+  afterAll(() => console.log('Rulings:', counts));
+
+  async function expectRuling(
+    rollout: Rollout,
+    allowed: readonly Judgement['ruling'][],
+    { expect, onTestFinished, task }: TestContext,
+  ): Promise<void> {
+    const release = await installRelease(cluster, rollout, onTestFinished);
+
+    const judgement = await judge(release, rollout);
+
+    const { ruling, why, verdict } = judgement;
+    counts[ruling] += 1;
+    if (settings.log)
+      await appendFile(settings.log, `${JSON.stringify({ name: task.name, ...judgement })}\n`);
+    expect(allowed, `${why}\n${JSON.stringify(verdict.outcome)}`).toContain(ruling);
+  }
+
+  for (const rollout of fixed)
+    test.concurrent(`fixed: ${describeRollout(rollout)}`, { timeout }, (context) =>
+      expectRuling(rollout, ['completed', 'exempt'], context),
+    );
+
+  for (const { name, cause, flags } of faults)
+    for (const rollout of controls)
+      test.concurrent(`control: ${name} fails within a minute: ${describeRollout(rollout)}`, async ({
+        expect,
+        onTestFinished,
+      }) => {
+        const release = await installRelease(cluster, rollout, onTestFinished);
+
+        const { code, outcome } = await release.run('upgrade', ...flags);
+
+        expect(code, JSON.stringify(outcome)).toBe(4);
+        expect(outcome.diagnoses.map((one) => one.cause)).toContain(cause);
+        // The minute starts with the rollout, because a busy machine slows the checks before it.
+        expect(release.secondsSinceChange()).toBeLessThan(60);
+      });
+
+  for (let seed = settings.firstSeed; seed < settings.firstSeed + settings.count; seed += 1) {
+    const rollout = draw(seed);
+    test.concurrent(
+      `seed ${seed}: ${describeRollout(rollout)}`,
+      { tags: 'extended', timeout },
+      (context) => expectRuling(rollout, ['completed', 'failed rightly', 'exempt'], context),
+    );
+  }
+});

@@ -11,7 +11,7 @@ export interface FilePlace {
 }
 
 export interface EditorResult {
-  /** Why the user could not edit the file. */
+  /** Set if the file has not changed. It says why, or what to do. */
   readonly problem?: string;
 }
 
@@ -61,7 +61,11 @@ export async function runEditor(
   signal.throwIfAborted();
 
   // A saved edit counts however the editor ends: some exit with 1 after any mistyped command.
-  if (!result.failed || (await read()) !== textBefore) return {};
+  if ((await read()) !== textBefore) return {};
+  // A graphical editor may return at once, while its window is still open.
+  if (!result.failed)
+    return { problem: 'The file has not changed. Save it, then choose Try again.' };
+
   const { exitCode = 127 } = result;
   if (result.signal || exitCode > 128)
     return { problem: `The editor "${editor}" was interrupted. The file has not changed.` };
@@ -70,7 +74,7 @@ export async function runEditor(
   return { problem: `The editor "${editor}" exited with ${exitCode}. The file has not changed.` };
 }
 
-/** Chooses as git does. A dumb terminal cannot show a full-screen editor, so only EDITOR counts. */
+/** Prefers VISUAL to EDITOR, as git does. A dumb terminal cannot show a full-screen editor, so only EDITOR counts. */
 function chooseEditor(env: Environment): { editor: string | undefined; variable: string } {
   const isDumb = env.TERM === 'dumb';
   if (env.VISUAL?.trim() && !isDumb) return { editor: env.VISUAL.trim(), variable: 'VISUAL' };

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { runEditor } from '../../../../src/cluster/process/editor.ts';
 
-/** A folder with a values file, and with editors that record their name and arguments. */
+/** A folder with a values file, and with editors that record their name and arguments, and add a line. */
 function openFolder(editors = ['vi', 'nano', 'code', 'subl', 'my editor']) {
   const folder = mkdtempSync(join(tmpdir(), 'editor-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -12,7 +12,11 @@ function openFolder(editors = ['vi', 'nano', 'code', 'subl', 'my editor']) {
   writeFileSync(path, 'replicaCount: 1\n');
   const add = (name: string, script: string) =>
     writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-  for (const name of editors) add(name, `printf '%s\\n' '${name}' "$@" > '${folder}/call'`);
+  for (const name of editors)
+    add(
+      name,
+      `printf '%s\\n' '${name}' "$@" > '${folder}/call'; for f in '${folder}'/*.yaml; do echo >> "$f"; done`,
+    );
 
   return {
     folder,
@@ -49,10 +53,15 @@ describe.skipIf(process.platform === 'win32')("the user's editor", () => {
     { env: {}, problem: 'No editor was found. Set EDITOR' },
     { env: { VISUAL: 'vmi 2>/dev/null' }, problem: 'was not found. Set VISUAL' },
     { env: { EDITOR: 'fails' }, problem: '"fails" exited with 1. The file has not changed.' },
+    {
+      env: { EDITOR: 'returns' },
+      problem: 'The file has not changed. Save it, then choose Try again.',
+    },
     { env: { EDITOR: 'dies' }, problem: '"dies" was interrupted.' },
   ])('$env reports $problem', async ({ env, problem }) => {
     const { add, edit } = openFolder([]);
     add('fails', 'exit 1');
+    add('returns', 'exit 0');
     add('dies', 'kill $$');
     expect((await edit(env)).problem).toContain(problem);
   });

@@ -44,7 +44,9 @@ describeCluster('a team’s week in the wizard', (cluster) => {
     await wizard.on(/❯ Try again/, 'enter');
     const review = await wizard.on(/podLabels\.tier.*gold[\s\S]*\by upgrade/, 'y');
     expectNoSecret(review, 'hunter2');
-    expect(review).toMatch(/keeps 1 value that your files lack[\s\S]*podLabels\.debug=null/);
+    expect(review).toMatch(
+      /keeps 1 value that your files lack[\s\S]*podLabels\.debug[\s\S]*Your usual install/,
+    );
     expect(await wizard.on(/revision 2[\s\S]*esc quit/)).not.toContain('Merge my files');
 
     await wizard.open('Upgrade');

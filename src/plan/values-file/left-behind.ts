@@ -1,19 +1,16 @@
-import { resolve } from 'node:path';
+import { joinWithAnd } from '../../base/text.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { mayHoldPassword } from '../../values/credentials.ts';
 import type { Difference } from '../../values/diff.ts';
 import { withEdits } from '../../values/file/drift.ts';
 import { formatYaml, styleOf } from '../../values/file/format.ts';
-import { parseValuesFile } from '../../values/file/values-file.ts';
 import { maskNode } from '../../values/mask.ts';
-import { coalesce, mergeTrees } from '../../values/merge.ts';
 import { printPath } from '../../values/path.ts';
 import { backendOfSecret, connectionPaths } from '../../values/secrets.ts';
 import { areEqual, getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
-import { choosePath } from './values-path.ts';
-import { readWritten } from './written-file.ts';
+import { readUserFiles, type UserFile } from './user-files.ts';
 
 /** The values that a command changes without the user's files. */
 export interface NotedChange {
@@ -24,13 +21,6 @@ export interface NotedChange {
   readonly hasFiles: boolean;
 }
 
-interface UserFile {
-  readonly path: string;
-  readonly values: Tree;
-  /** Whether this is the file that the program writes and keeps up to date. */
-  readonly isWritten: boolean;
-}
-
 /** An edit that the user has to make in a file. */
 interface Edit {
   readonly file: UserFile;
@@ -38,20 +28,20 @@ interface Edit {
   readonly task: Difference | string;
 }
 
-/** Names each noted file of this folder that lacks the change, with the values to change there. */
+/** Names each noted file that lacks the change, with the values to change there. Outside the files' folder, it only names them. */
 export async function describeLeftBehind(
   context: CommandContext,
   draft: Draft,
   { files: noted, changes, hasFiles }: NotedChange,
 ): Promise<string[]> {
   if (changes.length === 0) return [];
-  const files = await readUserFiles(context, draft, noted);
-  const ofFiles = coalesce(
-    draft.chartDefaults,
-    files.map(({ values }) => values).reduce(mergeTrees, {}),
-  );
-  const differs = (path: Path) =>
-    !areEqual(getNode(ofFiles, path) ?? null, getNode(draft.effective, path) ?? null);
+  const deployed = { ...draft, target: draft.session.target, isBundledChart: draft.chart.bundled };
+  const { files, sets, differs } = await readUserFiles(context, deployed, noted);
+  if (files.length === 0)
+    return [
+      `The last deploy used ${joinWithAnd(noted)}. Make this change there, too, or a later install may undo it.`,
+    ];
+
   const edits = changes
     .filter(({ path }) => differs(path))
     .flatMap((change) => {
@@ -60,29 +50,9 @@ export async function describeLeftBehind(
       if (forUrl) return [forUrl];
       // A user who gives a URL or a pipeline by flag, next to the files, will give that flag again.
       const isRepeated = hasFiles && draft.secrets.some(({ name }) => name === secret);
-      const isInFile = files.some(({ values }) => hasNode(values, change.path));
-      return isRepeated && !isInFile ? [] : editsFor(files, change);
+      return isRepeated && !sets(change.path) ? [] : editsFor(files, change);
     });
   return files.filter(({ isWritten }) => !isWritten).flatMap((file) => describeFile(file, edits));
-}
-
-/** Reads the noted files. This folder may lack some, such as a file with secrets that Git ignores. */
-async function readUserFiles(
-  context: CommandContext,
-  { session, chart, values }: Draft,
-  noted: readonly string[],
-): Promise<UserFile[]> {
-  const written = await choosePath(context, session.target);
-  const files = await Promise.all(
-    noted.map(async (path): Promise<UserFile[]> => {
-      const absolute = resolve(context.workingDirectory, path);
-      if (absolute === written.path) return [{ path, values, isWritten: true }];
-      const { exists, text } = await readWritten(context, absolute);
-      const parsed = exists ? parseValuesFile(text, path, chart.bundled) : undefined;
-      return parsed?.ok ? [{ path, values: parsed.document.toTree(), isWritten: false }] : [];
-    }),
-  );
-  return files.flat();
 }
 
 /** Returns the name of the Secret, if the path is a part of a reference to one. */

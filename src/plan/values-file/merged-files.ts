@@ -1,5 +1,5 @@
 import { counted, joinWithAnd } from '../../base/text.ts';
-import { typedCommand } from '../../cli/own-command.ts';
+import { advise, typedCommand } from '../../cli/own-command.ts';
 import type { FilesNote } from '../../cluster/helm/storage/files-note.ts';
 import { hasDefault } from '../../values/dropping-nulls.ts';
 import { printPath } from '../../values/path.ts';
@@ -44,6 +44,8 @@ export function describeMerge(
     onlyInRelease,
     warning: [
       `The release keeps ${counted(paths.length, 'value')} that your files lack, because an upgrade merges them into its values: ${onlyInRelease.join(', ')}.`,
+      // Only the user knows the presets of that install, so there is no command to print.
+      'Your usual install, with all its files, presets and flags, removes what none of them sets.',
       describeDrop(draft, example),
     ].join('\n'),
   };
@@ -56,9 +58,12 @@ function describeDrop(draft: Draft, path: Path): string {
     ? setFlag(name, getNode(draft.chartDefaults, path))
     : { kind: 'set', expression: `${name}=null` };
   const typed = target.typed?.().flags.get(kind) ?? [];
-  return `To drop a value, set it to null, or to its default if it has one: ${typedCommand(target, { [kind]: [...typed, expression] })}`;
+  return advise(
+    'To drop a value now, set it to null, or to its default if it has one',
+    typedCommand(target, { [kind]: [...typed, expression] }),
+  );
 }
 
 /** Says what the merge means, in a review and in a run that changes nothing. */
 export const mergeNote = ({ files }: FileMerge): string =>
-  `Merges ${files} into the release's values. A deleted line removes nothing that has run.`;
+  `Merges ${files} into the release's values. A value that has run stays, even if you delete its line.`;

@@ -25,7 +25,8 @@ export function findInherited({ layers, values, overrides, manualValues }: Draft
     );
 }
 
-function refersToOwnSecret(values: Tree, path: Path): boolean {
+/** Whether a value leads to a Secret that this program has made for a URL or a pipeline. */
+export function refersToOwnSecret(values: Tree, path: Path): boolean {
   return path.some((key, index) => {
     if (!referenceKeys.includes(String(key))) return false;
     const name = getNode(values, [...path.slice(0, index), 'existingSecret']);

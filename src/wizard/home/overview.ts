@@ -23,7 +23,8 @@ import { readStatusOf } from '../../release/status/status.ts';
 import { describeOtherData } from '../kept-data.ts';
 import type { ConnectedCluster, WizardState } from '../state.ts';
 import { findEdits, findFileError } from './apply-edits.ts';
-import { findUnmergedFiles } from './merge-files.ts';
+import { findLackingValues } from './lacking-values.ts';
+import { findUnmergedFiles, hasUnnamedFile } from './merge-files.ts';
 
 /** What the home screen knows of the release. */
 export interface ReleaseOverview {
@@ -42,6 +43,8 @@ export interface ReleaseOverview {
   readonly fileError?: string | undefined;
   /** The notice that the user's own files differ from the release. */
   readonly unmergedFiles: string | undefined;
+  /** The notice that the release has changes which the user's own files lack. */
+  readonly lackingValues?: string | undefined;
   /** The notice that uninstalled releases have left data. */
   readonly keptData: string | undefined;
 }
@@ -77,10 +80,11 @@ export async function readOverview(
 
   const current = await readRunning(api, target, { workloads, history }, signal);
   const objects = unrecorded ? current.running : withLeftRoutes(current, current.recorded);
+  const refreshed = { ...state, cluster: { ...state.cluster, history } };
   const [addresses, pipeline, unmergedFiles] = await Promise.all([
     readAddresses(api, target.namespace, objects, signal),
     readOwnPipeline(api, target.namespace, pipelineSourceOf(objects), signal),
-    findUnmergedFiles({ ...state, cluster: { ...state.cluster, history } }),
+    findUnmergedFiles(refreshed),
   ]);
 
   const [main] = workloadsOf(workloads.ok ? workloads.value : []);
@@ -95,6 +99,10 @@ export async function readOverview(
     edits: await findEdits(state, unfinished),
     fileError: await findFileError(state),
     unmergedFiles,
+    lackingValues: await findLackingValues(
+      refreshed,
+      unmergedFiles !== undefined && !hasUnnamedFile(history),
+    ),
     keptData: describeOtherData(state),
   };
 }

@@ -91,13 +91,14 @@ export function noticesOf({
   edits,
   fileError,
   unmergedFiles,
+  lackingValues,
   status,
   keptData,
   history,
 }: ReleaseOverview): readonly string[] {
   // The unnamed file may explain every difference.
   const differences = hasUnnamedFile(history) ? undefined : unmergedFiles;
-  return [edits, fileError, differences, ...status.notices, keptData].filter(
+  return [edits, fileError, differences, lackingValues, ...status.notices, keptData].filter(
     (notice) => notice !== undefined,
   );
 }

@@ -178,9 +178,11 @@ describe('a change without the user’s files', () => {
     expect(await site.upgrade({ flags })).toBe('');
   });
 
-  it('is silent in a folder without the files, and still warns their next command', async () => {
+  it('names the files in a folder without them, and warns their next command', async () => {
     const site = await installed();
-    expect(await site.upgrade({ flags: tag('0.1.1'), folder: newFolder({}) })).toBe('');
+    expect(await site.upgrade({ flags: tag('0.1.1'), folder: newFolder({}) })).toBe(
+      'The last deploy used base.yaml and prod.yaml. Make this change there, too, or a later install may undo it.',
+    );
     expect(await site.install({ files: both })).toContain('undoes 1 newer change');
   });
 

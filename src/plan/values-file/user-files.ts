@@ -1,0 +1,60 @@
+import { resolve } from 'node:path';
+import type { CommandContext } from '../../command-context.ts';
+import type { Target } from '../../release/target.ts';
+import { parseValuesFile } from '../../values/file/values-file.ts';
+import { coalesce, mergeTrees } from '../../values/merge.ts';
+import { areEqual, getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
+import { choosePath } from './values-path.ts';
+import { readWritten } from './written-file.ts';
+
+export interface UserFile {
+  readonly path: string;
+  readonly values: Tree;
+  /** Whether this is the file that the program writes and keeps up to date. */
+  readonly isWritten: boolean;
+}
+
+/** A release or a draft, as far as it is compared with the user's files. */
+interface Deployed {
+  readonly target: Target;
+  readonly values: Tree;
+  readonly chartDefaults: Tree;
+  readonly isBundledChart: boolean;
+}
+
+interface UserFiles {
+  readonly files: readonly UserFile[];
+  /** Whether one of the files sets this value. */
+  readonly sets: (path: Path) => boolean;
+  /** Whether an install from the files would give this value another setting. */
+  readonly differs: (path: Path) => boolean;
+}
+
+/** Reads the noted files. This folder may lack some, such as a file with secrets that Git ignores. */
+export async function readUserFiles(
+  context: CommandContext,
+  { target, values, chartDefaults, isBundledChart }: Deployed,
+  noted: readonly string[],
+): Promise<UserFiles> {
+  const written = await choosePath(context, target);
+  const reads = noted.map(async (path): Promise<UserFile[]> => {
+    const absolute = resolve(context.workingDirectory, path);
+    if (absolute === written.path) return [{ path, values, isWritten: true }];
+    const { exists, text } = await readWritten(context, absolute);
+    const parsed = exists ? parseValuesFile(text, path, isBundledChart) : undefined;
+    return parsed?.ok ? [{ path, values: parsed.document.toTree(), isWritten: false }] : [];
+  });
+  const files = (await Promise.all(reads)).flat();
+
+  const ofFiles = coalesce(chartDefaults, files.map((file) => file.values).reduce(mergeTrees, {}));
+  const effective = coalesce(chartDefaults, values);
+  return {
+    files,
+    sets: (path) => files.some((file) => hasNode(file.values, path)),
+    differs: (path) => !areEqual(getNode(ofFiles, path) ?? null, getNode(effective, path) ?? null),
+  };
+}
+
+/** Whether a value chooses XERV's image. A CI job usually gives that by flag, beside the files. */
+export const choosesImage = ([first, second]: Path): boolean =>
+  first === 'image' && ['repository', 'tag', 'digest'].includes(String(second));

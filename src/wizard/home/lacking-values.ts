@@ -1,0 +1,35 @@
+import { joinWithAnd } from '../../base/text.ts';
+import { refersToOwnSecret } from '../../plan/values/inherited-values.ts';
+import { listPaths } from '../../plan/values-file/list-paths.ts';
+import { choosesImage, readUserFiles } from '../../plan/values-file/user-files.ts';
+import { chartDefaults } from '../../values/chart-values.ts';
+import type { Tree } from '../../values/tree.ts';
+import { pathOf } from '../edits.ts';
+import { liveOf, type WizardState } from '../state.ts';
+
+/**
+ * Names the values that have changed without the files of the last deploy, until those have them.
+ * @param showsDifferences whether another notice names the values that the files set differently
+ */
+export async function findLackingValues(
+  state: WizardState,
+  showsDifferences: boolean,
+): Promise<string | undefined> {
+  const live = liveOf(state);
+  const target = state.cluster?.session.target;
+  if (!target || !live?.filesNote?.changed.length) return undefined;
+  const { files: noted, changed } = live.filesNote;
+  const values = live.values as Tree;
+  const deployed = { target, values, chartDefaults, isBundledChart: true };
+  const { files, sets, differs } = await readUserFiles(state.context, deployed, noted);
+
+  const lacking = changed
+    .map(pathOf)
+    .filter((path) => (files.length === 0 || differs(path)) && !refersToOwnSecret(values, path))
+    .filter((path) => (sets(path) ? !showsDifferences : !choosesImage(path)));
+  if (lacking.length === 0) return undefined;
+  return [
+    `Changed without ${joinWithAnd(noted)}: ${listPaths(lacking.map((path) => ({ path })))}.`,
+    'Copy these values into your files, or a later install from them may undo the change.',
+  ].join('\n');
+}

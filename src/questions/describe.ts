@@ -216,7 +216,7 @@ export const markNoEffect = (text: string): string => `${text} (no effect)`;
 const join = (answers: AnswerTexts) => [...answers.values()].join(', ');
 
 /** Undefined if the choice is off, or cannot be described. */
-function summaryOf(question: Question, values: Values): string | undefined {
+export function summaryOf(question: Question, values: Values): string | undefined {
   const answer = question.read(values);
   if (answer === undefined) return question.otherwise?.(values);
   if (['', 'none', 'false'].includes(answer)) return undefined;

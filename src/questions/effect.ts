@@ -1,7 +1,7 @@
 import type { Layer } from '../values/layers.ts';
 import { overlap, upToList } from '../values/path.ts';
 import type { Values } from '../values/schema/index.ts';
-import { leaves, type Path, type TreeNode } from '../values/tree.ts';
+import { getNode, leaves, type Path, type Tree, type TreeNode } from '../values/tree.ts';
 import { questions } from './catalogue.ts';
 import { flagOf, type Purpose, type Question } from './question.ts';
 
@@ -30,6 +30,11 @@ function pathsOf({ choices, example = '', write }: Question): readonly Path[] {
     const written = [...leaves(answer.values)].map(({ path }) => upToList(path));
     return [...written, ...(answer.replaces ?? [])];
   });
+}
+
+/** Whether these values answer a question. An empty value leaves it open. */
+export function setsAnswer(values: Tree, question: Question): boolean {
+  return pathsOf(question).some((path) => !turnsOff(getNode(values, path) ?? null));
 }
 
 /** Whether an answer or a value turns something off, or removes it. */

@@ -47,6 +47,11 @@ export const observabilityQuestions: readonly Question[] = [
     yes: 'a port for Prometheus on the pods and the Service',
     no: (values) => `none; ${featuresNeedingMetrics(values)} them`,
     checkedBy: ['XV-604', 'XV-605'],
+    neededBy: [
+      { name: 'ServiceMonitor', path: ['metrics', 'serviceMonitor', 'enabled'] },
+      { name: 'PodMonitor', path: ['metrics', 'podMonitor', 'enabled'] },
+      { name: 'alerts', path: ['monitoring', 'alerts', 'enabled'] },
+    ],
     read: ({ metrics }) => metrics.enabled,
     write: (enabled) => ({ metrics: { enabled } }),
   }),

@@ -125,9 +125,9 @@ export interface Question {
   /** Why an option cannot work, in a few words, where the check for it needs rendered objects. */
   readonly ruledOut?: (answer: string, context: ChangeContext) => string | undefined;
   /**
-   * The preselected answer for a new release. Undefined if the user already answered or the chart
-   * computes the value. Computed again when the facts change. For an existing release the live
-   * value is preselected instead.
+   * The preselected answer. Undefined if the user already answered or the chart
+   * computes the value. Computed again when the facts change. A running release gets it only
+   * for a question that the change opens.
    */
   readonly suggest?: (context: SuggestionContext) => string | undefined;
   /** The answer that follows when the user changes the question `by` and leaves this one open. */
@@ -137,6 +137,11 @@ export interface Question {
   };
   /** The path of a switch that cannot stay on with this answer. The wizard turns it off. */
   readonly excludes?: (answer: string) => Path | undefined;
+  /**
+   * The switches that the wizard turns off with the answer No. Never list an autoscaler, a volume or
+   * a protection: the user must decide about those.
+   */
+  readonly neededBy?: readonly { readonly name: string; readonly path: Path }[];
   /**
    * Reads the answer from the values; undefined if there is none, or if the options cannot express
    * it. An empty answer is valid: none, or the default of chart or cluster.

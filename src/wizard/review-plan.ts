@@ -19,6 +19,7 @@ import { shownWarnings } from '../review/warning-lines.ts';
 import { chosenCommand, equivalentCommand } from './command.ts';
 import { checkAgain, checkAgainKey, problemLines, problemsOf } from './connect.ts';
 import { contextFor } from './context-for.ts';
+import { describeDroppedChoices } from './dropped-choices.ts';
 import { reviewOffline } from './first-install/offline.ts';
 import { describeFewerReplicas, withFewerReplicasFirst } from './fitting-replicas.ts';
 import { act, actionsFor, isFixedByKey, listedWarnings, warningKeys, whyNotYet } from './fixes.ts';
@@ -233,6 +234,7 @@ async function showPlan(
   const choices = [...fileLines(state, plan), ...review.choices];
   const notices = [
     ...describeReplacedAnswers(state),
+    ...describeDroppedChoices(state),
     ...describeFewerReplicas(state),
     ...review.notices,
   ];

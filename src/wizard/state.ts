@@ -85,6 +85,8 @@ export interface WizardState {
     readonly path: Path;
     readonly value: TreeNode | undefined;
   }[];
+  /** The user's answers that did not fit a later answer. */
+  readonly droppedAnswers?: Choices['answers'];
   /** Where the wizard last opened the user's editor. */
   readonly openedPlace?: FilePlace;
   /** The user has chosen to start without a preset and values file. */

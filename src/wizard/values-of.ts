@@ -2,9 +2,10 @@ import type { ByQuestion, QuestionId } from '../base/question-id.ts';
 import type { ClusterFacts } from '../facts/facts.ts';
 import { stackLayers, type ValueChoices } from '../plan/input/stack-layers.ts';
 import { questions } from '../questions/catalogue.ts';
+import { setsAnswer } from '../questions/effect.ts';
 import type { Question } from '../questions/question.ts';
 import { chartDefaults, typedValues } from '../values/chart-values.ts';
-import { type Layers, originOf, userValues } from '../values/layers.ts';
+import { type Layers, type Origin, originOf, userValues } from '../values/layers.ts';
 import { coalesce } from '../values/merge.ts';
 import { printPath } from '../values/path.ts';
 import type { PresetFile } from '../values/presets.ts';
@@ -42,7 +43,11 @@ export interface ChosenValues {
   readonly given: Tree;
   /** Questions that make a difference with these values. */
   readonly open: ReadonlySet<Question>;
+  /** The names of the features that went off with a feature that they need. */
+  readonly turnedOff: readonly string[];
 }
+
+type Merged = Omit<ChosenValues, 'open' | 'turnedOff'>;
 
 /**
  * Decides which answers are in force, in the order of the questions. It adds suggested and implied
@@ -60,8 +65,8 @@ export function valuesOf(choices: Choices, sources: ValueSources): ChosenValues 
     pipeline: sources.pipeline ?? [],
   };
 
-  let sets = toSets(choices.edits);
-  let merged = merge({});
+  let merged: Merged = merge({}, toSets(choices.edits));
+  const turnedOff: string[] = [];
   const open = new Set<Question>();
   const changed = new Set<QuestionId>();
   for (const question of questions) {
@@ -77,9 +82,9 @@ export function valuesOf(choices: Choices, sources: ValueSources): ChosenValues 
       open.add(question);
       apply(question);
     }
-  return { ...merged, open };
+  return { ...merged, open, turnedOff };
 
-  function merge(answers: Choices['answers']): Omit<ChosenValues, 'open'> {
+  function merge(answers: Choices['answers'], sets = merged.chosen.sets): Merged {
     const chosen = { ...start, answers, sets };
     const all = stackLayers(chosen, live).layers;
     const given = userValues(all);
@@ -98,15 +103,24 @@ export function valuesOf(choices: Choices, sources: ValueSources): ChosenValues 
     // "No mesh" or "the default class" needs no flag where nothing else is set.
     if (isSame && ['', 'none'].includes(text) && !(id in typed)) return;
     if (!isSame) changed.add(id);
-    if (!(id in typed) && !sources.isScripted) turnOff(question.excludes?.(text));
     merged = merge({ ...merged.chosen.answers, [id]: text });
+    if (id in typed || sources.isScripted) return;
+
+    turnOff(question.excludes?.(text), ['preset']);
+    // An edit overrides the answer, and may have turned the feature on again.
+    if (question.read(merged.values) !== 'false') return;
+    for (const { name, path } of question.neededBy ?? [])
+      if (turnOff(path, ['preset', 'file'])) turnedOff.push(name);
   }
 
-  /** Turns off a switch of a preset or of the release. The user's files and edits stay as they are. */
-  function turnOff(path: Path | undefined): void {
-    if (!path || getNode(merged.given, path) !== true) return;
+  /** Turns off a switch that the release or one of these origins has turned on. Returns whether it did. */
+  function turnOff(path: Path | undefined, origins: readonly Origin['kind'][]): boolean {
+    if (!path || getNode(merged.given, path) !== true) return false;
     const origin = originOf(merged.layers, path);
-    if (!origin || origin.kind === 'preset') sets = [...sets, setFlag(printPath(path), false)];
+    if (origin && !origins.includes(origin.kind)) return false;
+    const { answers, sets } = merged.chosen;
+    merged = merge(answers, [...sets, setFlag(printPath(path), false)]);
+    return true;
   }
 
   function implied({ implied: rule }: Question): string | undefined {
@@ -116,11 +130,19 @@ export function valuesOf(choices: Choices, sources: ValueSources): ChosenValues 
     return rule.answer(values, given);
   }
 
-  /** Suggests an answer that fits the cluster, unless a running release or its file sets the values. */
+  /** Suggests an answer that fits the cluster. In a change, only a newly opened question gets one. */
   function suggestion(question: Question): string | undefined {
     const replacesLive = choices.resetValues && choices.files.length > 0;
-    if (question.flagOnly || live || replacesLive) return undefined;
-    return question.suggest?.({ ...merged, facts: sources.facts });
+    if (question.flagOnly || replacesLive || (live && sources.isScripted)) return undefined;
+    const text = question.suggest?.({ ...merged, facts: sources.facts });
+    if (!live || text === undefined) return text;
+
+    // Flags and files alone must give the same values as they do with `upgrade`.
+    const invoked = merge(typed, toSets(pick(choices.edits, choices.typed?.edits))).values;
+    const running = typedValues(coalesce(chartDefaults, live.values));
+    const isNew = [running, invoked].every((values) => question.when?.(values) === false);
+    const isSet = [live, ...start.files].some(({ values }) => setsAnswer(values, question));
+    return isNew && !isSet ? text : undefined;
   }
 }
 

@@ -1,3 +1,4 @@
+import { joinWithAnd } from '../../base/text.ts';
 import { describeMissing, hasFeature, xervFeatures } from '../../base/xerv-features.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { fail, orElse, pass, warn } from '../results.ts';
@@ -23,7 +24,7 @@ export const scrapingChecks: readonly Check[] = [
       const settings = operatorKinds(values).map(({ setting }) => setting);
       const say = values.monitoring.alerts.enabled ? fail : warn;
       return say(
-        `${settings.join(' and ')} is on, but metrics.enabled is false: nothing is created.`,
+        `${joinWithAnd(settings)} ${settings.length > 1 ? 'are' : 'is'} on, but metrics.enabled is false: nothing is created.`,
         {
           evidence: ['metrics.enabled: false', ...settings.map((one) => `${one}.enabled: true`)],
           remedies: [

@@ -14,6 +14,7 @@ import { extractSecrets } from '../../values/secrets.ts';
 import { removeUnknownNulls, validateLayers } from '../../values/validate.ts';
 import { problemLines } from '../connect.ts';
 import { contextFor } from '../context-for.ts';
+import { describeDroppedChoices } from '../dropped-choices.ts';
 import { follow } from '../follow.ts';
 import { readTopmostFile } from '../plan-request.ts';
 import { changeSetting } from '../questions/settings.ts';
@@ -67,6 +68,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
       ...layersWithSecrets.flatMap(({ pipeline }) =>
         pipeline ? { label: 'Pipeline', text: `every pod loads ${pipeline.file}` } : [],
       ),
+      ...noteLines(describeDroppedChoices(state)),
       ...noteLines([notice ?? { label: 'Values file', text: file.shown }, ...copy]),
       ...(limits ? [{ label: 'Limits', text: limits }] : []),
       { text: '', isDivider: true },

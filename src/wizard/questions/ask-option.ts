@@ -86,7 +86,7 @@ export async function optionsOf(
   const live = liveValuesOf(state);
   const usual = decision.options(chosen, facts);
   const options = withCurrent(usual, question, live ? [live, chosen.values] : [chosen.values]);
-  const failures = await whyBlocked(forgetAnswers(state, dependentIds(decision)), options);
+  const failures = await whyBlocked(forgetAnswers(state, dependentIds(state, decision)), options);
   return options.map((option, index) => {
     const answer = option.answers[question.id] ?? '';
     const blocked = ruledOut(state, question, answer);

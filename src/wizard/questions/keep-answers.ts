@@ -1,4 +1,5 @@
 import type { QuestionId } from '../../base/question-id.ts';
+import { dropAnswer } from '../dropped-choices.ts';
 import { currentValues, forgetAnswers, isOwnAnswer, type WizardState } from '../state.ts';
 import { keyQuestion } from './ask-callers.ts';
 import { findingsOf, ruledOut } from './blocked-options.ts';
@@ -12,9 +13,9 @@ export async function keepFittingAnswers(
 ): Promise<WizardState> {
   let state = changed;
   // The last come first, because a later answer can hide an earlier one, as an autoscaler hides the replicas.
-  for (const id of dependentIds(decision).toReversed())
-    if (!isOwnAnswer(state, id) || !(await fits(before, state, id)))
-      state = forgetAnswers(state, [id]);
+  for (const id of dependentIds(state, decision).toReversed())
+    if (!isOwnAnswer(state, id)) state = forgetAnswers(state, [id]);
+    else if (!(await fits(before, state, id))) state = dropAnswer(state, id);
   return state;
 }
 

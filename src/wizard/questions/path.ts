@@ -11,6 +11,7 @@ import { questions } from '../../questions/catalogue.ts';
 import type { Question, QuestionOption, Section } from '../../questions/question.ts';
 import { originOf } from '../../values/layers.ts';
 import { getNode } from '../../values/tree.ts';
+import { isOwnAnswer, type WizardState } from '../state.ts';
 import type { ChosenValues } from '../values-of.ts';
 
 /** An option of a decision, with the answers that choosing it gives. */
@@ -129,8 +130,11 @@ const dependents: ByQuestion<readonly QuestionId[]> = {
 };
 
 /** Returns the questions whose answers may no longer fit when this decision changes. */
-export function dependentIds(decision: Decision): readonly QuestionId[] {
-  return [...followUps(decision).flatMap(idsOf), ...(dependents[decision.questions[0].id] ?? [])];
+export function dependentIds(state: WizardState, decision: Decision): readonly QuestionId[] {
+  // "No autoscaler" fits every backend. Without that answer, the release's autoscaler would return.
+  const isOff = (id: QuestionId) => isOwnAnswer(state, id) && state.choices.answers[id] === 'none';
+  const later = (dependents[decision.questions[0].id] ?? []).filter((id) => !isOff(id));
+  return [...followUps(decision).flatMap(idsOf), ...later];
 }
 
 const factsWithNames: readonly FactName[] = ['secretNames', 'storageClasses', 'ingressClasses'];

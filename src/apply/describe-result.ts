@@ -1,6 +1,6 @@
 import { counted, joinWithAnd } from '../base/text.ts';
 import { isNewer } from '../base/versions.ts';
-import type { ChangedRow } from '../questions/describe.ts';
+import type { ChangedRow, Switch } from '../questions/describe.ts';
 import { pipelineSourceOf } from '../release/pipelines/own.ts';
 import type { Change, InstallChange } from '../release/types.ts';
 import { imageIn, versionIn } from '../release/xerv-version.ts';
@@ -38,19 +38,23 @@ function describeUpgrade(change: InstallChange): readonly string[] {
   const rows = (change.notes.summary ?? []).filter(
     ({ id }) => !version || (id !== 'version' && id !== 'image'),
   );
+  const switches = rows.filter(({ switched }) => switched);
   const topics = new Set(
     rows
-      .filter((row) => !describeRow(row))
+      .filter((row) => !describeRow(row) && !switches.some((main) => isPartOf(main, row)))
       .map(({ id, label }) =>
         id === 'volumes' && change.notes.keptVolumes?.length ? 'new volumes' : label.toLowerCase(),
       ),
   );
 
+  // The largest change comes first.
   const sentences = [
+    ...switches.map(({ switched }) => switched && describeSwitch(switched)),
     version,
-    ...rows.map(describeRow),
+    ...rows.filter(({ id }) => id !== 'chart').map(describeRow),
     describePipeline(change),
     topics.size > 0 && `Changed the settings for ${joinWithAnd(topics)}.`,
+    ...rows.filter(({ id }) => id === 'chart').map(describeRow),
   ].filter((sentence) => typeof sentence === 'string');
   const changes = sentences.length > 0 ? sentences : describeValues(change);
   if (change.secrets.some(({ isReplaced }) => isReplaced))
@@ -61,6 +65,15 @@ function describeUpgrade(change: InstallChange): readonly string[] {
   return live && (live.status === 'failed' || (workingRevision ?? live.revision) !== live.revision)
     ? [`Finished the change of revision ${live.revision}.`]
     : ['Applied the current settings again.'];
+}
+
+/** The sentence about a switch covers the rest of its topic. An autoscaler also covers the replicas. */
+const isPartOf = ({ label, ids = [] }: ChangedRow, row: ChangedRow): boolean =>
+  row.label === label || (row.id === 'replicas' && ids.includes('autoscaling'));
+
+function describeSwitch({ from, to }: Switch): string {
+  if (from && to) return `Switched from ${from} to ${to}.`;
+  return to ? `Turned on ${to}.` : `Turned off ${from}.`;
 }
 
 const versionsOf = ({ running, manifest }: Change) => [running, manifest.objects].map(versionIn);

@@ -56,10 +56,28 @@ export interface ChangedRow {
   readonly after: string;
   /** The ids of the questions whose answers differ. */
   readonly ids?: readonly QuestionId[];
-  /** The new number of replicas, unless an autoscaler decides it. */
+  /** Set if the row shows another backend, mesh or autoscaler. */
+  readonly switched?: Switch;
+  /** The new number of replicas, if it differs from the current one and no autoscaler decides it. */
   readonly replicas?: number | undefined;
   /** Set if the row shows a size to which the volumes grow. */
   readonly grows?: boolean;
+}
+
+/** The names of the old and the new choice, such as `Redis` and `Raft`. Undefined stands for none. */
+export type Switch = Readonly<Record<'from' | 'to', string | undefined>>;
+
+const mainChoices: readonly QuestionId[] = ['backend', 'mesh', 'autoscaling'];
+
+/** Marks a row that shows another backend, mesh or autoscaler. */
+export function withSwitch(row: ChangedRow, ...sides: readonly [Settings, Settings]): ChangedRow {
+  const question = questions.find(({ id }) => mainChoices.includes(id) && row.ids?.includes(id));
+  if (!question) return row;
+  const [from, to] = sides.map(({ values }) => {
+    const isOff = question.read(values) === 'none' || question.purpose?.holds(values) === false;
+    return isOff ? undefined : answerOf(question, values) || undefined;
+  });
+  return from === to ? row : { ...row, switched: { from, to } };
 }
 
 /** The text of a row, without its label. */

@@ -11,7 +11,7 @@ import { type Line, labelled } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
 import { mergeNote } from '../plan/values-file/merged-files.ts';
 import { type ChangedRow, describeSides } from '../questions/describe.ts';
-import { writesToCluster } from '../release/preview.ts';
+import { type Preview, writesToCluster } from '../release/preview.ts';
 import { carriedNotes } from '../release/upgrade-notes.ts';
 import { wantedSizes } from '../release/volumes/claim-sizes.ts';
 import { isSmaller } from '../values/quantity.ts';
@@ -135,15 +135,25 @@ function describeSuccessors({ change: { running, manifest } }: Plan): string[] {
 }
 
 function podLines(plan: Plan): readonly Line[] {
-  const { disruption, steps } = plan.preview;
-  const names = cut([...new Set(steps.flatMap(({ stops = [] }) => stops))], maxOnScreen).join(', ');
-  if (disruption.length > 0)
-    return labelled('Pods', [
-      ...disruption.map(({ message }) => message),
-      ...(names ? [names] : []),
-      ...describeSuccessors(plan),
-    ]);
-  return [{ label: 'Pods', text: names ? `${names} may restart, one at a time` : 'none stops' }];
+  const { preview } = plan;
+  const texts = [
+    ...preview.disruption.map(({ message }) => message),
+    ...nameStoppingPods(preview),
+    ...(preview.disruption.length > 0 ? describeSuccessors(plan) : []),
+  ];
+  return labelled('Pods', texts.length > 0 ? texts : ['none stops']);
+}
+
+function nameStoppingPods({ disruption, steps }: Preview): string[] {
+  const pods = [...new Set(steps.flatMap(({ stops = [] }) => stops))];
+  if (pods.length === 0) return [];
+  const names = cut(pods, maxOnScreen).join(', ');
+  const stopping = disruption.reduce((sum, { restarts }) => sum + restarts, 0);
+  if (stopping === 0) return [`${names} may restart, one at a time`];
+  // A Deployment that shrinks may stop any of its pods, so the steps name them all.
+  const isOpen =
+    pods.length > stopping && disruption.some(({ workload }) => workload.startsWith('Deployment/'));
+  return [isOpen ? `Kubernetes picks among ${names}` : names];
 }
 
 function undoLines(plan: Plan, describe: (revision: number) => string): readonly Line[] {

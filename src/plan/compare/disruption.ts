@@ -1,6 +1,7 @@
 import * as z from 'zod/mini';
 import { servers } from '../../base/backends.ts';
 import { counted } from '../../base/text.ts';
+import { keyOf } from '../../cluster/objects/manifest.ts';
 import { type Workload, workload } from '../../cluster/objects/objects.ts';
 import { changesPods, type Disruption, type PlannedObject } from '../../release/preview.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
@@ -23,13 +24,43 @@ export function estimateDisruption(
     const change = workloads.find((candidate) => candidate.object === object);
     if (!change || action === 'kept') return [];
     if (action === 'removed' || action === 'replaced') return [describeRemoval(change, action)];
-    return describeUpdate(change, {
+    const update = describeUpdate(change, {
       rolls: changesPods(planned) || change.outdated.length > 0,
       hasRestartRow: restarted.includes(object),
       isRollback,
     });
+    return [...update, ...describeScaleDown(change, objects)];
   });
 }
+
+/**
+ * Says how many pods a new or changed autoscaler may stop. That depends on the load, so the row
+ * counts no pod as stopping.
+ */
+function describeScaleDown(
+  change: WorkloadChange,
+  objects: readonly PlannedObject[],
+): Disruption[] {
+  const { object, scaler } = change;
+  const planned = scaler && objects.find((candidate) => candidate.object === keyOf(scaler));
+  if (!planned || !mayChangeSpec(planned)) return [];
+
+  // While no trigger is active, KEDA goes down to its idle count.
+  const minimum = ['idleReplicaCount', 'minReplicaCount', 'minReplicas']
+    .map((field) => getNode(scaler, ['spec', field]))
+    .find((count) => typeof count === 'number');
+  const before = currentReplicas(change);
+  const staying = Math.min(before, asWorkload(change.after)?.spec.replicas ?? before);
+  const spare = staying - (minimum ?? (scaler.kind === 'ScaledObject' ? 0 : 1));
+  if (spare <= 0) return [];
+  const which = spare === staying ? 'every pod' : `up to ${spare} of ${pods(staying)}`;
+  return [allAtOnce(object, 0, `the autoscaler may stop ${which}`)];
+}
+
+const mayChangeSpec = ({ action, changes }: PlannedObject): boolean =>
+  action === 'changed'
+    ? changes.some(({ path }) => path.startsWith('spec'))
+    : action !== 'unchanged';
 
 /** Describes a workload that loses all of its pods. */
 function describeRemoval(change: WorkloadChange, action: 'removed' | 'replaced'): Disruption {

@@ -24,6 +24,8 @@ export interface WorkloadChange {
   readonly before: Tree | undefined;
   /** The workload as the server would store it; undefined if the change removes it. */
   readonly after: Tree | undefined;
+  /** The autoscaler that sets its number of pods after the change. */
+  readonly scaler?: ManifestObject | undefined;
   /** The running pods; undefined if they cannot be read. */
   readonly pods: readonly Pod[] | undefined;
   /** Pods that have ended. They are not among `pods`. */
@@ -55,7 +57,10 @@ export function readWorkloadChanges(
       const live = input.live.get(object);
       const before = live?.state === 'present' ? live.object : undefined;
       const stored = objectAfter(object, input);
-      const after = stored && withinMaximum(stored, input.wanted);
+      const scaler = input.wanted.find(
+        (other) => getNode(other, ['spec', 'scaleTargetRef', 'name']) === workload.name,
+      );
+      const after = stored && withinMaximum(stored, scaler);
 
       const read = await readWorkloadPods(api, namespace, workload, signal);
       const pods = read?.running ?? (live?.state === 'absent' ? [] : undefined);
@@ -65,7 +70,8 @@ export function readWorkloadChanges(
       const templateOf = (pod: Pod) =>
         z.safeParse(podTemplate, templates.get(pod)).data?.spec ?? pod.spec;
 
-      const change = { object, before, after, pods, templateOf, leftovers: read?.leftovers ?? [] };
+      const leftovers = read?.leftovers ?? [];
+      const change = { object, before, after, scaler, pods, templateOf, leftovers };
       if (!after || !pods) return { ...change, surplus: pods ?? [], outdated: [], upToDate: [] };
       const wanted = comparable(getNode(after, templatePath));
       const upToDate = pods.filter((pod) => areEqual(comparable(templates.get(pod)), wanted));
@@ -107,11 +113,7 @@ const replicasOf = (workload: Tree | undefined) =>
   Number(getNode(workload, ['spec', 'replicas']) ?? 1);
 
 /** An autoscaler stops the pods beyond its maximum at once. */
-function withinMaximum(workload: Tree, wanted: readonly ManifestObject[]): Tree {
-  const name = getNode(workload, ['metadata', 'name']);
-  const scaler = wanted.find(
-    (object) => getNode(object, ['spec', 'scaleTargetRef', 'name']) === name,
-  );
+function withinMaximum(workload: Tree, scaler: ManifestObject | undefined): Tree {
   const max =
     getNode(scaler, ['spec', 'maxReplicas']) ?? getNode(scaler, ['spec', 'maxReplicaCount']);
   if (typeof max !== 'number' || max >= replicasOf(workload)) return workload;

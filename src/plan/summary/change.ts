@@ -2,7 +2,12 @@ import { type QuestionId, questionFlag } from '../../base/question-id.ts';
 import { isNewer } from '../../base/versions.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
-import { type ChangedRow, changedRows, type Settings } from '../../questions/describe.ts';
+import {
+  type ChangedRow,
+  changedRows,
+  type Settings,
+  withSwitch,
+} from '../../questions/describe.ts';
 import type { Preview } from '../../release/preview.ts';
 import type { Change } from '../../release/types.ts';
 import { wantedSizes } from '../../release/volumes/claim-sizes.ts';
@@ -42,6 +47,8 @@ export async function describeChange(
 
   const moves = oldQueue?.text !== newQueue?.text;
   const sizes = compareSizes(before, after, data);
+  const { replicas } = workloadOf(after.objects);
+  const newCount = replicas === workloadOf(draft.current.running).replicas ? undefined : replicas;
   const { version, rows } = compareImages(before, after, objects);
   const isRetag = action !== 'rollback' && rows.some((row) => isRetagged(row.before, row.after));
   const hasVolumes = data.length > 0 || newSettings.values.persistence.enabled;
@@ -58,7 +65,7 @@ export async function describeChange(
       ...changedRows(
         shorten(moves ? withQueue(oldSettings, oldQueue) : oldSettings, before, sizes.before),
         shorten(moves ? withQueue(newSettings, newQueue) : newSettings, after, sizes.after),
-      ).map((row) => withAmounts(row, after, sizes)),
+      ).map((row) => withAmounts(withSwitch(row, oldSettings, newSettings), newCount, sizes)),
     ],
     risks: [
       ...(isRetag ? describeKeptDigest(draft) : []),
@@ -130,10 +137,10 @@ const sizeQuestions: readonly QuestionId[] = ['storage-size', 'persistence-size'
 /** Adds what the outcome says about replicas and volumes. */
 function withAmounts(
   row: ChangedRow,
-  { objects }: Rendered,
+  replicas: number | undefined,
   { before, after }: ReturnType<typeof compareSizes>,
 ): ChangedRow {
-  if (row.id === 'replicas') return { ...row, replicas: workloadOf(objects).replicas };
+  if (row.id === 'replicas') return { ...row, replicas };
   const isSize = row.id === 'volumes' && row.ids?.every((id) => sizeQuestions.includes(id));
   return isSize && before && after ? { ...row, grows: isSmaller(before, after) } : row;
 }

@@ -11,6 +11,7 @@ import { readSurroundings } from '../../release/status/callers.ts';
 import type { Chart } from '../../release/types.ts';
 import { coalesce, mergeTrees } from '../../values/merge.ts';
 import { plainQuantity } from '../../values/quantity.ts';
+import { scalerOf } from '../../values/scale.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import { typedValuesFor } from '../input/chart.ts';
@@ -38,7 +39,9 @@ export function settingsOf(
   surroundings?: Surroundings,
 ): Settings {
   const values = typedValuesFor(chart, effective);
-  const { replicas, server } = workloadOf(objects);
+  // Turning on an autoscaler takes the number of pods out of helm's record of the revision before.
+  const fixedCount = scalerOf(values) ? undefined : getNode(effective, ['replicaCount']);
+  const { replicas = fixedCount, server } = workloadOf(objects);
   return {
     values,
     texts: {
@@ -50,7 +53,7 @@ export function settingsOf(
         } satisfies Settings['texts'])),
       ...(server &&
         ({
-          replicas: replicas === undefined ? undefined : counted(replicas, 'replica'),
+          replicas: typeof replicas === 'number' ? counted(replicas, 'replica') : undefined,
           image: server.image,
           cpu: describeAmounts(server, 'cpu', 'CPU'),
           memory: describeAmounts(server, 'memory', 'memory'),

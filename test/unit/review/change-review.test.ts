@@ -16,7 +16,7 @@ const steps = [
 const preview = {
   objects: [{ object: 'StatefulSet/xerv', action: 'changed', changes: [] }],
   data: [],
-  disruption: [{ message: '1 pod restarts' }],
+  disruption: [{ restarts: 1, message: '1 pod restarts' }],
   wayBack: 'rollback 4',
   steps,
 } as unknown as Preview;

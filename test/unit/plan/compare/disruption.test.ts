@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { Pod } from '../../../../src/cluster/objects/objects.ts';
 import { estimateDisruption } from '../../../../src/plan/compare/disruption.ts';
 import type { PlannedObject } from '../../../../src/release/preview.ts';
+import { manifestOf, scaledObject } from '../../../support/memory/manifests.ts';
 import { makePod } from '../../../support/snapshots.ts';
 
 const changed = (path: string): PlannedObject => ({
@@ -32,6 +33,27 @@ test('a changed pod template restarts all pods, one at a time', () => {
     },
   ]);
   expect(estimateDisruption([changed('spec.replicas')], [change])).toEqual([]);
+});
+
+test.each([
+  [{ minReplicaCount: 1 }, ['the autoscaler may stop up to 2 of 3 pods']],
+  [{ minReplicaCount: 3, idleReplicaCount: 0 }, ['the autoscaler may stop every pod']],
+  [{ minReplicaCount: 3 }, []],
+])('a new ScaledObject with %j says %j', (spec, messages) => {
+  const created: PlannedObject = { object: 'ScaledObject/xerv', action: 'created', changes: [] };
+  const scaler = manifestOf([{ ...scaledObject, spec }]).objects[0];
+  const found = estimateDisruption([changed('spec.replicas'), created], [{ ...change, scaler }]);
+  expect(found.map(({ message }) => message)).toEqual(messages);
+});
+
+test.each([
+  [changed('spec.minReplicaCount'), 1],
+  [changed('metadata.labels.team'), 0],
+  [{ action: 'unchanged', changes: [] }, 0],
+] as const)('an existing autoscaler gets a row only if its spec changes: %j', (planned, rows) => {
+  const objects = [changed('spec.replicas'), { ...planned, object: 'ScaledObject/xerv' }];
+  const scaler = manifestOf([{ ...scaledObject, spec: { minReplicaCount: 1 } }]).objects[0];
+  expect(estimateDisruption(objects, [{ ...change, scaler }])).toHaveLength(rows);
 });
 
 test('after a failed rollout, some pods may stay as they are', () => {

@@ -2,7 +2,13 @@ import { type Answers, entriesIn, idsIn, type QuestionId } from '../../base/ques
 import { knownFact } from '../../questions/options.ts';
 import type { Values } from '../../values/schema/index.ts';
 import { checkAgain, checkAgainKey } from '../connect.ts';
-import { currentValues, forgetAnswers, type WizardState, withAnswers } from '../state.ts';
+import {
+  currentValues,
+  forgetAnswers,
+  isScripted,
+  type WizardState,
+  withAnswers,
+} from '../state.ts';
 import { addOnNote, awaitAddOns, describeBlocked } from './add-ons.ts';
 import { askOption } from './ask-option.ts';
 import { failuresWith } from './blocked-options.ts';
@@ -53,6 +59,7 @@ const items: readonly Item[] = [
   { id: tracing, label: 'Tracing', hint: 'to an OpenTelemetry collector', on: {}, off: '' },
 ];
 
+export const observabilityTitle = 'How do you want to monitor XERV?';
 export const observabilityIds: readonly QuestionId[] = items.map(({ id }) => id);
 
 /** Returns the items that these values turn on. */
@@ -78,7 +85,7 @@ export async function askObservability(state: WizardState): Promise<WizardState 
   for (;;) {
     const options = await Promise.all(items.map((item) => optionFor(state, item)));
     const reply = await state.ui.choose({
-      title: 'How do you want to monitor XERV?',
+      title: observabilityTitle,
       options,
       ticked: ticked.map(({ id }) => id),
       actions: options.some(({ blocked }) => blocked) ? [checkAgainKey] : [],
@@ -117,11 +124,12 @@ function withTicks(state: WizardState, ticked: readonly Item[]): WizardState {
   // An untouched item keeps its answer, which may be one that no tick gives, such as pretty logs.
   const base = forgetAnswers(state, [...idsIn(answersOf(changed)), ...changed.map(({ id }) => id)]);
   const before = tickedItems(currentValues(base).values);
-  const removed = unticked.filter((item) => before.includes(item));
-  return withAnswers(base, {
-    ...answersOf(ticked.filter((item) => !before.includes(item))),
-    ...Object.fromEntries(removed.map(({ id, off }) => [id, off])),
-  });
+  const added = withAnswers(base, answersOf(ticked.filter((item) => !before.includes(item))));
+
+  // A tick that turns metrics on must not wake an unticked item that only lacked them.
+  const running = isScripted(state) ? before : tickedItems(currentValues(added).values);
+  const removed = unticked.filter((item) => running.includes(item));
+  return withAnswers(added, Object.fromEntries(removed.map(({ id, off }) => [id, off])));
 }
 
 const endpoint = decisionOn(findQuestion(tracing));

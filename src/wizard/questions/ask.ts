@@ -5,7 +5,8 @@ import { askOption, optionsOf } from './ask-option.ts';
 import { askServer } from './ask-server.ts';
 import { keepFittingAnswers } from './keep-answers.ts';
 import { offerPreset } from './offer-preset.ts';
-import { type Decision, idsOf, lacksAddress } from './path.ts';
+import { type Decision, followUps, idsOf, lacksAddress } from './path.ts';
+import { arrive, type Stop, walk } from './walk.ts';
 
 /** Whether the decision has any effect, given the answers to the other questions. */
 export function isOpen(state: WizardState, decision: Decision): boolean {
@@ -40,8 +41,24 @@ export async function askDecision(
   return changed ? keepFittingAnswers(state, changed, decision) : askDecision(state, decision);
 }
 
+/** Asks for a decision, and for its follow-ups if the user changes the answer. */
+export function askWithFollowUps(
+  start: WizardState,
+  decision: Decision,
+): Promise<WizardState | undefined> {
+  const stops: readonly Stop[] = [
+    { isAsked: () => true, ask: (state) => askDecision(state, decision) },
+    ...followUps(decision).map((followUp) => ({
+      isAsked: (state: WizardState) =>
+        isChanged(start, state, decision) && isWorthAsking(state, followUp),
+      ask: (state: WizardState) => askDecision(state, followUp),
+    })),
+  ];
+  return walk(start, stops, arrive);
+}
+
 /** Whether the user has changed the decision. */
-export function isChanged(
+function isChanged(
   before: WizardState,
   after: WizardState,
   { questions: [question] }: Decision,

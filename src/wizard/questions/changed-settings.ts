@@ -22,3 +22,5 @@ export function hasEditedValues(state: WizardState): boolean {
   const unedited = withChoices(state, { edits: {} });
   return !areEqual(currentValues(state).effective, currentValues(unedited).effective);
 }
+
+export const markIf = (differs: boolean) => (differs ? 'changed' : undefined);

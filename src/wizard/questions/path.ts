@@ -59,7 +59,8 @@ export function decisionOn(question: Question): Decision {
     section,
     questions: [question],
     options: ({ values, open }, facts) =>
-      open.has(question)
+      // A later answer can open a question, as "no autoscaling" does for the replicas.
+      open.has(question) || question.when?.(values)
         ? (question.options?.({ values, facts }) ?? []).map(
             ({ value, description, ...option }) => ({
               ...option,
@@ -121,7 +122,7 @@ export function followUps({ questions: [{ followedBy = [] }] }: Decision): reado
 export const idsOf = (decision: Decision): readonly QuestionId[] =>
   decision.questions.map(({ id }) => id);
 
-const replicaRangeIds: readonly QuestionId[] = ['min-replicas', 'max-replicas'];
+export const replicaRangeIds: readonly QuestionId[] = ['min-replicas', 'max-replicas'];
 
 /** For each question, the questions of later topics whose answers depend on it. */
 const dependents: ByQuestion<readonly QuestionId[]> = {

@@ -1,18 +1,20 @@
 import type { QuestionId } from '../../base/question-id.ts';
 import { type Finding, standaloneText } from '../../checks/types.ts';
-import { questions } from '../../questions/catalogue.ts';
 import { answerOf, describeChoices } from '../../questions/describe.ts';
-import { type Section, sections } from '../../questions/question.ts';
+import { type Question, type Section, sections } from '../../questions/question.ts';
+import { replicaRange, scalerOf } from '../../values/scale.ts';
 import { askName } from '../choose-release.ts';
 import { chooseCluster, connect } from '../connect.ts';
 import { act, fixOf } from '../fixes.ts';
-import { currentValues, type WizardState } from '../state.ts';
+import { currentValues, isScripted, type WizardState } from '../state.ts';
+import type { Option } from '../ui.ts';
 import { askAnyValue } from './any-value.ts';
-import { askDecision, isChanged, isWorthAsking } from './ask.ts';
-import { askCallers, callersLabel, keyQuestion, lacksProtection } from './ask-callers.ts';
-import { changedQuestions, hasEditedValues } from './changed-settings.ts';
-import { type Decision, decisionFor, findQuestion, followUps } from './path.ts';
-import { type Stop, walk } from './walk.ts';
+import { askWithFollowUps } from './ask.ts';
+import { askCallers, lacksProtection } from './ask-callers.ts';
+import { changeSection } from './change-section.ts';
+import { changedQuestions, hasEditedValues, markIf } from './changed-settings.ts';
+import { decisionFor, findQuestion, replicaRangeIds } from './path.ts';
+import { arrive, type Stop, walk } from './walk.ts';
 
 /**
  * The replicas have an entry of their own in the list, because they are also a topic of the first
@@ -29,8 +31,6 @@ const hintsIfOff: Readonly<Partial<Record<Section, string>>> = {
   network: 'inside the cluster',
 };
 
-const markIf = (differs: boolean) => (differs ? 'changed' : undefined);
-
 /**
  * Lets the user change any one setting, or apply the fix of a warning.
  * @returns undefined if the user goes back without a change
@@ -44,11 +44,11 @@ export async function changeSetting(
   const summaries = describeChoices(values);
   const differing = changedQuestions(state);
 
-  const entries = (Object.keys(sections) as Section[])
+  const entries: Option[] = (Object.keys(sections) as Section[])
     .filter((section) => [...open].some((question) => question.section === section))
     .map((section) => ({
-      value: section as string,
-      label: sections[section] as string,
+      value: section,
+      label: sections[section],
       note: markIf(
         differing.some((question) => question.section === section && question !== replicas),
       ),
@@ -59,13 +59,8 @@ export async function changeSetting(
             hintsIfOff[section] ??
             'default'),
     }));
-  if (open.has(replicas))
-    entries.splice(2, 0, {
-      value: replicas.id,
-      label: 'Replicas',
-      note: markIf(differing.includes(replicas)),
-      hint: answerOf(replicas, values),
-    });
+  const replicasRow = replicasEntry(state, differing);
+  if (replicasRow) entries.splice(2, 0, replicasRow);
   const places = [
     { value: 'cluster', label: 'Cluster', hint: choices.context ?? 'none' },
     { value: 'namespace', label: 'Namespace', hint: choices.namespace },
@@ -125,73 +120,40 @@ async function change(state: WizardState, entry: string): Promise<WizardState | 
       return walk(state, [{ isAsked: () => true, ask: askAnyValue }, callersStop(state)], arrive);
     case replicas.id:
       return askSetting(state, entry);
+    case 'range':
+      return walk(state, rangeStops, arrive);
     default:
       return changeSection(state, entry as Section);
   }
 }
 
-async function changeSection(
-  state: WizardState,
-  section: Section,
-): Promise<WizardState | undefined> {
+/** Returns the entry for the replicas. Under an autoscaler, it leads to their range. */
+function replicasEntry(state: WizardState, differing: readonly Question[]): Option | undefined {
   const { values, open } = currentValues(state);
-  const sectionQuestions = questions.filter(
-    (question) => question.section === section && open.has(question) && question !== replicas,
-  );
-  const decisions = [...new Set(sectionQuestions.map(decisionFor))];
-  const [firstDecision] = decisions;
-  if (firstDecision && decisions.length === 1) return ask(state, firstDecision);
-
-  const differing = changedQuestions(state);
-  let selected: string | undefined;
-  for (;;) {
-    const reply = await state.ui.choose({
-      title: sections[section],
-      options: decisions.map(({ title, questions: answered }) => ({
-        value: title,
-        label: title,
-        note: markIf(answered.some((question) => differing.includes(question))),
-        hint: answered.includes(keyQuestion)
-          ? callersLabel(values)
-          : (answered.map((question) => answerOf(question, values)).find(Boolean) ??
-            answered[0].ifEmpty ??
-            'default'),
-      })),
-      selected,
-    });
-    const decision = decisions.find(
-      ({ title }) => reply.kind === 'chosen' && title === reply.value,
-    );
-    if (!decision) return undefined;
-
-    const changed = await ask(state, decision);
-    if (changed) return changed;
-    selected = decision.title;
+  const label = 'Replicas';
+  if (isScripted(state) ? open.has(replicas) : !scalerOf(values)) {
+    const note = markIf(differing.includes(replicas));
+    return { value: replicas.id, label, note, hint: answerOf(replicas, values) };
   }
+  if (isScripted(state)) return undefined;
+
+  const { min, max } = replicaRange(values);
+  const note = markIf(differing.some(({ id }) => replicaRangeIds.includes(id)));
+  return { value: 'range', label, note, hint: `${min} to ${max}: the autoscaler decides` };
 }
+
+const rangeStops: readonly Stop[] = replicaRangeIds.map((id) => ({
+  isAsked: () => true,
+  ask: (state) => askSetting(state, id),
+}));
 
 /** Asks one question by its id. */
 export async function askSetting(
   state: WizardState,
   id: QuestionId,
 ): Promise<WizardState | undefined> {
-  return ask(state, decisionFor(findQuestion(id)));
+  return askWithFollowUps(state, decisionFor(findQuestion(id)));
 }
-
-/** Asks for a decision, and for its follow-ups if the user changes the answer. */
-function ask(start: WizardState, decision: Decision): Promise<WizardState | undefined> {
-  const stops: readonly Stop[] = [
-    { isAsked: () => true, ask: (state) => askDecision(state, decision) },
-    ...followUps(decision).map((followUp) => ({
-      isAsked: (state: WizardState) =>
-        isChanged(start, state, decision) && isWorthAsking(state, followUp),
-      ask: (state: WizardState) => askDecision(state, followUp),
-    })),
-  ];
-  return walk(start, stops, arrive);
-}
-
-const arrive = async (state: WizardState) => ({ end: state });
 
 /** Returns a stop that asks who may call the API, if a value has exposed the API since `start`. */
 const callersStop = (start: WizardState): Stop => ({

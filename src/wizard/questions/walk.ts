@@ -23,6 +23,9 @@ export interface Stop {
 /** The result of the sequence, or the state with which the user returns to the last screen. */
 export type Arrival<T> = { readonly end: T } | { readonly back: WizardState };
 
+/** Ends a sequence with the state after its last screen. */
+export const arrive = async (state: WizardState): Promise<Arrival<WizardState>> => ({ end: state });
+
 /**
  * Shows the screens in order. Esc returns to the previous screen, with its answer preselected.
  * @returns undefined if the user goes back from the first screen

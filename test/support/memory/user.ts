@@ -5,6 +5,7 @@ import {
   type Reply,
   type ReviewScreen,
   type TextScreen,
+  toggle,
   type Ui,
 } from '../../../src/wizard/ui.ts';
 import { printed } from '../printed.ts';
@@ -17,7 +18,8 @@ export type Seen = Partial<ChoiceScreen & TextScreen & ReviewScreen> & {
 
 /**
  * One action for each screen: `enter`, `tab`, `esc`, the letter of a key, the label of an option, or a
- * text. `skip` is Tab in an emptied field. After the last one, the user presses Ctrl+C.
+ * text. `skip` is Tab in an emptied field, and `space LABEL` ticks or unticks an option.
+ * After the last one, the user presses Ctrl+C.
  */
 export type User = readonly string[] | ((screen: Seen) => string | undefined);
 
@@ -40,7 +42,10 @@ export function actAs(user: User, cancellation: () => AbortController) {
     }
     if (key === 'esc') return { kind: 'back' };
     const action = actions.find((one) => one.key === key);
-    if (action) return { kind: 'action', id: action.id, value: cursor?.value ?? '' };
+    if (action)
+      return { kind: 'action', id: action.id, value: ticked?.join() ?? cursor?.value ?? '' };
+    const box = ticked && options.find(({ label }) => key === `space ${label}`);
+    if (box) return ask({ ...screen, ticked: toggle(ticked, box.value) });
     if (verb) {
       const agrees = !screen.refusal && key === (screen.typed?.word ?? 'y');
       return agrees ? { kind: 'chosen', value: 'y' } : ask(screen);

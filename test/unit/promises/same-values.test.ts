@@ -128,7 +128,7 @@ describe('a typed flag in the wizard', () => {
     const lab = await openLab('install --network-policy --api-clients a,b');
     const sets =
       '--set networkPolicy.clients.namespaces={c} --set-json monitoring.logging={"format":"json","level":"warn"}';
-    const keys = ['Change settings', 'Observability', 'How should logs be written?', 'Pretty'];
+    const keys = ['Change settings', 'Observability', 'm', 'How should logs be written?', 'Pretty'];
     const { values } = await saveInWizard(lab, keys, sets);
     expect(values.networkPolicy.clients.namespaces).toEqual(['c']);
     expect(values.monitoring.logging).toEqual({ format: 'pretty', level: 'warn' });
@@ -182,6 +182,7 @@ describe('a change of mind', () => {
       'tab',
       'e',
       'Autoscaling',
+      'm',
       'What should replicas scale on?',
       'CPU',
       'Install it later',

@@ -14,7 +14,7 @@ const edits = [
   ['f'],
   ['e', 'Image', 'Which image?', 'registry.example/mine:1'],
   ['e', 'Any value', 'podLabels.team=shop'],
-  ['e', 'Observability', 'How should logs be written?', 'Pretty'],
+  ['e', 'Observability', 'm', 'How should logs be written?', 'Pretty'],
 ];
 
 const password = 's3cret-word';

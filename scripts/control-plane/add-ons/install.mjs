@@ -21,7 +21,7 @@ import {
 const ROLE = 'add-ons';
 
 /** The kinds that the chart renders or the checks read. The real CRDs would need a download. */
-const CRDS = [
+export const CRDS = [
   openCrd('networking.istio.io', 'DestinationRule'),
   openCrd('networking.istio.io', 'ServiceEntry', { plural: 'serviceentries' }),
   openCrd('networking.istio.io', 'VirtualService'),

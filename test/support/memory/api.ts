@@ -102,10 +102,25 @@ export class MemoryApi implements Transport {
 
   async close() {}
 
+  /** Answers the requests for the server's version, its API groups, and the kinds of its CRDs. */
+  #discover(pathname: string): object | undefined {
+    if (pathname === '/version') return { major: '1', minor: '34', gitVersion: 'v1.34.3' };
+    const custom = this.all('CustomResourceDefinition').map(({ spec }) => ({
+      groupVersion: `${spec.group}/${spec.versions[0].name}`,
+      name: spec.names.plural,
+      kind: spec.names.kind,
+      namespaced: true,
+    }));
+    const served = new Set([...groups, ...custom.map(({ groupVersion }) => groupVersion)]);
+    if (pathname === '/apis') return { groups: [...served].map(describeGroup) };
+    const resources = custom.filter(({ groupVersion }) => pathname === `/apis/${groupVersion}`);
+    return resources.length > 0 ? { resources } : undefined;
+  }
+
   #answer({ method, path, body: text, contentType }: ApiRequest): Answer {
     const { pathname, searchParams } = new URL(path, 'memory://api');
-    if (pathname === '/version') return [200, { major: '1', minor: '34', gitVersion: 'v1.34.3' }];
-    if (pathname === '/apis') return [200, { groups: groups.map(describeGroup) }];
+    const discovered = this.#discover(pathname);
+    if (discovered) return [200, discovered];
     if (pathname.includes('/proxy/')) return failure(403, 'XERV answers only through exec');
     const body: Stored = JSON.parse(text ?? '{}');
     const [, namespace, plural = '', name, rest] =
@@ -126,7 +141,7 @@ export class MemoryApi implements Transport {
       .filter(({ kind }) => pluralOf(kind) === plural)
       .filter(({ metadata }) => !namespace || metadata.namespace === namespace);
     if (method === 'GET' && !name) {
-      const terms = searchParams.get('labelSelector')?.split(',') ?? [];
+      const terms = searchParams.get('labelSelector')?.split(/,(?![^(]*\))/) ?? [];
       return [200, { items: items.filter((item) => terms.every((term) => selects(term, item))) }];
     }
     const found = items.find(({ metadata }) => metadata.name === (name ?? body.metadata.name));
@@ -159,6 +174,8 @@ function describeGroup(groupVersion: string) {
 }
 
 function selects(term: string, { metadata: { labels = {} } }: Stored): boolean {
+  const [, name = '', list] = /^(\S+) in \((.*)\)$/.exec(term) ?? [];
+  if (list) return list.split(/, ?/).includes(labels[name]);
   const [key = '', value] = term.split(/!?=/);
   if (value === undefined) return key.startsWith('!') ? !(key.slice(1) in labels) : key in labels;
   return (labels[key] === value) !== term.includes('!=');

@@ -28,6 +28,10 @@ export function recordsOf(api: MemoryApi, release = 'xerv'): Stored[] {
     .sort((a, b) => a.metadata.labels.version - b.metadata.labels.version);
 }
 
+/** The values of the newest revision. */
+export const deployedValues = (api: MemoryApi): Stored =>
+  decode(recordsOf(api).at(-1) ?? {}).config;
+
 /** Changes helm's record of a revision. */
 export function editRecord(
   api: MemoryApi,

@@ -1,0 +1,141 @@
+import { expect, test } from 'vitest';
+import { CRDS } from '../../../scripts/control-plane/add-ons/install.mjs';
+import type { Answers } from '../../../src/base/question-id.ts';
+import { questions } from '../../../src/questions/catalogue.ts';
+import { chartDefaults, typedValues } from '../../../src/values/chart-values.ts';
+import { coalesce } from '../../../src/values/merge.ts';
+import type { Tree } from '../../../src/values/tree.ts';
+import {
+  istio,
+  keda,
+  kubePrometheusStack,
+  linkerd,
+  openCrd,
+  serviceObject,
+} from '../../support/add-ons.ts';
+import { deployedValues } from '../../support/memory/helm.ts';
+import { type Lab, openLab } from '../../support/memory/lab.ts';
+
+/** Istio has no default revision, Prometheus selects by a label, and no storage class is the default. */
+async function openLabWithAddOns(): Promise<Lab> {
+  const lab = await openLab();
+  const status = { readyReplicas: 1, conditions: [{ type: 'Available', status: 'True' }] };
+  const metricsApi = (group: string, namespace: string, name: string) => ({
+    kind: 'APIService',
+    metadata: { name: `v1beta1.${group}` },
+    spec: { service: { namespace, name } },
+  });
+  const objects = [
+    ...CRDS,
+    openCrd('linkerd.io', 'ServiceProfile', { version: 'v1alpha2' }),
+    ...istio({ revision: 'canary' }),
+    ...linkerd().filter(({ kind }) => kind !== 'ConfigMap'),
+    ...keda(),
+    ...kubePrometheusStack(),
+    serviceObject('monitoring', 'tempo', 4317),
+    metricsApi('metrics.k8s.io', 'kube-system', 'metrics-server'),
+    metricsApi('external.metrics.k8s.io', 'keda', 'keda-operator-metrics-apiserver'),
+  ];
+  for (const object of objects) lab.api.put({ ...object, status });
+  lab.api.patch('Service', 'tempo', {
+    metadata: { labels: { 'app.kubernetes.io/name': 'tempo' } },
+  });
+  lab.api.patch('StorageClass', 'standard', { metadata: { annotations: null } });
+  return lab;
+}
+
+const titles = {
+  Backend: 'Where should XERV keep queued work?',
+  Replicas: 'How many replicas?',
+  Mesh: 'Use a service mesh?',
+  Autoscaling: 'Use autoscaling?',
+  Observability: 'How do you want to monitor XERV?',
+} as const;
+
+type Topic = keyof typeof titles;
+type Picks = Partial<Record<Topic, string>>;
+
+/** Presses the first keys, then the picks on their screens and Enter on all others, and agrees to the review. */
+async function deploy({ wizard, api }: Lab, firstKeys: readonly string[], picks: Picks) {
+  const keys = [...firstKeys];
+  const pending = new Map<string, string>(
+    Object.entries(picks).map(([topic, key]) => [titles[topic as Topic], key]),
+  );
+  let hasAgreed = false;
+  let screensLeft = 30;
+  const { screens, writes, text } = await wizard(({ title = '', verb, typed }) => {
+    if (hasAgreed || screensLeft-- === 0) return undefined;
+    hasAgreed = verb !== undefined;
+    if (hasAgreed) return typed?.word ?? 'y';
+    const pick = pending.get(title);
+    pending.delete(title);
+    return keys.shift() ?? pick ?? 'enter';
+  }, '--context lab --fresh --values-out /dev/null');
+
+  const seen = [...screens.map((screen) => `${screen.title} ${screen.text}`), text].join('\n');
+  // A failed check would have refused the consent.
+  expect(writes, seen).toContain('helm upgrade xerv');
+  expect([...pending], seen).toEqual([]);
+  const effective = coalesce(chartDefaults, deployedValues(api));
+  const values = typedValues(effective);
+  const open = questions.filter(({ when }) => when?.(values) !== false);
+  return { effective, answers: Object.fromEntries(open.map(({ id, read }) => [id, read(values)])) };
+}
+
+interface Row {
+  readonly topic: Topic;
+  readonly on: string;
+  readonly off: string;
+  /** The other choices of the install. */
+  readonly base?: Picks;
+  /** What the choice and its suggestions must give. */
+  readonly gives: Answers;
+  /** The values of the running release that stay, where an install gets others. */
+  readonly keeps?: Tree;
+}
+
+const redis: Picks = { Backend: 'Redis', Replicas: '3' };
+const tick = (label: string, gives: Answers): Row => ({
+  topic: 'Observability',
+  on: `space ${label}`,
+  off: `space ${label}`,
+  gives,
+});
+
+const rows: readonly Row[] = [
+  {
+    topic: 'Backend',
+    on: 'Raft',
+    off: 'Memory',
+    gives: { 'storage-class': 'standard', replicas: '3' },
+    keeps: { replicaCount: 1 },
+  },
+  { topic: 'Backend', on: 'Redis', off: 'Memory', gives: { 'redis-bundled': 'true' } },
+  { topic: 'Backend', on: 'NATS', off: 'Memory', gives: { 'nats-bundled': 'true' } },
+  { topic: 'Replicas', on: '10', off: '3', base: redis, gives: { replicas: '10' } },
+  { topic: 'Mesh', on: 'Istio', off: 'None', gives: { 'istio-revision': 'canary' } },
+  { topic: 'Mesh', on: 'Linkerd', off: 'None', gives: { mesh: 'linkerd' } },
+  { topic: 'Autoscaling', on: 'HPA', off: 'No', base: redis, gives: { 'min-replicas': '3' } },
+  { topic: 'Autoscaling', on: 'KEDA', off: 'No', base: redis, gives: { 'keda-triggers': 'cpu' } },
+  tick('ServiceMonitor', { 'prometheus-labels': 'release=kps' }),
+  tick('Alerts', { 'prometheus-labels': 'release=kps' }),
+  tick('Dashboard', { dashboards: 'true' }),
+  // JSON logs are on by default, so this row unticks them first.
+  tick('JSON logs', { 'log-format': 'compact' }),
+  tick('Tracing', { 'tracing-endpoint': 'http://tempo.monitoring.svc:4317' }),
+];
+
+test.each(rows)(
+  '$topic: $on gives the same later as at the install, and comes out again',
+  { timeout: 180_000 },
+  async ({ topic, on, off, base = {}, gives, keeps }) => {
+    const first = await deploy(await openLabWithAddOns(), ['Custom'], { ...base, [topic]: on });
+    expect(first.answers).toMatchObject(gives);
+
+    const lab = await openLabWithAddOns();
+    const change = (key: string) => deploy(lab, ['Change settings', topic], { [topic]: key });
+    const before = await deploy(lab, ['Custom'], base);
+    expect.soft((await change(on)).effective).toEqual({ ...first.effective, ...keeps });
+    expect((await change(off)).answers).toEqual(before.answers);
+  },
+);

@@ -267,13 +267,14 @@ async function showPlan(
 async function showProblems(
   state: WizardState,
   problems: readonly Problem[],
+  editorProblem?: Problem,
 ): Promise<Back | Replan> {
   const { openedPlace } = state;
   const reply = await state.ui.choose({
     title: state.context.writes.any()
       ? 'Cannot continue.'
       : 'Cannot continue. Nothing has changed.',
-    lines: problems.flatMap(problemLines),
+    lines: [...(editorProblem ? [editorProblem] : []), ...problems].flatMap(problemLines),
     actions: [checkAgainKey],
     options: [
       ...(openedPlace ? [openOption(openedPlace)] : []),
@@ -286,7 +287,9 @@ async function showProblems(
     return replan((await changeSetting(state)) ?? state);
   if (openedPlace && reply.kind === 'chosen' && reply.value === openOption(openedPlace).value) {
     const edited = await openFile(state, openedPlace);
-    return typeof edited === 'string' ? showProblems(state, [{ message: edited }]) : replan(edited);
+    return typeof edited === 'string'
+      ? showProblems(state, problems, { message: edited })
+      : replan(edited);
   }
   await checkAgain(state);
   return replan(state);

@@ -3,17 +3,15 @@ import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { typedCommand } from '../cli/own-command.ts';
 import type { CommandContext } from '../command-context.ts';
 import { keepsLiveValues, readRequest } from '../plan/input/request.ts';
-import { type DraftPlan, makePlan, type Plan } from '../plan/plan.ts';
+import { type DraftPlan, makePlan, type Plan, withNotices } from '../plan/plan.ts';
 import { openSession } from '../plan/session.ts';
-import { listPaths } from '../plan/values-file/list-paths.ts';
+import { warnOfReset } from '../plan/summary/reset.ts';
 import { refuseOtherRelease } from '../plan/values-file/values-owner.ts';
-import { readOwnFile } from '../plan/values-file/written-file.ts';
 import { writesToCluster } from '../release/preview.ts';
 import type { InstallChange } from '../release/types.ts';
 import { confirmAndApply } from '../review/confirm-and-apply.ts';
 import { misnamedConsent } from '../review/consent.ts';
 import { planWithPrompts } from '../review/plan-with-prompts.ts';
-import { isEmptyFile, type Layers } from '../values/layers.ts';
 import { installSavedPlan } from './install-saved-plan.ts';
 
 /** `install`: gives the release exactly the values of presets, files and flags, or of a saved plan. */
@@ -54,37 +52,18 @@ async function changeRelease(
       refuseNameInUse(context, plan);
       return plan;
     });
-    const layers = request.layers.filter((layer) => !isEmptyFile(layer));
-    const resetWarning = await describeReset(context, plan, layers);
-    return await confirmAndApply(context, { ...plan, review: { ...plan.review, resetWarning } });
+    const warned = withNotices(plan, await warnOfReset(context, plan, request));
+    const hasFiles = request.layers.some(({ origin }) => origin.kind === 'file');
+    return await confirmAndApply(context, hasFiles ? withoutSecondReminder(warned) : warned);
   } finally {
     await session.close();
   }
 }
 
-/** Warns if live values are dropped by `install` without values, or by flags without a command, which mean `install`. */
-async function describeReset(
-  context: CommandContext,
-  { change, review }: Plan,
-  layers: Layers,
-): Promise<string | undefined> {
-  const { command, commandGiven } = context.invocation;
-  if (command !== 'install' || context.flags.isOn('reset-values')) return undefined;
-  if (commandGiven && layers.length > 0) return undefined;
-  if (layers.some(({ origin }) => origin.kind === 'file' || origin.kind === 'preset'))
-    return undefined;
-  const dropped = (review.valueChanges ?? []).filter(({ kind }) => kind === 'removed');
-  if (dropped.length === 0) return undefined;
-
-  const { target } = change;
-  const ownFile = await readOwnFile(context, target);
-  return [
-    `${layers.length > 0 ? 'Without a command, this call is install' : 'install has no values'}, so it drops these values of the release: ${listPaths(dropped)}.`,
-    `To keep them, use upgrade: ${typedCommand(target, { values: [] }, 'upgrade')}`,
-    ownFile
-      ? `Or apply the saved file: ${typedCommand(target, { values: [ownFile.shown] })}`
-      : 'Or give the saved file with -f, usually xerv-values.yaml.',
-  ].join('\n');
+/** Keeps the outcome from repeating the review's reminder of the files that lack this change. */
+function withoutSecondReminder(plan: Plan): Plan {
+  const { change } = plan;
+  return { ...plan, change: { ...change, notes: { ...change.notes, leftBehind: [] } } };
 }
 
 /**

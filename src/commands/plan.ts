@@ -5,15 +5,20 @@ import { describeTakenSettings } from '../checks/release/take-over.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import { formatFindings } from '../plain/finding-lines.ts';
 import { formatHeading } from '../plain/heading.ts';
+import { formatLines } from '../plain/line.ts';
 import { formatPreview } from '../plain/preview-lines.ts';
+import { describeFindings } from '../plan/finding-problems.ts';
 import { keepsLiveValues, readRequest } from '../plan/input/request.ts';
 import { printWarnings } from '../plan/input/values-input.ts';
-import { type DraftPlan, makePlan } from '../plan/plan.ts';
+import { notesIn, noticeText, type Warning } from '../plan/notice.ts';
+import { type DraftPlan, makePlan, withNotices } from '../plan/plan.ts';
 import { openSession } from '../plan/session.ts';
-import { warnOfIgnoredChoices } from '../plan/values/ignored-choices.ts';
+import { warnOfReset } from '../plan/summary/reset.ts';
 import { describeOwnFile } from '../plan/values-file/edits.ts';
 import { refuseOtherRelease, warnOfOtherRelease } from '../plan/values-file/values-owner.ts';
 import { writesToCluster } from '../release/preview.ts';
+import { placeWarnings, shownWarnings } from '../review/warning-lines.ts';
+import { warningsOf } from '../review/warnings.ts';
 import { maskValues } from '../values/masked-manifest.ts';
 import { savePlan } from './save-plan.ts';
 
@@ -24,6 +29,7 @@ import { savePlan } from './save-plan.ts';
 export async function plan(context: CommandContext): Promise<ExitCode> {
   const problems: Problem[] = [...context.invocation.problems];
   const request = await readRequest(context, problems);
+  // These come at once, because they may explain why no plan can be made.
   printWarnings(context, request.input);
 
   const session = await openSession(context, problems);
@@ -34,25 +40,23 @@ export async function plan(context: CommandContext): Promise<ExitCode> {
     else await refuseOtherRelease(context, request.files, session);
 
     const startsFromLive = keepsLiveValues(context, request);
-    const plan = await makePlan(context, session, {
+    const made = await makePlan(context, session, {
       ...request,
       startsFromLive,
       valuesFilePolicy: 'none',
       findsNoEffect: true,
     });
+    const edits = await describeOwnFile(context, session, made.change.values);
+    const plan = withNotices(made, [
+      ...(await warnOfReset(context, made, request)),
+      ...edits.map((text): Warning => ({ text, kind: 'values' })),
+    ]);
 
     const write = wantsJson(context) ? context.print : context.show;
     const show = out === '-' ? context.showOnStderr : write;
-    show(format(context, plan, startsFromLive));
-
-    const { values } = plan.change;
-    const { leftBehind = [] } = plan.change.notes;
-    warnOfIgnoredChoices(context, { ...request, values, findings: plan.findings });
-    const edits = await describeOwnFile(context, session, values);
-    const { undone = [], merge } = plan.review;
-    const kept = merge?.warning ? [merge.warning] : [];
-    for (const text of [...undone, ...kept, ...leftBehind, ...edits])
-      context.showOnStderr(`Warning: ${text}\n`);
+    show(wantsJson(context) ? formatJson(plan) : formatText(context, plan, startsFromLive));
+    for (const { kind, text } of warningsOf(plan))
+      if (kind === 'values') context.showOnStderr(`Warning: ${text}\n`);
 
     const code = exitCodeOf(context, plan);
     if (out === undefined) return code;
@@ -65,23 +69,30 @@ export async function plan(context: CommandContext): Promise<ExitCode> {
   }
 }
 
-function format(context: CommandContext, plan: DraftPlan, startsFromLive: boolean): string {
-  const { session, change, findings, preview, review, draft, noEffect } = plan;
-  const { palette } = context;
-  if (wantsJson(context)) {
-    const values = maskValues(draft.values);
-    return `${JSON.stringify({ version: 1, ...preview, values, noEffect, findings }, maskFixValues)}\n`;
-  }
+function formatJson(plan: DraftPlan): string {
+  const { findings, preview, draft, noEffect } = plan;
+  const values = maskValues(draft.values);
+  const warnings = [...warningsOf(plan).map(noticeText), ...describeFindings(shownWarnings(plan))];
+  const output = { version: 1, ...preview, values, noEffect, warnings, findings };
+  return `${JSON.stringify(output, maskFixValues)}\n`;
+}
+
+const isOnStderr = ({ kind }: Warning): boolean => kind === 'input' || kind === 'values';
+
+function formatText({ palette }: CommandContext, plan: DraftPlan, startsFromLive: boolean): string {
+  const { session, findings, preview, review, draft, noEffect } = plan;
+  const { above, below } = placeWarnings(warningsOf(plan).filter((one) => !isOnStderr(one)));
+  const notes = [...(review.undoNotes ?? []), ...notesIn(review.notices).map(noticeText)];
   const taken = describeTakenSettings(review.takenSettings);
   const lines = [
     ...formatHeading('plan', { target: session.target, live: draft.live, startsFromLive }, palette),
+    ...formatLines(above, palette),
     ...formatPreview(preview, noEffect, palette),
     ...(taken.length > 0
       ? ['', palette.strong('Take-over:'), ...taken.map((line) => `  ${line}`)]
       : []),
-    ...[review.risks, review.undoNotes, review.outdated, change.notes.editedPipeline].flatMap(
-      (texts = []) => texts.flatMap((text) => ['', text]),
-    ),
+    ...notes.flatMap((text) => ['', text]),
+    ...(below.length > 0 ? ['', palette.strong('Warnings:'), ...formatLines(below, palette)] : []),
     '',
     palette.strong('Checks:'),
     '',

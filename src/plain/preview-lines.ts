@@ -1,8 +1,6 @@
 import { firstShown } from '../base/text.ts';
-import { describeAtRisk } from '../release/pipelines/forgotten.ts';
 import { type FieldChange, type PlannedObject, type Preview, tally } from '../release/preview.ts';
 import { indented } from './indented.ts';
-import { formatLines } from './line.ts';
 import type { Palette } from './palette.ts';
 
 const signs: Readonly<Record<PlannedObject['action'], string>> = {
@@ -29,15 +27,12 @@ export function formatPreview(
   noEffect: readonly string[],
   palette: Palette,
 ): string[] {
-  const { objects, data, disruption, pipeline, forgotten, steps, lostMajority } = preview;
+  const { objects, data, disruption, pipeline, steps } = preview;
   const { upgradeNotes = [], wayBack } = preview;
   const { strong, bad, faint } = palette;
   const shown = objects.filter(({ action }) => action !== 'unchanged');
 
   return [
-    ...(lostMajority
-      ? [...formatLines([{ text: lostMajority.message, sign: 'warning' }], palette), '']
-      : []),
     strong(`Plan: ${tally(objects)}`),
     ...shown.flatMap(({ object, action, changes, because }) => [
       `  ${signs[action]} ${object}${action === 'changed' ? '' : ` (${action})`}`,
@@ -50,14 +45,7 @@ export function formatPreview(
       return fate === 'deleted' ? bad(line) : line;
     }),
     ...section('Disruption', disruption, ({ workload, message }) => `  ${workload}: ${message}`),
-    ...section(
-      'Pipelines',
-      [
-        ...(pipeline ? [pipeline] : []),
-        ...(forgotten ? [describeAtRisk(forgotten, disruption)] : []),
-      ],
-      (text) => indented(text, 2).join('\n'),
-    ),
+    ...section('Pipelines', pipeline ? [pipeline] : [], (text) => indented(text, 2).join('\n')),
     ...section('No effect', noEffect, (path) => `  ${path} changes no object`),
     ...section('Steps', steps, ({ step, why, meanwhile }, index) =>
       [

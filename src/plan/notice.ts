@@ -9,15 +9,33 @@ export interface Note {
   readonly isAboutWrite?: boolean;
 }
 
-/** A plain string is a warning: something that may make the user say no, or that needs action. */
-export type Notice = string | Note;
+/** Something that may make the user say no, or that needs action. */
+export interface Warning {
+  readonly text: string;
+  /**
+   * Decides where an output prints the warning, never whether it does.
+   * - `reset`: the call drops the live values unasked.
+   * - `outage`: Raft loses its majority.
+   * - `input`: a file or flag is odd in itself, whatever the cluster holds.
+   * - `values`: the values differ from what the user typed, or from the user's files.
+   */
+  readonly kind?: 'reset' | 'outage' | 'input' | 'values';
+}
 
-export const warningsIn = (notices: readonly Notice[]): string[] =>
-  notices.filter((notice) => typeof notice === 'string');
+/** A plain string is a warning without a kind. */
+export type Notice = string | Warning | Note;
 
-export const notesIn = (notices: readonly Notice[]): Note[] =>
-  notices.filter((notice) => typeof notice !== 'string');
+const isNote = (notice: Notice): notice is Note => typeof notice !== 'string' && 'label' in notice;
+
+export const notesIn = (notices: readonly Notice[]): Note[] => notices.filter(isNote);
+
+export const warningsIn = (notices: readonly Notice[]): Warning[] =>
+  notices
+    .filter((notice) => !isNote(notice))
+    .map((notice) => (typeof notice === 'string' ? { text: notice } : notice));
 
 /** Returns the text of a notice for a place without a table. */
-export const noticeText = (notice: Notice): string =>
-  typeof notice === 'string' ? notice : (notice.fullText ?? notice.text);
+export function noticeText(notice: Notice): string {
+  if (isNote(notice)) return notice.fullText ?? notice.text;
+  return typeof notice === 'string' ? notice : notice.text;
+}

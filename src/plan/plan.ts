@@ -25,6 +25,7 @@ import type { PlanRequest } from './input/request.ts';
 import { skipFindings } from './input/skips.ts';
 import { isTargetTyped } from './input/target-flags.ts';
 import { toInstallChange } from './install-change.ts';
+import type { Notice } from './notice.ts';
 import { ownedProblems } from './owned-release.ts';
 import { chooseOnFailure, type OnFailure } from './rollback/on-failure.ts';
 import type { Session } from './session.ts';
@@ -57,6 +58,11 @@ export interface DraftPlan extends Plan {
   readonly liveObjects: ReadonlyMap<string, LiveObject>;
   /** Changed values that affect no object; empty unless `findsNoEffect`. */
   readonly noEffect: readonly string[];
+}
+
+/** Adds the notices that only the caller of `makePlan` knows. */
+export function withNotices<P extends Plan>(plan: P, notices: readonly Notice[]): P {
+  return { ...plan, review: { ...plan.review, notices: [...plan.review.notices, ...notices] } };
 }
 
 /**

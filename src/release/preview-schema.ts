@@ -78,6 +78,8 @@ export const planOutput = z.strictObject({
   values: z.record(text, z.unknown()),
   /** Paths of values that have no effect on any object. */
   noEffect: z.array(text),
+  /** Every warning that the review of this change shows. That of a check starts with its id. */
+  warnings: z.array(text),
   findings: z.array(findingOutput),
 });
 

@@ -18,24 +18,18 @@ import { isSmaller } from '../values/quantity.ts';
 import {
   blank,
   cutForScreen,
+  describeVolumeFates,
   keepsPipeline,
   maxOnScreen,
   noteLines,
   objectLines,
   onFailureLines,
   stepLines,
-  volumeLines,
 } from './rows.ts';
-import {
-  atRiskLines,
-  describePassed,
-  failureLines,
-  warningLines,
-  withFlagRemedies,
-} from './warning-lines.ts';
+import { checkLines, describePassed, failureLines, withFlagRemedies } from './warning-lines.ts';
 
 /** The risks come last and are never cut: the screen offers `y` only while its end is visible. */
-export function changeScreen(plan: Plan): readonly Line[] {
+export function changeScreen(plan: Plan, warnings: readonly Line[]): readonly Line[] {
   const changes = [...settingLines(plan, maxOnScreen), ...objectLines(plan, maxOnScreen)];
   return [
     ...changes,
@@ -44,12 +38,13 @@ export function changeScreen(plan: Plan): readonly Line[] {
     ...podLines(plan),
     ...undoLines(plan, (revision) => `roll back to revision ${revision}`),
     blank,
-    ...riskLines(plan, (finding) => finding),
+    ...warnings,
+    ...newCheckLines(plan, (finding) => finding),
   ];
 }
 
 /** The review for commands. It lists every step, because a command has no details screen. */
-export function changeLines(plan: Plan): readonly Line[] {
+export function changeLines(plan: Plan, warnings: readonly Line[]): readonly Line[] {
   const { preview, findings } = plan;
   const { target, action, steps } = plan.change;
   const rows = writesToCluster(steps)
@@ -67,7 +62,8 @@ export function changeLines(plan: Plan): readonly Line[] {
     ...rows,
     blank,
     ...failureLines(findings),
-    ...riskLines(plan, action === 'rollback' ? (finding) => finding : withFlagRemedies),
+    ...warnings,
+    ...newCheckLines(plan, action === 'rollback' ? (finding) => finding : withFlagRemedies),
   ];
 }
 
@@ -113,7 +109,7 @@ function dataLines({ preview: { data }, change: { running, manifest } }: Plan): 
   const subject = hasOtherSize ? 'the existing ones ' : '';
   return [
     ...labelled('Volumes', larger ? [`${subject}stay at ${larger.size}: they cannot shrink`] : []),
-    ...volumeLines('Data', addedOrDropped),
+    ...labelled('Data', describeVolumeFates(addedOrDropped)),
   ];
 }
 
@@ -187,11 +183,10 @@ function withoutRepeatedRow(finding: Finding): Finding {
   return message ? { ...finding, message, evidence: [], remedies: [] } : finding;
 }
 
-/** Lists the losses and the new warnings, then sums up in one line what does not change. */
-function riskLines(plan: Plan, withFix: (finding: Finding) => Finding): readonly Line[] {
+/** Lists the checks that did not warn before, then sums up in one line what does not change. */
+function newCheckLines(plan: Plan, withFix: (finding: Finding) => Finding): readonly Line[] {
   const { preview, findings } = plan;
-  const { notices, earlierWarnings = [] } = plan.review;
-  const deleted = preview.data.filter(({ fate }) => fate === 'deleted');
+  const { earlierWarnings = [] } = plan.review;
   const newFindings = findings.filter((finding) => !earlierWarnings.includes(finding));
   // The install showed XERV's limits as a note, so the user never saw them as warnings.
   const earlier = byCause(earlierWarnings).flatMap((one) => (isLimit(one) ? [] : one.check));
@@ -201,12 +196,7 @@ function riskLines(plan: Plan, withFix: (finding: Finding) => Finding): readonly
   const known = earlier.length > 0 && `${joinWithAnd([...new Set(earlier)])} warned before, too`;
   const summary = [passed, stays, known].filter(Boolean).join('. ');
   return [
-    ...volumeLines('', deleted).map(({ text }): Line => ({ text, sign: 'warning' })),
-    ...atRiskLines(preview),
-    ...warningLines({
-      review: { notices },
-      findings: newFindings.map(withoutRepeatedRow).map(withFix),
-    }),
+    ...checkLines({ findings: newFindings.map(withoutRepeatedRow).map(withFix) }),
     ...(summary ? [{ text: `${summary}.`, sign: 'done' } as const] : []),
   ];
 }

@@ -50,7 +50,7 @@ function dryRun(plan: Plan) {
   const { target, valuesFile, steps, notes } = plan.change;
   const typed = typedNameFor(plan.findings, target, plan.preview);
   const fileClause = valuesFile ? ` and ${valuesFile.shown} written` : '';
-  const isOutdated = plan.review.outdated || notes.editedPipeline?.length || valuesFile?.hasEdits;
+  const isOutdated = plan.review.isOutdated || notes.editedPipeline?.length || valuesFile?.hasEdits;
   const upToDate = isOutdated ? '' : 'Already up to date. ';
   return conclude('done', exitCodes.done, {
     ...(!writesToCluster(steps) && { brief: { message: `${upToDate}Nothing would change.` } }),

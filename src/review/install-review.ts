@@ -6,20 +6,14 @@ import type { ReviewRow } from '../questions/describe.ts';
 import {
   blank,
   cutForScreen,
+  describeVolumeFates,
   maxOnScreen,
   noteLines,
   objectLines,
   onFailureLines,
   stepLines,
-  volumeLines,
 } from './rows.ts';
-import {
-  atRiskLines,
-  describePassed,
-  failureLines,
-  warningLines,
-  withFlagRemedies,
-} from './warning-lines.ts';
+import { checkLines, describePassed, failureLines, withFlagRemedies } from './warning-lines.ts';
 
 interface ScreenOptions {
   /** Whether the terminal lacks the room for three warnings with their fixes. */
@@ -34,6 +28,7 @@ interface ScreenOptions {
  */
 export function installScreen(
   plan: Plan,
+  planWarnings: readonly Line[],
   { isSmall, hasSeenLimits }: ScreenOptions,
 ): readonly Line[] {
   const { review, preview } = plan;
@@ -53,14 +48,13 @@ export function installScreen(
     ...briefStepLines(plan),
   ];
 
-  const warnings = warningLines(plan, maxOnScreen);
+  const warnings = [...planWarnings, ...checkLines(plan, maxOnScreen)];
   const count = warnings.filter(({ sign }) => sign === 'warning').length;
   const isBrief = isSmall && count > 2;
   const heading = [`${counted(count, 'warning')} below`, describePassed(plan)].filter(Boolean);
   const text = heading.join(', ') + (isBrief ? '. The details have the fixes.' : '');
 
   return [
-    ...atRiskLines(preview),
     ...(count > 0 ? [{ text, sign: 'warning' } as const] : passedLines(plan)),
     ...table,
     ...(warnings.length > 0 ? [{ ...blank, isDivider: true }] : []),
@@ -91,7 +85,7 @@ function foldUnused(rows: readonly ReviewRow[]): readonly Line[] {
 const limitLines = (limits?: string) => labelled('Limits', limits ? [limits] : []);
 
 /** A command's prompt follows this text, so the most important lines come last. */
-export function installLines(plan: Plan): readonly Line[] {
+export function installLines(plan: Plan, warnings: readonly Line[]): readonly Line[] {
   return [
     ...plan.review.choices,
     ...pipelineLines(plan),
@@ -106,9 +100,9 @@ export function installLines(plan: Plan): readonly Line[] {
     ...onFailureLines(plan),
     ...effectLines(plan),
     blank,
-    ...atRiskLines(plan.preview),
     ...failureLines(plan.findings),
-    ...warningLines({ ...plan, findings: plan.findings.map(withFlagRemedies) }),
+    ...warnings,
+    ...checkLines({ ...plan, findings: plan.findings.map(withFlagRemedies) }),
     ...passedLines(plan),
   ];
 }
@@ -119,16 +113,12 @@ const pipelineLines = ({ preview }: Plan) =>
 const valueLines = ({ review: { otherValues = [] } }: Plan, max?: number) =>
   labelled('Values', otherValues.length > 0 ? [cutForScreen(otherValues, max).join(', ')] : []);
 
-/** An install can take over pods and volumes that are already there. */
+/** An install can take over pods and objects that are already there. */
 function effectLines(plan: Plan): readonly Line[] {
   const { preview } = plan;
   return [
     ...labelled('Take-over', describeTakenSettings(plan.review.takenSettings)),
     ...labelled('Stays behind', preview.staysBehind ? [preview.staysBehind.join(', ')] : []),
-    ...volumeLines(
-      'Data loss',
-      preview.data.filter(({ fate }) => fate === 'deleted'),
-    ),
     ...labelled(
       'Pods',
       preview.disruption.map(({ workload, message }) => `${workload}: ${message}`),
@@ -137,9 +127,9 @@ function effectLines(plan: Plan): readonly Line[] {
 }
 
 function dataLines({ preview }: Plan): readonly Line[] {
-  return volumeLines(
+  return labelled(
     'Data',
-    preview.data.filter(({ fate }) => fate !== 'deleted'),
+    describeVolumeFates(preview.data.filter(({ fate }) => fate !== 'deleted')),
   );
 }
 

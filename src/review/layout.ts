@@ -10,7 +10,8 @@ import { apiKeySecretName } from '../values/api-key.ts';
 import { changeLines, changeScreen } from './change-review.ts';
 import { installLines, installScreen } from './install-review.ts';
 import { blank } from './rows.ts';
-import { firstFailureLines } from './warning-lines.ts';
+import { firstFailureLines, placeWarnings } from './warning-lines.ts';
+import { warningsOf } from './warnings.ts';
 
 /**
  * Returns the review as the wizard's screen. An outage and the failed checks come first.
@@ -22,36 +23,23 @@ export function reviewScreen(
 ): Line[] {
   const failures = firstFailureLines(plan.findings, hasKey);
   // Warnings name commands, but the wizard's user presses keys instead.
-  const notices = plan.review.notices.map((notice) =>
-    typeof notice === 'string' ? adviceForKeys(notice) : notice,
+  const { above, below } = placeWarnings(
+    warningsOf(plan).map((warning) => ({ ...warning, text: adviceForKeys(warning.text) })),
   );
-  const shown = { ...plan, review: { ...plan.review, notices } };
-  const majority = majorityLines(plan, adviceForKeys);
   if (!plan.change.live)
-    return [...majority, ...failures, ...installScreen(shown, { isSmall, hasSeenLimits })];
+    return [...above, ...failures, ...installScreen(plan, below, { isSmall, hasSeenLimits })];
   return [
-    ...majority,
+    ...above,
     ...failures,
     ...(failures.length > 0 ? [blank] : []),
-    ...changeScreen(shown),
+    ...changeScreen(plan, below),
   ];
 }
 
 /** Returns the whole review, for commands. */
 export function reviewLines(plan: Plan): readonly Line[] {
-  const { resetWarning } = plan.review;
-  const reset: Line[] = resetWarning ? [{ text: resetWarning, sign: 'warning' }, blank] : [];
-  return [
-    ...reset,
-    ...majorityLines(plan),
-    ...(plan.change.live ? changeLines(plan) : installLines(plan)),
-  ];
-}
-
-/** Warns if the change costs Raft its majority, which means an outage. */
-function majorityLines({ preview }: Plan, adapt = (text: string) => text): readonly Line[] {
-  const { lostMajority } = preview;
-  return lostMajority ? [{ text: adapt(lostMajority.message), sign: 'warning' }, blank] : [];
+  const { above, below } = placeWarnings(warningsOf(plan));
+  return [...above, ...(plan.change.live ? changeLines(plan, below) : installLines(plan, below))];
 }
 
 /** The review of an uninstall: what it removes and what it keeps. */

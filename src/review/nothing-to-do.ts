@@ -6,15 +6,19 @@ import type { Line } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
 import { mergeNote } from '../plan/values-file/merged-files.ts';
 import { noteLines } from './rows.ts';
-import { warningLines, withFlagRemedies } from './warning-lines.ts';
+import { checkLines, warningLine, withFlagRemedies } from './warning-lines.ts';
+import { warningsOf } from './warnings.ts';
 
 const isNew = (finding: Finding, { review }: Plan): boolean =>
   finding.status === 'warn' && !review.earlierWarnings?.includes(finding);
 
 export function newWarningLines(plan: Plan): readonly Line[] {
   const findings = plan.findings.filter((finding) => isNew(finding, plan)).map(withFlagRemedies);
-  const { notices } = plan.review;
-  return [...noteLines(notices), ...warningLines({ review: { notices }, findings })];
+  return [
+    ...noteLines(plan.review.notices),
+    ...warningsOf(plan).map(warningLine),
+    ...checkLines({ findings }),
+  ];
 }
 
 /**
@@ -37,7 +41,7 @@ export function describeIdleRun({ flags }: CommandContext, plan: Plan): string {
     valuesFile.path !== '-' &&
     !flags.isOn('dry-run');
   return [
-    ...(merge && !merge.warning ? [mergeNote(merge)] : []),
+    ...(merge?.onlyInRelease.length === 0 ? [mergeNote(merge)] : []),
     ...(writesFile ? [`Wrote ${valuesFile.shown}.`] : []),
     ...(checks.length > 0
       ? [`Warnings remain (${[...new Set(checks)].join(', ')}): the check command shows them.`]

@@ -51,14 +51,13 @@ const fates: Readonly<Record<PlannedData['fate'], string>> = {
   deleted: 'DELETED with all data',
 };
 
-/** Returns one row for all volumes of the same size and fate. */
-export function volumeLines(label: string, data: readonly PlannedData[]): readonly Line[] {
+/** Returns one text for all volumes of the same size and fate. */
+export function describeVolumeFates(data: readonly PlannedData[]): string[] {
   const kinds = new Set(data.map(({ fate, size }) => `of ${size}: ${fates[fate]}`));
-  const texts = [...kinds].map((kind) => {
+  return [...kinds].map((kind) => {
     const count = data.filter(({ fate, size }) => kind === `of ${size}: ${fates[fate]}`).length;
     return `${counted(count, 'volume')} ${kind}`;
   });
-  return labelled(label, texts);
 }
 
 /** Returns the notes as rows, grouped by label. */

@@ -2,7 +2,7 @@ import { describeTakenSettings } from '../checks/release/take-over.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import type { Reporter } from '../plain/reporter.ts';
 import { describeFindings } from '../plan/finding-problems.ts';
-import { noticeText } from '../plan/notice.ts';
+import { notesIn, noticeText } from '../plan/notice.ts';
 import type { Plan } from '../plan/plan.ts';
 import { mergeNote } from '../plan/values-file/merged-files.ts';
 import type { ReleaseEvent } from '../release/events.ts';
@@ -12,14 +12,15 @@ import { formatChanges } from '../values/diff.ts';
 import { reviewLines } from './layout.ts';
 import { newWarningLines } from './nothing-to-do.ts';
 import { showReview } from './report.ts';
+import { opensReview, warningsOf } from './warnings.ts';
 
 /** Shows the review of a command, as text or as events. */
 export function showPlan(context: CommandContext, reporter: Reporter, plan: Plan): void {
-  const { change, review } = plan;
+  const { change } = plan;
   const isIdle = !writesToCluster(change.steps);
   // A script may read only standard error. The review has the warning, too.
-  if (review.resetWarning && !context.stdout.sharesStderr)
-    context.showOnStderr(`Warning: ${review.resetWarning}\n`);
+  const reset = warningsOf(plan).find(({ kind }) => kind === 'reset');
+  if (reset && !context.stdout.sharesStderr) context.showOnStderr(`Warning: ${reset.text}\n`);
   if (wantsJson(context)) for (const event of reviewEvents(plan)) reporter.event(event);
   else
     showReview(
@@ -34,13 +35,15 @@ export function showPlan(context: CommandContext, reporter: Reporter, plan: Plan
 }
 
 /** Returns the review as events, for `-o json`. */
-function reviewEvents({ change, findings, preview, review, onFailure }: Plan): ReleaseEvent[] {
+function reviewEvents(plan: Plan): ReleaseEvent[] {
+  const { change, findings, preview, review, onFailure } = plan;
   const { valueChanges = [], notices } = review;
+  const warnings = warningsOf(plan);
+  const closing = [...warnings.filter((warning) => !opensReview(warning)), ...notesIn(notices)];
   return [
     { type: 'target', target: change.target, action: change.action },
     { type: 'plan', plan: preview },
-    ...(review.resetWarning ? [notice(review.resetWarning, 'warning')] : []),
-    ...(preview.lostMajority ? [notice(preview.lostMajority.message, 'warning')] : []),
+    ...warnings.filter(opensReview).map(({ text }) => notice(text, 'warning')),
     ...(change.createNamespace
       ? [notice(`Namespace ${change.target.namespace} does not exist and will be created.`)]
       : []),
@@ -51,7 +54,7 @@ function reviewEvents({ change, findings, preview, review, onFailure }: Plan): R
     ...describeTakenSettings(review.takenSettings).map((line) => notice(line)),
     ...formatChanges(valueChanges).map((line) => notice(`values ${line}`)),
     // Notes have this level, too, because scripts rely on it.
-    ...[...notices.map(noticeText), ...describeFindings(findings)].map((message) =>
+    ...[...closing.map(noticeText), ...describeFindings(findings)].map((message) =>
       notice(message, 'warning'),
     ),
   ];

@@ -3,11 +3,10 @@ import { byCause, isLimit } from '../checks/causes.ts';
 import { describeRemedy } from '../checks/describe-remedy.ts';
 import { type Finding, suggestsBackend } from '../checks/types.ts';
 import type { Line } from '../plain/line.ts';
-import { warningsIn } from '../plan/notice.ts';
+import type { Warning } from '../plan/notice.ts';
 import type { Plan } from '../plan/plan.ts';
-import { describeAtRisk } from '../release/pipelines/forgotten.ts';
-import type { Preview } from '../release/preview.ts';
-import { keepsPipeline, maxOnScreen } from './rows.ts';
+import { blank, keepsPipeline, maxOnScreen } from './rows.ts';
+import { opensReview } from './warnings.ts';
 
 /** Shows the first failed check in full, and only the message of the others, so that they fit on a screen. */
 export function firstFailureLines(findings: readonly Finding[], hasKey: boolean): readonly Line[] {
@@ -35,16 +34,22 @@ export function withFlagRemedies({ remedies = [], ...finding }: Finding): Findin
   };
 }
 
-export function atRiskLines({ forgotten, disruption }: Preview): readonly Line[] {
-  return forgotten ? [{ text: describeAtRisk(forgotten, disruption), sign: 'warning' }] : [];
+export const warningLine = ({ text }: Warning): Line => ({ text, sign: 'warning' });
+
+/** Divides the warnings into the lines above a review's table, and those below it. */
+export function placeWarnings(warnings: readonly Warning[]): Record<'above' | 'below', Line[]> {
+  return {
+    above: warnings.filter(opensReview).flatMap((warning) => [warningLine(warning), blank]),
+    below: warnings.filter((warning) => !opensReview(warning)).map(warningLine),
+  };
 }
 
 interface Warned extends Pick<Plan, 'findings'> {
-  readonly review: Pick<Plan['review'], 'notices' | 'limits' | 'earlierWarnings'>;
+  readonly review?: Pick<Plan['review'], 'limits' | 'earlierWarnings'>;
 }
 
 /** Returns the checks that a review shows as warnings. */
-export function shownWarnings({ findings, review }: Warned): Finding[] {
+export function shownWarnings({ findings, review = {} }: Warned): Finding[] {
   const { limits, earlierWarnings = [] } = review;
   const shown = byCause(findings.filter((finding) => !earlierWarnings.includes(finding)))
     .filter(({ status }) => status === 'warn' || status === 'unknown')
@@ -55,12 +60,11 @@ export function shownWarnings({ findings, review }: Warned): Finding[] {
 }
 
 /**
- * Lists the warnings with their fixes, then the skipped checks.
+ * Lists the checks that warn with their fixes, then the skipped checks.
  * @param max how many lines of a message to show
  */
-export function warningLines(plan: Warned, max?: number): readonly Line[] {
+export function checkLines(plan: Warned, max?: number): readonly Line[] {
   return [
-    ...warningsIn(plan.review.notices).map((text): Line => ({ text, sign: 'warning' })),
     ...shownWarnings(plan).flatMap((finding) => findingLines(finding, max)),
     ...plan.findings.flatMap(({ check, skippedBecause }): Line[] =>
       skippedBecause === undefined

@@ -2,8 +2,9 @@ import type { Terminal } from '../cli/terminal.ts';
 import { formatFindings } from '../plain/finding-lines.ts';
 import { createPalette } from '../plain/palette.ts';
 import { formatPreview } from '../plain/preview-lines.ts';
-import { notesIn, noticeText, warningsIn } from '../plan/notice.ts';
+import { notesIn, noticeText } from '../plan/notice.ts';
 import type { Plan } from '../plan/plan.ts';
+import { warningsOf } from '../review/warnings.ts';
 import { formatChanges } from '../values/diff.ts';
 import { maskManifest } from '../values/masked-manifest.ts';
 import { detailsKey, type Reply, type ReviewScreen, type Ui } from './ui.ts';
@@ -28,10 +29,12 @@ export async function reviewWithDetails(
  * @param command the command that does the same without the wizard
  */
 export function describeDetails(
-  { change: { live, manifest }, findings, preview, review }: Plan,
+  plan: Plan,
   command: string,
   { unicode }: Pick<Terminal, 'unicode'>,
 ): string {
+  const { findings, preview, review } = plan;
+  const { live, manifest } = plan.change;
   const { notices, valueChanges = [], otherValues = [] } = review;
   const values = live ? formatChanges(valueChanges) : otherValues;
   // Details are wrapped as plain text, which colours would break.
@@ -41,7 +44,7 @@ export function describeDetails(
     ...formatPreview(preview, [], palette),
     '',
     ...notesIn(notices).map(noticeText),
-    ...warningsIn(notices).map((text) => `${palette.signs.warning} ${text}`),
+    ...warningsOf(plan).map(({ text }) => `${palette.signs.warning} ${text}`),
     ...formatFindings(findings, palette, false),
     '',
     'The same without the wizard:',

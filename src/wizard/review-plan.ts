@@ -7,7 +7,7 @@ import { type Finding, suggestsBackend } from '../checks/types.ts';
 import { defaultRelease } from '../cli/flag-table/target.ts';
 import type { Line } from '../plain/line.ts';
 import type { PlanRequest } from '../plan/input/request.ts';
-import { notesIn, warningsIn } from '../plan/notice.ts';
+import { notesIn } from '../plan/notice.ts';
 import { type DraftPlan, makePlan } from '../plan/plan.ts';
 import type { Session } from '../plan/session.ts';
 import { typedNameFor } from '../plan/typed-name.ts';
@@ -15,7 +15,8 @@ import { writesToCluster } from '../release/preview.ts';
 import { consentGiven } from '../review/consent.ts';
 import { reviewScreen } from '../review/layout.ts';
 import { noteLines } from '../review/rows.ts';
-import { shownWarnings } from '../review/warning-lines.ts';
+import { shownWarnings, warningLine } from '../review/warning-lines.ts';
+import { warningsOf } from '../review/warnings.ts';
 import { chosenCommand, equivalentCommand } from './command.ts';
 import { checkAgain, checkAgainKey, problemLines, problemsOf } from './connect.ts';
 import { contextFor } from './context-for.ts';
@@ -260,7 +261,7 @@ async function showPlan(
   };
 
   const command = equivalentCommand(state, typed?.yesIsEnough === false);
-  return reviewWithDetails(ui, screen, () => describeDetails(plan, command, context.terminal));
+  return reviewWithDetails(ui, screen, () => describeDetails(shown, command, context.terminal));
 }
 
 /** Shows why there is no plan. */
@@ -295,14 +296,15 @@ async function showProblems(
   return replan(state);
 }
 
-function describeUpToDate({ review: { notices, outdated } }: DraftPlan): readonly Line[] {
+function describeUpToDate(plan: DraftPlan): readonly Line[] {
+  const { notices, isOutdated } = plan.review;
   return [
     {
-      text: `${outdated ? '' : 'Already up to date. '}The release has these settings.`,
+      text: `${isOutdated ? '' : 'Already up to date. '}The release has these settings.`,
       sign: 'done',
       tone: 'strong',
     },
     ...noteLines(notesIn(notices).filter(({ isAboutWrite }) => !isAboutWrite)),
-    ...warningsIn(notices).map((text): Line => ({ text, sign: 'warning' })),
+    ...warningsOf(plan).map(warningLine),
   ];
 }

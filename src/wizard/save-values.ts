@@ -92,9 +92,10 @@ function describeSaving(plan: DraftPlan, copy: readonly Notice[]): Line[] {
     ...noteLines([{ label: 'Values file', text: valuesFile?.shown ?? '' }, ...copy]),
     { label: 'Cluster', text: 'stays as it is' },
     { label: 'Afterwards', text: 'the wizard ends, and prints how to apply the file' },
-    ...[...warningsIn(copy), ...describeSuspected('The file', plan.draft.values)].map(
-      (text): Line => ({ text, sign: 'warning' }),
-    ),
+    ...[
+      ...warningsIn(copy).map(({ text }) => text),
+      ...describeSuspected('The file', plan.draft.values),
+    ].map((text): Line => ({ text, sign: 'warning' })),
     ...failedLines(plan),
   ];
 }

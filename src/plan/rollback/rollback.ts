@@ -275,7 +275,7 @@ async function writeRollbackReview(
   const { objects } = goal.manifest;
   const live = history.newest;
 
-  const settings = await describeChange(draft, rollback, preview, signal);
+  const { risks, ...settings } = await describeChange(draft, rollback, preview, signal);
   const makesRevision = steps.some(isFinalHelm);
   const description = reviewDescription(rollback.description, makesRevision);
 
@@ -286,7 +286,7 @@ async function writeRollbackReview(
     earlierWarnings: await findEarlierWarnings(context, draft, { objects }, { findings, preview }),
     valueChanges: diffTrees(live.values as Tree, draft.values),
     notices: [
-      ...settings.risks,
+      ...risks,
       ...compared.notices,
       ...describeRevision(goal, history),
       ...(await describeFormerPassword(api, live, goal, signal)),

@@ -10,20 +10,20 @@ import { versionIn } from '../../release/xerv-version.ts';
 import type { ExtractedSecrets } from '../../values/secrets.ts';
 import { getNode } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
-import type { Notice } from '../notice.ts';
+import type { Notice, Warning } from '../notice.ts';
 import { describeIgnoredChoices } from '../values/ignored-choices.ts';
 import { hasSavedFile } from '../values-file/kept-values.ts';
 import type { Planned } from './planned.ts';
 
 /** Says where the values differ from what the user typed, or from the user's files. */
-export function valuesNotices(context: CommandContext, planned: Planned): Notice[] {
+export function valuesNotices(context: CommandContext, planned: Planned): Warning[] {
   const { request, draft, findings, files } = planned;
   return [
     ...describeIgnoredChoices(context, { ...draft, layers: request.layers ?? [], findings }),
     ...files.undone,
     ...(files.merge?.warning ? [files.merge.warning] : []),
     ...files.leftBehind,
-  ];
+  ].map((text) => ({ text, kind: 'values' }));
 }
 
 /** Says what the change inherits from the live release. */

@@ -9,7 +9,7 @@ import { findOutdated } from '../../release/start-inputs/outdated.ts';
 import { type Difference, describeTransition } from '../../values/diff.ts';
 import { typedValuesFor } from '../input/chart.ts';
 import { readDescription, reviewDescription } from '../input/description.ts';
-import type { Notice } from '../notice.ts';
+import type { Notice, Warning } from '../notice.ts';
 import { describeTotals } from '../totals.ts';
 import { otherValues } from '../values/other-values.ts';
 import type { FileMerge } from '../values-file/merged-files.ts';
@@ -26,16 +26,14 @@ import {
 import type { Planned } from './planned.ts';
 
 /** What the review says of a change. */
-export interface Review extends InstallRows, ChangeRows, NoticeParts {
+export interface Review extends InstallRows, ChangeRows {
   /** The rows that open the review: the choices of an install, or the revision of a rollback. */
   readonly choices: readonly ReviewRow[];
   /** Values besides the choices that the user set or that change, such as `podLabels.team: "a"`. */
   readonly otherValues?: readonly string[];
   /** The differences from the live values, without secrets. */
   readonly valueChanges?: readonly Difference[];
-  /** The warning of a call that drops the live values unasked. It opens the review. */
-  readonly resetWarning?: string | undefined;
-  /** The other warnings, and the notes. */
+  /** The notes and warnings. Outputs get the warnings from `warningsOf`, which adds those of the preview. */
   readonly notices: readonly Notice[];
 }
 
@@ -61,16 +59,8 @@ interface ChangeRows {
   readonly undoNotes?: readonly string[] | undefined;
   /** The findings that the live release has, too. The review only counts them. */
   readonly earlierWarnings?: readonly Finding[];
-}
-
-/** The parts of `notices` that the command `plan` prints, which shows no review. */
-interface NoticeParts {
-  /** The effects that a rollback does not undo. */
-  readonly risks?: readonly string[];
-  /** The newer changes that old values files revert. */
-  readonly undone?: readonly string[];
-  /** The inputs, such as Secrets, that changed after the pods started. */
-  readonly outdated?: readonly string[];
+  /** Whether the pods stay, although an input such as a Secret changed after they started. */
+  readonly isOutdated?: boolean;
 }
 
 /** Writes the review of an install or upgrade. */
@@ -95,12 +85,12 @@ export async function writeReview(
   const description = reviewDescription(readDescription(flags), makesRevision);
   const passwords = describeMovedPasswords(draft.movedPasswords);
 
-  const risks = [
+  const losses = [
     ...(files.forgotten ? [files.forgotten.message] : []),
     ...change.risks,
     ...compared.notices,
+    ...(await warnOfKeptData(context, planned)),
   ];
-  const losses = [...risks, ...(await warnOfKeptData(context, planned))];
   const cluster = [
     ...planned.otherInstalls,
     ...compared.pipelines.notices,
@@ -108,7 +98,7 @@ export async function writeReview(
     ...releaseNotices(planned, makesRevision),
   ];
   const inputAndOutput = [
-    ...request.input.warnings.map(({ message }) => message),
+    ...request.input.warnings.map(({ message }): Warning => ({ text: message, kind: 'input' })),
     ...passwords.notices,
     ...files.written.notices,
     ...description.notices,
@@ -125,9 +115,7 @@ export async function writeReview(
     otherValues: otherValues(draft, live && describeTransition),
     earlierWarnings: await findEarlierWarnings(context, draft, manifest, { findings, preview }),
     notices: [...losses, ...valuesNotices(context, planned), ...cluster, ...inputAndOutput],
-    risks,
-    undone: files.undone,
-    ...(outdated?.isOutdated && { outdated: outdated.notices }),
+    isOutdated: outdated?.isOutdated ?? false,
   };
 }
 

@@ -129,7 +129,9 @@ export function keptValuesLines(
   return [
     { label: 'Values', text: `saved to ${toWrite.shown}` },
     ...notesIn(copy).map(({ text }) => ({ label: '', text })),
-    ...[...warnings, ...warningsIn(copy)].map((text): Line => ({ text, sign: 'warning' })),
+    ...[...warnings, ...warningsIn(copy).map(({ text }) => text)].map(
+      (text): Line => ({ text, sign: 'warning' }),
+    ),
   ];
 }
 

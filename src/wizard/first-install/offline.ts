@@ -54,7 +54,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
       values: given,
     }),
     ...warningsOf(state).map(({ message }) => message),
-    ...warningsIn(copy),
+    ...warningsIn(copy).map(({ text }) => text),
     ...(namedPath(context) ? [] : describeHeldPasswords(file.shown, old.document?.toTree())),
     ...describeSuspected(file.shown, given),
     'No cluster was checked.',

@@ -19,9 +19,9 @@ test.each([
   expect(code).toBe(0);
 });
 
-test('the warning stays out of a manifest and out of JSON', async () => {
+test('a command without a review prints the warning on standard error', async () => {
   const { run } = await openLab();
-  for (const line of ['render', 'plan -o json', 'check -o json']) {
+  for (const line of ['render', 'plan', 'check -o json']) {
     const { stdout, stderr } = await run(`${line} --api-clients shop`);
     expect([stdout, stderr].map(warningsIn)).toEqual([[], [forPolicy]]);
   }

@@ -98,6 +98,12 @@ test.each([upgrade, 'restart'])('%s warns if Raft would lose its majority', asyn
   expect((await run(`${line} --dry-run`)).text).toContain('majority');
 });
 
+test('the loss of Raft’s majority opens the plan', async () => {
+  const { api, run } = await openLab(raft);
+  api.patch('Pod', 'xerv-0', { status: { conditions: [] } });
+  expect((await run('plan --reuse-values --log-level warn')).stdout).toMatch(/majority.*\nPlan: /s);
+});
+
 test.each([
   { flags: '--yes', code: 4, deletions: 1 },
   { flags: '--yes --rollback-on-failure', code: 4, deletions: 1 },

@@ -1,7 +1,5 @@
 import { expect, test } from 'vitest';
 import type { Finding } from '../../../src/checks/types.ts';
-import { createPalette } from '../../../src/plain/palette.ts';
-import { formatPreview } from '../../../src/plain/preview-lines.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { mayBeEarlier } from '../../../src/plan/summary/earlier-warnings.ts';
 import type { Preview } from '../../../src/release/preview.ts';
@@ -57,7 +55,7 @@ test('the screen of a change does not open with "Also"', () => {
   expect(reviewScreen(plan)[0]).toEqual({ label: 'Changes', text: 'create Secret xerv-redis' });
 });
 
-test('the loss of Raft’s majority opens the screen, the review of a command, and the plan', () => {
+test('the loss of Raft’s majority opens the screen and the review of a command', () => {
   const lostMajority = { unready: [], stops: [], ready: 1, members: 3, message: 'No majority.' };
   const plan = {
     change: { ...change, action: 'restart' },
@@ -67,8 +65,6 @@ test('the loss of Raft’s majority opens the screen, the review of a command, a
   } as unknown as Plan;
   for (const [first] of [reviewScreen(plan), reviewLines(plan)])
     expect(first).toEqual({ text: 'No majority.', sign: 'warning' });
-  const palette = createPalette({ colors: false, unicode: true });
-  expect(formatPreview(plan.preview, [], palette)[0]).toContain('No majority.');
 });
 
 test('a warning is never an earlier one if it is about this change, or needs the typed name', () => {

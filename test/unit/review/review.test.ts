@@ -47,13 +47,13 @@ test('the wizard’s review shows failures, then the table, then the warnings, a
   expect(texts).toEqual([
     'about XV-7 (XV-7)',
     ...['1', '2', '3', '4', '2 more', 'Do it.', 'about XV-8 (XV-8)'],
-    '6 warnings below, 1 check passed',
-    '1 volume of 1Gi: DELETED with all data',
+    '7 warnings below, 1 check passed',
     'Deployment/xerv: 1 pod to restart',
     ...['Raft', '1, 2, 3, 4, 2 more in the details'],
     'Secret/1, Secret/2, Secret/3, Secret/4, 2 more in the details',
     'write the values',
     '',
+    '1 volume of 1Gi: DELETED with all data',
     ...['a notice', 'about XV-1 (XV-1)', 'about XV-2 (XV-2)', 'about XV-3 (XV-3)'],
     ...['about XV-4 (XV-4)', 'about XV-5 (XV-5)'],
   ]);

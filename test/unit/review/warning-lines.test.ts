@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Finding } from '../../../src/checks/types.ts';
-import { warningLines } from '../../../src/review/warning-lines.ts';
+import { checkLines } from '../../../src/review/warning-lines.ts';
 
 const warning = (...evidence: string[]) =>
   ({
@@ -18,6 +18,6 @@ test.each<[string, Finding[], string[]]>([
   ['an unknown result', [{ ...warning('forbidden'), status: 'unknown' }], []],
   ['a limit of XERV', [{ ...warning('context lab'), check: 'XV-705' }], []],
 ])('a warning says what it is about: %s', (_, findings, shown) => {
-  const lines = warningLines({ findings, review: { notices: [] } });
+  const lines = checkLines({ findings });
   expect(lines.filter(({ tone }) => tone === 'faint').map(({ text }) => text)).toEqual(shown);
 });

@@ -5,6 +5,8 @@ import { getNode, leaves, type Path, type Tree } from './tree.ts';
 
 const { isKey, isVariable } = recognisedOrSuspected;
 const logLevel = /^(?:trace|debug|info|warn|warning|error)$/i;
+/** These keys of a Secret name what a quote is about, and open nothing. */
+const readableKeys: readonly unknown[] = ['host', 'port', 'user', 'username'];
 
 /**
  * Finds the texts of all recognised and suspected passwords in values or in a Kubernetes object.
@@ -18,12 +20,20 @@ export function findPasswords(tree: Tree): string[] {
       const field = path.findLast(
         (_, end) => getNode(tree, path.slice(0, end).concat('kind')) === 'Secret',
       );
-      if (field === 'data')
-        return [text, Buffer.from(text, 'base64').toString()].flatMap(withParts);
-      if (field !== 'stringData' && !isNamedAsPassword(tree, path, text)) return findWithin(text);
+      const isReadable = readableKeys.includes(path.at(-1));
+      if (field === 'data') return findInBase64(text, isReadable);
+      const isPassword = field === 'stringData' ? !isReadable : isNamedAsPassword(tree, path, text);
+      if (!isPassword) return findWithin(text);
       return typeof node === 'number' ? [text, asGoFloat(node)] : withParts(text);
     })
     .filter((text) => !isSwitch(text) && !logLevel.test(text) && !isPath(text));
+}
+
+function findInBase64(text: string, isReadable: boolean): string[] {
+  const decoded = Buffer.from(text, 'base64').toString();
+  // Users may forget to encode the data, so both forms count.
+  const found = [text, decoded].flatMap(isReadable ? findWithin : withParts);
+  return found.length > 0 ? [text, ...found] : [];
 }
 
 function isNamedAsPassword(tree: Tree, path: Path, text: string): boolean {

@@ -143,3 +143,25 @@ test.each([
   notePasswords(variable(word));
   expect(explain()).toEqual([before]);
 });
+
+test.each(['host', 'port', 'user', 'username'])('the %s in a Secret stays readable', (key) => {
+  notePasswords(secret({ stringData: { [key]: 'orders' }, data: { [key]: btoa('ghcr.io') } }));
+  expect(redact('cannot pull ghcr.io/orders')).toBe('cannot pull ghcr.io/orders');
+});
+
+test.each([
+  { stringData: { host: `postgres://app:${password}@db` } },
+  { data: { host: btoa(`db;Password=${password}`) } },
+  { stringData: { user: password, password } },
+  { stringData: { url: password } },
+  { stringData: { 'db-user': password } },
+])('a password in or beside a readable key is masked: %j', (fields) => {
+  notePasswords(secret(fields));
+  expect(redact(`got ${password}`)).toBe('got [secret]');
+});
+
+test('a readable key with a login is masked in base64, too', () => {
+  const host = btoa(`postgres://app:${password}@db`);
+  notePasswords(secret({ data: { host } }));
+  expect(redact(`got ${host}`)).toBe('got [secret]');
+});

@@ -13,7 +13,7 @@ import { mergeNote } from '../plan/values-file/merged-files.ts';
 import { type ChangedRow, describeSides } from '../questions/describe.ts';
 import { type Preview, writesToCluster } from '../release/preview.ts';
 import { carriedNotes } from '../release/upgrade-notes.ts';
-import { wantedSizes } from '../release/volumes/claim-sizes.ts';
+import { claimsInUse, wantedSizes } from '../release/volumes/claim-sizes.ts';
 import { isSmaller } from '../values/quantity.ts';
 import {
   blank,
@@ -97,9 +97,11 @@ function settingLines(plan: Plan, max?: number): readonly Line[] {
 function dataLines({ preview: { data }, change: { running, manifest } }: Plan): readonly Line[] {
   const currentSizes = wantedSizes(running);
   const newSizes = wantedSizes(manifest.objects);
+  const usedBefore = claimsInUse(running);
+  const used = claimsInUse(manifest.objects);
   const addedOrDropped = data.filter(
     ({ claim, fate }) =>
-      fate === 'created' || (fate !== 'deleted' && currentSizes.has(claim) !== newSizes.has(claim)),
+      fate === 'created' || (fate !== 'deleted' && usedBefore.has(claim) !== used.has(claim)),
   );
   const larger = data.find(({ claim, size }) => {
     const wanted = newSizes.get(claim) ?? size;

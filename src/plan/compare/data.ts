@@ -3,6 +3,7 @@ import type { PlannedData } from '../../release/preview.ts';
 import {
   type ClaimSize,
   chartClaims,
+  claimsInUse,
   templateClaims,
   wantedSizes,
 } from '../../release/volumes/claim-sizes.ts';
@@ -31,8 +32,9 @@ export interface DataInput {
  */
 export function planData(input: DataInput): PlannedData[] {
   const { wanted, running, claims, claimsToKeep, addsMembersFirst } = input;
-  const used = wantedSizes(wanted);
-  const usedBefore = wantedSizes(running);
+  const sizes = wantedSizes(wanted);
+  const used = claimsInUse(wanted);
+  const usedBefore = claimsInUse(running);
   const known = claims ?? claimsOfRelease(running);
 
   const existing = known.map((entry): PlannedData => {
@@ -43,22 +45,25 @@ export function planData(input: DataInput): PlannedData[] {
       fate,
       message,
     });
-    const wantedSize = used.get(claim);
+    const wantedSize = sizes.get(claim);
     if (wantedSize !== undefined)
       return planned('used', describeUse(entry, wantedSize, usedBefore.has(claim)));
     if (owner === 'user') return planned('untouched', 'not part of the release');
-    if (claimsToKeep.includes(claim)) return planned('kept', 'no longer used; kept with its data');
-    if (owner === 'stateful-set' && policyFor(claim, input) === 'Delete')
+
+    // A retention policy deletes a PVC even if the new pods name it.
+    const isProtected = claimsToKeep.includes(claim);
+    if (!isProtected && owner === 'stateful-set' && policyFor(claim, input) === 'Delete')
       return planned(
         'deleted',
         `deleted by the StatefulSet's retention policy; its volume: ${volumeOf(entry)}`,
       );
-    return planned('kept', 'no longer used; stays with its data');
+    if (used.has(claim)) return planned('used', describeUse(entry, size, usedBefore.has(claim)));
+    return planned('kept', `no longer used; ${isProtected ? 'kept' : 'stays'} with its data`);
   });
 
   const existingNames = new Set(known.map(({ name }) => name));
   const [, formerSize] = (addsMembersFirst && templateClaims(running)[0]) || [];
-  const created = [...used].flatMap(([claim, wantedSize]): PlannedData[] => {
+  const created = [...sizes].flatMap(([claim, wantedSize]): PlannedData[] => {
     // A volume that starts too small grows later, but one that starts too large cannot shrink.
     const size = formerSize && isSmaller(wantedSize, formerSize) ? formerSize : wantedSize;
     return existingNames.has(claim)

@@ -6,6 +6,7 @@ import {
   type ManifestObject,
 } from '../../cluster/objects/manifest.ts';
 import { objectActions, type PlannedObject } from '../../release/preview.ts';
+import { claimsInUse } from '../../release/volumes/claim-sizes.ts';
 import { deleteNode, getNode, setNode, type Tree } from '../../values/tree.ts';
 import type { ObjectDryRun } from '../dry-run/dry-run.ts';
 import { dropRemoved } from '../dry-run/helm-3-merge.ts';
@@ -53,11 +54,15 @@ function planRemoval(object: ManifestObject, input: ObjectsInput): PlannedObject
   const live = input.live.get(key);
   const keep = { object: key, action: 'kept' as const, changes: [] };
   if (live?.state === 'absent') return [];
-  if (object.kind === 'PersistentVolumeClaim' && input.claimsToKeep.includes(object.metadata.name))
-    return [{ ...keep, because: 'no longer used; kept with its data' }];
+
+  const { name } = object.metadata;
+  const isClaim = object.kind === 'PersistentVolumeClaim';
+  const use = isClaim && claimsInUse(input.wanted).has(name) ? 'stays in use' : 'no longer used';
+  if (isClaim && input.claimsToKeep.includes(name))
+    return [{ ...keep, because: `${use}; kept with its data` }];
   // On an upgrade, helm reads the live object's annotation (pkg/kube/client.go, Update).
   if (live?.state === 'present' && isKeptByHelm(annotationsOf(live.object)))
-    return [{ ...keep, because: 'no longer used; marked to be kept' }];
+    return [{ ...keep, because: `${use}; marked to be kept` }];
   return [{ object: key, action: 'removed', changes: [] }];
 }
 

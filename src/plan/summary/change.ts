@@ -1,6 +1,7 @@
 import { type QuestionId, questionFlag } from '../../base/question-id.ts';
 import { isNewer } from '../../base/versions.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
+import { foreignClaimNames } from '../../cluster/objects/manifest.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import {
   type ChangedRow,
@@ -10,7 +11,7 @@ import {
 } from '../../questions/describe.ts';
 import type { Preview } from '../../release/preview.ts';
 import type { Change } from '../../release/types.ts';
-import { wantedSizes } from '../../release/volumes/claim-sizes.ts';
+import { chartClaims, wantedSizes } from '../../release/volumes/claim-sizes.ts';
 import { imageVersion, isBareVersion, isRetagged } from '../../values/image-name.ts';
 import { originOf } from '../../values/layers.ts';
 import { isSmaller } from '../../values/quantity.ts';
@@ -47,6 +48,9 @@ export async function describeChange(
 
   const moves = oldQueue?.text !== newQueue?.text;
   const sizes = compareSizes(before, after, data);
+  const keepsVolume =
+    !sizes.grows &&
+    (mountsClaimOf(newSettings, after, before) || mountsClaimOf(oldSettings, before, after));
   const { replicas } = workloadOf(after.objects);
   const newCount = replicas === workloadOf(draft.current.running).replicas ? undefined : replicas;
   const { version, rows } = compareImages(before, after, objects);
@@ -65,7 +69,9 @@ export async function describeChange(
       ...changedRows(
         shorten(moves ? withQueue(oldSettings, oldQueue) : oldSettings, before, sizes.before),
         shorten(moves ? withQueue(newSettings, newQueue) : newSettings, after, sizes.after),
-      ).map((row) => withAmounts(withSwitch(row, oldSettings, newSettings), newCount, sizes)),
+      )
+        .filter(({ id }) => id !== 'volumes' || !keepsVolume)
+        .map((row) => withAmounts(withSwitch(row, oldSettings, newSettings), newCount, sizes)),
     ],
     risks: [
       ...(isRetag ? describeKeptDigest(draft) : []),
@@ -124,12 +130,21 @@ function compareSizes(former: Rendered, wanted: Rendered, data: Preview['data'])
   const [before] = formerSizes.values();
   const [after] = newSizes.values();
   const [smallest] = data
-    .filter(({ fate }) => fate === 'used')
+    .filter(({ claim, fate }) => fate === 'used' && newSizes.has(claim))
     .map(({ size }) => size)
     .sort((a, b) => Number(isSmaller(b, a)) - Number(isSmaller(a, b)));
   if (!smallest || !after) return { before, after, grows: false };
   const grows = isSmaller(smallest, after);
   return { before: before && smallest, after: grows ? after : smallest, grows };
+}
+
+/** Whether one side has, as its `existingClaim`, the PVC that only the other side creates. */
+function mountsClaimOf({ values }: Settings, side: Rendered, other: Rendered): boolean {
+  const { existingClaim } = values.persistence;
+  return (
+    foreignClaimNames(side.objects).includes(existingClaim) &&
+    chartClaims(other.objects).some(([name]) => name === existingClaim)
+  );
 }
 
 const sizeQuestions: readonly QuestionId[] = ['storage-size', 'persistence-size'];

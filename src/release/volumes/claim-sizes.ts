@@ -1,5 +1,10 @@
 import { advise, ownCommand } from '../../cli/own-command.ts';
-import { claimsOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import {
+  claimsOf,
+  foreignClaimNames,
+  type ManifestObject,
+  workloadsOf,
+} from '../../cluster/objects/manifest.ts';
 import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
@@ -12,6 +17,11 @@ export type ClaimSize = readonly [name: string, size: string];
 /** Size of each PVC of the manifest, with those of claim templates for every replica. */
 export function wantedSizes(objects: readonly ManifestObject[]): Map<string, string> {
   return new Map([...chartClaims(objects), ...templateClaims(objects)]);
+}
+
+/** Names of the PVCs that the manifest creates, or that its pods mount. */
+export function claimsInUse(objects: readonly ManifestObject[]): Set<string> {
+  return new Set([...wantedSizes(objects).keys(), ...foreignClaimNames(objects)]);
 }
 
 /** PVCs that the chart creates directly. */

@@ -181,3 +181,25 @@ test.each([
 ])('the plan tells what happens to the volume of a deleted PVC: $says', ({ volume, says }) => {
   expect(planRemoval({ volume })?.message).toContain(says);
 });
+
+const mounting = (claim: string) =>
+  parseManifest(`
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: xerv }
+spec: { template: { spec: { volumes: [{ name: data, persistentVolumeClaim: { claimName: ${claim} } }] } } }
+`);
+
+test.each([
+  { whenDeleted: 'Retain', fate: 'used', says: 'stays in use' },
+  { whenDeleted: 'Delete', fate: 'deleted', says: 'retention policy' },
+])('a PVC that the new pods mount is $fate under $whenDeleted', ({ whenDeleted, fate, says }) => {
+  const data = planData({
+    running: raft({ replicas: 1, whenDeleted }),
+    workloads: [{ object: 'StatefulSet/xerv', after: undefined }],
+    wanted: mounting('data-xerv-0'),
+    claims: undefined,
+    claimsToKeep: [],
+  });
+  expect(data).toMatchObject([{ fate, message: expect.stringContaining(says) }]);
+});

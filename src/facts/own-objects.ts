@@ -1,6 +1,7 @@
 import * as z from 'zod/mini';
 import { groupOf } from '../cluster/api/resources.ts';
 import type { ManifestObject } from '../cluster/objects/manifest.ts';
+import type { Pod } from '../cluster/objects/objects.ts';
 import { getNode } from '../values/tree.ts';
 import type { CheckInput } from './check-input.ts';
 
@@ -114,4 +115,19 @@ export function findMaker(input: OwnObjects, wanted: Wanted): ManifestObject | u
       textsIn(one.spec).includes(name) || (isNear && `-${name}-`.includes(`-${one.metadata.name}-`))
     );
   });
+}
+
+/** The SecretProviderClasses that a pod mounts. Their driver creates Secrets only after the mount. */
+export function mountedSecretClasses({
+  containers,
+  initContainers,
+  volumes,
+}: Pod['spec']): string[] {
+  const mounts = [...containers, ...initContainers].flatMap(({ volumeMounts }) => volumeMounts);
+  return volumes
+    .filter((volume) => getNode(volume, ['csi', 'driver']) === 'secrets-store.csi.k8s.io')
+    .filter((volume) => mounts.some(({ name }) => name === volume.name))
+    .flatMap((volume) =>
+      textsIn(getNode(volume, ['csi', 'volumeAttributes', 'secretProviderClass'])),
+    );
 }

@@ -4,7 +4,7 @@ import { hasPassword } from '../base/url-credentials.ts';
 import { apiKeySecretIn } from './api-key.ts';
 import { defaultPasswordSecret, isBundled, passwordKey } from './bundled-server.ts';
 import { type Layer, type Layers, type Origin, userValues } from './layers.ts';
-import { type Pipeline, pipelineKey } from './pipeline.ts';
+import { isPipelineSecret, type Pipeline, pipelineKey } from './pipeline.ts';
 import { SecretMaterial } from './secret-material.ts';
 import { encodeCredentials } from './server-url.ts';
 import { deleteNode, getNode, type Path, type Tree } from './tree.ts';
@@ -179,6 +179,12 @@ export function newSecretName(release: string, backend: string): string {
 export function backendOfSecret(name: string): ServerName | undefined {
   return serverNames.find((backend) => new RegExp(`-${backend}-[0-9a-f]{8}$`).test(name));
 }
+
+/** Whether a Secret has a name that this program gives to those that it creates. */
+export const isOwnSecretName = (name: string, values: Tree, release: string): boolean =>
+  backendOfSecret(name) !== undefined ||
+  isPipelineSecret(name) ||
+  generatedSecrets(values, release).some((secret) => secret.name === name);
 
 /** A Secret for a connection, a pipeline or the API key, which must not be in the values. */
 export interface PlannedSecret {

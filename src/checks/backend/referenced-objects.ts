@@ -10,10 +10,11 @@ import type { ApiFailure, ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { pipelineSecretPath } from '../../values/pipeline.ts';
-import { backendOfSecret, connectionPaths } from '../../values/secrets.ts';
+import { backendOfSecret, connectionPaths, isOwnSecretName } from '../../values/secrets.ts';
 import { getNode } from '../../values/tree.ts';
 import { orPass, report } from '../results.ts';
 import { awaited, skipIfLater } from '../shared/coming-later.ts';
+import { awaitedFromStore } from '../shared/secrets-store.ts';
 import type { Check, CheckResult } from '../types.ts';
 import { adviseUrlSecret } from './url-secret.ts';
 
@@ -60,12 +61,14 @@ export async function referenceProblems(
       if (namespaceState === 'absent') return [gone(withoutNamespace(one, target))];
       const path = `${collections[one.kind](namespace)}/${one.name}`;
       const found = await api.get(path, dataHolder);
-      if (!found.ok)
-        return [
-          found.failure.kind === 'not-found'
-            ? gone(missing(one, namespace))
-            : report('unknown', unseen(one, namespace, found.failure)),
-        ];
+      if (!found.ok) {
+        if (found.failure.kind !== 'not-found')
+          return [report('unknown', unseen(one, namespace, found.failure))];
+        const isOfUser =
+          one.kind === 'Secret' && !isOwnSecretName(one.name, effective, target.release);
+        const coming = isOfUser && (await awaitedFromStore({ objects, target }, api, one.name));
+        return [coming || gone(missing(one, namespace))];
+      }
 
       const presentKeys = Object.keys({ ...found.value.data, ...found.value.binaryData });
       const missingKeys = [...one.keys].filter((key) => !presentKeys.includes(key));
@@ -215,9 +218,10 @@ export const referenceCheck: Check = {
   id: 'XV-202',
   category: 'backend',
   title: 'The Secrets and ConfigMaps that the pods need exist',
-  why: 'A container whose Secret, ConfigMap or key is missing does not start. If an object of the release may create it, such as an ExternalSecret or a Certificate in extraObjects, the check only warns.',
+  why: 'A container whose Secret, ConfigMap or key is missing does not start. If an object of the release may create it, such as an ExternalSecret or a Certificate in extraObjects, the check only warns. It also only warns if a pod mounts a Secrets Store volume whose SecretProviderClass names the Secret, or cannot be read.',
   fix: 'Create the missing object or key in the release’s namespace, or name one that exists.',
-  reads: 'names and keys of the Secrets and ConfigMaps that the rendered pods refer to',
+  reads:
+    'names and keys of the Secrets and ConfigMaps that the rendered pods refer to; if a Secret is missing, the SecretProviderClasses that they mount',
   anyChart: true,
   stopsHelm: true,
   applies: () => true,

@@ -13,6 +13,7 @@ import { isImageName, splitTag } from '../../values/image-name.ts';
 import { getNode } from '../../values/tree.ts';
 import { fail, pass, skip, unknown, unread, warn } from '../results.ts';
 import { awaited, skipIfLater } from '../shared/coming-later.ts';
+import { awaitedFromStore, storeClasses } from '../shared/secrets-store.ts';
 import { hasPods } from '../shared/workloads.ts';
 import type { Check, CheckResult } from '../types.ts';
 
@@ -158,7 +159,13 @@ async function judgePullSecrets(
   const found = await cluster.read(secrets, 'the pull secrets');
   const named = pullSecretsOf(values);
   const absent = named.filter((name) => found[name]?.exists === false);
-  const coming = absent.map((name) => awaited(input, { kind: 'Secret', name }));
+  const fromStore = async (name: string) =>
+    storeClasses(input).length > 0
+      ? cluster.ask('the SecretProviderClasses', (api) => awaitedFromStore(input, api, name))
+      : undefined;
+  const coming = await Promise.all(
+    absent.map((name) => awaited(input, { kind: 'Secret', name }) ?? fromStore(name)),
+  );
   const missing = absent.filter((_, index) => !coming[index]);
   const wrong = named.filter((name) => {
     const secret = found[name];

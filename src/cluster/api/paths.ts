@@ -19,6 +19,7 @@ export const paths = {
   replicaSets: within('apis/apps/v1', 'replicasets'),
   controllerRevisions: within('apis/apps/v1', 'controllerrevisions'),
   autoscalers: within('apis/autoscaling/v2', 'horizontalpodautoscalers'),
+  secretProviderClasses: within('apis/secrets-store.csi.x-k8s.io/v1', 'secretproviderclasses'),
   nodes: '/api/v1/nodes',
   apiService: (name: string) =>
     `/apis/apiregistration.k8s.io/v1/apiservices/${encodeURIComponent(name)}`,

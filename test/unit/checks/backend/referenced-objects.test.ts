@@ -154,3 +154,53 @@ test('volumes need their object, and the keys that they name', () => {
 test('a pod starts without its pull secrets', () => {
   expect(neededBy({ imagePullSecrets: [{ name: 'registry' }] })).toEqual([]);
 });
+
+describe('a missing Secret of a pod with a Secrets Store volume', () => {
+  const usual = {
+    secret: 'login',
+    synced: 'login',
+    status: 200,
+    mount: 'store',
+    driver: 'secrets-store.csi.k8s.io',
+    namespaceState: 'present' as 'present' | 'absent',
+    more: '',
+  };
+  const ownClass =
+    '{apiVersion: secrets-store.csi.x-k8s.io/v1, kind: SecretProviderClass, metadata: {name: vault}}';
+
+  test.each<[string, string, Partial<typeof usual>]>([
+    ['warn', 'the class names it', {}],
+    ['warn', 'the class cannot be read', { status: 403 }],
+    ['fail', 'the class names another', { synced: 'other' }],
+    ['fail', 'the class does not exist', { status: 404 }],
+    ['fail', 'the namespace does not exist', { status: 403, namespaceState: 'absent' }],
+    ['fail', 'the release takes it out of the class', { more: ownClass }],
+    ['fail', 'no container mounts the volume', { mount: 'other' }],
+    ['fail', 'the volume has another driver', { driver: 'other' }],
+    ['fail', 'it held a URL', { status: 403, secret: 'xerv-redis-18d08c2b' }],
+    ['fail', 'it held the pipeline', { status: 403, secret: 'xerv-pipeline-18d08c2b' }],
+    ['fail', 'it held the generated API key', { status: 403, secret: 'xerv-api-key' }],
+  ])('makes XV-202 %s if %s', async (expected, _, given) => {
+    const { secret, synced, status, mount, driver, namespaceState, more } = { ...usual, ...given };
+    const objects = parseManifest(`
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: xerv}
+spec:
+  template:
+    spec:
+      containers: [{name: xerv, envFrom: [{secretRef: {name: ${secret}}}], volumeMounts: [{name: ${mount}}]}]
+      volumes: [{name: store, csi: {driver: ${driver}, volumeAttributes: {secretProviderClass: vault}}}]
+---
+${more}`);
+    const transport = fakeTransport(({ path }) => ({
+      status: path.endsWith('/namespaces/new/secretproviderclasses/vault') ? status : 404,
+      json: { spec: { secretObjects: [{ secretName: synced }] } },
+    }));
+    const input = { target, namespaceState, objects, effective: { auth: { enabled: true } } };
+
+    const results = await referenceProblems(input, createApi(transport, 1_000));
+
+    expect(results).toMatchObject([{ status: expected }]);
+  });
+});

@@ -247,6 +247,21 @@ describe('containers', () => {
     },
   );
 
+  test('the watch waits for a Secret if the pod mounts a Secrets Store volume', () => {
+    const csi = {
+      driver: 'secrets-store.csi.k8s.io',
+      volumeAttributes: { secretProviderClass: 'vault' },
+    };
+    const spec = {
+      containers: [{ name: 'xerv', volumeMounts: [{ name: 'store' }] }],
+      volumes: [{ name: 'store', csi }],
+    };
+    const state = waiting('CreateContainerConfigError', 'secret "login" not found');
+    const pods = [makePod('xerv-0', { ...state, spec })];
+
+    expect(only(makeSnapshot({ pods })).settles).toBe('controller');
+  });
+
   test.each([
     ['secret "login" not found', 'Create the secret login in namespace xerv'],
     ["couldn't find key url in Secret xerv/login", 'Add the key url to the Secret login'],

@@ -1,0 +1,52 @@
+import * as z from 'zod/mini';
+import { paths } from '../../cluster/api/paths.ts';
+import { workloadsOf } from '../../cluster/objects/manifest.ts';
+import { listOf, text } from '../../cluster/objects/parts.ts';
+import type { ReadApi } from '../../cluster/types.ts';
+import { isInRelease, mountedSecretClasses, type OwnObjects } from '../../facts/own-objects.ts';
+import { cmd } from '../../shell/command.ts';
+import { warn } from '../results.ts';
+import type { CheckResult } from '../types.ts';
+
+const kind = 'SecretProviderClass';
+const providerClass = z.object({
+  spec: z.optional(z.object({ secretObjects: listOf(z.object({ secretName: text })) })),
+});
+
+/** The classes that the pods mount, without the release's own, which `awaited` covers. */
+export function storeClasses(input: OwnObjects): string[] {
+  return workloadsOf(input.objects)
+    .flatMap(({ object: { spec } }) =>
+      spec.template ? mountedSecretClasses(spec.template.spec) : [],
+    )
+    .filter((name) => !isInRelease(input, { kind, name }));
+}
+
+/** A warning instead of a failure, if the Secrets Store CSI driver may create a missing Secret. */
+export async function awaitedFromStore(
+  input: OwnObjects,
+  api: ReadApi,
+  secret: string,
+): Promise<CheckResult | undefined> {
+  const { namespace } = input.target;
+  for (const name of new Set(storeClasses(input))) {
+    const path = `${paths.secretProviderClasses(namespace)}/${encodeURIComponent(name)}`;
+    const found = await api.get(path, providerClass);
+    const mayCreate = found.ok
+      ? found.value.spec?.secretObjects.some(({ secretName }) => secretName === secret)
+      : found.failure.kind !== 'not-found';
+    if (!mayCreate) continue;
+
+    const maker = found.ok ? `${kind} ${name}` : `${kind} ${name}, which could not be read,`;
+    return warn(`Secret ${secret} does not exist yet. ${maker} may create it when a pod starts.`, {
+      evidence: found.ok ? [] : [found.failure.message],
+      remedies: [
+        {
+          text: 'If that does not happen, see why:',
+          command: cmd`kubectl -n ${namespace} get events`,
+        },
+      ],
+    });
+  }
+  return undefined;
+}

@@ -1,5 +1,6 @@
 import { servers } from './backends.ts';
 import { endOfUserInfo, isWholeUrl, startsWithAddress } from './url-address.ts';
+import { isReference } from './variable-references.ts';
 
 /** The position of a URL's user information in a text, from `start` to `end` (the `@`). */
 export interface UrlUserInfo {
@@ -13,6 +14,10 @@ const tokenSchemes = new Set(
   Object.values(servers)
     .filter(({ takesToken }) => takesToken)
     .flatMap(({ schemes }) => Object.keys(schemes)),
+);
+/** A URL of Redis or NATS goes into a Secret, where nothing fills in a reference. */
+const serverSchemes = new Set(
+  Object.values(servers).flatMap(({ schemes }) => Object.keys(schemes)),
 );
 /** URLs with a path, in which an `@` is common. All others are taken for those of a server with a login. */
 const pathSchemes = /^(?:https?|oci|file|unix|docker(?:-pullable)?)$/;
@@ -87,6 +92,7 @@ function closingQuote(quote: string): RegExp {
 }
 
 function isSecret(scheme: string, userInfo: string, isWeb: boolean): boolean {
+  if (!serverSchemes.has(scheme) && isReference(userInfo.replace(leadingUser, ''))) return false;
   const colon = userInfo.indexOf(':');
   if (colon >= 0 && colon < userInfo.length - 1) return true;
   const name = userInfo.replace(/:$/, '');
@@ -96,6 +102,8 @@ function isSecret(scheme: string, userInfo: string, isWeb: boolean): boolean {
 
 /** The characters of a user name in a URL. */
 const userName = /^[\w.~%+-]*$/;
+/** The user before a password. It may have variables in it, or name its server, as on Azure. */
+const leadingUser = /^(?:[\w.~%+@-]|\$[({][\w.-]+[)}])*:/;
 
 /** Query parameters with a password; the second group is its value, without an escaped quote after it. */
 const secretQueryParameter =
@@ -157,7 +165,14 @@ function maskText(text: string): string {
     masked += text.slice(position, start) + shown + secretMask;
     position = end;
   }
-  return (masked + text.slice(position)).replace(secretQueryParameter, `$1${secretMask}`);
+  return maskQueries(masked + text.slice(position));
+}
+
+function maskQueries(text: string): string {
+  const hasServer = findUrls(text).some(({ scheme }) => serverSchemes.has(scheme));
+  return text.replace(secretQueryParameter, (whole, start: string, password: string) =>
+    !hasServer && isReference(password) ? whole : start + secretMask,
+  );
 }
 
 /** Whether a text contains a URL with a password or, for NATS, a token. */

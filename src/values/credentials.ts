@@ -9,7 +9,8 @@ import {
 } from '../base/suspected-passwords.ts';
 import { hasPassword, secretMask } from '../base/url-credentials.ts';
 import { describeOrigin, type Layers, originOf, userValues } from './layers.ts';
-import { definesSecretVariable, isSecretName, isSuspectedKey } from './mask.ts';
+import { definesSecretVariable, isSuspectedKey, recognised } from './mask.ts';
+import { textToJudge, withFieldsAsReferences } from './password-references.ts';
 import { printPath, upToList } from './path.ts';
 import { definesSecretData, isSecretData } from './secret-objects.ts';
 import { getNode, leaves, type Path, type Tree, type TreeNode } from './tree.ts';
@@ -58,14 +59,14 @@ function kindOfCredential(
   node: TreeNode,
 ): Credential['kind'] | undefined {
   if (node === '' || typeof node === 'object') return undefined;
-  const text = String(node);
+  const text = textToJudge(values, path, String(node));
   if (hasPassword(text)) return 'url';
   if (isSecretData(values, path)) return 'secret';
   if (path[0] === 'extraObjects' && definesSecretData(text)) return 'secret';
   if (path[0] === 'extraObjects' && definesSecretVariable(text)) return 'variable';
   if (typeof node !== 'string' || path.at(-1) !== 'value') return undefined;
   const name = getNode(values, [...path.slice(0, -1), 'name']);
-  return typeof name === 'string' && isSecretName(name) ? 'variable' : undefined;
+  return typeof name === 'string' && recognised.isVariable(name, text) ? 'variable' : undefined;
 }
 
 /**
@@ -77,7 +78,9 @@ function kindOfCredential(
 export function findPasswordsInArguments(argv: readonly string[]): readonly Problem[] {
   return argv.flatMap((argument, index) => {
     const isMasked = argument.includes(secretMask);
-    if (!isMasked && !hasPassword(argument)) return [];
+    // `findPasswordsInSets` later refuses a template that stands anywhere else in such an argument.
+    const text = argument.includes('podAnnotations') ? withFieldsAsReferences(argument) : argument;
+    if (!isMasked && !hasPassword(text)) return [];
     const flag = nameArgument(argv, index);
     return [isMasked ? maskedSecret(flag) : passwordInArgument(flag)];
   });

@@ -9,18 +9,12 @@ import {
   maskValue,
 } from '../base/suspected-passwords.ts';
 import { hasPassword, maskUrl, secretMask } from '../base/url-credentials.ts';
+import { isReference, referencePattern } from '../base/variable-references.ts';
+import { textToJudge } from './password-references.ts';
 import { parsePath } from './path.ts';
+import { isSecretName } from './secret-name.ts';
 import { dataAssignment, definesSecretData } from './secret-objects.ts';
-import { getNode, isList, isTree, type TreeNode } from './tree.ts';
-
-/** Names of variables and values that suggest a secret. */
-const secretName =
-  /(?:password|passwd|passphrase|token|api[_-]?key|access[_-]?key|private[_-]?key|secret[_-]?access[_-]?key|credentials?)$|(?:^|_)SECRET(?:$|_)/i;
-
-/** Whether a key or an environment variable has a name that suggests a secret. */
-export function isSecretName(name: string): boolean {
-  return secretName.test(name) && !/^existing/i.test(name);
-}
+import { getNode, isList, isTree, type Path, type TreeNode } from './tree.ts';
 
 /** Decides what counts as a password. SECURITY.md describes the two kinds. */
 export interface PasswordTest {
@@ -30,18 +24,22 @@ export interface PasswordTest {
   readonly maskText: (text: string) => string;
 }
 
+const isNamedPassword = (name: string, value: TreeNode): boolean =>
+  isSecretName(name) && !isReference(value);
+
 /** The test for refusals, and for output that scripts use again. A wider one would break them. */
 export const recognised: PasswordTest = {
-  isVariable: isSecretName,
-  isKey: isSecretName,
+  isVariable: isNamedPassword,
+  isKey: isNamedPassword,
   maskText: maskUrl,
 };
 
 /** The test for everything that is only shown. */
 export const recognisedOrSuspected: PasswordTest = {
   isVariable: (name, value) =>
-    isSecretName(name) || (typeof value !== 'object' && isSuspectedVariable(name, String(value))),
-  isKey: (key, text) => isSecretName(key) || isSuspectedKey(key, text),
+    isNamedPassword(name, value) ||
+    (typeof value !== 'object' && isSuspectedVariable(name, String(value))),
+  isKey: (key, text) => isNamedPassword(key, text) || isSuspectedKey(key, text),
   isArgument: isSuspectedArgument,
   maskText: maskValue,
 };
@@ -50,16 +48,25 @@ export const recognisedOrSuspected: PasswordTest = {
 export const isSuspectedKey = (key: string, text: string): boolean =>
   isInCapitals(key) && isSuspectedVariable(key, text);
 
+const unquote = (value: string): string => value.replace(/^"(.*)"$/, '$1');
+
 const suggestsPassword = (name: string, value: string): boolean =>
-  isSecretName(name) || (isSuspectedName(name) && !isPath(value.replace(/^"(.*)"$/, '$1')));
+  isSecretName(name) || (isSuspectedName(name) && !isPath(unquote(value)));
 
 /** What may name a variable, a flag or an object's kind: the merged values, and `--set` expressions. */
 export type Known = readonly (object | string)[];
 
+/** Without quotes, a value of YAML goes on until the next item, key or comment. */
+const endOfValue = String.raw`[ }\]]*(?:$|,\s*\{| #|\r?\n\s*(?:$|- |---|#|[\w-]+:\s))`;
+const harmlessValue = `""|''|"${referencePattern}"|'${referencePattern}'(?!')|${referencePattern}${endOfValue}`;
+const filledVariable = new RegExp(
+  String.raw`\bname"?: *["']?([\w-]+)["',\s]+value"?:(?! *(?:${harmlessValue}))`,
+  'g',
+);
+
 /** Whether an object that is given as text sets a variable with a name such as API_TOKEN. */
 export function definesSecretVariable(text: string): boolean {
-  const variables = text.matchAll(/\bname"?: *["']?([\w-]+)["',\s]+value"?:(?! *(?:""|''))/g);
-  return [...variables].some(([, name = '']) => isSecretName(name));
+  return [...text.matchAll(filledVariable)].some(([, name = '']) => isSecretName(name));
 }
 
 /**
@@ -109,7 +116,7 @@ export function leadsToSecret(path: string, value: string, known: Known): boolea
   const [, list, index] = /^(.*(?:args|command))\[([1-9]\d*)\]$/i.exec(path) ?? [];
   const flag = list && (lookUp(`${list}[${Number(index) - 1}]`, known) ?? '--password');
   if (flag) return isSuspectedArgument(flag, value);
-  if (!path.endsWith('.value')) return false;
+  if (!path.endsWith('.value') || isReference(unquote(value))) return false;
   const name = lookUp(path.replace(/value$/, 'name'), known);
   if (name !== undefined) return suggestsPassword(name, value);
   return /(?:envs?|vars|headers)(?:\[\d+\]|\.\d+)\.value$/i.test(path);
@@ -142,8 +149,9 @@ function secretKeysOf(expression: string): (key: string, value?: string) => bool
   const variables = [...expression.matchAll(variable)];
   const hasSecret = variables.some(([, name = '', value = '']) => suggestsPassword(name, value));
   return (key, value = '') =>
-    (isInCapitals(key) ? suggestsPassword(key, value) : isSecretName(key)) ||
-    (hasSecret && key === 'value');
+    !isReference(unquote(value)) &&
+    ((isInCapitals(key) ? suggestsPassword(key, value) : isSecretName(key)) ||
+      (hasSecret && key === 'value'));
 }
 
 const serverScheme = new RegExp(
@@ -189,29 +197,44 @@ function plainLength(expression: string): number {
  *
  * @param key the value's own key, if known
  */
-export function maskNode(node: TreeNode, key?: string, test = recognisedOrSuspected): TreeNode {
-  if (typeof node === 'string') {
-    return key !== undefined && node !== '' && test.isKey(key, node)
-      ? secretMask
-      : test.maskText(node);
-  }
-  // A number is only a suspicion, because `recognised` must not get wider.
-  if (typeof node === 'number' && test !== recognised && test.isKey(key ?? '', String(node)))
-    return secretMask;
-  if (isList(node))
-    return node.map((item, index) =>
-      test.isArgument?.(node[index - 1], item) ? secretMask : maskNode(item, undefined, test),
+export function maskNode(whole: TreeNode, key?: string, test = recognisedOrSuspected): TreeNode {
+  const tree = key === undefined && isTree(whole) ? whole : { [key ?? '']: whole };
+  const judged = (node: TreeNode, path: Path): TreeNode =>
+    typeof node === 'string' ? textToJudge(tree, path, node) : node;
+
+  function mask(node: TreeNode, path: Path): TreeNode {
+    const ownKey = String(path.at(-1));
+    if (typeof node === 'string')
+      return maskString(ownKey, node, textToJudge(tree, path, node), test);
+    // A number is only a suspicion, because `recognised` must not get wider.
+    if (typeof node === 'number' && test !== recognised && test.isKey(ownKey, String(node)))
+      return secretMask;
+    if (isList(node))
+      return node.map((item, index) =>
+        test.isArgument?.(node[index - 1], item) ? secretMask : mask(item, [...path, index]),
+      );
+    if (!isTree(node)) return node;
+
+    const isSecretVariable =
+      typeof node.name === 'string' &&
+      test.isVariable(node.name, judged(node.value ?? '', [...path, 'value']));
+    return Object.fromEntries(
+      Object.entries(node).map(([name, value]) => [
+        name,
+        isSecretVariable && name === 'value' && value !== ''
+          ? secretMask
+          : mask(value, [...path, name]),
+      ]),
     );
-  if (!isTree(node)) return node;
-  const variable = node.name;
-  const isSecretVariable =
-    typeof variable === 'string' && test.isVariable(variable, node.value ?? '');
-  return Object.fromEntries(
-    Object.entries(node).map(([name, value]) => [
-      name,
-      isSecretVariable && name === 'value' && value !== ''
-        ? secretMask
-        : maskNode(value, name, test),
-    ]),
-  );
+  }
+
+  return mask(whole, tree === whole ? [] : [key ?? '']);
+}
+
+function maskString(key: string, text: string, judged: string, test: PasswordTest): string {
+  if (text !== '' && test.isKey(key, judged)) return secretMask;
+  if (test.maskText(judged) === judged) return text;
+  const masked = test.maskText(text);
+  // `maskText` leaves a reference alone, even where it counts as a password.
+  return masked === text ? secretMask : masked;
 }

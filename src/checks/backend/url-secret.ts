@@ -9,7 +9,7 @@ import type { ReadApi } from '../../cluster/types.ts';
 import { toKnownService } from '../../facts/reads/known-services.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { chain, mapCalls } from '../../shell/command.ts';
-import { isSecretName } from '../../values/mask.ts';
+import { isSecretName } from '../../values/secret-name.ts';
 import { urlProblem } from '../../values/server-url.ts';
 
 const instanceLabel = 'app.kubernetes.io/instance';

@@ -1,6 +1,7 @@
 import { secretMask } from '../../base/url-credentials.ts';
 import type { FieldChange } from '../../release/preview.ts';
-import { isSecretName, maskNode, recognisedOrSuspected } from '../../values/mask.ts';
+import { maskNode, recognisedOrSuspected } from '../../values/mask.ts';
+import { isSecretName } from '../../values/secret-name.ts';
 import { areEqual, isList, isTree, type Tree, type TreeNode } from '../../values/tree.ts';
 
 /** Metadata that the server writes, which no plan should show. */

@@ -1,0 +1,45 @@
+// The tests for passwords let a reference pass, but see only its text. This file adds its place.
+
+import { referencePattern } from '../base/variable-references.ts';
+import { isSecretName } from './secret-name.ts';
+import { isSecretData } from './secret-objects.ts';
+import { getNode, leaves, type Path, type Tree } from './tree.ts';
+
+const references = new RegExp(referencePattern, 'g');
+/** No variable has this name. So it counts as a password, but still passes as a user or a host. */
+const noReference = '$(0)';
+
+/** Rewrites the text at a path for the tests for passwords. The result is not meant to be shown. */
+export function textToJudge(tree: Tree, path: Path, text: string): string {
+  if (isPodAnnotation(path)) return withFieldsAsReferences(text);
+  return text.replace(references, (reference) =>
+    isSecretData(tree, path) || isSpelledOut(tree, reference.slice(2, -1))
+      ? noReference
+      : reference,
+  );
+}
+
+/** In `extraObjects`, helm fills in a template from the values, which then hold the password. */
+const isPodAnnotation = (path: Path): boolean =>
+  path[0] !== 'extraObjects' &&
+  (path.at(-2) === 'podAnnotations' ||
+    path.slice(-4, -1).join('.') === 'template.metadata.annotations');
+
+/** Whether a variable has its value in plain text, under a name that does not give it away. */
+function isSpelledOut(tree: Tree, name: string): boolean {
+  if (isSecretName(name)) return false;
+  return [...leaves(tree)].some(
+    ({ path, node }) =>
+      node === name && path.at(-1) === 'name' && getNode(tree, path.with(-1, 'value')),
+  );
+}
+
+const action = (body: string): string => String.raw`\{\{-?\s*(?:${body})\s*-?\}\}`;
+const field = String.raw`(?:\$\w*)?(?:\.\w+)+`;
+const fieldRead = new RegExp(action(String.raw`${field}|index ${field} \\?"[\w.-]+\\?"`), 'g');
+/** The two actions around a template of Vault's agent. They print nothing. */
+const frame = new RegExp(`^${action('with secret "[\\w/.-]+"')}|${action('end')}$`, 'g');
+
+/** Turns each template that only reads a field, such as `{{ .Data.password }}`, into a reference. */
+export const withFieldsAsReferences = (text: string): string =>
+  text.trim().replace(frame, '').trim().replace(fieldRead, '$(FIELD)');

@@ -1,10 +1,19 @@
 import { cut, firstShown, truncate } from '../base/text.ts';
 import { maskValues } from './masked-manifest.ts';
 import { printPath } from './path.ts';
+import {
+  findSharedArguments,
+  hideArguments,
+  type SharedArguments,
+  unchangedMask,
+} from './shared-arguments.ts';
 import { areEqual, getChild, isList, isTree, type Path, type Tree, type TreeNode } from './tree.ts';
 
 /** One value that differs between two trees. */
-export type Difference =
+export type Difference = {
+  /** The arguments that both trees have, which no description may show. */
+  readonly shared?: SharedArguments;
+} & (
   | { readonly kind: 'added'; readonly path: Path; readonly after: TreeNode }
   | { readonly kind: 'removed'; readonly path: Path; readonly before: TreeNode }
   | {
@@ -12,20 +21,47 @@ export type Difference =
       readonly path: Path;
       readonly before: TreeNode;
       readonly after: TreeNode;
-    };
+    }
+);
 
 /**
  * The differences, value by value. Lists are compared as a whole, because helm replaces them as a
  * whole.
  */
-export function diffTrees(before: Tree, after: Tree, at: Path = []): Difference[] {
+export function diffTrees(before: Tree, after: Tree): Difference[] {
+  return withSharedArguments(diffAt(before, after, []), before, after);
+}
+
+/** An argument can move from one value to another, so each difference needs those of the whole trees. */
+export function withSharedArguments(
+  changes: Difference[],
+  before: Tree,
+  after: Tree,
+): Difference[] {
+  const shared = findSharedArguments(before, after);
+  return shared.size > 0 ? changes.map((change) => ({ ...change, shared })) : changes;
+}
+
+/** Whether a value goes, or an item of a list. An item with a name stays as long as that name does. */
+export function removesValue(change: Difference): boolean {
+  if (change.kind !== 'changed') return change.kind === 'removed';
+  const [before = [], after = []] = [change.before, change.after].map((node) =>
+    isList(node) ? node.map((item) => getChild(item, 'name') ?? item) : [],
+  );
+  return (
+    after.length < before.length ||
+    before.some((item) => !after.some((other) => areEqual(item, other)))
+  );
+}
+
+function diffAt(before: Tree, after: Tree, at: Path): Difference[] {
   const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])].sort();
   return keys.flatMap((key): Difference[] => {
     const path = [...at, key];
     const oldNode = getChild(before, key);
     const newNode = getChild(after, key);
     if (oldNode === newNode) return [];
-    if (isTree(oldNode) && isTree(newNode)) return diffTrees(oldNode, newNode, path);
+    if (isTree(oldNode) && isTree(newNode)) return diffAt(oldNode, newNode, path);
     if (oldNode === undefined)
       return newNode === undefined ? [] : addedOrRemoved('added', path, newNode);
     if (newNode === undefined) return addedOrRemoved('removed', path, oldNode);
@@ -53,21 +89,22 @@ export function formatChange(change: Difference): string {
   const name = printPath(change.path);
   switch (change.kind) {
     case 'added':
-      return `+ ${name}: ${showNode(change.after, change.path)}`;
+      return `+ ${name}: ${showNode(change.after, change)}`;
     case 'removed':
-      return `- ${name}: ${showNode(change.before, change.path)}`;
+      return `- ${name}: ${showNode(change.before, change)}`;
     case 'changed':
-      return `~ ${name}: ${showNode(change.before, change.path)} -> ${showNode(change.after, change.path)}`;
+      return `~ ${name}: ${showNode(change.before, change)} -> ${showNode(change.after, change)}`;
   }
 }
 
-function maskAt(path: Path, node: TreeNode): TreeNode | undefined {
+/** Masks one side of a change. */
+function maskSide(node: TreeNode, { path, shared }: Difference): TreeNode {
   const key = String(path.at(-1) ?? '');
-  return maskValues({ [key]: node })[key];
+  return hideArguments(maskValues({ [key]: node })[key] ?? null, node, key, shared);
 }
 
-function showNode(node: TreeNode, path: Path): string {
-  return JSON.stringify(maskAt(path, node));
+function showNode(node: TreeNode, change: Difference): string {
+  return JSON.stringify(maskSide(node, change));
 }
 
 /** Longer values are cut: the review is no place to read a whole object. */
@@ -108,14 +145,15 @@ function describeParts(
   describe: (before: string, after: string) => string,
 ): string {
   const { path } = change;
-  const sideOf = (node: TreeNode) => ({ node, masked: maskAt(path, node) });
+  const sideOf = (node: TreeNode) => ({ node, masked: maskSide(node, change) });
   const parts = changedParts({
     path,
     before: change.kind === 'added' ? absent : sideOf(change.before),
     after: change.kind === 'removed' ? absent : sideOf(change.after),
   }).map((part) => {
-    const before = textOf(part.before);
-    const after = textOf(part.after);
+    const [before, after] = isReordered(part)
+      ? ['one order', 'another order']
+      : [textOf(part.before), textOf(part.after)];
     const start = firstShown(before, after, maxValueLength);
     return `${printPath(part.path)}: ${describe(shorten(before, start), shorten(after, start))}`;
   });
@@ -145,7 +183,8 @@ function childrenOf({ path, before, after }: Part): readonly Part[] {
     return Object.keys({ ...before.masked, ...after.masked }).map(partAt);
   if (!isList(before.masked) || !isList(after.masked)) return [];
   if (isShownWhole(before, after)) return [];
-  if (before.masked.length === after.masked.length) return [...after.masked.keys()].map(partAt);
+  const pairs = [...after.masked.keys()].map(partAt);
+  if (before.masked.length === after.masked.length && !pairs.some(isShifted)) return pairs;
 
   // Entries that only move up or down are no change.
   const onlyIn = ({ node }: Side, { node: otherList }: Side) =>
@@ -158,15 +197,21 @@ function childrenOf({ path, before, after }: Part): readonly Part[] {
   ];
 }
 
-/** A password after such a flag, as in `redis-cli -a` or `curl --user`, may go unrecognised. */
-const vagueFlag = /(^|\s)(-[a-z]|--user\b)/i;
+const hasHiddenItem = ({ masked }: Side): boolean =>
+  isList(masked) && masked.includes(unchangedMask);
 
-/** Whether two lists are short, and showing them reveals no unchanged entry that may be a password. */
+/** Whether a hidden item has come to this place of a list, or has left it. */
+const isShifted = ({ before, after }: Part): boolean =>
+  [before.masked, after.masked].includes(unchangedMask) && !areEqual(before.node, after.node);
+
+const isReordered = ({ before, after }: Part): boolean =>
+  hasHiddenItem(before) && areEqual(before.masked, after.masked);
+
+/** Whether two lists are short, and hide none of their items. */
 function isShownWhole(before: Side, after: Side): boolean {
   if (![before, after].every(({ masked }) => isList(masked) && isShortList(masked))) return false;
   // If only a password changes, the masked lists look alike, so the entry must be named.
-  if (areEqual(before.masked, after.masked)) return false;
-  return !(isList(before.node) && before.node.some((entry) => vagueFlag.test(String(entry))));
+  return !areEqual(before.masked, after.masked) && !hasHiddenItem(before);
 }
 
 const isShortList = (list: readonly TreeNode[]): boolean =>

@@ -4,6 +4,7 @@ import type { CheckInput, ManualChoice } from '../../facts/check-input.ts';
 import { type ManualChange, manualChanges } from '../../facts/reads/change.ts';
 import { maskNode, recognisedOrSuspected } from '../../values/mask.ts';
 import { isSecretName } from '../../values/secret-name.ts';
+import { findSharedArguments, hideArguments } from '../../values/shared-arguments.ts';
 import type { TreeNode } from '../../values/tree.ts';
 import { fail, pass, warn } from '../results.ts';
 import type { Check, CheckResult } from '../types.ts';
@@ -74,9 +75,11 @@ function checkManualChanges(
 /** Such as `Deployment/xerv: replicas is 5; the release has 3 (set with kubectl)`. */
 function describeManualChange({ object, path, by, release, live }: ManualChange): string {
   const name = path.replace(/^(?:spec\.template\.)?spec\.(?:containers\[xerv\]\.)?/, '');
-  const show = (value: unknown) => {
+  const key = path.split('.').at(-1);
+  const shared = findSharedArguments(release, live, key);
+  const show = (value: TreeNode | undefined) => {
     if (value === undefined) return 'not set';
-    const masked = maskField(path, value as TreeNode);
+    const masked = hideArguments(maskField(path, value), value, key, shared);
     return typeof masked === 'string' ? masked : JSON.stringify(masked);
   };
   const who = by.length > 0 ? ` (set by ${by.join(', ')})` : '';

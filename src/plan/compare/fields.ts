@@ -2,6 +2,11 @@ import { secretMask } from '../../base/url-credentials.ts';
 import type { FieldChange } from '../../release/preview.ts';
 import { maskNode, recognisedOrSuspected } from '../../values/mask.ts';
 import { isSecretName } from '../../values/secret-name.ts';
+import {
+  findSharedArguments,
+  hideArguments,
+  type SharedArguments,
+} from '../../values/shared-arguments.ts';
 import { areEqual, isList, isTree, type Tree, type TreeNode } from '../../values/tree.ts';
 
 /** Metadata that the server writes, which no plan should show. */
@@ -47,10 +52,30 @@ function without(tree: Tree, keys: ReadonlySet<string>): Tree {
  */
 export function compareObjects(before: Tree, after: Tree): FieldChange[] {
   const secret = after.kind === 'Secret';
-  return compareTrees(plannable(before), plannable(after), '', secret);
+  return compareTrees(plannable(before), plannable(after), '', {
+    secret,
+    shared: findSharedArguments(before, after),
+  });
 }
 
-function compareTrees(before: Tree, after: Tree, at: string, secret: boolean): FieldChange[] {
+/** What to hide of a field. */
+interface Masking {
+  /** Whether the whole field is secret. */
+  readonly secret: boolean;
+  readonly shared: SharedArguments;
+}
+
+function maskField(node: TreeNode, path: string, { secret, shared }: Masking): TreeNode {
+  const key = lastKey(path);
+  return secret ? secretMask : hideArguments(maskNode(node, key), node, key, shared);
+}
+
+function compareTrees(
+  before: Tree,
+  after: Tree,
+  at: string,
+  { secret, shared }: Masking,
+): FieldChange[] {
   const named = [before, after].some(
     ({ name, value = '' }) =>
       typeof name === 'string' && recognisedOrSuspected.isVariable(name, value),
@@ -61,7 +86,7 @@ function compareTrees(before: Tree, after: Tree, at: string, secret: boolean): F
       (secret && (at !== '' || key === 'data' || key === 'stringData') && !isPublic(at, key)) ||
       (named && key === 'value') ||
       isSecretText(key, before[key], after[key]);
-    return compareNodes(before[key], after[key], join(at, key), hidden);
+    return compareNodes(before[key], after[key], join(at, key), { secret: hidden, shared });
   });
 }
 
@@ -78,18 +103,18 @@ function compareNodes(
   before: TreeNode | undefined,
   after: TreeNode | undefined,
   path: string,
-  secret: boolean,
+  masking: Masking,
 ): FieldChange[] {
   if (before === undefined && after === undefined) return [];
   if (before !== undefined && after !== undefined && areEqual(before, after)) return [];
-  if (isTree(before) && isTree(after)) return compareTrees(before, after, path, secret);
+  if (isTree(before) && isTree(after)) return compareTrees(before, after, path, masking);
   const identity = isList(before) && isList(after) ? identityOf([...before, ...after]) : undefined;
   if (identity && isList(before) && isList(after)) {
-    const changes = compareLists(before, after, identity, path, secret);
+    const changes = compareLists(before, after, identity, path, masking);
     if (changes.length > 0) return changes;
     return [{ kind: 'changed', path, before: 'one order', after: 'another order' }];
   }
-  const show = (node: TreeNode) => (secret ? secretMask : maskNode(node, lastKey(path)));
+  const show = (node: TreeNode) => maskField(node, path, masking);
   if (before === undefined) return [{ kind: 'added', path, after: show(after as TreeNode) }];
   if (after === undefined) return [{ kind: 'removed', path, before: show(before) }];
   return [{ kind: 'changed', path, before: show(before), after: show(after) }];
@@ -118,16 +143,23 @@ function compareLists(
   after: readonly TreeNode[],
   identity: (item: TreeNode) => string,
   path: string,
-  secret: boolean,
+  masking: Masking,
 ): FieldChange[] {
   const [oldItems, newItems] = [before, after].map(
     (list) => new Map(list.map((item) => [identity(item), item])),
   );
   // Duplicate names cannot be matched, so the lists count as one changed field.
   if (!oldItems || !newItems || oldItems.size < before.length || newItems.size < after.length)
-    return [{ kind: 'changed', path, before: maskNode(before), after: maskNode(after) }];
+    return [
+      {
+        kind: 'changed',
+        path,
+        before: maskField(before, path, masking),
+        after: maskField(after, path, masking),
+      },
+    ];
   return [...new Set([...oldItems.keys(), ...newItems.keys()])].flatMap((name) =>
-    compareNodes(oldItems.get(name), newItems.get(name), `${path}[${name}]`, secret),
+    compareNodes(oldItems.get(name), newItems.get(name), `${path}[${name}]`, masking),
   );
 }
 

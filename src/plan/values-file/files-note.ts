@@ -11,17 +11,18 @@ import {
 import type { CommandContext } from '../../command-context.ts';
 import { portablePath } from '../../files/stored-path.ts';
 import type { ForgottenFiles } from '../../release/preview.ts';
-import { type Difference, describeValue } from '../../values/diff.ts';
+import { type Difference, describeValue, removesValue } from '../../values/diff.ts';
 import { compareValues } from '../../values/file/drift.ts';
-import { isEmptyFile, type Layer, userValues } from '../../values/layers.ts';
+import { isEmptyFile, type Layer, type Layers, userValues } from '../../values/layers.ts';
 import { coalesce, mergeTrees } from '../../values/merge.ts';
 import { parsePath, printPath } from '../../values/path.ts';
 import { areEqual, getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import type { ValuesInput } from '../input/values-input.ts';
+import { findInherited } from '../values/inherited-values.ts';
 import { isStream } from './edit-files.ts';
 import { findGivenOwnFile } from './edits.ts';
-import { describeForgotten, findLacking, isSameFile, removesValue } from './forgotten-files.ts';
+import { describeForgotten, findLacking, isSameFile } from './forgotten-files.ts';
 import { describeLeftBehind, type NotedChange } from './left-behind.ts';
 import { describeMerge, type FileMerge } from './merged-files.ts';
 
@@ -44,6 +45,8 @@ export interface FilesReport {
 export interface FilesRequest {
   readonly input: Pick<ValuesInput, 'layers' | 'topmostFile'>;
   readonly startsFromLive: boolean;
+  /** The layers of the command line. The wizard's answers are not among them. */
+  readonly layers?: Layers | undefined;
   /** A saved plan no longer has its files, so the plan stores the note. */
   readonly saved?: { readonly filesNote?: FilesNote | undefined } | undefined;
 }
@@ -52,7 +55,7 @@ export interface FilesRequest {
 export async function compareUserFiles(
   context: CommandContext,
   draft: Draft,
-  { input, startsFromLive, saved }: FilesRequest,
+  { input, startsFromLive, saved, layers }: FilesRequest,
 ): Promise<FilesReport> {
   const writtenValues = (
     await findGivenOwnFile(context, draft.session.target, input)
@@ -113,12 +116,14 @@ export async function compareUserFiles(
     filesNote,
     forgotten,
     merge,
-    explainsRemovals: !lacking && cameFromFiles(draft, changes.filter(removesValue)),
+    explainsRemovals:
+      !lacking && cameFromFiles(draft, changes.filter(removesValue), saved?.filesNote),
     undone: givesNotedFile ? describeUndone(given, undone) : [],
     leftBehind: await describeLeftBehind(context, draft, {
       files: filesNote.files,
       changes: byFlags,
       hasFiles: true,
+      typed: saved ? draft.values : userValues(layers ?? []),
     }),
   };
 }
@@ -126,11 +131,20 @@ export async function compareUserFiles(
 /**
  * Whether these values count as those of the last deploy's files, because nothing else has changed
  * them since. Files without any value may be an accident, so they explain nothing.
+ * @param planned the note of a saved plan, which lists what the plan changes without the files
  */
-function cameFromFiles({ live, layers }: Draft, removals: readonly Difference[]): boolean {
+function cameFromFiles(
+  { live, layers }: Draft,
+  removals: readonly Difference[],
+  planned: FilesNote | undefined,
+): boolean {
   const note = live?.filesNote;
   const hasValues = layers.some((layer) => layer.origin.kind === 'file' && !isEmptyFile(layer));
-  return note !== undefined && hasValues && !removals.some((change) => isNoted(note, change));
+  return (
+    note !== undefined &&
+    hasValues &&
+    !removals.some((change) => isNoted(note, change) || isNoted(planned, change))
+  );
 }
 
 /** Returns the report for a change by flags, the wizard or a rollback. */
@@ -156,7 +170,8 @@ function noteWithFiles(draft: Draft, given: readonly string[], startsFromLive: b
   const withPresets = valuesOf(draft, ['file', 'preset']);
   const isDecidedBy = (values: Tree, path: Path) =>
     isFrom(values, draft, path) && (!startsFromLive || hasNode(values, path));
-  const stillChanged = (oldNote?.changed ?? []).filter((name) => {
+  // If a release gets its first files, its older values have come about without them.
+  const stillChanged = (oldNote?.changed ?? findInherited(draft).map(printPath)).filter((name) => {
     const path = parsePath(name);
     return path && !isDecidedBy(withPresets, path);
   });

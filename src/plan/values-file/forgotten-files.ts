@@ -1,10 +1,10 @@
 import { counted, joinWithAnd } from '../../base/text.ts';
 import type { FilesNote } from '../../cluster/helm/storage/files-note.ts';
 import type { ForgottenFiles } from '../../release/preview.ts';
-import type { Difference } from '../../values/diff.ts';
+import { type Difference, removesValue } from '../../values/diff.ts';
+import { valueBefore } from '../../values/file/drift.ts';
 import { type Layers, originOf } from '../../values/layers.ts';
 import { printPath } from '../../values/path.ts';
-import { getChild, isList } from '../../values/tree.ts';
 import { listPaths } from './list-paths.ts';
 
 /** Some `-f` files: the paths, and the number of those that have none to note. */
@@ -48,7 +48,10 @@ export function describeForgotten(
 ): ForgottenFiles | undefined {
   const isByFlag = ({ path }: Difference) =>
     ['flag', 'set'].includes(originOf(layers, path)?.kind ?? '');
-  const removed = changes.filter((change) => removesValue(change) && !isByFlag(change));
+  // The removal of a null only brings a default back.
+  const removed = changes.filter(
+    (change) => removesValue(change) && valueBefore(change) !== null && !isByFlag(change),
+  );
   if (removed.length === 0) return undefined;
   const others = unnamed > 0 ? [`${counted(unnamed, 'file')} from a pipe or another folder`] : [];
   const advice =
@@ -58,16 +61,4 @@ export function describeForgotten(
     removed: removed.map(({ path }) => printPath(path)),
     message: `The last deploy used ${joinWithAnd([...files, ...others])}, but this one does not. It removes ${listPaths(removed)}. If you still need ${advice}.`,
   };
-}
-
-/** A list is one value, so the list of a weaker file removes the entries of a forgotten file. */
-export function removesValue(change: Difference): boolean {
-  if (change.kind === 'added') return false;
-  if (change.kind === 'removed') return change.before !== null;
-  const { before, after } = change;
-  if (!isList(before) || !isList(after)) return false;
-  const names = after.map((entry) => getChild(entry, 'name'));
-  return (
-    after.length < before.length || before.some((entry) => !names.includes(getChild(entry, 'name')))
-  );
 }

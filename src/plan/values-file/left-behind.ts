@@ -8,6 +8,7 @@ import { formatYaml, styleOf } from '../../values/file/format.ts';
 import { maskNode } from '../../values/mask.ts';
 import { printPath } from '../../values/path.ts';
 import { backendOfSecret, connectionPaths } from '../../values/secrets.ts';
+import { findSharedArguments } from '../../values/shared-arguments.ts';
 import { areEqual, getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import { readUserFiles, type UserFile } from './user-files.ts';
@@ -19,6 +20,8 @@ export interface NotedChange {
   readonly changes: readonly Difference[];
   /** Whether the command has `-f` files besides its flags. */
   readonly hasFiles: boolean;
+  /** The values of a command line with files. */
+  readonly typed?: Tree;
 }
 
 /** An edit that the user has to make in a file. */
@@ -32,25 +35,33 @@ interface Edit {
 export async function describeLeftBehind(
   context: CommandContext,
   draft: Draft,
-  { files: noted, changes, hasFiles }: NotedChange,
+  { files: noted, changes, hasFiles, typed }: NotedChange,
 ): Promise<string[]> {
   if (changes.length === 0) return [];
   const deployed = { ...draft, target: draft.session.target, isBundledChart: draft.chart.bundled };
-  const { files, sets, differs } = await readUserFiles(context, deployed, noted);
+  const { files, sets, differs, differsOnlyInImage } = await readUserFiles(
+    context,
+    deployed,
+    noted,
+  );
+  const isImageFlag = ({ path }: Difference) => hasNode(typed, path) && differsOnlyInImage(path);
+  if (changes.every(isImageFlag)) return [];
   if (files.length === 0)
     return [
       `The last deploy used ${joinWithAnd(noted)}. Make this change there, too, or a later install may undo it.`,
     ];
 
   const edits = changes
-    .filter(({ path }) => differs(path))
+    .filter((change) => differs(change.path) && !isImageFlag(change))
     .flatMap((change) => {
       const secret = secretAt(draft.values, change.path);
       const forUrl = secret === undefined ? undefined : editOfUrl(files, secret);
       if (forUrl) return [forUrl];
       // A user who gives a URL or a pipeline by flag, next to the files, will give that flag again.
       const isRepeated = hasFiles && draft.secrets.some(({ name }) => name === secret);
-      return isRepeated && !sets(change.path) ? [] : editsFor(files, change);
+      return isRepeated && !sets(change.path)
+        ? []
+        : editsFor(files, change, draft.live?.values as Tree | undefined);
     });
   return files.filter(({ isWritten }) => !isWritten).flatMap((file) => describeFile(file, edits));
 }
@@ -75,7 +86,11 @@ function editOfUrl(files: readonly UserFile[], secret: string): Edit | undefined
  * A value belongs in the strongest file that has it. A new password goes to the last file with
  * passwords, and any other new value goes to the last file without them.
  */
-function editsFor(files: readonly UserFile[], change: Difference): Edit[] {
+function editsFor(
+  files: readonly UserFile[],
+  change: Difference,
+  before: Tree | undefined,
+): Edit[] {
   const { path } = change;
   const holders = files.filter(({ values }) => hasNode(values, path));
   if (change.kind === 'removed')
@@ -86,7 +101,11 @@ function editsFor(files: readonly UserFile[], change: Difference): Edit[] {
     holders.at(-1) ??
     files.findLast(({ values }) => mayHoldPassword(values) === isSecret) ??
     files.at(-1);
-  const task = isSecret ? `Update ${printPath(path)}, which may hold a password.` : change;
+  const keepsArguments = [before, ...files.map(({ values }) => values)].some(
+    (values) => findSharedArguments(values, changed).size > 0,
+  );
+  const task =
+    isSecret || keepsArguments ? `Update ${printPath(path)}, which may hold a password.` : change;
   return file ? [{ file, task }] : [];
 }
 

@@ -1,7 +1,7 @@
 import { serverNames } from '../../base/backends.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
 import type { Target } from '../../release/target.ts';
-import type { Difference } from '../../values/diff.ts';
+import { type Difference, removesValue } from '../../values/diff.ts';
 import type { ValuesDocument } from '../../values/file/document.ts';
 import {
   compareValues,
@@ -107,7 +107,7 @@ export function rewrite(document: ValuesDocument, change: FileChange): Rewritten
   const removes =
     change.policy === 'update-with-copy' &&
     !isTopmostFile &&
-    changed.some((one) => isRemoval(one) && losesValue(one));
+    changed.some((one) => removesValue(one) && losesValue(one));
   return {
     text,
     values,
@@ -116,11 +116,6 @@ export function rewrite(document: ValuesDocument, change: FileChange): Rewritten
     keepsOld: removes || lost.length > 0 || losesComments(old, text),
   };
 }
-
-/** A list counts as one value, so the loss of its items shows as a change. */
-const isRemoval = (one: Difference): boolean =>
-  one.kind === 'changed' ? countItems(one.after) < countItems(one.before) : one.kind === 'removed';
-const countItems = (node: unknown): number => (Array.isArray(node) ? node.length : 0);
 
 /** The generated name of a pipeline's Secret is no loss: each install makes a new one. */
 function losesValue(difference: Difference): boolean {

@@ -3,7 +3,7 @@ import type { CommandContext } from '../../command-context.ts';
 import type { Target } from '../../release/target.ts';
 import { parseValuesFile } from '../../values/file/values-file.ts';
 import { coalesce, mergeTrees } from '../../values/merge.ts';
-import { areEqual, getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
+import { areEqual, getNode, hasNode, leaves, type Path, type Tree } from '../../values/tree.ts';
 import { choosePath } from './values-path.ts';
 import { readWritten } from './written-file.ts';
 
@@ -28,6 +28,8 @@ interface UserFiles {
   readonly sets: (path: Path) => boolean;
   /** Whether an install from the files would give this value another setting. */
   readonly differs: (path: Path) => boolean;
+  /** Whether nothing but an image differs in this value, which may be a list of containers. */
+  readonly differsOnlyInImage: (path: Path) => boolean;
 }
 
 /** Reads the noted files. This folder may lack some, such as a file with secrets that Git ignores. */
@@ -48,13 +50,19 @@ export async function readUserFiles(
 
   const ofFiles = coalesce(chartDefaults, files.map((file) => file.values).reduce(mergeTrees, {}));
   const effective = coalesce(chartDefaults, values);
+  const differs = (path: Path) =>
+    !areEqual(getNode(ofFiles, path) ?? null, getNode(effective, path) ?? null);
   return {
     files,
     sets: (path) => files.some((file) => hasNode(file.values, path)),
-    differs: (path) => !areEqual(getNode(ofFiles, path) ?? null, getNode(effective, path) ?? null),
+    differs,
+    differsOnlyInImage: (path) =>
+      [ofFiles, effective]
+        .flatMap((tree) => [...leaves(getNode(tree, path) ?? null, path)])
+        .every((leaf) => choosesImage(leaf.path) || !differs(leaf.path)),
   };
 }
 
-/** Whether a value chooses XERV's image. A CI job usually gives that by flag, beside the files. */
-export const choosesImage = ([first, second]: Path): boolean =>
-  first === 'image' && ['repository', 'tag', 'digest'].includes(String(second));
+/** Whether a value chooses an image. A CI job usually gives that by flag, beside the files. */
+export const choosesImage = (path: Path): boolean =>
+  /(?:^|\.)image(?:Registry|\.repository|\.tag|\.digest)?$/.test(path.join('.'));

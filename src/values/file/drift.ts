@@ -1,7 +1,7 @@
 // A value can differ between a values file and its release for two reasons: the user edited the
 // file, or the release changed. The checksums in the file's header tell the two apart.
 import { createHash } from 'node:crypto';
-import type { Difference } from '../diff.ts';
+import { type Difference, withSharedArguments } from '../diff.ts';
 import { mergeTrees } from '../merge.ts';
 import { printPath } from '../path.ts';
 import {
@@ -135,13 +135,14 @@ export function compareValues(before: Tree, after: Tree): Difference[] {
   const oldLeaves = flatten(before);
   const newLeaves = flatten(after);
   const allLeaves = new Map([...newLeaves, ...oldLeaves]);
-  return [...allLeaves].flatMap(([name, { path, node }]): Difference[] => {
+  const changes = [...allLeaves].flatMap(([name, { path, node }]): Difference[] => {
     const newNode = newLeaves.get(name)?.node;
     if (newNode === undefined) return [{ kind: 'removed', path, before: node }];
     if (!oldLeaves.has(name)) return [{ kind: 'added', path, after: node }];
     if (areEqual(node, newNode)) return [];
     return [{ kind: 'changed', path, before: node, after: newNode }];
   });
+  return withSharedArguments(changes, before, after);
 }
 
 export function valueBefore(difference: Difference): OptionalNode {

@@ -213,6 +213,57 @@ describe('an install from other files', () => {
     expect(lab.read('.1')).toContain(label);
   });
 
+  const variable = (name: string) => `extraEnv: [{name: ${name}, value: a}]\n`;
+  const toleration = (key: string) => `tolerations: [{key: ${key}, operator: Exists}]\n`;
+  const install = 'install -f team.yaml --yes';
+  const merge = 'upgrade -f team.yaml --yes';
+  const reset = [
+    'plan --reset-values --log-level info --out plan.json',
+    'install --plan plan.json --yes',
+  ];
+
+  test.each([
+    { way: 'an install after a merge', mine: variable, team: label, lines: [merge, install] },
+    { way: 'a saved reset after a merge', mine: variable, team: label, lines: [merge, ...reset] },
+    {
+      way: 'a saved reset after an install',
+      mine: variable,
+      team: level + label + variable('MINE'),
+      lines: [install, ...reset],
+    },
+    {
+      way: 'an item of another name',
+      mine: variable,
+      team: level + variable('TEAM'),
+      lines: [install],
+    },
+    {
+      way: 'another item without a name',
+      mine: toleration,
+      team: level + toleration('TEAM'),
+      lines: [install],
+    },
+    { way: 'a null', mine: variable, team: `${level}extraEnv: null`, lines: [install] },
+  ])('keeps a copy of a list item that $way removes', async ({ mine, team, lines }) => {
+    const { run, read, directory } = await withEdit(mine('MINE'), 'install');
+    await run(`install -f ${file} --yes`);
+    writeFileSync(join(directory, 'team.yaml'), team);
+    for (const line of lines) expect(await run(line)).toMatchObject({ code: 0 });
+    expect(read()).not.toContain('MINE');
+    expect(read('.1')).toContain('MINE');
+  });
+
+  test('makes no copy if the team swaps its own list items, also through a saved plan', async () => {
+    const lab = await withEdit('', 'install');
+    for (const name of ['A', 'B'])
+      await deploy(lab, { 'team.yaml': variable(name) + toleration(name) });
+    writeFileSync(join(lab.directory, 'team.yaml'), toleration('LAST'));
+    await lab.run('plan -f team.yaml --out plan.json');
+    await lab.run('install --plan plan.json --yes');
+    expect(lab.read()).toContain('LAST');
+    expect(lab.copies()).toEqual([]);
+  });
+
   test.each([
     { cause: 'a deleted line', next: { 'a.yaml': level, 'b.yaml': level }, count: 0 },
     { cause: 'a forgotten file', next: { 'a.yaml': level }, count: 1 },

@@ -37,6 +37,8 @@ interface Command {
   readonly flags?: Tree;
   readonly folder?: string;
   readonly stdin?: Tree;
+  /** Whether the flags are answers in the wizard. */
+  readonly isAnswered?: boolean;
 }
 
 function newFolder(files: Readonly<Record<string, Tree>>): string {
@@ -91,7 +93,11 @@ function openSite(files: Readonly<Record<string, Tree>> = team) {
     const path = paths.at(-1) ?? '-';
     const { document } = await readWritten(context, resolve(folder, path));
     const input = { layers: given, topmostFile: document && { path, document } };
-    report = await compareUserFiles(context, draft, { input, startsFromLive });
+    report = await compareUserFiles(context, draft, {
+      input,
+      startsFromLive,
+      layers: command.isAnswered ? [] : given,
+    });
     live = { values, filesNote: report.filesNote };
     return [...report.undone, ...report.leftBehind].join('\n');
   };
@@ -225,13 +231,24 @@ describe('a command with the user’s files', () => {
     }
   });
 
-  it('names the values of its own flags once, and lists them when a flag is missing', async () => {
+  it('names the values of its own flags once, except the image, and lists them when a flag is missing', async () => {
     const site = openSite();
-    const command = { files: both, flags: tag('0.1.1') };
-    expect(await site.install(command)).toMatch(/^prod\.yaml .*\n +image:\n +tag: 0\.1\.1$/);
+    const command = { files: both, flags: { ...tag('0.1.1'), replicaCount: 5 } };
+    expect(await site.install(command)).toMatch(/^base\.yaml .*\n +replicaCount: 5$/);
     expect(await site.install(command)).toBe('');
-    expect(await site.install({ files: both, flags: tag('0.1.2') })).not.toContain('newer');
+    expect(await site.install({ files: both, flags: { ...command.flags, ...tag('0.1.2') } })).toBe(
+      '',
+    );
     expect(await site.install({ files: both })).toContain('image.tag: 0.1.0 (was 0.1.2)');
+  });
+
+  it('is silent about a flag for a sidecar’s image, but not about an answer in the wizard', async () => {
+    const sidecar = (image: string) => ({ extraContainers: [{ name: 'proxy', image }] });
+    const site = await installed({ 'a.yaml': sidecar('proxy:1') });
+    expect(await site.install({ files: ['a.yaml'], flags: sidecar('proxy:2') })).toBe('');
+    expect(
+      await site.install({ files: ['a.yaml'], flags: tag('0.1.1'), isAnswered: true }),
+    ).toContain('tag: 0.1.1');
   });
 
   it('takes the preset of a first install for a part of the command', async () => {

@@ -1,0 +1,65 @@
+// A password among a container's arguments may have any form, so no mask can find it. A description
+// of a change therefore hides every item of `args` or `command` that both sides have.
+
+import { getChild, isList, isTree, type Path, type TreeNode } from './tree.ts';
+
+export const unchangedMask = '[unchanged]';
+const templateMask = '[template]';
+
+export type SharedArguments = ReadonlySet<string>;
+type Key = Path[number] | undefined;
+
+/**
+ * Finds the items that both sides have, wherever they stand.
+ * @param key the key of the two nodes, unless they are whole trees
+ */
+export function findSharedArguments(
+  before: TreeNode | undefined,
+  after: TreeNode | undefined,
+  key?: Key,
+): SharedArguments {
+  const earlier = new Set(argumentsIn(before, key));
+  return new Set(argumentsIn(after, key).filter((item) => earlier.has(item)));
+}
+
+function argumentsIn(node: TreeNode | undefined, key: Key): string[] {
+  if (isList(node))
+    return node.flatMap((item) => asArgument(item, key) ?? argumentsIn(item, undefined));
+  return isTree(node)
+    ? Object.entries(node).flatMap(([name, child]) => argumentsIn(child, name))
+    : [];
+}
+
+/** A template does not show where its arguments end, so all templates with arguments count as one item. */
+function asArgument(item: TreeNode | undefined, listKey: Key): string | undefined {
+  if (item === undefined || typeof item === 'object') return undefined;
+  if (listKey === 'args' || listKey === 'command') return String(item);
+  const isTemplate = listKey === 'extraObjects' && /\b(?:args|command)["']?:/.test(String(item));
+  return isTemplate ? templateMask : undefined;
+}
+
+/**
+ * Hides the shared items of a node.
+ * @param masked the node with its passwords masked. That comes first, because it needs the flags.
+ */
+export function hideArguments(
+  masked: TreeNode,
+  node: TreeNode | undefined,
+  key: Key,
+  shared: SharedArguments | undefined,
+): TreeNode {
+  if (!shared?.size) return masked;
+  const hide = (child: TreeNode, step: Path[number]) =>
+    hideArguments(child, getChild(node, step), step, shared);
+  if (isTree(masked))
+    return Object.fromEntries(
+      Object.entries(masked).map(([name, child]) => [name, hide(child, name)]),
+    );
+  if (!isList(masked)) return masked;
+
+  return masked.map((child, index) => {
+    const item = asArgument(getChild(node, index), key);
+    if (item === undefined || !shared.has(item)) return hide(child, index);
+    return item === templateMask ? templateMask : unchangedMask;
+  });
+}

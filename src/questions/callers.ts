@@ -2,7 +2,7 @@ import * as z from 'zod/mini';
 import { admitsEveryone } from '../values/address-ranges.ts';
 import { defaultApiKeyKey } from '../values/api-key.ts';
 import { textQuestion, yesNoQuestion } from './kinds.ts';
-import { isExposed } from './network.ts';
+import { describeUnexposed, isExposed } from './network.ts';
 import { plainOption, secretEntries, soundsLikeUrl } from './options.ts';
 import { parseSecretReference, rejectItem, splitList } from './parse.ts';
 import { accept, onlyFor, type Question } from './question.ts';
@@ -11,7 +11,8 @@ import { accept, onlyFor, type Question } from './question.ts';
 export const callerQuestions: readonly Question[] = [
   yesNoQuestion({
     id: 'require-api-key',
-    short: (_, values) => `${isExposed(values) ? '' : 'inside the cluster, '}API key required`,
+    short: (_, values) =>
+      `${isExposed(values) ? '' : `${describeUnexposed(values)}, `}API key required`,
     section: 'network',
     title: 'Who may call it?',
     help: 'refuse callers without the API key; generates one into a Secret',
@@ -55,12 +56,12 @@ export const callerQuestions: readonly Question[] = [
   textQuestion({
     id: 'known-addresses',
     short: (ranges) =>
-      admitsEveryone(splitList(ranges)) ? `from any address (${ranges})` : `only from ${ranges}`,
+      admitsEveryone(splitList(ranges)) ? `from any address (${ranges})` : `allow-list ${ranges}`,
     section: 'network',
     title: 'Which addresses may call it?',
     placeholder: 'CIDR[,...]',
     isList: true,
-    help: 'the only addresses that the load balancer lets in',
+    help: 'an allow-list for the load balancer; some clouds ignore it',
     ...onlyFor({
       name: 'a load balancer',
       holds: ({ service }) => service.type === 'LoadBalancer',

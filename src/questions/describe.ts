@@ -7,6 +7,7 @@ import type { Values } from '../values/schema/index.ts';
 import { addressOf, encodeCredentials } from '../values/server-url.ts';
 import { areEqual, getNode, leaves, type Path, type Tree } from '../values/tree.ts';
 import { questions } from './catalogue.ts';
+import { describeUnexposed } from './network.ts';
 import { type Question, type Section, sections, yesNo } from './question.ts';
 
 /** The choices of one section, in a few words. */
@@ -117,7 +118,7 @@ const rows: readonly Row[] = [
     isOptional: true,
   },
   { label: 'Observability', has: within('observability'), off: () => 'none', isOptional: true },
-  { label: 'Access', has: within('network'), off: () => 'inside the cluster' },
+  { label: 'Access', has: within('network'), off: describeUnexposed },
   { id: 'image', label: 'Image', has: within('image') },
   { label: 'Resources', has: within('resources') },
 ];

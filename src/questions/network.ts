@@ -211,7 +211,18 @@ export const networkQuestions: readonly Question[] = [
   }),
 ];
 
-/** Whether the API has an address outside the cluster. */
+/** Whether the API has no address outside the cluster. */
+export const isInternal = (values: Values): boolean =>
+  !isExposed(values) && values.service.externalIPs.length === 0;
+
+/** Says where the API answers if the question `expose` gives it no address. */
+export const describeUnexposed = ({ service: { externalIPs } }: Values): string =>
+  externalIPs.length > 0 ? `at ${externalIPs.join(', ')}` : 'inside the cluster';
+
+/**
+ * Whether a route or the Service's type exposes the API. The wizard then asks who may call it.
+ * `externalIPs` do not count, because piped answers expect no such question for them.
+ */
 export function isExposed(values: Values): boolean {
   const { enabled, provider, istio } = values.serviceMesh;
   const gateways = istio.virtualService.enabled ? istio.virtualService.gateways : [];

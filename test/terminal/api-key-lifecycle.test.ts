@@ -115,7 +115,7 @@ describeCluster('the API key', (cluster) => {
     timeout: 400_000,
   }, async () => {
     const { run, end, storedKey, kubectl, directory } = await open();
-    // With known addresses, no check objects to an API without a key.
+    // With known addresses, an API without a key needs no typed name.
     const service = { type: 'LoadBalancer', loadBalancerSourceRanges: ['10.0.0.0/8'] };
     await writeFile(join(directory, 'open.yaml'), JSON.stringify({ service }));
     await end(0, 'install -f open.yaml --yes');

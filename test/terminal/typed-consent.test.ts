@@ -17,7 +17,7 @@ describeCluster('install on a terminal', (cluster) => {
     const names = async () => (await kubectl('get', 'deployment,ingress', '-o', 'name')).stdout;
 
     const mistyped = runInTerminal(open, options);
-    await mistyped.until(/Anyone outside the cluster .* type the release's name \(xerv\)/);
+    await mistyped.until(/The API has no protection .* type the release's name \(xerv\)/);
     mistyped.write('yes\r');
     expect((await mistyped.exit).code).toBe(130);
     expect(mistyped.screen()).toContain('Nothing was changed');
@@ -32,7 +32,7 @@ describeCluster('install on a terminal', (cluster) => {
     const closed = ['--set', 'ingress.enabled=false', '--backend', 'raft', '--replicas', '3'];
     const moved = runInTerminal(['upgrade', ...closed], options);
     const asked = await moved.until(/The backend changes .* type the release's name \(xerv\)/);
-    expect(asked).not.toMatch(/^\? .*Anyone outside the cluster who reaches the API/m);
+    expect(asked).not.toMatch(/^\? .*The API has no protection/m);
     moved.write(ctrlC);
     expect((await moved.exit).code).toBe(130);
     expect(await names()).toContain('deployment.apps/xerv');

@@ -138,7 +138,7 @@ export const istioStrictChecks: readonly Check[] = [
         },
       ];
       if (closed.length > 0)
-        return fail(strictRefusals.Service, {
+        return (closed.every(({ onlyWarns }) => onlyWarns) ? warn : fail)(strictRefusals.Service, {
           evidence: [mode, ...closed.map(({ text }) => text)],
           remedies,
         });

@@ -1,11 +1,12 @@
 import { questionFlag } from '../../base/question-id.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
-import { workloadsOf } from '../../cluster/objects/manifest.ts';
+import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { pod } from '../../cluster/objects/objects.ts';
 import { releaseLabel, requiresApiKey } from '../../cluster/objects/xerv-workloads.ts';
 import { declaresProtection } from '../../facts/access/declared-protection.ts';
-import { findExposures } from '../../facts/access/exposures.ts';
+import { externalIpsOf, findExposures } from '../../facts/access/exposures.ts';
+import { rank } from '../../facts/access/guard.ts';
 import {
   describeUnlisted,
   findForeignRoutes,
@@ -18,6 +19,8 @@ import {
   hasApiKey,
   judgeProtection,
   needsClasses,
+  noProtection,
+  offerProbe,
   type Protection,
   runsXerv,
 } from '../../facts/access/protection.ts';
@@ -34,10 +37,10 @@ export const callerChecks: readonly Check[] = [
     id: 'XV-701',
     category: 'network',
     title: 'Access from outside is authenticated',
-    why: 'XERV itself asks for no password. Without the API key or other protection, anyone who reaches the API can start, read and delete everything. The check passes only if the objects show the protection. It warns of a protection that it cannot verify, such as a Traefik middleware. A route in the namespace that is not part of the release gets a warning, too, which needs no typed name.',
-    fix: 'Use --require-api-key, or --known-addresses for a load balancer. Or put your own login in front of XERV, or use --expose none.',
+    why: 'XERV itself asks for no password. Without the API key or other protection, anyone who reaches the API can start, read and delete everything. The check passes only if XERV’s own pods enforce the protection: the API key, or Istio’s policy. An annotation or a source range is unverified, because a controller or a cloud may ignore it. service.externalIPs and routes that are not part of the release get a warning, too, but need no typed name.',
+    fix: 'Use --require-api-key, or --expose none. If you rely on a login or an allow-list in front of XERV, test it with status --probe. Test an allow-list from an address outside it.',
     reads:
-      'Ingress, HTTPRoute, Istio gateways and the Service type; whether the pods ask for the API key; authentication annotations; the IngressClasses; address ranges; AuthorizationPolicy',
+      'Ingress, HTTPRoute, Istio gateways, and the Service’s type and externalIPs; whether the pods ask for the API key; authentication annotations; the IngressClasses; address ranges; AuthorizationPolicy',
     needsTypedName: {
       changing: ['Ingress', 'HTTPRoute', 'Service', 'VirtualService', 'AuthorizationPolicy'],
     },
@@ -86,10 +89,8 @@ async function readClasses(
 function newExposures({ objects, current }: CheckInput, classes?: IngressClasses): string[] {
   if (!current || workloadsOf(current.running).length === 0) return [];
   const before = judgeProtection(current.running, { classes });
-  const isNoWorse = ({ exposure, level }: Protection) =>
-    before.some(
-      (old) => old.exposure.text === exposure.text && ['open', level].includes(old.level),
-    );
+  const isNoWorse = (now: Protection) =>
+    before.some((old) => old.exposure.text === now.exposure.text && rank(old) <= rank(now));
   return judgeProtection(objects, { classes })
     .filter((one) => one.level !== 'known' && !isNoWorse(one))
     .map(({ exposure }) => exposure.text);
@@ -102,7 +103,8 @@ const requireKey: Remedy = {
 };
 
 /** The review shows only the first fix, so the message names the probe, too. */
-const probeOffer = 'Once XERV runs, “status --probe” tests the address.';
+const warnOfUnverified = (protections: readonly Protection[]): string =>
+  `${describeUnverified(protections)} ${offerProbe(protections)}`;
 
 async function judgeAccess(input: CheckInput, cluster: ClusterReader): Promise<CheckResult[]> {
   const { objects, current } = input;
@@ -116,7 +118,7 @@ async function judgeAccess(input: CheckInput, cluster: ClusterReader): Promise<C
   const warnings = protections
     .filter(({ isForeign, level }) => isForeign && level !== 'known')
     .map((route) =>
-      warn(route.level === 'open' ? describeOpenForeignRoute(route) : describeUnverified([route]), {
+      warn(route.level === 'open' ? describeOpenForeignRoute(route) : warnOfUnverified([route]), {
         evidence: [describeProtection(route)],
         remedies: [
           requireKey,
@@ -152,7 +154,9 @@ function judgeWithoutKey(
   { values, target }: CheckInput,
   protections: readonly Protection[],
 ): CheckResult {
-  const isDeclared = protections.every(({ exposure }) => declaresProtection(values, exposure));
+  const isDeclared = protections.every(
+    ({ exposure }) => exposure.onlyWarns || declaresProtection(values, exposure),
+  );
   const consent = isDeclared ? ({ [withoutTypedName]: true } as const) : {};
   const evidence = protections.map(describeProtection);
   const open = protections.filter(({ level }) => level === 'open');
@@ -164,8 +168,7 @@ function judgeWithoutKey(
 
   if (open.length === 0) {
     const remedies = [requireKey, probe];
-    if (unverified.length > 0)
-      return warn(`${describeUnverified(unverified)} ${probeOffer}`, { remedies, ...consent });
+    if (unverified.length > 0) return warn(warnOfUnverified(unverified), { remedies, ...consent });
     const restricted = 'Access from outside the cluster is authenticated or restricted';
     // Only a warning can ask for the typed name.
     return isDeclared
@@ -174,25 +177,32 @@ function judgeWithoutKey(
   }
 
   const ranges = values.service.loadBalancerSourceRanges;
-  const isBalanced =
-    open.some(({ exposure }) => exposure.kind === 'Service') &&
-    values.service.type === 'LoadBalancer';
+  const services = open.flatMap(({ exposure }) =>
+    exposure.kind === 'Service' ? [exposure.object] : [],
+  );
+  const isBalanced = services.length > 0 && values.service.type === 'LoadBalancer';
   const ofRanges = isBalanced
     ? admitsEveryone(ranges) && `The known addresses ${ranges.join(', ')} include everyone.`
     : ranges.length > 0 && 'Known addresses protect only a load balancer.';
-  const anyone = 'Anyone outside the cluster who reaches the API has full access.';
-  return warn([anyone, ofRanges, isDeclared && probeOffer].filter(Boolean).join(' '), {
+  const anyone = `The API has ${noProtection}. Anyone outside the cluster who reaches it has full access.`;
+  return warn([anyone, ofRanges, isDeclared && offerProbe(unverified)].filter(Boolean).join(' '), {
     evidence: [...open, ...unverified].map(describeProtection),
-    remedies: [
-      requireKey,
-      isBalanced
-        ? {
-            text: 'Or let in known addresses only.',
-            flags: `${questionFlag('known-addresses')} CIDR`,
-          }
-        : { text: 'Or put your own login in front of XERV, such as oauth2-proxy.' },
-      ...(isDeclared ? [probe] : []),
-    ],
+    remedies: [requireKey, fixWithoutKey(services, isBalanced), ...(isDeclared ? [probe] : [])],
     ...consent,
   });
+}
+
+/** Azure refuses a Service that has source ranges beside this annotation. */
+const azureRanges = 'service.beta.kubernetes.io/azure-allowed-ip-ranges';
+
+/** @param services those that are open */
+function fixWithoutKey(services: readonly ManifestObject[], isBalanced: boolean): Remedy {
+  if (services.some((service) => externalIpsOf(service).length > 0))
+    return { text: 'Or remove the Service’s externalIPs.' };
+  if (!isBalanced || services.some(({ metadata }) => azureRanges in metadata.annotations))
+    return { text: 'Or put your own login in front of XERV, such as oauth2-proxy.' };
+  return {
+    text: 'Or ask the load balancer to admit only known addresses. Some clouds ignore that.',
+    flags: `${questionFlag('known-addresses')} CIDR`,
+  };
 }

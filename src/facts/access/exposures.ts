@@ -13,6 +13,8 @@ export interface Exposure {
   /** As text, such as `Service xerv of type LoadBalancer`. */
   readonly text: string;
   readonly object: ManifestObject;
+  /** Set if only `externalIPs` expose a Service. Scripts rely on that to fail no check and need no typed name. */
+  readonly onlyWarns?: true;
 }
 
 /** Skips HTTPRoutes that split a canary's traffic: those stay inside the mesh. */
@@ -29,11 +31,23 @@ export function findExposures(objects: CheckInput['objects']): readonly Exposure
       const text = `VirtualService ${name} at ${gateways.join(', ')}`;
       return gateways.length > 0 ? [{ kind, name, text, object }] : [];
     }
-    const type = kind === 'Service' ? read('spec', 'type') : undefined;
-    return type === 'LoadBalancer' || type === 'NodePort'
-      ? [{ kind: 'Service', name, text: `Service ${name} of type ${type}`, object }]
-      : [];
+    return kind === 'Service' ? serviceExposure(object) : [];
   });
+}
+
+export const externalIpsOf = (object: unknown): string[] =>
+  listAt(object, 'spec', 'externalIPs').map(String);
+
+function serviceExposure(object: ManifestObject): Exposure[] {
+  const { name } = object.metadata;
+  const exposure = { kind: 'Service', name, object } as const;
+  const type = textAt(object, 'spec', 'type');
+  if (type === 'LoadBalancer' || type === 'NodePort')
+    return [{ ...exposure, text: `Service ${name} of type ${type}` }];
+  const addresses = externalIpsOf(object).join(', ');
+  return addresses
+    ? [{ ...exposure, text: `Service ${name} at ${addresses}`, onlyWarns: true }]
+    : [];
 }
 
 /** The ports at which the pods serve the API. */

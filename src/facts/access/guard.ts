@@ -1,6 +1,7 @@
 import * as z from 'zod/mini';
 import { admitsEveryone } from '../../values/address-ranges.ts';
 
+/** Only what XERV's own pods enforce is known. A controller or a cloud may ignore what an object asks for. */
 const levels = ['open', 'unverified', 'known'] as const;
 
 /** What one setting does to callers from outside, as far as the objects show it. */
@@ -8,6 +9,8 @@ export interface Guard {
   readonly level: (typeof levels)[number];
   /** What the objects show, and what they do not. It follows the exposure's name and a colon. */
   readonly text: string;
+  /** Set if an unverified guard clearly asks for a protection. A middleware, say, may do anything. */
+  readonly asksFor?: 'login' | 'allow-list' | undefined;
   /** The addresses that get in without a login. */
   readonly ranges?: readonly string[];
 }
@@ -16,7 +19,12 @@ export const known = (text: string): Guard => ({ level: 'known', text });
 export const unverified = (text: string): Guard => ({ level: 'unverified', text });
 export const open = (text: string): Guard => ({ level: 'open', text });
 
-const rank = ({ level }: Guard): number => levels.indexOf(level);
+/** Whether the objects do not even show that a protection is meant. */
+export const isUnclear = ({ level, asksFor }: Guard): boolean => level === 'unverified' && !asksFor;
+
+/** A stronger guard has a higher rank. */
+export const rank = (guard: Guard): number =>
+  levels.indexOf(guard.level) - (isUnclear(guard) ? 0.5 : 0);
 
 /** Picks the guard that decides if a caller must pass all of them. */
 export const strongest = (guards: readonly Guard[]): Guard | undefined =>
@@ -35,7 +43,7 @@ export function judgeAllowList(ranges: readonly string[]): Guard[] {
   const valid = ranges.filter((range) => z.safeParse(addressOrRange, range.trim()).success);
   if (admitsEveryone(valid)) return [open(`the addresses ${list} include everyone`)];
   return valid.length === ranges.length
-    ? [{ ...known(`only ${list}`), ranges }]
+    ? [{ ...unverified(`it asks to admit only ${list}`), asksFor: 'allow-list', ranges }]
     : [unverified(`the allow-list ${list} holds more than addresses, so its effect is unknown`)];
 }
 

@@ -18,8 +18,18 @@ const mayAdmitGateway = unverified(
 );
 const unclear = unverified('Istio’s policy refuses some requests, but does not name who may call');
 
+/** The containers of a pod that runs. Istio's proxy may be among either kind. */
+export interface RunningPod {
+  readonly containers: readonly { readonly name: string }[];
+  readonly initContainers?: readonly { readonly name: string }[];
+}
+
 /** Judges what the release's AuthorizationPolicies do to the callers of one exposure. */
-export function judgeIstio(exposure: Exposure, objects: readonly ManifestObject[]): Guard[] {
+export function judgeIstio(
+  exposure: Exposure,
+  objects: readonly ManifestObject[],
+  pods: readonly RunningPod[] = [],
+): Guard[] {
   const policies = objects.filter((object) => isPolicyFor(object, objects));
   const withAction = (action: string) =>
     policies.filter((policy) => (textAt(policy, 'spec', 'action') || 'ALLOW') === action);
@@ -33,7 +43,8 @@ export function judgeIstio(exposure: Exposure, objects: readonly ManifestObject[
     ...rulesOf('DENY').map((rule) => (deniesOnlyListed(rule) ? admitsAll : unclear)),
     ...rulesOf('CUSTOM').map(() => unclear),
   ];
-  return strongest(guards)?.level === 'known' && !isBehindIstio(objects)
+  const namesCallers = guards.some(({ level, asksFor }) => level === 'known' || asksFor);
+  return namesCallers && !isBehindIstio(objects, pods)
     ? [unverified('Istio’s policy names callers, but the pods do not show that Istio enforces it')]
     : guards;
 }
@@ -56,8 +67,17 @@ function isPolicyFor(policy: ManifestObject, objects: readonly ManifestObject[])
   );
 }
 
-/** Whether the pods ask for Istio's proxy, and send the API's port through it. */
-export function isBehindIstio(objects: readonly ManifestObject[]): boolean {
+const hasSidecar = ({ containers, initContainers = [] }: RunningPod): boolean =>
+  [...containers, ...initContainers].some(({ name }) => name === 'istio-proxy');
+
+/**
+ * Whether the pods ask for Istio's proxy, and send the API's port through it.
+ * @param pods those that run: without an injector, they ask for a sidecar in vain
+ */
+export function isBehindIstio(
+  objects: readonly ManifestObject[],
+  pods: readonly RunningPod[] = [],
+): boolean {
   const ports = apiPortsOf(objects);
   const hasApi = (list: string) => list.split(',').some((port) => ports.includes(port.trim()));
   return xervWorkloadsOf(objects).every(({ object: { spec } }) => {
@@ -67,6 +87,7 @@ export function isBehindIstio(objects: readonly ManifestObject[]): boolean {
     return (
       labels['istio.io/dataplane-mode'] === 'ambient' ||
       (labels['sidecar.istio.io/inject'] === 'true' &&
+        pods.filter((pod) => xervContainerOf(pod)).every(hasSidecar) &&
         annotations['sidecar.istio.io/interceptionMode'] !== 'NONE' &&
         (included === '*' || hasApi(included)) &&
         !hasApi(annotations['traffic.sidecar.istio.io/excludeInboundPorts'] ?? ''))
@@ -113,8 +134,8 @@ function judgeAllow(rules: readonly unknown[], exposure: Exposure): Guard {
   );
   const ranges = guards.flatMap((guard) => guard.ranges ?? []);
   if (admitsEveryone(ranges)) return admitsAll;
-  const { level, text } = weakest(guards) ?? named;
-  return { level, text };
+  const { level, text, asksFor } = weakest(guards) ?? named;
+  return { level, text, asksFor };
 }
 
 function hasConditions(rule: unknown): boolean {
@@ -136,7 +157,13 @@ function judgeSource(source: object, exposure: Exposure): Guard {
       const isForwarded = guard.level === 'known' && exposure.kind !== 'Service';
       return isForwarded ? { ...guard, ...mayAdmitGateway } : guard;
     },
-    remoteIpBlocks: judgeAddresses,
+    // Istio reads this address from X-Forwarded-For. Without an HTTP proxy in front, the caller writes it.
+    remoteIpBlocks: (ranges) => {
+      const guard = judgeAddresses(ranges, exposure);
+      if (guard.level !== 'known' || exposure.kind !== 'Service') return guard;
+      const text = `Istio’s policy asks to admit only ${ranges.join(', ')}, but callers may forge X-Forwarded-For`;
+      return { ...unverified(text), asksFor: 'allow-list', ranges };
+    },
   };
   const guards = Object.entries(judges)
     .filter(([field]) => valuesOf(source, field).length > 0)

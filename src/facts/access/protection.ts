@@ -4,11 +4,11 @@ import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import { requiresApiKey, xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
 import { admitsEveryone } from '../../values/address-ranges.ts';
 import { findClass, type IngressClasses, ingressClassOf } from '../reads/ingress-classes.ts';
-import { type Exposure, findExposures } from './exposures.ts';
+import { type Exposure, externalIpsOf, findExposures } from './exposures.ts';
 import { findForeignExposures } from './foreign-routes.ts';
 import { type Guard, judgeAllowList, open, splitRanges, strongest, unverified } from './guard.ts';
 import { judgeIngress } from './ingress-guards.ts';
-import { isBehindIstio, judgeIstio } from './istio-guards.ts';
+import { isBehindIstio, judgeIstio, type RunningPod } from './istio-guards.ts';
 
 /** What protects the API. It is read from the objects, because values can promise what no object does. */
 
@@ -42,7 +42,12 @@ export interface Surroundings {
   readonly classes?: IngressClasses | undefined;
   /** Without helm's record, the objects lack the release's AuthorizationPolicies. */
   readonly lacksRecord?: boolean;
+  /** The pods that run. They say nothing about objects that are only planned. */
+  readonly pods?: readonly RunningPod[];
 }
+
+/** A firewall or a cloud may protect the API in a way that we do not look for. */
+export const noProtection = 'no protection that this program recognises';
 
 /**
  * Says how each exposure is protected against callers, as long as the pods ask for no API key.
@@ -58,10 +63,14 @@ export function judgeProtection(
       ? [unverified('the pods use Istio, whose policies were not read')]
       : [];
   const protections = [...findExposures(objects), ...foreign].map((exposure): Protection => {
-    const own = judgeExposure(exposure, objects, surroundings);
-    const guard = strongest([...own, ...judgeIstio(exposure, objects), ...unread]);
+    const own = judgeExposure(exposure, surroundings);
+    const guard = strongest([
+      ...own,
+      ...judgeIstio(exposure, objects, surroundings.pods),
+      ...unread,
+    ]);
     return {
-      ...(guard ?? open('no authentication')),
+      ...(guard ?? open(noProtection)),
       exposure,
       isForeign: foreign.includes(exposure),
     };
@@ -83,15 +92,10 @@ export const needsClasses = (
     ({ kind }) => kind === 'Ingress',
   );
 
-function judgeExposure(
-  { kind, object }: Exposure,
-  objects: readonly ManifestObject[],
-  surroundings: Surroundings,
-): Guard[] {
+function judgeExposure({ kind, object }: Exposure, surroundings: Surroundings): Guard[] {
   if (kind === 'Service') return judgeService(object);
   if (kind !== 'Ingress') return judgeRoute(object);
-  const services = objects.filter((one) => one.kind === 'Service');
-  return judgeIngress(object, servingController(object, surroundings), services);
+  return judgeIngress(object, servingController(object, surroundings));
 }
 
 function servingController(
@@ -113,6 +117,9 @@ const rangesAnnotation = 'service.beta.kubernetes.io/load-balancer-source-ranges
 
 function judgeService(service: ManifestObject): Guard[] {
   if (textAt(service, 'spec', 'type') !== 'LoadBalancer') return [];
+  const external = externalIpsOf(service).join(', ');
+  if (external) return [open(`its externalIPs ${external} have ${noProtection}`)];
+
   const { annotations } = service.metadata;
   const firewall = Object.keys(annotations).find(
     (key) => firewallAnnotations.test(key) && annotations[key],
@@ -121,11 +128,7 @@ function judgeService(service: ManifestObject): Guard[] {
 
   const ranges = listAt(service, 'spec', 'loadBalancerSourceRanges').map(String);
   if (ranges.length > 0) return judgeAllowList(ranges);
-  return judgeAllowList(splitRanges(annotations[rangesAnnotation] ?? '')).map((guard) =>
-    guard.level === 'known'
-      ? unverified(`it has ${rangesAnnotation}, which only some load balancers obey`)
-      : guard,
-  );
+  return judgeAllowList(splitRanges(annotations[rangesAnnotation] ?? ''));
 }
 
 /** Some filters of an HTTPRoute may ask for a login. Only a request shows whether they do. */
@@ -142,6 +145,16 @@ export const describeProtection = ({ exposure, text }: Protection): string =>
 
 export const describeUnverified = (protections: readonly Protection[]): string =>
   `The API’s protection is unverified. ${protections.map(describeProtection).join('. ')}.`;
+
+/** An allow-list lets its own addresses in whether or not anything enforces it. */
+export function offerProbe(protections: readonly Protection[]): string {
+  const hasList = protections.some(
+    ({ level, asksFor }) => level === 'unverified' && asksFor === 'allow-list',
+  );
+  // The probe requests only the release's own addresses.
+  const tool = protections.some(({ isForeign }) => isForeign) ? 'a request' : '“status --probe”';
+  return `Test it with ${tool}${hasList ? ' from an address outside the allow-list' : ''}.`;
+}
 
 export const describeOpenForeignRoute = ({ exposure }: Protection): string =>
   `${exposure.text} is not part of the release, and leads from outside to the API, which asks for no key.`;

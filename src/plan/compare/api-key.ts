@@ -47,7 +47,9 @@ export function compareApiKey(
   ];
   if (!wanted)
     return {
-      opensApi: losesKey && findExposures(manifest.objects).length + leftRoutes.length > 0,
+      opensApi:
+        losesKey &&
+        [...findExposures(manifest.objects), ...leftRoutes].some(({ onlyWarns }) => !onlyWarns),
       notices: [...(losesKey ? [describeTurnOff(change)] : []), ...routeNotices],
     };
 

@@ -2,6 +2,7 @@ import { counted } from '../../base/text.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
+import { findExposures } from '../../facts/access/exposures.ts';
 import { findForeignRoutes, findLeftRoutes } from '../../facts/access/left-routes.ts';
 import { hasApiKey, judgeProtection, type Surroundings } from '../../facts/access/protection.ts';
 import { type Settings, withoutRemoved } from '../../questions/describe.ts';
@@ -62,7 +63,7 @@ export function settingsOf(
   };
 }
 
-/** An open API gets a warning instead, and a load balancer's addresses have their own setting. */
+/** An open API gets a warning instead. */
 function describeOtherProtection(
   objects: readonly ManifestObject[],
   surroundings: Surroundings,
@@ -70,11 +71,10 @@ function describeOtherProtection(
   const own = judgeProtection(objects, surroundings).filter(({ isForeign }) => !isForeign);
   if (own.some(({ level }) => level === 'open')) return undefined;
   if (own.some(({ level }) => level === 'unverified')) return 'protection unverified';
-  const others = own.filter(({ exposure, ranges }) => exposure.kind !== 'Service' || !ranges);
-  return [...new Set(others.map(({ text }) => text))].join(', or ') || undefined;
+  return [...new Set(own.map(({ text }) => text))].join(', or ') || undefined;
 }
 
-/** Returns the settings of a release with the routes that the values lack, so that no row calls an exposed API internal. */
+/** Returns the settings of a release with the routes that no answer stands for, so that no row calls an exposed API internal. */
 export async function settingsWithRoutes(
   { api, chart, current }: Pick<Draft, 'api' | 'chart' | 'current'>,
   side: Rendered,
@@ -87,6 +87,7 @@ export async function settingsWithRoutes(
   );
   const { values, texts } = settings;
   const routes = [
+    ...findExposures(side.objects),
     ...findLeftRoutes(current, side.objects),
     ...findForeignRoutes(current, side.objects),
   ];

@@ -116,6 +116,6 @@ function explainError(
   return {
     cause: 'connection',
     message: `This machine gets no connection to ${host}: ${code === 'EPROTO' ? 'TLS fails on that port' : oneLine(message)}.`,
-    next: 'Check that the load balancer listens on this port, and that no firewall or missing VPN is in the way. This test uses no HTTP proxy.',
+    next: 'Check that the load balancer listens on this port, and that no allow-list, firewall or missing VPN is in the way. This test uses no HTTP proxy.',
   };
 }

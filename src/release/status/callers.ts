@@ -2,12 +2,16 @@ import steps from '../../../charts/xerv/files/next-steps.json' with { type: 'jso
 import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { ReadApi } from '../../cluster/types.ts';
+import { isUnclear } from '../../facts/access/guard.ts';
 import {
   allRequireApiKey,
   describeOpenForeignRoute,
   describeUnverified,
   judgeProtection,
   needsClasses,
+  noProtection,
+  offerProbe,
+  type Protection,
   podTemplatesOf,
   type Surroundings,
   type XervPodSpec,
@@ -17,8 +21,10 @@ import type { ObjectState } from './object-states.ts';
 
 /** Who may call the API of a release. */
 export interface Callers {
-  /** In a few words; undefined if nothing is known to protect it. */
+  /** In a few words; undefined if the objects ask for no protection. */
   readonly protection?: string;
+  /** How to test a protection that is unverified, but needs no warning. */
+  readonly advice?: string;
   readonly warning?: string;
 }
 
@@ -48,11 +54,13 @@ export function callersOf(
   pods: readonly XervPodSpec[] = [],
   surroundings: Surroundings = {},
 ): Callers {
-  const protections = judgeProtection(objects, surroundings);
+  const protections = judgeProtection(objects, {
+    ...surroundings,
+    pods: pods.filter((pod) => pod !== undefined),
+  });
   const open = protections.filter(({ level }) => level === 'open');
   const unverified = protections.filter(({ level }) => level === 'unverified');
-  const limits = [...new Set(protections.map(({ text }) => text))].join(', or ');
-  const outside = limits && open.length + unverified.length === 0 ? `; from outside ${limits}` : '';
+  const outside = describeOutside(protections);
 
   const templates = podTemplatesOf(objects);
   if (allRequireApiKey([...templates, ...pods]))
@@ -61,14 +69,28 @@ export function callersOf(
   if (allRequireApiKey(templates))
     return { ...protection, warning: 'Old pods still answer without the API key.' };
 
-  if (open.some(({ isForeign }) => !isForeign)) return { warning: steps.open };
+  if (open.some(({ isForeign }) => !isForeign))
+    return { warning: `${steps.open} It has ${noProtection}.` };
   if (open.length > 0)
     return {
       warning: `${open.map(describeOpenForeignRoute).join(' ')} Require an API key, or add a login.`,
     };
-  return unverified.length > 0
-    ? { warning: `${describeUnverified(unverified)} Test the address, or require an API key.` }
-    : protection;
+  if (unverified.length === 0) return protection;
+
+  // No test of the user's could ever clear a warning about a correct login or allow-list.
+  const advice = offerProbe(unverified);
+  return unverified.some(isUnclear)
+    ? { warning: `${describeUnverified(unverified)} ${advice} Or require an API key.` }
+    : { ...protection, advice };
+}
+
+/** Returns an empty text unless every exposure has a protection, or clearly asks for one. */
+function describeOutside(protections: readonly Protection[]): string {
+  if (protections.some((one) => one.level === 'open' || isUnclear(one))) return '';
+  const limits = protections.map(({ level, exposure, text }) =>
+    level === 'known' ? text : `unverified (${exposure.kind}: ${text})`,
+  );
+  return limits.length > 0 ? `; from outside ${[...new Set(limits)].join(', or ')}` : '';
 }
 
 /** Says in a sentence who can call the API, for the end of a change. */
@@ -77,6 +99,6 @@ export function describeCallers(
   pods: readonly XervPodSpec[] = [],
   surroundings: Surroundings = {},
 ): string[] {
-  const { protection, warning } = callersOf(objects, pods, surroundings);
-  return [...(protection ? [`Callers ${protection}.`] : []), ...(warning ? [warning] : [])];
+  const { protection, advice, warning } = callersOf(objects, pods, surroundings);
+  return [protection && `Callers ${protection}.`, advice, warning].flatMap((text) => text ?? []);
 }

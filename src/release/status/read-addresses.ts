@@ -6,7 +6,12 @@ import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { event, type Metadata, node, secret, service } from '../../cluster/objects/objects.ts';
 import { listOf, objectMetadata, text } from '../../cluster/objects/parts.ts';
 import type { ReadApi } from '../../cluster/types.ts';
-import { type Exposure, findApi, findExposures } from '../../facts/access/exposures.ts';
+import {
+  type Exposure,
+  externalIpsOf,
+  findApi,
+  findExposures,
+} from '../../facts/access/exposures.ts';
 import { mountsOf } from '../../facts/access/mounts.ts';
 import {
   findClass,
@@ -15,7 +20,7 @@ import {
 } from '../../facts/reads/ingress-classes.ts';
 import { readNodeDistribution } from '../../facts/reads/server.ts';
 import { eventTime, quoteEvent } from '../rollout/causes/possible-cause.ts';
-import { type Address, exists, missing, pathOf, type Reader, unread } from './address.ts';
+import { type Address, bestOf, exists, missing, pathOf, type Reader, unread } from './address.ts';
 import { explainMissingCertificate } from './cert-manager.ts';
 import { requiresMtls, underStrictMtls } from './mesh-refusals.ts';
 import { readRoute, readVirtualService } from './read-routes.ts';
@@ -77,8 +82,23 @@ async function readService(reader: Reader, { name }: Exposure): Promise<Address>
   const { api, namespace, signal } = reader;
   const live = await api.get(`${paths.services(namespace)}/${name}`, service, signal);
   if (!live.ok) return unread(`Service ${name}`, live.failure);
-  const { metadata, spec, status } = live.value;
-  const port = spec.ports.find((one) => one.name === 'http');
+
+  const port = live.value.spec.ports.find((one) => one.name === 'http');
+  const ofType = await readAddressOfType(reader, live.value, port);
+  const external = externalIpsOf(live.value).map((host) => serviceAt(host, port?.port));
+  return external.length > 0 ? (bestOf([ofType, ...external]) ?? ofType) : ofType;
+}
+
+type Service = z.infer<typeof service>;
+
+/** Reads the address that a Service has as a load balancer or a node port. */
+async function readAddressOfType(
+  reader: Reader,
+  { metadata, spec, status }: Service,
+  port: Service['spec']['ports'][number] | undefined,
+): Promise<Address> {
+  const { api, signal } = reader;
+  const { name } = metadata;
   if (spec.type === 'LoadBalancer') {
     const [balancer] = status?.loadBalancer?.ingress ?? [];
     if (!balancer) {

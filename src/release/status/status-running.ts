@@ -30,6 +30,7 @@ export function describeRunning(
   target: Target,
   { objects, snapshot, rollout, addresses, callers, hasPipelines, possibleCauses }: Seen,
 ) {
+  const callersRow = [callers.protection, callers.advice].filter(Boolean).join('. ');
   return {
     callers: callers.protection,
     outside: outsideAccessOf(objects, addresses, snapshot),
@@ -47,7 +48,7 @@ export function describeRunning(
     next: podsOf(snapshot).some(isPodReady)
       ? [
           ...describeAddresses(objects, target, { addresses }),
-          ...(callers.protection ? [row('Callers', callers.protection)] : []),
+          ...(callersRow ? [row('Callers', callersRow)] : []),
           ...firstCommands(objects, target, { addresses, hasPipelines }),
         ]
       : [],

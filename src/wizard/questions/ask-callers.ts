@@ -1,5 +1,5 @@
 import { declaresIstioPolicy, declaresLogin } from '../../facts/access/declared-protection.ts';
-import { isExposed } from '../../questions/network.ts';
+import { isExposed, isInternal } from '../../questions/network.ts';
 import { splitList } from '../../questions/parse.ts';
 import { admitsEveryone } from '../../values/address-ranges.ts';
 import type { Values } from '../../values/schema/index.ts';
@@ -44,7 +44,7 @@ function detectedLogin(values: Values): string | undefined {
 }
 
 /**
- * Returns the address ranges that the load balancer admits, or an empty text if nothing restricts
+ * Returns the address ranges that the load balancer should admit, or an empty text if nothing restricts
  * the callers.
  */
 function rangesOf({ service: { type, loadBalancerSourceRanges: ranges } }: Values): string {
@@ -52,8 +52,9 @@ function rangesOf({ service: { type, loadBalancerSourceRanges: ranges } }: Value
 }
 
 export function callersLabel(values: Values): string {
-  if (!isExposed(values) && !values.auth.enabled) return `${labels.anyone} in the cluster`;
+  if (isInternal(values) && !values.auth.enabled) return `${labels.anyone} in the cluster`;
   const callers = callersIn(values);
+  if (callers === 'addresses') return `${labels.addresses} (not tested)`;
   return callers === 'login' ? 'My own login (not tested)' : labels[callers];
 }
 
@@ -125,11 +126,18 @@ function hintsFor(values: Values): readonly (readonly [Callers, string])[] {
   const login = detectedLogin(values);
   const source = existingSecret ? `from Secret ${existingSecret}` : 'generated for you';
   const key = ['key', ranges ? `${source}; known addresses stay` : source] as const;
-  if (!isExposed(values)) return [key, ['anyone', 'in the cluster, without a key']];
+  if (!isExposed(values))
+    return [
+      key,
+      [
+        'anyone',
+        `${isInternal(values) ? 'in the cluster' : 'also at the external IPs'}, without a key`,
+      ],
+    ];
   return [
     key,
     ...(values.service.type === 'LoadBalancer'
-      ? [['addresses', `${ranges || 'IP ranges that you name'}, without a key`] as const]
+      ? [['addresses', `no key; some clouds ignore ${ranges || 'the list'}`] as const]
       : []),
     ['login', login ? `${login}, not tested` : 'you set it up; none found yet'],
     ['anyone', login ? `who gets past ${login}` : 'no protection'],
@@ -139,7 +147,10 @@ function hintsFor(values: Values): readonly (readonly [Callers, string])[] {
 async function askAddresses(state: WizardState): Promise<WizardState | undefined> {
   const reply = await state.ui.type({
     title: addressQuestion.title,
-    lines: [{ text: 'IP addresses or ranges, separated by commas.' }],
+    lines: [
+      { text: 'IP addresses or ranges, separated by commas.' },
+      { text: 'Some clouds ignore them. Run “status --probe” from another address.' },
+    ],
     value: rangesOf(currentValues(state).values),
     isList: true,
     placeholder: addressQuestion.example ?? '',

@@ -1,8 +1,10 @@
 import type { QuestionId } from '../../base/question-id.ts';
 import { type Finding, standaloneText } from '../../checks/types.ts';
 import { answerOf, describeChoices } from '../../questions/describe.ts';
+import { describeUnexposed } from '../../questions/network.ts';
 import { type Question, type Section, sections } from '../../questions/question.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
+import type { Values } from '../../values/schema/index.ts';
 import { askName } from '../choose-release.ts';
 import { chooseCluster, connect } from '../connect.ts';
 import { act, fixOf } from '../fixes.ts';
@@ -23,13 +25,13 @@ import { arrive, type Stop, walk } from './walk.ts';
 const replicas = findQuestion('replicas');
 
 /** The hint of a section in which nothing is turned on. */
-const hintsIfOff: Readonly<Partial<Record<Section, string>>> = {
+const hintsIfOff = (values: Values): Readonly<Partial<Record<Section, string>>> => ({
   storage: 'none',
   mesh: 'none',
   scaling: 'none',
   observability: 'none',
-  network: 'inside the cluster',
-};
+  network: describeUnexposed(values),
+});
 
 /**
  * Lets the user change any one setting, or apply the fix of a warning.
@@ -56,7 +58,7 @@ export async function changeSetting(
         section === 'backend'
           ? answerOf(findQuestion('backend'), values)
           : (summaries.find((summary) => summary.section === section)?.text ??
-            hintsIfOff[section] ??
+            hintsIfOff(values)[section] ??
             'default'),
     }));
   const replicasRow = replicasEntry(state, differing);

@@ -1,6 +1,7 @@
 import { serverNames, serverOf } from '../../base/backends.ts';
 import type { QuestionId } from '../../base/question-id.ts';
 import { answerOf } from '../../questions/describe.ts';
+import { describeUnexposed } from '../../questions/network.ts';
 import { words } from '../../questions/options.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import type { Values } from '../../values/schema/index.ts';
@@ -80,7 +81,7 @@ export const topics: readonly Topic[] = [
     ids: withFollowUps('expose'),
     answer: ({ values }) =>
       words(
-        isNone('expose', values) ? 'inside the cluster' : answerTo('expose', values),
+        isNone('expose', values) ? describeUnexposed(values) : answerTo('expose', values),
         values.auth.enabled && 'API key required',
       ),
   },

@@ -8,12 +8,13 @@ import type { IngressClasses } from '../../../src/facts/reads/ingress-classes.ts
 import { needsTypedName } from '../../../src/plan/typed-name.ts';
 import { callersOf, describeCallers, liveObjectsOf } from '../../../src/release/status/callers.ts';
 import type { Tree } from '../../../src/values/tree.ts';
+import { callersLabel } from '../../../src/wizard/questions/ask-callers.ts';
 import { balancerFor, deploymentOf } from '../../support/api-key.ts';
 import { checkInput, clusterOf } from '../../support/check-input.ts';
 import { openLab } from '../../support/memory/lab.ts';
 import { object } from '../../support/network-situations.ts';
 
-// We call the API protected only if the objects show it, and every screen says the same.
+// We call the API protected only if XERV's own pods enforce that, and every screen says the same.
 
 interface Row {
   readonly what: string;
@@ -66,10 +67,7 @@ const login = { 'auth-url': 'https://login.example' };
 const loginOn = (ingressClassName: string) => nginx(login, { ingressClassName });
 const loginOr = (range: string) =>
   nginx({ ...login, satisfy: 'any', 'whitelist-source-range': range });
-const mutualTls = (settings = {}) =>
-  nginx({ 'auth-tls-secret': 'xerv/ca', ...settings }, { tls: [{ hosts: ['a.example'] }] });
 const oidc = (settings = {}) => alb({ 'auth-type': 'oidc', 'certificate-arn': 'arn', ...settings });
-const bothPorts = { 'listen-ports': '[{"HTTP": 80}, {"HTTPS": 443}]' };
 const middleware = traefik({ 'router.middlewares': 'xerv-https@kubernetescrd' });
 const balancer = balancerFor();
 const cloudBalancer = (key: string, value: string, ...loadBalancerSourceRanges: string[]) =>
@@ -78,6 +76,7 @@ const cloudBalancer = (key: string, value: string, ...loadBalancerSourceRanges: 
     { type: 'LoadBalancer', loadBalancerSourceRanges },
     { [`service.beta.kubernetes.io/${key}`]: value },
   );
+const external = (spec: Tree = {}) => object('Service', { externalIPs: ['192.0.2.10'], ...spec });
 const route = object('HTTPRoute', { parentRefs: [{ name: 'public', namespace: 'edge' }] });
 const filtered = (type: string) => object('HTTPRoute', { rules: [{ filters: [{ type }] }] });
 const gateway = object('VirtualService', { gateways: ['edge/public'] });
@@ -103,22 +102,48 @@ const containers = [
 const workloadOf = (metadata: Tree) =>
   object('Deployment', { selector: {}, template: { metadata, spec: { containers } } });
 
-const known: Row[] = [
+/** These are unverified, but clearly ask for a protection. */
+const requested: Row[] = [
   { what: 'source ranges', via: balancerFor(office) },
   { what: 'auth-url', via: nginx(login) },
   { what: 'auth-url on the default class', via: loginOn(''), classes: defaults('nginx') },
   { what: 'basic auth', via: nginx({ 'auth-type': 'basic', 'auth-secret': 'users' }) },
-  { what: 'client certificates', via: mutualTls() },
+  { what: 'client certificates', via: nginx({ 'auth-tls-secret': 'xerv/ca' }) },
   { what: 'a login or the office', via: loginOr(office) },
   { what: 'an allow-list', via: nginx({ 'allowlist-source-range': office }), typed: true },
   { what: 'F5’s basic auth', via: f5({ 'basic-auth-secret': 'users' }), typed: true },
   { what: 'HAProxy’s login', via: haproxy({ 'auth-type': 'basic-auth', 'auth-secret': 'users' }) },
   { what: 'haproxy-ingress’s login', via: community({ 'auth-secret': 'users' }) },
   { what: 'OIDC on HTTPS', via: oidc() },
-  { what: 'OIDC with a redirect', via: oidc({ ...bothPorts, 'ssl-redirect': '443' }) },
   { what: 'inbound-cidrs', via: alb({ 'inbound-cidrs': office }), typed: true },
   { what: 'OpenShift’s allow-list', via: openShift({ ip_allowlist: office }), typed: true },
   { what: 'a login beside source ranges', via: [nginx(login), balancerFor(office)] },
+  { what: 'unreadable classes', via: nginx(login), classes: null },
+  { what: 'two default classes', via: loginOn(''), classes: defaults('nginx', 'traefik') },
+  { what: 'an unknown controller', via: loginOn('custom') },
+  { what: 'auth-url on GKE, which has no class', via: loginOn(''), classes: [] },
+  {
+    what: 'annotated ranges',
+    via: cloudBalancer('load-balancer-source-ranges', office),
+    typed: true,
+  },
+  {
+    what: 'a login and any address',
+    via: nginx({ ...login, 'whitelist-source-range': '0.0.0.0/0' }),
+  },
+  {
+    what: 'a login and one half',
+    via: [balancerFor(lower), nginx({ ...login, 'whitelist-source-range': upper })],
+  },
+  {
+    what: 'ALLOW for remote addresses on a Service',
+    via: balancer,
+    policy: allow({ remoteIpBlocks: [office] }),
+  },
+];
+
+const known: Row[] = [
+  { what: 'ALLOW at external IPs', via: external(), policy: allow(shop) },
   {
     what: 'ALLOW beside another workload',
     via: [route, deploymentOf({ containers: [{ name: 'shop', image: 'shop' }] })],
@@ -143,38 +168,13 @@ const known: Row[] = [
 const unverified: Row[] = [
   { what: 'a Traefik middleware', via: middleware },
   { what: 'a Kong plugin', via: kong({ plugins: 'rate-limit' }) },
-  { what: 'unreadable classes', via: nginx(login), classes: null },
-  { what: 'two default classes', via: loginOn(''), classes: defaults('nginx', 'traefik') },
-  { what: 'an unknown controller', via: loginOn('custom') },
-  { what: 'auth-url on GKE, which has no class', via: loginOn(''), classes: [] },
-  { what: 'auth-secret alone', via: nginx({ 'auth-secret': 'users' }) },
-  { what: 'auth-type alone', via: nginx({ 'auth-type': 'basic' }) },
-  { what: 'satisfy: any', via: nginx({ ...login, satisfy: 'any' }) },
-  { what: 'TLS passthrough', via: nginx({ ...login, 'ssl-passthrough': 'true' }) },
-  { what: 'a canary', via: nginx({ ...login, canary: 'true' }) },
-  { what: 'a snippet', via: nginx({ ...login, 'auth-snippet': 'return 200;' }) },
-  { what: 'optional certificates', via: mutualTls({ 'auth-tls-verify-client': 'optional' }) },
-  { what: 'certificates beside HTTP', via: mutualTls({ 'ssl-redirect': 'false' }) },
-  { what: 'certificates without TLS', via: nginx({ 'auth-tls-secret': 'xerv/ca' }) },
   { what: 'a pattern file', via: haproxy({ 'allow-list': 'patterns/ips' }), typed: true },
-  { what: 'OIDC beside HTTP', via: oidc(bothPorts) },
-  { what: 'OIDC without HTTPS', via: alb({ 'auth-type': 'oidc' }) },
-  {
-    what: 'OIDC that the Service turns off',
-    via: [oidc(), object('Service', {}, { 'alb.ingress.kubernetes.io/auth-type': 'none' })],
-  },
   {
     what: 'an ALB’s security groups',
     via: alb({ 'inbound-cidrs': office, 'security-groups': 'sg-1' }),
     typed: true,
   },
-  { what: 'commas on OpenShift', via: openShift({ ip_whitelist: `${office},::1` }), typed: true },
   { what: 'Azure’s tags', via: cloudBalancer('azure-allowed-service-tags', 'Internet', office) },
-  {
-    what: 'annotated ranges',
-    via: cloudBalancer('load-balancer-source-ranges', office),
-    typed: true,
-  },
   { what: 'an extension filter', via: filtered('ExtensionRef'), typed: true },
   { what: 'a middleware beside source ranges', via: [middleware, balancerFor(office)] },
   { what: 'ALLOW for a namespace behind an Ingress', via: nginx({}), policy: allow(shop) },
@@ -195,6 +195,13 @@ const unverified: Row[] = [
 ];
 
 const open: Row[] = [
+  { what: 'external IPs', via: external() },
+  {
+    what: 'external IPs beside source ranges',
+    via: external({ type: 'LoadBalancer', loadBalancerSourceRanges: [office] }),
+  },
+  { what: 'external IPs on a node port', via: external({ type: 'NodePort' }), typed: true },
+  { what: 'external IPs beside an open route', via: [external(), route], typed: true },
   { what: 'both halves of IPv4', via: balancerFor(lower, upper), typed: true },
   { what: 'all of IPv6', via: balancerFor(office, '::/0'), typed: true },
   { what: 'one half on each exposure', via: [balancerFor(lower), loginOr(upper)] },
@@ -250,8 +257,8 @@ const open: Row[] = [
 
 const phrases = {
   known: /authenticated or restricted|need no key; from outside only/,
-  unverified: /protection is unverified/,
-  open: /has full access|anyone who reaches it controls XERV/,
+  unverified: /(protection is|from outside) unverified/,
+  open: /no protection that this program recognises/,
 };
 const levelsIn = (text = '') =>
   Object.entries(phrases).flatMap(([level, phrase]) =>
@@ -259,12 +266,13 @@ const levelsIn = (text = '') =>
   );
 
 test.each(
-  Object.entries({ known, unverified, open }).flatMap(([level, rows]) =>
-    rows.map((row) => ({ level, ...row })),
+  Object.entries({ known, unverified: [...requested, ...unverified], open }).flatMap(
+    ([level, rows]) =>
+      rows.map((row) => ({ level, isCalm: level === 'known' || requested.includes(row), ...row })),
   ),
 )(
   '$what is $level',
-  async ({ level, via, policy, pods = injected, classes = installed, typed = false }) => {
+  async ({ level, isCalm, via, policy, pods = injected, classes = installed, typed = false }) => {
     const objects = [workloadOf(pods), via, policy ? policyOf(policy) : []].flat();
     const istio = { authorizationPolicy: { enabled: true, ...policy } };
     const values = policy ? { serviceMesh: { enabled: true, provider: 'istio', istio } } : {};
@@ -278,6 +286,7 @@ test.each(
     const changes = [{ object: 'Ingress/xerv', action: 'removed', changes: [] }] as const;
 
     expect(findings).toMatchObject([{ status: level === 'known' && !typed ? 'pass' : 'warn' }]);
+    expect([protection !== undefined, warning === undefined]).toEqual([isCalm, isCalm]);
     expect({
       check: levelsIn(findings[0]?.message),
       outcome: levelsIn(describeCallers(objects, [], surroundings).join(' ')),
@@ -288,7 +297,7 @@ test.each(
 );
 
 test.each([
-  { level: 'known', className: 'nginx', via: nginx(login), review: /only\s+with\s+a\s+login/ },
+  { level: 'unverified', className: 'nginx', via: nginx(login), review: /asks\s+for\s+a\s+login/ },
   {
     level: 'unverified',
     className: 'traefik',
@@ -306,7 +315,7 @@ test.each([
     await writeFile(join(directory, 'own.yaml'), JSON.stringify({ ingress }));
 
     const plan = await run('plan -f own.yaml');
-    expect(levelsIn(plan.text)).toEqual(level === 'known' ? [] : [level]);
+    expect(levelsIn(plan.text)).toEqual([level]);
     const { code, stdout, text } = await run('install -f own.yaml --yes');
     expect(text.split('XERV is running')[0]).toMatch(review);
     expect([code, levelsIn(stdout.split('XERV is running').at(-1))], text).toEqual([0, [level]]);
@@ -320,6 +329,58 @@ test.each([
 ] as const)('status says $level if the policy’s state is $state', ({ state, level }) => {
   const live = liveObjectsOf([{ object: policyOf({}), namespace: 'xerv', state, finalizers: [] }]);
   expect(levelsIn(describeCallers([workloadOf(injected), route, ...live]).join())).toEqual([level]);
+});
+
+test('only check and the review that sets an allow-list warn about it', async () => {
+  const { run } = await openLab();
+  const warning = /protection is unverified.*outside the allow-list/;
+  const install = await run(`install --expose load-balancer --known-addresses ${office} --yes`);
+  expect(install).toMatchObject({ code: 0, text: expect.stringMatching(warning) });
+  expect(await run('check -f xerv-values.yaml')).toMatchObject({
+    code: 0,
+    text: expect.stringMatching(warning),
+  });
+
+  expect((await run('upgrade --set service.annotations.a=b --yes')).text).not.toMatch(warning);
+  const status = JSON.parse((await run('status -o json')).stdout);
+  expect(status).toMatchObject({ callers: expect.stringContaining(office), notices: [] });
+
+  expect((await run('upgrade --known-addresses 198.51.100.0/24 --yes')).text).toMatch(warning);
+});
+
+test('external IPs are an outside address that needs no typed name', async () => {
+  const { run } = await openLab();
+  const { text } = await run(
+    'install --set service.externalIPs={192.0.2.10} --require-api-key --yes',
+  );
+  expect(text).toMatch(/From outside +http:\/\/192\.0\.2\.10:8080/);
+  expect(text).not.toContain('inside the cluster');
+
+  const opened = await run('upgrade --no-require-api-key --yes');
+  expect([opened.code, levelsIn(opened.text)], opened.text).toEqual([0, ['open']]);
+});
+
+test.each([
+  ['Anyone in the cluster', {}],
+  ['Anyone', { externalIPs: ['192.0.2.10'] }],
+  ['Known addresses (not tested)', { type: 'LoadBalancer', loadBalancerSourceRanges: [office] }],
+])('the wizard says “%s” for the Service %j', (label, service) => {
+  expect(callersLabel(checkInput({ values: { service } }).values)).toBe(label);
+});
+
+const server = { name: 'xerv', env: [] };
+const proxy = { name: 'istio-proxy', env: [] };
+const ambient = { labels: { 'istio.io/dataplane-mode': 'ambient' } };
+
+test.each([
+  ['known', 'a sidecar', injected, { containers: [server, proxy] }],
+  ['known', 'a native sidecar', injected, { containers: [server], initContainers: [proxy] }],
+  ['known', 'ambient mode', ambient, { containers: [server] }],
+  ['known', 'no XERV', injected, { containers: [{ name: 'redis', env: [] }] }],
+  ['unverified', 'no sidecar', injected, { containers: [server] }],
+])('Istio’s policy is %s if a running pod has %s', (level, _, metadata, pod) => {
+  const objects = [workloadOf(metadata), route, policyOf(allow(users))];
+  expect(levelsIn(describeCallers(objects, [pod]).join())).toEqual([level]);
 });
 
 test('without helm’s record, status does not rule out an Istio policy', () => {

@@ -80,7 +80,7 @@ describe('an Ingress that a take-over leaves behind', () => {
     expect(review + refused.text).not.toContain('inside the cluster');
 
     await run(`${turnOff} --confirm=xerv`);
-    expect((await run('check')).text).toContain('Ingress xerv: no authentication');
+    expect((await run('check')).text).toContain('Ingress xerv: no protection');
     expect(await run('status')).toMatchObject({
       code: 0,
       text: expect.stringMatching(/From outside .*Ingress xerv/),

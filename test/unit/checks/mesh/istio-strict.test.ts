@@ -74,6 +74,15 @@ const table: readonly Row[] = [
   ['XV-504', 'no metrics', { values: mesh('istio', {}, { metrics: { enabled: false } }) }, []],
   ['XV-505', 'no way in', { values: strict, objects: [service('ClusterIP')] }, ['pass']],
   ['XV-505', 'load balancer', { values: strict, objects: [service('LoadBalancer')] }, ['fail']],
+  [
+    'XV-505',
+    'external IPs',
+    {
+      values: strict,
+      objects: [{ ...service('ClusterIP'), spec: { externalIPs: ['192.0.2.10'] } }],
+    },
+    ['warn'],
+  ],
   ['XV-505', 'the mesh is strict', openTo('STRICT'), ['fail']],
   ['XV-505', 'the mesh is permissive', openTo('PERMISSIVE'), ['pass']],
   ['XV-505', 'nobody may see the mesh', openTo(null), ['unknown']],

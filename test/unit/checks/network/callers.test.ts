@@ -76,6 +76,16 @@ test.each([
   expect(result?.message).toContain(why);
 });
 
+test.each([
+  [{}, true],
+  [{ 'service.beta.kubernetes.io/azure-allowed-ip-ranges': '192.0.2.0/24' }, false],
+])('XV-701 offers known addresses beside %j: %s', async (annotations, isOffered) => {
+  const service = { type: 'LoadBalancer' };
+  const objects = [object('Service', service, annotations)];
+  const results = await runCheck('XV-701', { values: { service }, objects });
+  expect(JSON.stringify(results).includes('--known-addresses')).toBe(isOffered);
+});
+
 const office = balancerFor('192.0.2.0/24');
 
 test.each([
@@ -89,7 +99,8 @@ test.each([
     podWithoutKey,
     'warn',
   ],
-  ['a new exposure to known addresses', [plain], office, podWithoutKey, undefined],
+  ['a new exposure to known addresses', [plain], office, podWithoutKey, 'warn'],
+  ['known addresses that stay', [plain, office], office, podWithoutKey, undefined],
   ['an exposure that was already open', [plain, ingress], ingress, podWithoutKey, undefined],
 ])('XV-720 gives $4 with %s', async (_, objects, way, spec, status) => {
   const current = { running: objects, recorded: objects };

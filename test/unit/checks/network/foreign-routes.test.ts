@@ -48,6 +48,11 @@ test.each([
     route: balancer({ loadBalancerSourceRanges: ['10.0.0.0/8'] }),
     warns: false,
   },
+  {
+    what: 'external IPs',
+    route: balancer({ type: 'ClusterIP', externalIPs: ['192.0.2.10'] }),
+    warns: true,
+  },
   { what: 'another port', route: balancer({ ports: [{ port: 4180 }] }), warns: false },
 ])(
   'check and status judge the user’s own route: $what (warns: $warns)',

@@ -96,7 +96,7 @@ const table: readonly Row[] = [
   ['XV-701', 'Ingress', { objects: [ingress] }, ['warn']],
   ['XV-701', 'HTTPRoute', { objects: [route] }, ['warn']],
   ['XV-701', 'load balancer', { objects: [balancer] }, ['warn']],
-  ['XV-701', 'known addresses', balancerFor('10.0.0.0/8'), ['pass']],
+  ['XV-701', 'known addresses', balancerFor('10.0.0.0/8'), ['warn']],
   ['XV-701', 'any address', balancerFor('10.0.0.0/8', '0.0.0.0/0'), ['warn']],
   ['XV-701', 'any IPv6 address', balancerFor('::/0'), ['warn']],
   ['XV-702', 'no Ingress', {}, []],

@@ -7,20 +7,25 @@ const keyed = deploymentOf(podWithKey);
 const plain = deploymentOf(podWithoutKey);
 const office = balancerFor('192.0.2.0/24');
 const login = object('Ingress', {}, { 'nginx.ingress.kubernetes.io/auth-url': 'https://auth' });
+const listed = 'from outside unverified (Service: it asks to admit only 192.0.2.0/24).';
+const probe = 'Test it with “status --probe” from an address outside the allow-list.';
 const open = expect.stringContaining('anyone who reaches it controls XERV');
 
 test.each([
   ['nothing', [plain], []],
   ['the key inside the cluster', [keyed], ['Callers need the API key.']],
-  ['both', [keyed, office], ['Callers need the API key; from outside only 192.0.2.0/24.']],
-  ['known addresses', [plain, office], ['Callers need no key; from outside only 192.0.2.0/24.']],
+  ['both', [keyed, office], [`Callers need the API key; ${listed}`]],
+  ['known addresses', [plain, office], [`Callers need no key; ${listed}`, probe]],
   ['all addresses', [plain, balancerFor('0.0.0.0/0')], [open]],
   ['known addresses beside an Ingress', [plain, office, ingress], [open]],
   ['a second workload without the key', [keyed, plain, ingress], [open]],
   [
     'a login of an unknown controller',
     [plain, login],
-    [expect.stringContaining('protection is unverified')],
+    [
+      expect.stringContaining('unverified (Ingress: it asks for a login)'),
+      'Test it with “status --probe”.',
+    ],
   ],
 ])('the last screen names %s', (_, objects, said) => {
   expect(describeCallers(objects)).toEqual(said);

@@ -1,12 +1,13 @@
 // `--rollback-on-failure` removes the pods of a failed change, so the advice must no longer name them.
 
 import { resolve } from 'node:path';
+import { commandTable } from '../cli/command-table.ts';
 import type { Plan } from '../plan/plan.ts';
 import { containerLog, type Diagnosis } from '../release/events.ts';
 import type { OutcomeEvent } from '../release/outcome.ts';
 import { quoteLog } from '../release/rollout/causes/possible-cause.ts';
 import { describeValues, withCurrentLines } from '../release/rollout/name-values.ts';
-import { unpack } from '../shell/command.ts';
+import { type Call, unpack } from '../shell/command.ts';
 
 /** Drops the advice to inspect or delete a failed pod, or to read its log. The evidence stays. */
 export function withoutPodAdvice(diagnosis: Diagnosis): Diagnosis {
@@ -19,7 +20,18 @@ function needsPod(line: string): boolean {
   const { before, calls } = unpack(line);
   // A command on its own line belongs to a fix for the cluster, which no rollback makes needless.
   if (before.trim() === '') return false;
-  return calls.some(({ args }) => args.includes('pod') || args.includes('logs'));
+  return calls.some(isAboutPod);
+}
+
+/** Looks only at the subcommand, because a namespace or a release may also be named `logs` or `pod`. */
+function isAboutPod({ program, args }: Call): boolean {
+  // The arguments of npx or npm may precede our own subcommand.
+  if (program !== 'kubectl') return args.find((arg) => Object.hasOwn(commandTable, arg)) === 'logs';
+
+  // Each flag before kubectl's subcommand has a value.
+  const start = args.findIndex((arg, index) => index % 2 === 0 && !arg.startsWith('-'));
+  const [subcommand, kind] = args.slice(start);
+  return subcommand === 'logs' || kind === 'pod';
 }
 
 /**

@@ -58,13 +58,14 @@ export async function keepOnUninstall(
 
 const notUnderstood: ApiResult<never> = {
   ok: false,
-  failure: { kind: 'other', message: 'helm’s record still lets helm delete them' },
+  failure: { kind: 'other', message: 'helm’s record does not show that helm keeps them' },
 };
 
 function isProtected(objects: readonly ManifestObject[], claim: string): boolean {
-  return objects
-    .filter(({ kind, metadata }) => kind === 'PersistentVolumeClaim' && metadata.name === claim)
-    .every(({ metadata }) => isKeptByHelm(metadata.annotations));
+  const stored = objects.filter(
+    ({ kind, metadata }) => kind === 'PersistentVolumeClaim' && metadata.name === claim,
+  );
+  return stored.length > 0 && stored.every(({ metadata }) => isKeptByHelm(metadata.annotations));
 }
 
 /** How long the StatefulSet controller may take to release its PVCs. */

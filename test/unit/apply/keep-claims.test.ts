@@ -51,10 +51,20 @@ test.each<{ trouble: string; arrange: (change: Change) => unknown }>([
     arrange: ({ deps }) =>
       vi.spyOn(deps.releases, 'change').mockResolvedValue({ ok: true, value: undefined }),
   },
+  {
+    trouble: 'the record is gone',
+    arrange: ({ deps }) =>
+      vi.spyOn(deps.releases, 'revision').mockResolvedValue({ ok: true, value: undefined }),
+  },
+  {
+    trouble: 'the record has lost the PVCs',
+    arrange: async ({ deps, record }) =>
+      deps.releases.change(await record(1), { manifest: () => '' }),
+  },
 ])('an uninstall may not start if $trouble', async ({ arrange }) => {
   const change = await open();
   const release = await change.record(1);
-  arrange(change);
+  await arrange(change);
   expect(await keepOnUninstall(change.deps, release, kept)).toMatchObject({ ok: false });
 });
 

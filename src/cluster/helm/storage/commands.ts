@@ -157,6 +157,12 @@ async function readRevision(
   ]);
   if (!values.ok) return values;
   if (!manifest.ok) return manifest;
+  if (values.value === undefined || manifest.value === undefined)
+    return fail('other', `helm no longer finds revision ${listed.revision}`);
+
+  // helm prints null for a release without values.
+  const parsed = parseJson(values.value, valuesSchema);
+  if (parsed === undefined) return fail('other', 'helm get values returned unexpected output');
 
   const release: StoredRelease = {
     name,
@@ -166,8 +172,8 @@ async function readRevision(
     ...splitChart(listed.chart),
     appVersion: listed.app_version,
     updated: listed.updated,
-    values: parseJson(values.value ?? '{}', valuesSchema) ?? {},
-    manifest: new Manifest(manifest.value ?? ''),
+    values: parsed ?? {},
+    manifest: new Manifest(manifest.value),
     description: listed.description,
     firstDeployed: (first ?? listed).updated,
     notes: '',

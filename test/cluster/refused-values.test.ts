@@ -42,14 +42,16 @@ const slips = [
 
 describeCluster('a refusal of the API server', (cluster) => {
   async function open(helm: HelmName) {
-    const { run, directory } = await openWorkplace(cluster, await makeNamespace(cluster), { helm });
+    const { run, directory, kubectl } = await openWorkplace(cluster, await makeNamespace(cluster), {
+      helm,
+    });
     const write = (...lines: string[]) => writeFile(join(directory, 'my.yaml'), lines.join('\n'));
     const refusedIn = async (...flags: string[]) =>
       findingsOf(await run(['check', '-f', 'my.yaml', ...flags, '-o', 'json']))
         .filter(({ check, status }) => check === 'XV-102' && status === 'fail')
         .map(({ message }) => /refuses (.*?\))/.exec(message)?.[1] ?? message)
         .sort();
-    return { run, write, refusedIn };
+    return { run, write, refusedIn, kubectl };
   }
 
   async function trySlips(helm: HelmName, action: 'install' | 'upgrade') {
@@ -108,6 +110,54 @@ describeCluster('a refusal of the API server', (cluster) => {
       'extraVolumes[1].name (my.yaml, line 1)',
       'service.loadBalancerSourceRanges[0] (my.yaml, line 3)',
     ]);
+  });
+
+  test.each(['memory', 'raft'])(
+    'raises the limits of every container with %s',
+    { timeout },
+    async (backend) => {
+      const { run, write } = await open('helm4');
+      const container = (name: string) =>
+        `{name: ${name}, image: "a:1", resources: {requests: {cpu: 0.2}, limits: {cpu: 100m}}}`;
+      await write(
+        `dispatch: {backend: ${backend}}`,
+        'resources: {requests: {cpu: 1500m, memory: 2Gi}}',
+        'auth: {enabled: true, resources: {requests: {memory: 0.5Gi}}}',
+        `extraContainers: [${container('a')}]`,
+        `initContainers: [${container('b')}]`,
+        `extraObjects: [{apiVersion: batch/v1, kind: Job, metadata: {name: "{{ .Release.Name }}-c"}, spec: {template: {spec: {restartPolicy: Never, containers: [${container('c')}]}}}}]`,
+      );
+      const refused = await run(['install', '-f', 'my.yaml', '--yes']);
+      expect(refused.code).toBe(3);
+      expect(refused.stderr).toContain('1Gi in resources.limits.memory (the chart’s default)');
+
+      const fixed = await run(['check', '-f', 'my.yaml', '--fix']);
+      expect(fixed.code, fixed.stdout + fixed.stderr).toBe(0);
+    },
+  );
+
+  test('has ways on for a Job that cannot change', { timeout }, async () => {
+    const { run, write, kubectl } = await open('helm4');
+    const deploy = async (tag: number, metadata = 'name: migrate') => {
+      await write(
+        `extraObjects: [{apiVersion: batch/v1, kind: Job, metadata: {${metadata}}, spec: {template: {spec: {restartPolicy: Never, containers: [{name: a, image: "a:${tag}"}]}}}}]`,
+      );
+      return run(['install', '-f', 'my.yaml', '--yes']);
+    };
+    expect(await deploy(1)).toMatchObject({ code: 0 });
+
+    for (const change of [() => deploy(2), () => run(['rollback', '--yes'])]) {
+      const { code, stderr } = await change();
+      expect(code).toBe(3);
+      expect(stderr).toMatch(/kubectl .*--context .* delete job migrate/);
+      expect(stderr).not.toMatch(/uninstall|Invalid value/);
+      await kubectl('delete', 'job', 'migrate');
+      expect(await change()).toMatchObject({ code: 0 });
+    }
+
+    expect(await deploy(3, 'name: next')).toMatchObject({ code: 0 });
+    const hook = 'name: next, annotations: {helm.sh/hook: "post-install,pre-upgrade"}';
+    expect(await deploy(4, hook)).toMatchObject({ code: 0 });
   });
 
   test('has ways on for an IP address as the host', { timeout: 120_000 }, async () => {

@@ -20,6 +20,7 @@ import { permissionCheck } from './permissions.ts';
 import {
   countOf,
   type DryRunResult,
+  describeImmutableExtra,
   describeNamespaceRefusals,
   describeRefusal,
   describeReleaseName,
@@ -128,12 +129,18 @@ async function checkDryRun(
   const live = input.live && (await cluster.hint(currentWorkload));
   const misnamed = refused.filter((one) => isForReleaseName(one, input));
   const byValue = describeRefusedValues(
-    refused.filter((one) => !isNamespaceReason(one.reason) && !misnamed.includes(one)),
+    refused.filter(
+      (one) =>
+        !isNamespaceReason(one.reason) &&
+        !misnamed.includes(one) &&
+        !describeImmutableExtra(one, input),
+    ),
     input,
     refused.some(isPodResult) && (await unaskedProxies(input.values, cluster)).length > 0,
   );
   const checkResults = [
     ...describeReleaseName(misnamed, input),
+    ...refused.flatMap((one) => describeImmutableExtra(one, input) ?? []),
     ...byValue.results,
     ...byValue.others.map((one) => describeRefusal(one, input, live)),
     ...describeNamespaceRefusals(refused, target.namespace),

@@ -20,6 +20,7 @@ import { bundledServerIn } from '../../values/bundled-server.ts';
 import { correctName } from '../../values/target-names.ts';
 import { fail, orElse } from '../results.ts';
 import { type CheckResult, type Remedy, subjects } from '../types.ts';
+import { adviseOnImmutable, findExtraObject } from './extra-objects.ts';
 
 /** The API server's answer to one object of the dry run. */
 export type DryRunResult = ValueOf<typeof dryRun>[number];
@@ -102,6 +103,24 @@ export function describeRefusal(
       { text, ...more },
     ],
   });
+}
+
+/** Explains the refusal if it is about an immutable field of an extra object. */
+export function describeImmutableExtra(
+  { object, reason, message, causes }: DryRunResult,
+  input: CheckInput,
+): CheckResult | undefined {
+  const extra = reason === 'immutable' && findExtraObject(object, input);
+  if (!extra) return undefined;
+
+  // Kubernetes quotes the whole field, which for a Job is a page of JSON.
+  const evidence = causes?.map(
+    (cause) => `${cause.field}: ${cause.message.replace(/^Invalid value: .*\}: /s, '')}`,
+  );
+  return fail(
+    `The change touches an immutable field of ${extra.kind} ${extra.metadata.name} in extraObjects.`,
+    { evidence: evidence ?? [message], remedies: adviseOnImmutable(extra, input) },
+  );
 }
 
 /** A policy may demand probes that the API key's proxy and the bundled servers lack by default. */

@@ -3,7 +3,6 @@ import { explainRefusal, readRefusal } from '../../cluster/failures/refusal.ts';
 import { type RefusedField, refusedFields } from '../../cluster/failures/refused-fields.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { valueBehind } from '../../cluster/objects/value-behind.ts';
-import { isOfXervChart } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { findChangedValues } from '../../values/changed-values.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
@@ -14,6 +13,8 @@ import { printPath, summarisePaths, upToList } from '../../values/path.ts';
 import { getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
 import { fail, orElse } from '../results.ts';
 import type { CheckResult, Remedy, ValueChange } from '../types.ts';
+import { explainExceededLimit } from './exceeded-limit.ts';
+import { findExtraIndex, isForeign } from './extra-objects.ts';
 import { type DryRunResult, isPodResult } from './refusals.ts';
 
 interface RefusedValue extends RefusedField {
@@ -64,7 +65,7 @@ function trace(result: DryRunResult, input: CheckInput, injectsByDefault: boolea
   const fields = refusedFields(result, sent);
 
   // The API server validates a pod after its webhooks, which may put their containers before ours.
-  const ofContainers = above === template && result.causes ? fields.filter(isInContainer) : [];
+  const ofContainers = above === template && result.causes ? fields.filter(reliesOnIndex) : [];
   const isAmbiguous = ofContainers.length > 0 && (injectsByDefault || asksForInjection(sent));
   const doubtful = ofContainers.filter((one) => isAmbiguous || isOfOtherContainer(sent, one));
 
@@ -78,7 +79,9 @@ function trace(result: DryRunResult, input: CheckInput, injectsByDefault: boolea
 
 const template = ['spec', 'template'];
 
-const isInContainer = ({ field }: RefusedField): boolean => /containers$/i.test(String(field[1]));
+/** Whether only the API server's index says which container has the field. */
+const reliesOnIndex = ({ field, exceeded }: RefusedField): boolean =>
+  !exceeded && /containers$/i.test(String(field[1]));
 
 /** Istio, Linkerd, Vault and others take the request from a key that ends with `inject`. */
 function asksForInjection(pod: Tree): boolean {
@@ -109,21 +112,19 @@ function describeAmbiguous({ object, message }: DryRunResult): CheckResult {
   );
 }
 
-function findValue(object: ManifestObject, field: Path, { given, values }: CheckInput) {
-  const extra = values.extraObjects.findIndex(
-    (one) =>
-      getNode(one, ['kind']) === object.kind &&
-      getNode(one, ['metadata', 'name']) === object.metadata.name,
-  );
-  if (extra !== -1) return ['extraObjects', extra, ...field];
-  return isOfXervChart(object.metadata) ? valueBehind(object, field, given) : undefined;
+function findValue(object: ManifestObject, field: Path, input: CheckInput) {
+  const extra = findExtraIndex(object, input);
+  if (extra !== undefined) return ['extraObjects', extra, ...field];
+  return isForeign(object) ? undefined : valueBehind(object, field, input.given);
 }
 
 function describeValue(refused: RefusedValue, input: CheckInput): CheckResult {
-  const { result, path, said } = refused;
-  const { why, remedies } = explainValue(refused, input);
+  const { result, path, said, exceeded } = refused;
+  const { why, remedies } = exceeded
+    ? explainExceededLimit(path, exceeded, input)
+    : explainValue(refused, input);
   const name = (one: Path) => nameValue(locateValue(one, input.layers ?? []));
-  const changes = isAboutFields(result) ? changesBehind(path, input).map(name) : [];
+  const changes = isAboutFields(result) && !exceeded ? changesBehind(path, input).map(name) : [];
   const noun = changes.length > 1 ? 'changes' : 'change';
   const [start, advice] =
     changes.length > 0

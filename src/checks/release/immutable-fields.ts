@@ -19,6 +19,7 @@ import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { isSmaller } from '../../values/quantity.ts';
 import type { Path } from '../../values/tree.ts';
+import { findExtraObject } from '../cluster/extra-objects.ts';
 import { orPass, report, unanswered } from '../results.ts';
 import {
   adviseDeleting,
@@ -151,7 +152,10 @@ async function reportRefusal(
     return { ...report('fail', { ...problem, next }), [subjects]: [object, 'emptyClaims'] };
   }
 
-  const fixes = await offerLiveValue(difference, input, cluster);
+  // The chart's values for volumes do not reach an extra object.
+  const fixes = findExtraObject(object, input)
+    ? []
+    : await offerLiveValue(difference, input, cluster);
   return { ...report('fail', problem, fixes), [subjects]: [object] };
 }
 
@@ -180,14 +184,17 @@ function shrinks({ field, live, wanted }: ImmutableDifference): boolean {
 /** Says how to go on: undo the change or, where that helps, replace the object. */
 function advise(
   { kind, name, field, live }: ImmutableDifference,
-  { target, isRollback }: CheckInput,
+  input: CheckInput,
   keptSetting: KeptSetting | undefined,
 ): string {
+  const { target, isRollback } = input;
   if (kind === 'PersistentVolumeClaim')
     return 'Set it back to the live value. Smaller or different volumes need a new PVC and a copy of the data.';
 
   const undoAdvice = isRollback ? 'Choose another revision' : `Set the value back to ${live}`;
   if (field.endsWith('.storage')) return `${undoAdvice}: volumes cannot shrink.`;
+  if (kind !== 'StatefulSet' && findExtraObject(`${kind}/${name}`, input))
+    return `${undoAdvice}. Or delete ${kind} ${name}, which stops its pods, then run this again: ${kubectlCommand(target, 'delete', 'deployment', name)}`;
   if (kind !== 'StatefulSet')
     return `${undoAdvice}, or uninstall and install again: ${ownCommand(target, 'uninstall', '--keep-data')}`;
 
@@ -238,7 +245,7 @@ export const immutableFieldCheck: Check = {
   category: 'release',
   title: 'No immutable field would change',
   why: 'Selectors, claim templates and some other fields of an existing object are immutable; the upgrade would fail halfway.',
-  fix: 'Keep the field’s value, or uninstall with --keep-data and install again. Existing PVCs keep their class and access mode even then, which is a warning: others need new PVCs and a copy of the data.',
+  fix: 'Keep the field’s value, or uninstall with --keep-data and install again. Existing PVCs keep their class and access mode even then, which is a warning: others need new PVCs and a copy of the data. For an object of extraObjects, replace only that object.',
   reads: 'the live workload and PVCs, compared with what is rendered',
   anyChart: true,
   stopsHelm: true,

@@ -137,7 +137,7 @@ const refusals = {
     pattern:
       /(?:[\w.-]+ "[^"]*" is invalid: .*)?(?:updates to \w+ spec for fields other than|field is immutable|may not change once set|is immutable)/s,
     message: () => 'The change touches an immutable field.',
-    next: 'Set that value back to the live one, or uninstall, which keeps the PVCs with their class and access mode, and install again.',
+    next: 'Set that value back to the live one. Or rename the object if it is in extraObjects. For the chart’s own objects, you can uninstall, which keeps the PVCs with their class and access mode, and install again.',
   },
   'record-too-large': {
     pattern: /Secret "sh\.helm\.release\.v1\.[^"]+" is invalid: /,

@@ -1,5 +1,5 @@
 import { printPath } from '../../values/path.ts';
-import { parseQuantity } from '../../values/quantity.ts';
+import { isSmaller, parseQuantity } from '../../values/quantity.ts';
 import { redact } from '../../values/redact.ts';
 import { getNode, isList, isTree, leaves, type Path, type Tree } from '../../values/tree.ts';
 import type { ApiFailure } from '../api/api-result.ts';
@@ -10,6 +10,14 @@ export interface RefusedField {
   readonly field: Path;
   readonly said: string;
   readonly isUnknown?: boolean;
+  /** Set if the field is a request above its limit. */
+  readonly exceeded?: ExceededLimit;
+}
+
+/** The amounts of one resource, as the object has them. */
+export interface ExceededLimit {
+  readonly request: string;
+  readonly limit: string;
 }
 
 /** Finds the fields that a refusal is about, in the object that was sent. */
@@ -18,11 +26,17 @@ export function refusedFields(
   object: Tree,
 ): RefusedField[] {
   if (causes) {
-    const fields = causes.map(({ field = '', message }) => ({
-      field: withKey(object, withIndex(object, locate(object, field), message), message),
-      said: `${field}: ${message}`,
-    }));
-    return fields.filter((one) => !mountsRefusedVolume(object, one, fields));
+    const requests = requestsAboveLimit(
+      object,
+      causes.map(({ message }) => message),
+    );
+    const fields = causes
+      .filter(({ message }) => !requests.some(({ field }) => wordsOnLimit(message, field)))
+      .map(({ field = '', message }) => ({
+        field: withKey(object, withIndex(object, locate(object, field), message), message),
+        said: `${field}: ${message}`,
+      }));
+    return [...requests, ...fields.filter((one) => !mountsRefusedVolume(object, one, fields))];
   }
   // An object that cannot be decoded gets no causes. Apply and create word this differently.
   const undecoded = [
@@ -35,6 +49,27 @@ export function refusedFields(
   }));
   if (undecoded.length > 0) return undecoded;
   return unnamedFields(message, object).map((field) => ({ field, said: message }));
+}
+
+/**
+ * Finds the requests that Kubernetes calls too high. It searches the object, because the messages
+ * come in random order, quote `1.5` as `1500m`, and count the containers that a webhook has added.
+ */
+function requestsAboveLimit(object: Tree, messages: readonly string[]): RefusedField[] {
+  return [...leaves(object)].flatMap(({ path, node }) => {
+    if (path.at(-2) !== 'requests') return [];
+    const request = String(node);
+    const limit = String(getNode(object, path.with(-2, 'limits')));
+    const [words] = messages.flatMap((message) => wordsOnLimit(message, path) ?? []);
+    if (!words || !isSmaller(limit, request)) return [];
+    return [{ field: path, said: `${printPath(path)}: ${words}`, exceeded: { request, limit } }];
+  });
+}
+
+/** Returns what a message says about the limit of a request's resource, if anything. */
+function wordsOnLimit(message: string, request: Path): string | undefined {
+  const [words, resource] = /must be (?:less than or )?equal to (\S+) limit/.exec(message) ?? [];
+  return resource === request.at(-1) ? words : undefined;
 }
 
 /** Kubernetes forgets an invalid volume, and then also refuses every mount of it. */

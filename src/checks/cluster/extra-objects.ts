@@ -1,0 +1,69 @@
+import { isPartOfRelease, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { isOfXervChart } from '../../cluster/objects/xerv-workloads.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
+import { cmd } from '../../shell/command.ts';
+import { getNode, isList, type TreeNode } from '../../values/tree.ts';
+import type { Remedy } from '../types.ts';
+
+function itemsOf({ effective: { extraObjects } }: CheckInput): readonly TreeNode[] {
+  return isList(extraObjects) ? extraObjects : [];
+}
+
+/** Whether the chart's own templates lack an object. They have no Job, whatever its labels say. */
+export const isForeign = ({ kind, metadata }: ManifestObject): boolean =>
+  kind === 'Job' || !isOfXervChart(metadata);
+
+/** Finds the index of the map in `extraObjects` that makes an object. */
+export function findExtraIndex(object: ManifestObject, input: CheckInput): number | undefined {
+  const items = [...itemsOf(input).entries()].filter(
+    ([, item]) => getNode(item, ['kind']) === object.kind,
+  );
+  const named = items.find(
+    ([, item]) => getNode(item, ['metadata', 'name']) === object.metadata.name,
+  );
+  if (named) return named[0];
+
+  // A name may be a template. helm keeps the order within a kind, except that it puts hooks last.
+  // An item that is a text may add any number of objects.
+  const rendered = input.objects.filter((one) => one.kind === object.kind && isForeign(one));
+  const hasHook = !rendered.every(isPartOfRelease);
+  const isInOrder = rendered.length === items.length && (!hasHook || items.length === 1);
+  return isInOrder ? items[rendered.indexOf(object)]?.[0] : undefined;
+}
+
+/** Finds the rendered object `Kind/name`, if it comes from `extraObjects`. */
+export function findExtraObject(key: string, input: CheckInput): ManifestObject | undefined {
+  const object = input.objects.find((one) => keyOf(one) === key);
+  if (!object || itemsOf(input).length === 0) return undefined;
+  return isForeign(object) || findExtraIndex(object, input) !== undefined ? object : undefined;
+}
+
+/** Says how to get past an immutable field of an extra object while XERV keeps running. */
+export function adviseOnImmutable(
+  { kind, metadata: { name, namespace } }: ManifestObject,
+  { target, isRollback }: CheckInput,
+): Remedy[] {
+  if (kind !== 'Job') {
+    const text = isRollback
+      ? `Choose another revision. Or, if it holds no data that you need, delete ${kind} ${name} and run this again.`
+      : `Set the field back in extraObjects. Or, if it holds no data that you need, rename ${kind} ${name} so that helm replaces it.`;
+    return [{ text }];
+  }
+
+  const command = cmd`kubectl -n ${namespace || target.namespace} delete job ${name}`;
+  if (isRollback)
+    return [
+      {
+        text: 'Delete the Job once it has finished, then run this again. The rollback then runs the Job of that revision.',
+        command,
+      },
+      { text: 'To avoid this in future, rename the Job with each change, or make it a hook.' },
+    ];
+  return [
+    { text: 'Rename the Job in extraObjects, so that helm replaces it.' },
+    {
+      text: 'Or make it a hook that runs with each upgrade: give it the annotation helm.sh/hook: post-install,pre-upgrade.',
+    },
+    { text: 'Or delete it once it has finished, then run this again.', command },
+  ];
+}

@@ -24,8 +24,12 @@ export interface PasswordTest {
   readonly maskText: (text: string) => string;
 }
 
+/** A variable such as GOOGLE_APPLICATION_CREDENTIALS holds the path of a mounted key. */
+const namesKeyFile = (name: string, value: TreeNode): boolean =>
+  /credentials$/i.test(name) && typeof value === 'string' && isPath(value);
+
 const isNamedPassword = (name: string, value: TreeNode): boolean =>
-  isSecretName(name) && !isReference(value);
+  isSecretName(name) && !isReference(value) && !namesKeyFile(name, value);
 
 /** The test for refusals, and for output that scripts use again. A wider one would break them. */
 export const recognised: PasswordTest = {

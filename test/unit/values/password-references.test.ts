@@ -148,3 +148,11 @@ describe('a template', () => {
     expect(findPasswordsInSets([{ flag: '--set', values }])).toHaveLength(1);
   });
 });
+
+test.each([
+  { name: 'GOOGLE_APPLICATION_CREDENTIALS', value: '/etc/key/account.json', count: 0 },
+  { name: 'DB_CREDENTIALS', value: 'hunter22', count: 1 },
+  { name: 'DB_PASSWORD', value: '/hunter/22', count: 1 },
+])('$name=$value holds $count passwords', ({ name, value, count }) => {
+  expect(findCredentials({ extraEnv: [{ name, value }] })).toHaveLength(count);
+});

@@ -168,3 +168,29 @@ describe('fixes', () => {
     ]);
   });
 });
+
+test.each([
+  { answer: 403, status: 'warn' },
+  { answer: 404, status: 'fail' },
+])(
+  'a missing pull secret makes XV-810 $status if its SecretProviderClass answers $answer',
+  async ({ answer, status }) => {
+    const csi = {
+      driver: 'secrets-store.csi.k8s.io',
+      volumeAttributes: { secretProviderClass: 'vault' },
+    };
+    const pod = {
+      containers: [{ name: 'xerv', volumeMounts: [{ name: 'store' }] }],
+      volumes: [{ name: 'store', csi }],
+    };
+
+    const [, result] = await runCheck('XV-810', {
+      objects: [makeWorkload({ pod })],
+      values: pullSecret,
+      facts: secret(false, ''),
+      answers: { 'secretproviderclasses/vault': answer },
+    });
+
+    expect(result?.status).toBe(status);
+  },
+);

@@ -2,8 +2,8 @@ name: Set up
 description: Installs Node.js and micromamba. The npm scripts install the rest.
 inputs:
   node:
-    description: The version of Node.js. The default is the oldest that we support.
-    default: "20"
+    description: The version of Node.js.
+    default: "24"
 runs:
   using: composite
   steps:

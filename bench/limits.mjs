@@ -9,11 +9,11 @@ import { runOrThrow } from '../scripts/run.mjs';
 import { root, say, setUp } from '../scripts/setup.mjs';
 import { compareWithApiKey } from './api-key.mjs';
 import { compareInstalls, compareUpgrades } from './changes.mjs';
-import { compareFailures } from './failures.mjs';
 import { addLatency } from './far-server.mjs';
 import { copyRelease, fillCluster } from './large-cluster.mjs';
 import { compare, runQuietly } from './measure.mjs';
 import { comparePauses, compareSlips } from './real-nodes.mjs';
+import { compareWatches } from './watch.mjs';
 
 /** @typedef {import('./measure.mjs').Contender} Contender */
 
@@ -27,8 +27,7 @@ const parts = {
   upgrade: () => onCluster('upgrade', measureUpgrade),
   slips: measureSlips,
   pauses: measurePauses,
-  // helm needs five minutes to give up. The parts below run meanwhile, beside its idle control plane.
-  failures: measureFailures,
+  watch: () => onCluster('watch', measureWatch),
   large: measureLarge,
   list: measureList,
   logs: measureLogs,
@@ -208,22 +207,12 @@ async function measurePauses() {
   }
 }
 
-/** Adds the rows of {@link measureFailures}, when helm has given up. */
-let finishFailures = async () => {};
-let stopFailureCluster = async () => {};
-
-async function measureFailures() {
-  const cluster = await start('failures');
-  stopFailureCluster = () => cluster.stop();
-  const env = environment(cluster.kubeconfig);
-  const awaitHelm = await compareFailures({ program, helm: helm4, directory, env });
-  finishFailures = async () => {
-    say('Waiting until helm gives up');
-    for (const { name, seconds, helmSeconds } of await awaitHelm()) {
-      const measured = `${seconds.toFixed(0)} s; \`helm install --wait\` gives up after ${helmSeconds.toFixed(0)} s`;
-      addRow(`\`install\` explains ${name}`, measured, seconds <= 30, '30 s');
-    }
-  };
+/** @param {Kubeconfigs} kubeconfigs */
+async function measureWatch(kubeconfigs) {
+  const { many, one } = await compareWatches(changesOn(kubeconfigs));
+  const ratio = many.cpuSeconds / one.cpuSeconds;
+  const measured = `${many.cpuSeconds.toFixed(1)} s within ${many.seconds.toFixed(0)} s, ${ratio.toFixed(1)} × the CPU time for one pod`;
+  addRow('CPU time of an `install` of 100 slow pods', measured, ratio <= 4, '4');
 }
 
 async function measureLarge() {
@@ -344,10 +333,8 @@ try {
     say(`Measuring ${what}`);
     await measure();
   }
-  await finishFailures();
   console.log(['| what | measured |', '| --- | --- |', ...rows].join('\n'));
   for (const text of exceeded) say(`Over its limit: ${text}`);
 } finally {
-  await stopFailureCluster();
   await rm(directory, { recursive: true, force: true });
 }

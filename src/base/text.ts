@@ -14,9 +14,14 @@ export const truncate = (text: string, length: number): string =>
 export const counted = (count: number, noun: string): string =>
   `${count} ${noun}${count === 1 ? '' : 's'}`;
 
+/** Made on first use, and only once: `localeCompare` with options makes one for each comparison. */
+let collator: Intl.Collator | undefined;
+
 /** Sorts `xerv-2` before `xerv-10`. */
-export const compareNames = (one: string, other: string): number =>
-  one.localeCompare(other, 'en', { numeric: true });
+export function compareNames(one: string, other: string): number {
+  collator ??= new Intl.Collator('en', { numeric: true });
+  return collator.compare(one, other);
+}
 
 /** A time in its largest fitting unit, such as `5 minutes`. */
 export function describeDuration(milliseconds: number): string {

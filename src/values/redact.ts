@@ -12,6 +12,8 @@ import type { Tree } from './tree.ts';
 const passwords = new Set<string>();
 /** Passwords such as `redis` or `8080`. They stay readable within a name such as `redis-0`. */
 const words = new Set<string>();
+/** The live objects whose specification has been searched, by uid and generation. */
+const searched = new Set<string>();
 
 const plainWord = /^(?:[a-z]{4,8}|\d{4,5})$/;
 /** A shorter text may occur anywhere, so only its place, as in a URL, gets it masked. */
@@ -21,6 +23,23 @@ const minLength = 4;
 export function notePasswords(source: object): void {
   for (const form of findPasswords(source as Tree).flatMap(formsOf))
     (plainWord.test(form) ? words : passwords).add(form);
+}
+
+/** Tells the filter about a pod or a workload, once per generation. A watch reads each of them many times. */
+export function noteSpecification({
+  metadata,
+  spec,
+}: {
+  readonly metadata: {
+    readonly uid?: string | undefined;
+    readonly generation?: number | null | undefined;
+  };
+  readonly spec: object;
+}): void {
+  const key = `${metadata.uid}/${metadata.generation}`;
+  if (metadata.uid && searched.has(key)) return;
+  searched.add(key);
+  notePasswords(spec);
 }
 
 /** Tells the filter about the content of a Secret that we write, and about its URL's password. */
@@ -40,6 +59,7 @@ export function noteSecret(material: SecretMaterial): void {
 export function forgetPasswords(): void {
   passwords.clear();
   words.clear();
+  searched.clear();
 }
 
 const inQuotes = (text: string): string => JSON.stringify(text).slice(1, -1);

@@ -22,7 +22,7 @@ import {
 import { ordinalOf } from '../../cluster/objects/stateful-set-claims.ts';
 import type { ApiFailure, ApiResult, ReadApi } from '../../cluster/types.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
-import { notePasswords } from '../../values/redact.ts';
+import { noteSpecification } from '../../values/redact.ts';
 import { isLeftover } from '../pods/leftovers.ts';
 import { readLostVolumes } from '../volumes/read-lost-volumes.ts';
 import { readWaitingClaims } from '../volumes/read-waiting-claims.ts';
@@ -128,7 +128,7 @@ async function readWorkload(
 
   const owned = ownedBy(live.value, sets.value, pods.value);
   // A pod may run a revision whose values we have not read, or that helm has no record of.
-  for (const { spec } of [live.value ?? object, ...pods.value]) notePasswords(spec);
+  for (const one of [live.value ?? object, ...pods.value]) noteSpecification(one);
   const replicas = wantedReplicas(live.value ?? object);
 
   return {

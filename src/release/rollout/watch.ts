@@ -16,6 +16,7 @@ import { createGraceWait, type GraceWait } from './grace-wait.ts';
 import { createLivenessCheck } from './liveness.ts';
 import { createNodeWait, type NodeWait } from './node-wait.ts';
 import { type AnnouncedWaits, createTimeLimit, findPauses } from './pauses.ts';
+import type { PodState } from './pod-state.ts';
 import {
   addDetails,
   isTransient,
@@ -31,6 +32,7 @@ import { timeContainers, type Unproven } from './staying-up.ts';
 /** Polling intervals in milliseconds: short at first, then longer to spare the server. */
 const firstPause = 150;
 const maxPause = 1000;
+const restingPause = 2000;
 const pauseGrowth = 1.15;
 /** How long the server may be unreachable before we report it, in milliseconds. */
 const outageGraceMilliseconds = 3000;
@@ -90,6 +92,8 @@ interface Watching {
   readonly kind: 'watching';
   /** The state that the last snapshot showed. */
   readonly state: RolloutState | undefined;
+  /** Whether that state was the same as before, with no verdict close at hand. */
+  readonly mayRest: boolean;
   /** When the API server last answered. */
   readonly answeredAt: number;
   readonly hasReportedOutage: boolean;
@@ -135,6 +139,7 @@ export async function* watchRollout(
   let watching: Watching = {
     kind: 'watching',
     state: undefined,
+    mayRest: false,
     answeredAt: startedAt,
     hasReportedOutage: false,
     complete: undefined,
@@ -143,13 +148,14 @@ export async function* watchRollout(
     hasAwaitedFirstNode: false,
   };
 
-  for (let pause = firstPause; !signal.aborted; pause = Math.min(maxPause, pause * pauseGrowth)) {
+  for (let pause = firstPause; !signal.aborted; pause *= pauseGrowth) {
     const read = await readSnapshot(api, options.target.namespace, options.shape, signal);
     const result: Watching | WatchResult = read.ok
       ? yield* handleSnapshot(watch, watching, read.value, now())
       : yield* handleFailedRead(watch, watching, read.failure, now());
     if (result.kind !== 'watching') return result;
     watching = result;
+    pause = Math.min(pause, watching.mayRest ? restingPause : maxPause);
     await sleep(pause, signal).catch(() => {});
   }
   return { kind: 'stopped', state: watching.state };
@@ -182,11 +188,12 @@ async function* handleSnapshot(
   if (before.hasReportedOutage) yield notice('The cluster answers again.');
 
   const state = rolloutState({ ...snapshot, events: before.events }, time);
-  if (!before.state || visibleKey(state) !== visibleKey(before.state))
-    yield toEvent(state, (time - watch.startedAt) / 1000);
+  const hasChanged = !before.state || visibleKey(state) !== visibleKey(before.state);
+  if (hasChanged) yield toEvent(state, (time - watch.startedAt) / 1000);
 
   const judged = withoutAddedPods(snapshot, before.complete);
-  yield* timeLimit.allowFor(findPauses(judged), time);
+  const pauses = findPauses(judged);
+  yield* timeLimit.allowFor(pauses, time);
   const { done, waitingFor } = rolloutState(judged, time);
   const containers = watch.timeContainers(judged, time);
   const awaited = done ? yield* findAwaitedContainers(watch, containers, time) : undefined;
@@ -197,8 +204,20 @@ async function* handleSnapshot(
   }
 
   const unproven = awaited?.unproven ?? containers.filter(({ hasStayedUp }) => !hasStayedUp);
+  const isVerdictNear =
+    done ||
+    pauses.length > 0 ||
+    state.pods.some(isTroubled) ||
+    timeLimit.isOver(time + restingPause);
   const complete = isNearlyComplete(judged, time) ? judged : before.complete;
-  const answered = { ...before, state, answeredAt: time, hasReportedOutage: false, complete };
+  const answered = {
+    ...before,
+    state,
+    mayRest: !hasChanged && !isVerdictNear,
+    answeredAt: time,
+    hasReportedOutage: false,
+    complete,
+  };
   const { watching, causes } = yield* findConfirmedCauses(watch, answered, judged, unproven, time);
   if (causes.length > 0) return { kind: 'failing', state, diagnoses: toDiagnoses(causes) };
   if (!timeLimit.isOver(time)) return watching;
@@ -211,6 +230,9 @@ async function* handleSnapshot(
     diagnoses: await explain(watch.deps.api, judged, { ...options, unproven, now: time }),
   };
 }
+
+/** A container that keeps dying changes its state within seconds. */
+const isTroubled = ({ state, restarts }: PodState): boolean => state === 'failing' || restarts > 0;
 
 const podsOf = ({ workloads }: Snapshot): Pod[] => workloads.flatMap(({ pods }) => pods);
 

@@ -99,7 +99,7 @@ describe('a pod that fits on no node', () => {
   });
 
   test('does not wait beyond the time limit', async () => {
-    expect(await watchTimeline(turns, { timeoutSeconds: 40 })).toEqual({
+    expect(await watchTimeline(turns, { timeoutSeconds: 40 })).toMatchObject({
       kind: 'timeout',
       seconds: 40,
       notices: [],

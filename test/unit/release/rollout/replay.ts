@@ -82,12 +82,14 @@ export async function watchTimeline(
   } = {},
 ) {
   const notices: string[] = [];
+  const pauses: number[] = [];
   let seconds = 0;
   const transport = fakeTransport(({ path }) => {
     const json = answersAt(timeline, seconds).find(([part]) => path.includes(part))?.[1];
     return json ? { json } : { status: 404, json: { kind: 'Status', message: path } };
   });
-  const sleep = async () => {
+  const sleep = async (milliseconds: number) => {
+    pauses.push(milliseconds);
     // Larger steps keep the long waits quick.
     seconds += seconds < 80 ? 1 : 10;
   };
@@ -103,7 +105,7 @@ export async function watchTimeline(
   );
   for (;;) {
     const { done, value } = await watch.next();
-    if (done) return { kind: value.kind, seconds, notices };
+    if (done) return { kind: value.kind, seconds, notices, pauses };
     if (value.type === 'notice') notices.push(value.message);
   }
 }

@@ -146,8 +146,8 @@ describe('watchRollout', () => {
 
     await watch(server, 60);
 
-    expect(server.turns()).toBeGreaterThan(60);
-    expect(server.turns()).toBeLessThan(90);
+    expect(server.turns()).toBeGreaterThan(30);
+    expect(server.turns()).toBeLessThan(50);
   });
 
   test('stops on abort', async () => {

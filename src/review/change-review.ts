@@ -35,7 +35,7 @@ export function changeScreen(plan: Plan, warnings: readonly Line[]): readonly Li
     ...changes,
     ...labelled(changes.length > 0 ? 'Also' : 'Changes', otherSteps(plan)),
     ...noteLines(plan.review.notices),
-    ...podLines(plan),
+    ...podLines(plan, { showsSteps: false }),
     ...undoLines(plan, (revision) => `roll back to revision ${revision}`),
     blank,
     ...warnings,
@@ -52,7 +52,7 @@ export function changeLines(plan: Plan, warnings: readonly Line[]): readonly Lin
         ...settingLines(plan),
         ...objectLines(plan),
         ...noteLines(plan.review.notices),
-        ...podLines(plan),
+        ...podLines(plan, { showsSteps: true }),
         ...undoLines(plan, (revision) => ownCommand(target, 'rollback', String(revision))),
         ...onFailureLines(plan),
         ...stepLines(preview.steps),
@@ -132,17 +132,17 @@ function describeSuccessors({ change: { running, manifest } }: Plan): string[] {
   return [`${start}; the API is down until one is ready`];
 }
 
-function podLines(plan: Plan): readonly Line[] {
+function podLines(plan: Plan, { showsSteps }: { showsSteps: boolean }): readonly Line[] {
   const { preview } = plan;
   const texts = [
     ...preview.disruption.map(({ message }) => message),
-    ...nameStoppingPods(preview),
+    ...nameStoppingPods(preview, showsSteps),
     ...(preview.disruption.length > 0 ? describeSuccessors(plan) : []),
   ];
   return labelled('Pods', texts.length > 0 ? texts : ['none stops']);
 }
 
-function nameStoppingPods({ disruption, steps }: Preview): string[] {
+function nameStoppingPods({ disruption, steps }: Preview, showsSteps: boolean): string[] {
   const pods = [...new Set(steps.flatMap(({ stops = [] }) => stops))];
   if (pods.length === 0) return [];
   const names = cut(pods, maxOnScreen).join(', ');
@@ -151,7 +151,9 @@ function nameStoppingPods({ disruption, steps }: Preview): string[] {
   // A Deployment that shrinks may stop any of its pods, so the steps name them all.
   const isOpen =
     pods.length > stopping && disruption.some(({ workload }) => workload.startsWith('Deployment/'));
-  return [isOpen ? `Kubernetes picks among ${names}` : names];
+  if (isOpen) return [`Kubernetes picks among ${names}`];
+  // Each step names the pods that it may stop.
+  return showsSteps ? [] : [names];
 }
 
 function undoLines(plan: Plan, describe: (revision: number) => string): readonly Line[] {

@@ -6,8 +6,15 @@ import { summaryOf } from '../questions/describe.ts';
 import { type Question, yesNo } from '../questions/question.ts';
 import { typedValues } from '../values/chart-values.ts';
 import { mergeTrees } from '../values/merge.ts';
+import { getNode } from '../values/tree.ts';
 import { pick } from './choices.ts';
-import { currentValues, forgetAnswers, isScripted, type WizardState } from './state.ts';
+import {
+  currentValues,
+  forgetAnswers,
+  isScripted,
+  liveValuesOf,
+  type WizardState,
+} from './state.ts';
 import type { ChosenValues } from './values-of.ts';
 
 /** Forgets an answer that no longer fits, and notes it for the review. */
@@ -26,9 +33,22 @@ export function describeDroppedChoices(state: WizardState): Note[] {
     .filter(({ id }) => current.chosen.answers[id] !== answers[id])
     .flatMap((question) => nameIfLost(question, answers[question.id], current) ?? []);
 
-  const names = [...new Set([...lost, ...current.turnedOff])];
+  // The review of a change already lists what the release loses.
+  const running = runningDependents(state);
+  const names = [...new Set([...lost, ...current.turnedOff])].filter(
+    (name) => !running.includes(name),
+  );
   if (names.length === 0) return [];
   return [{ label: 'Dropped', text: `${joinWithAnd(names)}, because of a later answer` }];
+}
+
+/** Names the features of the release that need another feature, as alerts need metrics. */
+function runningDependents(state: WizardState): string[] {
+  const live = liveValuesOf(state);
+  return questions
+    .flatMap(({ neededBy = [] }) => neededBy)
+    .filter(({ path }) => live && getNode(live, path) === true)
+    .map(({ name }) => name);
 }
 
 function nameIfLost(

@@ -21,9 +21,8 @@ const deletesService: Meanwhile = {
 
 test('the review names the objects that change and the pods that stop', async () => {
   const { text } = await (await openLab(raft)).run(`${upgrade} --dry-run`);
-  expect(text).toMatch(
-    /Changes +StatefulSet\/xerv\n +Pods +3 pods restart.*\n +xerv-0, xerv-1, xerv-2/,
-  );
+  expect(text).toMatch(/Changes +StatefulSet\/xerv\n +Pods +3 pods restart/);
+  expect(text).toContain('may stop xerv-0, xerv-1, xerv-2');
 });
 
 test.each<Meanwhile>([

@@ -46,6 +46,6 @@ test('the review says that Kubernetes picks the pod only if some of the named po
     /1 pod stops for good\s+Kubernetes picks among xerv-/,
   );
   expect((await run('upgrade --replicas 4 --log-level debug --dry-run')).text).toMatch(
-    /4 pods restart.*\s+xerv-/,
+    /4 pods restart.*\s+To undo[\s\S]*may stop xerv-/,
   );
 });

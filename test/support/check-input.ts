@@ -12,7 +12,7 @@ import {
   openClusterReader,
   savedClusterReader,
 } from '../../src/facts/reads.ts';
-import { typedValues } from '../../src/values/chart-values.ts';
+import { chartDefaults, typedValues } from '../../src/values/chart-values.ts';
 import { coalesce } from '../../src/values/merge.ts';
 import { valuesSchema } from '../../src/values/schema/index.ts';
 import type { Tree } from '../../src/values/tree.ts';
@@ -39,6 +39,22 @@ export interface CheckSituation {
   readonly skipped?: CheckInput['skipped'];
 }
 
+type CompleteValues = Pick<CheckInput, 'values' | 'effective'>;
+
+/** Tables run many checks on the same values, and validating those takes longer than a check. */
+const completed = new WeakMap<Tree, CompleteValues>();
+
+/** @throws if the chart refuses the values */
+function withDefaults(given: Tree): CompleteValues {
+  const cached = completed.get(given);
+  if (cached) return cached;
+  const effective = coalesce(chartDefaults, given);
+  z.parse(valuesSchema, effective);
+  const complete = { values: typedValues(effective), effective };
+  completed.set(given, complete);
+  return complete;
+}
+
 /** The check input for a situation. Values and facts are validated against their schemas. */
 export function checkInput({
   values = {},
@@ -49,14 +65,10 @@ export function checkInput({
   helm = '4.1.4',
   skipped,
 }: CheckSituation): CheckInput {
-  const effective = coalesce(z.parse(valuesSchema, {}) as Tree, values);
-  // Throws if a test passes values that the chart refuses.
-  z.parse(valuesSchema, effective);
   return {
     target: { context: 'test', namespace: 'xerv', release: 'xerv', flags: undefined, ...target },
     action,
-    values: typedValues(effective),
-    effective,
+    ...withDefaults(values),
     given: values,
     layers: [{ origin: { kind: 'set', flag: '--set', expression: '' }, values }],
     live,

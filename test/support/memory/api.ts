@@ -35,6 +35,8 @@ export class MemoryApi implements Transport {
   onRequest: (request: string) => unknown = () => {};
   /** Completes an object that a request creates, as a controller would. */
   onCreate: (object: Stored) => void = () => {};
+  /** Reacts to an object that a request has changed or deleted, as a controller would. */
+  onChange: (before: Stored) => void = () => {};
   #version = 0;
 
   /** Refuses the requests that match, and denies the access reviews for them. */
@@ -162,9 +164,10 @@ export class MemoryApi implements Transport {
     if (searchParams.has('dryRun') || body.dryRun) return [200, changed];
     this.writes.push(request);
     if (method === 'POST') this.onCreate(changed);
-    if (method !== 'DELETE') return [200, this.put(changed)];
-    if (!found?.metadata.finalizers) this.remove(found?.kind, name ?? '');
-    return [200, {}];
+    const stored = method === 'DELETE' ? {} : this.put(changed);
+    if (method === 'DELETE' && !found?.metadata.finalizers) this.remove(found?.kind, name ?? '');
+    if (found) this.onChange(found);
+    return [200, stored];
   }
 }
 

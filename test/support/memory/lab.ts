@@ -20,19 +20,21 @@ import { createCleanup } from '../../../src/files/cleanup.ts';
 import { createLineAsk } from '../../../src/plain/line-ask.ts';
 import { createPalette } from '../../../src/plain/palette.ts';
 import * as sessions from '../../../src/plan/session.ts';
+import * as yaml from '../../../src/values/yaml.ts';
 import { wizard } from '../../../src/wizard/wizard.ts';
 import { foldersWith } from '../folders.ts';
 import { printed } from '../printed.ts';
 import { MemoryApi, type Stored } from './api.ts';
 import { memoryHelm } from './helm.ts';
 import { actAs, type User } from './user.ts';
-import { statusOfPod, xervIn } from './workloads.ts';
+import { reconcile, statusOfPod, xervIn } from './workloads.ts';
 
 // Tables of our own decisions run whole commands in this process, on objects in memory. They prove
 // nothing about Kubernetes or helm: the journeys and the cluster tests do that.
 
 const { createHelm } = helm;
 const { openSession } = sessions;
+const { readYaml } = yaml;
 
 export type Lab = Awaited<ReturnType<typeof openLab>>;
 
@@ -188,6 +190,7 @@ function openCluster(): MemoryApi {
   api.onCreate = (object) => {
     if (object.kind === 'Pod') object.status = statusOfPod(object.spec);
   };
+  api.onChange = (before) => reconcile(api, before);
   for (const name of ['xerv', 'kube-system'])
     api.put({ kind: 'Namespace', metadata: { name }, status: { phase: 'Active' } });
   for (const name of [0, 1, 2, 3, 4].map((number) => `node-${number}`))
@@ -226,9 +229,21 @@ function openCluster(): MemoryApi {
   return api;
 }
 
+const parsedDocuments = new Map<string, readonly unknown[]>();
+
+/** Most manifests share most of their documents, and parsing them takes a quarter of a test's CPU time. */
+function readYamlOnce(text: string): readonly unknown[] {
+  return text.split(/^(?=---\n# Source: )/m).flatMap((document) => {
+    const parsed = parsedDocuments.get(document) ?? readYaml(document);
+    parsedDocuments.set(document, parsed);
+    return structuredClone(parsed);
+  });
+}
+
 /** Puts the store in the place of kubectl and of helm's writes, and lets no wait take time. */
 function connectTo(api: MemoryApi, time: { waited: number }): void {
   onTestFinished(() => void vi.restoreAllMocks());
+  vi.spyOn(yaml, 'readYaml').mockImplementation(readYamlOnce);
   vi.spyOn(connection, 'openApi').mockReturnValue(createApi(api, 1_000));
   vi.spyOn(helm, 'createHelm').mockImplementation((deps) =>
     memoryHelm(api, async () => createHelm({ ...deps, path: (await ensureTools()).helm4 })),

@@ -116,6 +116,17 @@ export function rollOut(api: MemoryApi, object: Stored): void {
   };
 }
 
+/** Scales a StatefulSet, and replaces a workload's deleted pod. Commands wait for both. */
+export function reconcile(api: MemoryApi, before: Stored): void {
+  const { kind, metadata, spec, workload } = before;
+  const after = api.find(kind, metadata.name);
+  if (kind === 'StatefulSet' && after && after.spec.replicas !== spec.replicas) rollOut(api, after);
+  if (kind === 'Pod' && workload && !after) {
+    const { uid, creationTimestamp, ...inherited } = metadata;
+    api.put({ ...before, metadata: inherited, status: statusOfPod(spec) });
+  }
+}
+
 const servers = new WeakMap<Stored, Xerv>();
 
 /** The XERV in a pod. It loses its pipelines with the pod. */

@@ -73,6 +73,8 @@ const projects: Readonly<Record<string, Project>> = {
 /** `npm test` runs these projects, and of the others the tests with this tag. */
 const coreProjects = ['unit', 'chart'];
 const journey = 'journey';
+/** This tag moves a test of those projects to `npm run test:slow`. */
+const slow = 'slow';
 /** `npm run test:extended` runs the tests with this tag, and `.ci/run` leaves them out. */
 const extended = 'extended';
 
@@ -87,13 +89,15 @@ const recordings = 'test/cluster/recorded-*.test.ts';
 function select(name: string, mode: string): Project & { tagsFilter?: string[] } {
   const include = [`test/${name}/**/*.test.ts`];
   const isCore = coreProjects.includes(name);
-  // These files take ten seconds or more each, so `npm test` leaves them out.
-  const slow = [`test/${name}/**/*.slow.test.ts`];
+  // All tests of these files have the tag `slow`, so `npm test` need not load them.
+  const exclude = [`test/${name}/**/*.slow.test.ts`];
   switch (mode) {
     case 'core':
-      return isCore ? { include, exclude: slow } : selectByTag(name, journey);
+      return isCore ? { include, exclude, tagsFilter: [`!${slow}`] } : selectByTag(name, journey);
     case 'slow':
-      return { include: isCore ? slow : include, tagsFilter: [`!${journey} && !${extended}`] };
+      return isCore
+        ? { ...selectByTag(name, slow), tagsFilter: [`${slow} && !${extended}`] }
+        : { include, tagsFilter: [`!${journey} && !${extended}`] };
     case 'extended':
       return selectByTag(name, extended);
     case 'quick':
@@ -117,8 +121,11 @@ function selectByTag(name: string, tag: string) {
 }
 
 function belongs({ tags, project }: TestCase, mode: string): boolean {
-  if (mode === 'core') return coreProjects.includes(project.name) || tags.includes(journey);
-  if (mode === 'slow') return !tags.includes(journey) && !tags.includes(extended);
+  const isCore = coreProjects.includes(project.name)
+    ? !tags.includes(slow)
+    : tags.includes(journey);
+  if (mode === 'core') return isCore;
+  if (mode === 'slow') return !isCore && !tags.includes(extended);
   return mode !== 'extended' || tags.includes(extended);
 }
 
@@ -138,7 +145,7 @@ export default defineConfig(({ mode }) => {
       projects: Object.entries(projects).map(([name, project]) => ({
         test: {
           name,
-          tags: [{ name: journey }, { name: extended }, { name: 'strict' }],
+          tags: [{ name: journey }, { name: slow }, { name: extended }, { name: 'strict' }],
           setupFiles: [failOnWarnings],
           ...project,
           ...select(name, mode),

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { appendFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag slow
 // @module-tag extended
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag slow
 // @module-tag extended
 import { readdir, readFile } from 'node:fs/promises';
 import fc from 'fast-check';

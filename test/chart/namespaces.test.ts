@@ -79,7 +79,7 @@ test.concurrent.each(presetFiles)(
   },
 );
 
-test('every template names the namespace of the release', async () => {
+test('every template names the namespace of the release', { tags: 'slow' }, async () => {
   const made = new Set<string>();
   for (const [values, args] of [
     ...Object.values(releases).map((release) => [release, []] as const),

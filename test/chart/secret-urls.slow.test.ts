@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { hasPassword } from '../../src/base/url-credentials.ts';
 import { encodeCredentials } from '../../src/values/server-url.ts';

@@ -4,7 +4,7 @@ import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
 
 describeCluster('the life of a release', (cluster) => {
   it('the preset redis installs, and an uninstall leaves nothing', {
-    tags: 'journey',
+    tags: 'strict',
   }, async () => {
     const { run, kubectl } = await openWorkplace(cluster, await makeNamespace(cluster));
     const get = async (...args: string[]) => (await kubectl('get', ...args)).stdout;

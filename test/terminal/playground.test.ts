@@ -80,9 +80,7 @@ const presets = [
 ];
 
 describeCluster('the playground', (cluster) => {
-  test('installs the four main presets with Enter and y, and uninstalls them', {
-    tags: 'journey',
-  }, async () => {
+  test('installs the four main presets with Enter and y, and uninstalls them', async () => {
     const { cache, said, start, kubectl } = await newPlayground(cluster);
     const playground = await start();
     expect(said.join('\n')).toContain('simulated add-ons');

@@ -59,7 +59,7 @@ describeCluster('--rollback-on-failure', (cluster) => {
   }
 
   test('shows the cause, rolls back, says what runs, and keeps the user’s edits', {
-    tags: 'journey',
+    tags: 'strict',
   }, async () => {
     const place = await installed(['--log-level', 'warn']);
     const file = join(place.directory, 'xerv-values.yaml');

@@ -7,7 +7,7 @@ import { liveValues, newPlace, runWizard } from '../support/wizard.ts';
 const slip = 'podAnnotations: {test.xerv.io/behaviour: crash-loop}';
 
 describeCluster('an edit that fails in the wizard', (cluster) => {
-  test('is corrected in the user’s editor', { tags: 'journey' }, async () => {
+  test('is corrected in the user’s editor', { tags: 'strict' }, async () => {
     const place = await newPlace(cluster);
     const file = join(place.directory, 'xerv-values.yaml');
     const editor = join(place.directory, 'vi');

@@ -1,4 +1,4 @@
-// Which value of the chart makes which field. test/chart/value-table.test.ts proves the rows with helm.
+// Which value of the chart makes which field. test/chart/value-table.slow.test.ts proves the rows with helm.
 //
 // A row is `field: value`, and the longest field that matches counts.
 // - `#` is the index of a list item, and `*` is the key of a map. The value gets the same one.

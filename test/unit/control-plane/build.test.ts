@@ -42,7 +42,7 @@ describe.skipIf(process.platform === 'win32')('the Go toolchain', () => {
 });
 
 // With an empty cache, Go compiles its own runtime first.
-describe('compiling', { timeout: 300_000 }, () => {
+describe('compiling', { tags: 'slow', timeout: 300_000 }, () => {
   const compileModule = async (name: string, inner: string) => {
     const module = join(directory, name);
     await mkdir(join(module, 'inner'), { recursive: true });

@@ -40,7 +40,7 @@ describe.each([
 ])('for $start', ({ history, base, keys }) => {
   const drawn = fc.sample(fc.noBias(arbitraryAnswers), wholeNumber('SAME_VALUES_RUNS', 5));
 
-  test.each(drawn)('random flags %# give the same values at every entrance', async (answers) => {
+  async function expectSameValues(answers: (typeof drawn)[number]): Promise<void> {
     const lab = await openLab(...history);
     await writeFile(join(lab.directory, 'team.yaml'), 'podLabels: {team: shop}');
     const flags = `-f team.yaml ${toFlags(answers).join(' ')}`;
@@ -64,7 +64,14 @@ describe.each([
     for (const [name, text] of Object.entries(answers))
       lab.env[environmentVariable({ name })] = text;
     expect(await plan('-f team.yaml'), flags).toEqual(values);
-  });
+  }
+
+  for (const [index, answers] of drawn.entries())
+    test(
+      `random flags ${index} give the same values at every entrance`,
+      { tags: index === 0 ? [] : ['slow'] },
+      () => expectSameValues(answers),
+    );
 });
 
 test.each([

@@ -30,7 +30,10 @@ test('npm test, test:slow and test:extended run every test file, and split them 
 
   expect([...new Set([...core, ...slow])].sort()).toEqual(all.sort());
   for (const file of core.filter((one) => slow.includes(one)))
-    expect(await readFile(join(root, file), 'utf8'), file).toContain("'journey'");
+    expect(await readFile(join(root, file), 'utf8'), file).toMatch(/'journey'|'slow'/);
+  // Without this line, no command would run the file's untagged tests.
+  for (const file of all.filter((one) => /^test\/(unit|chart)\/.*\.slow\./.test(one)))
+    expect(await readFile(join(root, file), 'utf8'), file).toMatch(/^\/\/ @module-tag\sslow$/m);
   for (const file of slow.filter((one) => !extended.includes(one)))
     expect(await readFile(join(root, file), 'utf8'), file).not.toMatch(/'extended'|-tag extended/);
   const script = await readFile(join(root, 'scripts/test.mjs'), 'utf8');

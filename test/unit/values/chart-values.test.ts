@@ -6,7 +6,7 @@ import { valuesSchema } from '../../../src/values/schema/index.ts';
 import { getNode, setNode } from '../../../src/values/tree.ts';
 import { arbitraryValues } from '../../support/arbitrary-values.ts';
 
-test('values over the defaults are complete without the schema', async () => {
+test('values over the defaults are complete without the schema', { tags: 'slow' }, async () => {
   fc.assert(
     fc.property(await arbitraryValues(), (values) => {
       const effective = coalesce(chartDefaults, values);

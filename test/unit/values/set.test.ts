@@ -202,6 +202,7 @@ describe('an expression', () => {
   };
 
   it('is read as helm 3 and helm 4 read it, or refused as they refuse it', {
+    tags: 'slow',
     timeout: 600_000,
   }, async () => {
     const cases = fc.sample(fc.array(anySet, { minLength: 1, maxLength: 2 }), fuzzRuns(60));

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { CRDS } from '../../../scripts/control-plane/add-ons/install.mjs';
 import type { Answers } from '../../../src/base/question-id.ts';

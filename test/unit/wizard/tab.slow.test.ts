@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test, vi } from 'vitest';
 import * as review from '../../../src/wizard/review-plan.ts';
 import { currentValues } from '../../../src/wizard/state.ts';

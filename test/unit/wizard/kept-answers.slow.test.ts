@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { editRecord } from '../../support/memory/helm.ts';
 import { openLab, raft } from '../../support/memory/lab.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { expectNoSecret } from '../support/secrets.ts';
 import { firstTrigger, nats, on, redis, scaledObject, withTriggers } from './support/keda.ts';

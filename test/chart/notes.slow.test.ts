@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { xervFeatures } from '../../src/base/xerv-features.ts';
 import { renderNotes } from '../support/render.ts';

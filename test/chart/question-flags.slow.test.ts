@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import type { Tree } from '../../src/values/tree.ts';
 import { type Answers, bases, given } from '../support/questions.ts';

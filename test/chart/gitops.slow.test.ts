@@ -1,3 +1,4 @@
+// @module-tag slow
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are variables of Flux.
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';

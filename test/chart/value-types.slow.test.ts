@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { describeValues, leavesOf } from '../../src/values/schema/describe.ts';
 import { render } from '../support/render.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 // Gives every value of the schema a mark of its own, and follows the marks through the real chart.
 import { cp, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

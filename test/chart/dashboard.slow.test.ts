@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import * as z from 'zod/mini';
 import { type RenderOptions, render } from '../support/render.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { reviewRows } from '../../src/questions/describe.ts';
 import { typedValues } from '../../src/values/chart-values.ts';

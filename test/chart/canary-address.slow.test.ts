@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test, vi } from 'vitest';
 import { parseManifest, workloadsOf } from '../../src/cluster/objects/manifest.ts';
 import type { StreamKubectl } from '../../src/cluster/process/stream-kubectl.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { isAllowed, type NetworkPolicy, type Peer } from '../support/network-policy.ts';
 import { render } from '../support/render.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { render, renderNotes } from '../support/render.ts';
 import { expectNoSecret } from '../support/secrets.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { validateValues } from '../../src/values/validate.ts';
 import { renderError } from '../support/render.ts';

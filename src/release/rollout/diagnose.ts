@@ -37,6 +37,12 @@ export function findPossibleCauses(snapshot: Snapshot, options: DiagnoseOptions)
     snapshot,
     unproven: options.unproven ?? findUnproven(snapshot, options.now),
   };
+  return findBareCauses(context).map((one) => nameValues(one, context));
+}
+
+/** Finds the same causes without naming their values, which would take most of a watch's CPU time. */
+export function findBareCauses(context: CauseContext): PossibleCause[] {
+  const { snapshot } = context;
   const found = [
     ...snapshot.workloads.flatMap((workload) => findControllerCauses(workload, context)),
     ...snapshot.claims.flatMap((claim) => findClaimCauses(claim, context)),
@@ -50,7 +56,7 @@ export function findPossibleCauses(snapshot: Snapshot, options: DiagnoseOptions)
     ...snapshot.workloads.flatMap((workload) => findBlockedUpdates(workload, context)),
     ...snapshot.workloads.flatMap(({ pods }) => findStuckPods(pods, context)),
   ];
-  return found.map((one) => nameValues(one, context)).sort((one, other) => rank(one) - rank(other));
+  return found.sort((one, other) => rank(one) - rank(other));
 }
 
 function podCauses(workload: WorkloadSnapshot, context: CauseContext): PossibleCause[] {

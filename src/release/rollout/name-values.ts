@@ -158,17 +158,8 @@ function findChanges(
   };
 }
 
-/** A watch asks for the same comparison for each unready pod, at every poll. */
-const comparisons = new WeakMap<FailingValues, ReturnType<typeof findChangedValues>>();
-const noValues: FailingValues = { values: {} };
-
-function compareWithLastRun(failing = noValues) {
-  const comparison =
-    comparisons.get(failing) ??
-    findChangedValues((failing.ran?.values ?? {}) as Tree, failing.values);
-  comparisons.set(failing, comparison);
-  return comparison;
-}
+const compareWithLastRun = (failing: FailingValues | undefined) =>
+  findChangedValues((failing?.ran?.values ?? {}) as Tree, failing?.values ?? {});
 
 /** Lists the values as 0.10.0 offered them, so that a piped number still edits the same one. */
 function listForScripts(

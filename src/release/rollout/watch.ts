@@ -11,9 +11,15 @@ import {
 } from './causes/possible-cause.ts';
 import { awaitsFirstNode } from './causes/scheduling.ts';
 import { type ContainerWait, findAwaitedContainers } from './container-wait.ts';
-import { type DiagnoseOptions, findPossibleCauses, toDiagnoses } from './diagnose.ts';
+import {
+  type DiagnoseOptions,
+  findBareCauses,
+  findPossibleCauses,
+  toDiagnoses,
+} from './diagnose.ts';
 import { createGraceWait, type GraceWait } from './grace-wait.ts';
 import { createLivenessCheck } from './liveness.ts';
+import { nameValues } from './name-values.ts';
 import { createNodeWait, type NodeWait } from './node-wait.ts';
 import { type AnnouncedWaits, createTimeLimit, findPauses } from './pauses.ts';
 import type { PodState } from './pod-state.ts';
@@ -204,12 +210,13 @@ async function* handleSnapshot(
   }
 
   const unproven = awaited?.unproven ?? containers.filter(({ hasStayedUp }) => !hasStayedUp);
+  const isNearEnd = isNearlyComplete(judged, time);
   const isVerdictNear =
-    done ||
+    isNearEnd ||
     pauses.length > 0 ||
     state.pods.some(isTroubled) ||
     timeLimit.isOver(time + restingPause);
-  const complete = isNearlyComplete(judged, time) ? judged : before.complete;
+  const complete = isNearEnd ? judged : before.complete;
   const answered = {
     ...before,
     state,
@@ -249,7 +256,8 @@ async function* findConfirmedCauses(
   if (!(hasEnded || looksWrong(snapshot, time)) || time - watching.detailsReadAt < detailPause)
     return { watching, causes: [] };
   const details = await addDetails(api, options.target.namespace, snapshot, signal);
-  const possibleCauses = findPossibleCauses(details, { ...options, unproven, now: time });
+  const context = { ...options, snapshot: details, unproven, now: time };
+  const possibleCauses = findBareCauses(context);
   // A cluster's first node takes minutes. It will come: the checks refuse an empty cluster that
   // has no autoscaler.
   const hasAwaitedFirstNode = watching.hasAwaitedFirstNode || possibleCauses.some(awaitsFirstNode);
@@ -259,9 +267,10 @@ async function* findConfirmedCauses(
   const causes = hasAwaitedFirstNode
     ? possibleCauses
     : yield* waitForNodes(possibleCauses, details.events);
+  const confirmed = yield* confirmCauses(causes, snapshot, time, grace);
   return {
     watching: { ...watching, detailsReadAt: time, events: details.events, hasAwaitedFirstNode },
-    causes: yield* confirmCauses(causes, snapshot, time, grace),
+    causes: confirmed.map((cause) => nameValues(cause, context)),
   };
 }
 

@@ -20,19 +20,28 @@ export function findPasswords(tree: Tree): string[] {
       const field = path.findLast(
         (_, end) => getNode(tree, path.slice(0, end).concat('kind')) === 'Secret',
       );
-      const isReadable = readableKeys.includes(path.at(-1));
-      if (field === 'data') return findInBase64(text, isReadable);
-      const isPassword = field === 'stringData' ? !isReadable : isNamedAsPassword(tree, path, text);
+      if (field === 'data') return findInBase64(path, text);
+      const isPassword =
+        field === 'stringData' ? !isReadable(path, text) : isNamedAsPassword(tree, path, text);
       if (!isPassword) return findWithin(text);
       return typeof node === 'number' ? [text, asGoFloat(node)] : withParts(text);
     })
     .filter((text) => !isSwitch(text) && !logLevel.test(text) && !isPath(text));
 }
 
-function findInBase64(text: string, isReadable: boolean): string[] {
+/** A colon may lead to a password, as in `admin:PASSWORD`, unless a host's port follows it. */
+function isReadable(path: Path, text: string): boolean {
+  const key = path.at(-1);
+  const name = key === 'host' ? text.trim().replace(/:\d+$/, '') : text;
+  return readableKeys.includes(key) && !name.includes(':');
+}
+
+function findInBase64(path: Path, text: string): string[] {
   const decoded = Buffer.from(text, 'base64').toString();
   // Users may forget to encode the data, so both forms count.
-  const found = [text, decoded].flatMap(isReadable ? findWithin : withParts);
+  const found = [text, decoded].flatMap(
+    isReadable(path, decoded) && isReadable(path, text) ? findWithin : withParts,
+  );
   return found.length > 0 ? [text, ...found] : [];
 }
 

@@ -30,7 +30,8 @@ function isSpelledOut(tree: Tree, name: string): boolean {
   if (isSecretName(name)) return false;
   return [...leaves(tree)].some(
     ({ path, node }) =>
-      node === name && path.at(-1) === 'name' && getNode(tree, path.with(-1, 'value')),
+      (path.at(-2) === 'data' && path.at(-1) === name) ||
+      (node === name && path.at(-1) === 'name' && getNode(tree, path.with(-1, 'value'))),
   );
 }
 

@@ -100,6 +100,11 @@ describe('a reference', () => {
     expectNoPassword(beside('DB', 'postgres://$(LOGIN):$(OTHER)@$(LOGIN)/orders'));
   });
 
+  test('counts if an extra ConfigMap spells out its variable', () => {
+    const extraObjects = [{ kind: 'ConfigMap', data: { LOGIN: 'plain' } }];
+    expectPassword({ ...variable('DB_PASSWORD', '$(LOGIN)'), extraObjects });
+  });
+
   test('counts in the data of a Secret', () => {
     for (const stringData of [{ password: '$(hunter2)' }, { db: url('$(hunter2)') }] as Tree[])
       expectPassword({ extraObjects: [{ kind: 'Secret', stringData }] });

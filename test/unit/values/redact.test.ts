@@ -160,6 +160,14 @@ test.each([
   expect(redact(`got ${password}`)).toBe('got [secret]');
 });
 
+test.each([
+  { key: 'host', login: 'app:hunter22@db:5432' },
+  { key: 'user', login: 'admin:12345' },
+])('a bare login under $key is masked', ({ key, login }) => {
+  notePasswords(secret({ stringData: { [key]: login }, data: { host: btoa('db:5432') } }));
+  expect(redact(`got ${login} for db:5432`)).toBe('got [secret] for db:5432');
+});
+
 test('a readable key with a login is masked in base64, too', () => {
   const host = btoa(`postgres://app:${password}@db`);
   notePasswords(secret({ data: { host } }));

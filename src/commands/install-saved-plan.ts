@@ -20,7 +20,7 @@ import type { PlanFile } from '../plan/plan-file/schema.ts';
 import { readPlanFile } from '../plan/plan-file/store.ts';
 import { openSession } from '../plan/session.ts';
 import type { Chart } from '../release/types.ts';
-import { confirmAndApply } from '../review/confirm-and-apply.ts';
+import { confirmAndApply, withoutSecondReminder } from '../review/confirm-and-apply.ts';
 import { misnamedConsent } from '../review/consent.ts';
 import { parseDocument } from '../values/file/parse-document.ts';
 import type { Tree } from '../values/tree.ts';
@@ -76,7 +76,7 @@ export async function installSavedPlan(context: CommandContext, path: string): P
     ]);
 
     warnOfIgnoredKeep(context, findings);
-    return await confirmAndApply(planContext, plan);
+    return await confirmAndApply(planContext, withoutSecondReminder(plan));
   } finally {
     await session.close();
   }

@@ -3,13 +3,13 @@ import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { typedCommand } from '../cli/own-command.ts';
 import type { CommandContext } from '../command-context.ts';
 import { keepsLiveValues, readRequest } from '../plan/input/request.ts';
-import { type DraftPlan, makePlan, type Plan, withNotices } from '../plan/plan.ts';
+import { type DraftPlan, makePlan, withNotices } from '../plan/plan.ts';
 import { openSession } from '../plan/session.ts';
 import { warnOfReset } from '../plan/summary/reset.ts';
 import { refuseOtherRelease } from '../plan/values-file/values-owner.ts';
 import { writesToCluster } from '../release/preview.ts';
 import type { InstallChange } from '../release/types.ts';
-import { confirmAndApply } from '../review/confirm-and-apply.ts';
+import { confirmAndApply, withoutSecondReminder } from '../review/confirm-and-apply.ts';
 import { misnamedConsent } from '../review/consent.ts';
 import { planWithPrompts } from '../review/plan-with-prompts.ts';
 import { installSavedPlan } from './install-saved-plan.ts';
@@ -58,12 +58,6 @@ async function changeRelease(
   } finally {
     await session.close();
   }
-}
-
-/** Keeps the outcome from repeating the review's reminder of the files that lack this change. */
-function withoutSecondReminder(plan: Plan): Plan {
-  const { change } = plan;
-  return { ...plan, change: { ...change, notes: { ...change.notes, leftBehind: [] } } };
 }
 
 /**

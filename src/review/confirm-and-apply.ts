@@ -39,6 +39,12 @@ export async function confirmAndApply(context: CommandContext, plan: Plan): Prom
   return code;
 }
 
+/** Keeps the outcome from repeating the review's reminder of the files that lack this change. */
+export function withoutSecondReminder(plan: Plan): Plan {
+  const { change } = plan;
+  return { ...plan, change: { ...change, notes: { ...change.notes, leftBehind: [] } } };
+}
+
 /** Prints a values file that is named `-`, and returns the plan without that file. */
 function printValuesToStdout({ printYaml }: CommandContext, plan: Plan): Plan {
   if (plan.change.valuesFile?.path !== '-') return plan;

@@ -44,22 +44,29 @@ export async function describeLeftBehind(
     deployed,
     noted,
   );
-  const isImageFlag = ({ path }: Difference) => hasNode(typed, path) && differsOnlyInImage(path);
-  if (changes.every(isImageFlag)) return [];
-  if (files.length === 0)
+
+  // A user who gives an image, a URL or a pipeline by flag, next to the files, will give that flag again.
+  const isRepeated = ({ path }: Difference) =>
+    (hasNode(typed, path) && differsOnlyInImage(path)) ||
+    (hasFiles &&
+      !sets(path) &&
+      draft.secrets.some(({ name }) => name === secretAt(draft.values, path)));
+
+  if (files.every(({ isWritten }) => isWritten)) {
+    const absent = noted.filter((path) => !files.some((file) => file.path === path));
+    if (absent.length === 0 || changes.every(isRepeated)) return [];
     return [
-      `The last deploy used ${joinWithAnd(noted)}. Make this change there, too, or a later install may undo it.`,
+      `The release is deployed from ${joinWithAnd(absent)}. Make this change there, too, or a later install may undo it.`,
     ];
+  }
 
   const edits = changes
-    .filter((change) => differs(change.path) && !isImageFlag(change))
+    .filter(({ path }) => differs(path))
     .flatMap((change) => {
       const secret = secretAt(draft.values, change.path);
       const forUrl = secret === undefined ? undefined : editOfUrl(files, secret);
       if (forUrl) return [forUrl];
-      // A user who gives a URL or a pipeline by flag, next to the files, will give that flag again.
-      const isRepeated = hasFiles && draft.secrets.some(({ name }) => name === secret);
-      return isRepeated && !sets(change.path)
+      return isRepeated(change)
         ? []
         : editsFor(files, change, draft.live?.values as Tree | undefined);
     });

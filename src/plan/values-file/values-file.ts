@@ -1,4 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
+import { isReference } from '../../base/variable-references.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { shownPath } from '../../files/shown-path.ts';
 import { nullDevice } from '../../files/write-file.ts';
@@ -10,6 +11,7 @@ import type { ValuesDocument } from '../../values/file/document.ts';
 import { checksumsOf } from '../../values/file/drift.ts';
 import { noChecksums, parseChecksums } from '../../values/file/header.ts';
 import { overlap } from '../../values/path.ts';
+import { findPlaceholders } from '../../values/template-file.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
 import type { Notice } from '../notice.ts';
 import { includesFile, isStream } from './edit-files.ts';
@@ -116,6 +118,11 @@ export async function planValuesFile(
     const unwritten = await explainUnwritten(context, input, { ...file, isFirstInstall: !live });
     if (unwritten) return { ...withoutFile(), ...unwritten };
   }
+  const placeholder = destination === 'usual' && findPlaceholders(values).find(isReference);
+  if (placeholder)
+    return withoutFile(
+      `${shown} is not written, because ${placeholder} would make it an unfilled template. Kubernetes fills in only the form $(NAME).`,
+    );
   if (destination === 'one-of-several') return withoutFile(...describeHeldPasswords(shown, inFile));
 
   const { topmostFile } = input;

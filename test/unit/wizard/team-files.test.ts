@@ -1,4 +1,5 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { openLab } from '../../support/memory/lab.ts';
@@ -57,4 +58,40 @@ test('a merge says how to remove the values that it keeps, without a command', a
     'Your usual install, with all its files, presets and flags, removes',
   );
   expect(last?.text).not.toContain('create-xerv-deploy');
+});
+
+describe('a saved plan', () => {
+  test.each([
+    { flags: '--set podLabels.a=b', count: 1 },
+    { flags: '--xerv-version 0.1.1', count: 0 },
+  ])('with $flags names the absent file $count times', async ({ flags, count }) => {
+    const { run, directory, env } = await openLab();
+    env.XERV_DEPLOY_REDIS_URL = 'redis://:hunter2@cache:6379';
+    await writeFile(join(directory, 'team.yaml'), 'dispatch: {backend: redis}');
+    await run(`plan -f team.yaml ${flags} --out plan.json`);
+    await rm(join(directory, 'team.yaml'));
+
+    const { code, text } = await run('install --plan plan.json --yes');
+
+    expect([code, text.split('Make this change').length - 1]).toEqual([0, count]);
+  });
+});
+
+test('a change names the team’s absent file, also if our own file was given beside it', async () => {
+  const { run, directory } = await deployTeamFile();
+  await run('install -f xerv-values.yaml -f team.yaml --log-level warn --yes');
+  await rm(join(directory, 'team.yaml'));
+
+  expect((await run('upgrade --set podLabels.team=b --dry-run')).text).toContain(
+    'deployed from team.yaml.',
+  );
+});
+
+test('no values file is written that would be refused as a template', async () => {
+  const { run, directory } = await openLab();
+
+  const { code, text } = await run(`install --set podAnnotations.a=\${LOGIN} --yes`);
+
+  expect([code, existsSync(join(directory, 'xerv-values.yaml'))]).toEqual([0, false]);
+  expect(text).toContain('is not written, because');
 });

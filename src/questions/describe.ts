@@ -180,7 +180,9 @@ export function changedChoices(settings: Settings, before: Settings): readonly s
 /** The paths of the values that `reviewRows` summarises or, with live values, `changedRows`. */
 export function describedPaths(values: Values, live?: Values): readonly Path[] {
   const sides = live ? [values, live] : [values];
-  return summarised(values)
+  // A row also names the switches that go off with the feature that they need.
+  const turnedOff = live ? summarised(live).filter(({ read }) => read(values) === 'false') : [];
+  return [...summarised(values), ...turnedOff]
     .filter((question) => summaryOf(question, values) !== (live && summaryOf(question, live)))
     .flatMap((question) => sides.flatMap((side) => pathsOf(question, side)))
     .concat([pipelineSecretPath]);

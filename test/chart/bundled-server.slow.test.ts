@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { getNode } from '../../src/values/tree.ts';
 import { isAllowed, type NetworkPolicy, type Pod } from '../support/network-policy.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import steps from '../../charts/xerv/files/next-steps.json' with { type: 'json' };
 import { render, renderNotes } from '../support/render.ts';

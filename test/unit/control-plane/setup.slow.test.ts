@@ -1,3 +1,4 @@
+// @module-tag slow
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';

@@ -1,80 +1,113 @@
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import { type Guard, judgeAllowList, open, splitRanges, unverified } from './guard.ts';
+import { alb, type Controller, controllers, nginx } from './ingress-controllers.ts';
 
-/** The key and the value of an annotation. */
-type Annotation = readonly [string, string];
+/** The annotations of one controller that have a value, without their prefix. */
+type Settings = Readonly<Record<string, string>>;
 
-const nginx = 'nginx.ingress.kubernetes.io/';
-const alb = 'alb.ingress.kubernetes.io/';
+/** These annotations may restrict callers, whichever controller they are for. */
+const restrictions =
+  /\/(auth-(url|type|secret|tls-secret)|basic-auth-secret|jwt-key|oauth|router\.middlewares|plugins|(allow|white)list-source-range|allow-list|(ip_)?(allow|white)list|inbound-cidrs)$/;
 
-/** The prefix of each controller's annotations. `name` matches `spec.controller` of its IngressClass. */
-const controllers: readonly { readonly name: RegExp; readonly prefix: string }[] = [
-  {
-    name: /^(k8s\.io\/ingress-nginx|webapprouting\.kubernetes\.azure\.com\/nginx)$/,
-    prefix: nginx,
-  },
-  { name: /^nginx\.org\/ingress-controller$/, prefix: 'nginx.org/' },
-  { name: /^haproxy\.org\/ingress-controller(\/|$)/, prefix: 'haproxy.org/' },
-  { name: /^haproxy-ingress\.github\.io\/controller(\/|$)/, prefix: 'haproxy-ingress.github.io/' },
-  { name: /^ingress\.k8s\.aws\/alb$/, prefix: alb },
-  { name: /^openshift\.io\/ingress-to-route$/, prefix: 'haproxy.router.openshift.io/' },
-  { name: /^traefik\.io\/ingress-controller$/, prefix: 'traefik.ingress.kubernetes.io/' },
-  { name: /^ingress-controllers\.konghq\.com\/kong$/, prefix: 'konghq.com/' },
-  { name: /^azure\/application-gateway$/, prefix: 'appgw.ingress.kubernetes.io/' },
-];
-
-const logins = /\/(auth-(url|type|secret|tls-secret)|basic-auth-secret|jwt-key|oauth)$/;
-const allowLists =
-  /\/((allow|white)list-source-range|allow-list|(ip_)?(allow|white)list|inbound-cidrs)$/;
-const extensions = /\/(router\.middlewares|plugins)$/;
-
-const matching = (annotations: readonly Annotation[], ...patterns: RegExp[]): Annotation[] =>
-  annotations.filter(([key]) => patterns.some((pattern) => pattern.test(key)));
+/** With these annotations, a controller may skip or override its login and its allow-list. */
+const overrides = /^(ssl-passthrough|canary|.*snippets?|config-backend|allowlist-source-header)$/;
 
 /**
  * Says what the annotations of an Ingress ask for. Only a request shows whether its controller obeys.
  * @param controller undefined if it is unknown which controller serves the Ingress
+ * @param services some controllers prefer the annotations of a Service to those of the Ingress
  */
-export function judgeIngress(ingress: ManifestObject, controller: string | undefined): Guard[] {
+export function judgeIngress(
+  ingress: ManifestObject,
+  controller: string | undefined,
+  services: readonly ManifestObject[],
+): Guard[] {
+  const keys = Object.entries(settingsOf(ingress, ''))
+    .filter(([key, value]) => restrictions.test(key) && value !== 'none')
+    .filter(([, value]) => judgeAllowList(splitRanges(value))[0]?.level !== 'open')
+    .map(([key]) => key);
   const serving = controllers.find(({ name }) => name.test(controller ?? ''));
-  const all = Object.entries(ingress.metadata.annotations).filter(
-    ([, value]) => !['', 'none'].includes(value.trim()),
-  );
-  const ignored = all.filter(
-    ([key]) => serving && controllers.some((one) => one !== serving && key.startsWith(one.prefix)),
-  );
-  const own = all.filter((annotation) => !ignored.includes(annotation));
+  if (!serving)
+    return keys.map((key) =>
+      unverified(`it has ${key}, but whether its controller obeys that is unknown`),
+    );
 
-  const hasSecurityGroups =
-    serving?.prefix === alb && matching(own, /\/security-group(s|-prefix-lists)$/).length > 0;
-  const addresses = hasSecurityGroups
-    ? [unverified('its security groups decide who gets in, and only AWS shows their rules')]
-    : judgeAllowList(matching(own, allowLists).flatMap(([, list]) => splitRanges(list)));
+  const settings = settingsOf(ingress, serving.prefix);
+  const addresses = judgeAddresses(serving, settings);
+  const guards = [...judgeLogin(serving, ingress, addresses[0]), ...addresses];
+  if (guards.length === 0)
+    return keys.map((key) =>
+      controllers.some((other) => other !== serving && key.startsWith(other.prefix))
+        ? open(`its controller ${controller} ignores ${key}`)
+        : unverified(`it has ${key}, which does not show whether callers must log in`),
+    );
 
-  return [
-    ...judgeLogin(own, addresses[0]),
-    ...addresses,
-    ...matching(own, extensions).map(([key]) =>
-      unverified(`it has ${key}, which does not show whether callers must log in`),
-    ),
-    ...matching(ignored, logins, allowLists, extensions).map(([key]) =>
-      open(`its controller ${controller} ignores ${key}`),
-    ),
+  const [override] = [
+    ...Object.keys(settings).filter((key) => overrides.test(key) && settings[key] !== 'false'),
+    ...services
+      .flatMap((service) => Object.entries(settingsOf(service, serving.prefix)))
+      .filter(([key, value]) => /^(auth-|allow|white)/.test(key) && value !== settings[key])
+      .map(([key]) => `${key} on the Service`),
   ];
+  if (!override || !guards.some(({ asksFor }) => asksFor)) return guards;
+  return addresses[0]?.level === 'open'
+    ? addresses
+    : [unverified(`its annotations restrict callers, but ${override} may override them`)];
 }
 
-/** @param list the allow-list of the same Ingress */
-function judgeLogin(annotations: readonly Annotation[], list: Guard | undefined): Guard[] {
-  if (matching(annotations, logins).length === 0) return [];
-  const settings = Object.fromEntries(annotations);
-  if (settings[`${alb}auth-on-unauthenticated-request`] === 'allow')
+function settingsOf({ metadata }: ManifestObject, prefix: string): Settings {
+  return Object.fromEntries(
+    Object.entries(metadata.annotations)
+      .filter(([key, value]) => key.startsWith(prefix) && value.trim() !== '')
+      .map(([key, value]) => [key.slice(prefix.length), value]),
+  );
+}
+
+function judgeAddresses(
+  { prefix, lists = [], separator }: Controller,
+  settings: Settings,
+): Guard[] {
+  if (prefix === alb && (settings['security-groups'] ?? settings['security-group-prefix-lists']))
+    return [unverified('its security groups decide who gets in, and only AWS shows their rules')];
+  return judgeAllowList(
+    lists
+      .flatMap((key) => settings[key] ?? [])
+      .flatMap((list) => (separator ? list.split(separator) : splitRanges(list))),
+  );
+}
+
+/**
+ * An incomplete login is no guard.
+ * @param list the allow-list of the same Ingress
+ */
+function judgeLogin(
+  { prefix, logins = [] }: Controller,
+  ingress: ManifestObject,
+  list: Guard | undefined,
+): Guard[] {
+  const settings = settingsOf(ingress, prefix);
+  if (prefix === alb && settings['auth-on-unauthenticated-request'] === 'allow')
     return [open('auth-on-unauthenticated-request lets callers skip the login')];
 
-  if (list && settings[`${nginx}satisfy`] === 'any') {
+  const isComplete = logins
+    // Only a TLS handshake asks for a client's certificate.
+    .filter((login) => !('auth-tls-secret' in login) || hasTlsOnAllHosts(ingress))
+    .some((login) => Object.entries(login).every(([key, form]) => form.test(settings[key] ?? '')));
+  if (!isComplete) return [];
+
+  if (prefix === nginx && settings.satisfy === 'any') {
+    // An admitted address needs no login, and the controller may have a global list.
+    if (!list) return [unverified('it has a login, but “satisfy: any” may let callers skip it')];
     const effect = list.asksFor ? 'or callers with a login' : 'and “satisfy: any” skips the login';
     return [{ ...list, text: `${list.text}, ${effect}` }];
   }
   return list?.asksFor
     ? [{ ...unverified(`${list.text}, with a login`), asksFor: list.asksFor }]
     : [{ ...unverified('it asks for a login'), asksFor: 'login' }];
+}
+
+function hasTlsOnAllHosts(ingress: ManifestObject): boolean {
+  const hosts = listAt(ingress, 'spec', 'tls').flatMap((entry) => listAt(entry, 'hosts'));
+  return listAt(ingress, 'spec', 'rules').every((rule) => hosts.includes(textAt(rule, 'host')));
 }

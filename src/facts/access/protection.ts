@@ -63,7 +63,7 @@ export function judgeProtection(
       ? [unverified('the pods use Istio, whose policies were not read')]
       : [];
   const protections = [...findExposures(objects), ...foreign].map((exposure): Protection => {
-    const own = judgeExposure(exposure, surroundings);
+    const own = judgeExposure(exposure, objects, surroundings);
     const guard = strongest([
       ...own,
       ...judgeIstio(exposure, objects, surroundings.pods),
@@ -92,10 +92,15 @@ export const needsClasses = (
     ({ kind }) => kind === 'Ingress',
   );
 
-function judgeExposure({ kind, object }: Exposure, surroundings: Surroundings): Guard[] {
+function judgeExposure(
+  { kind, object }: Exposure,
+  objects: readonly ManifestObject[],
+  surroundings: Surroundings,
+): Guard[] {
   if (kind === 'Service') return judgeService(object);
   if (kind !== 'Ingress') return judgeRoute(object);
-  return judgeIngress(object, servingController(object, surroundings));
+  const services = objects.filter((one) => one.kind === 'Service');
+  return judgeIngress(object, servingController(object, surroundings), services);
 }
 
 function servingController(
@@ -128,7 +133,11 @@ function judgeService(service: ManifestObject): Guard[] {
 
   const ranges = listAt(service, 'spec', 'loadBalancerSourceRanges').map(String);
   if (ranges.length > 0) return judgeAllowList(ranges);
-  return judgeAllowList(splitRanges(annotations[rangesAnnotation] ?? ''));
+  return judgeAllowList(splitRanges(annotations[rangesAnnotation] ?? '')).map((guard) =>
+    guard.asksFor
+      ? unverified(`it has ${rangesAnnotation}, which only some load balancers obey`)
+      : guard,
+  );
 }
 
 /** Some filters of an HTTPRoute may ask for a login. Only a request shows whether they do. */

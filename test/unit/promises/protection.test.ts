@@ -64,10 +64,14 @@ const openShift = ingressOf('openshift', 'haproxy.router.openshift.io');
 const office = '192.0.2.0/24';
 const [lower, upper] = ['0.0.0.0/1', '128.0.0.0/1'];
 const login = { 'auth-url': 'https://login.example' };
+const anyAddress = { 'whitelist-source-range': '0.0.0.0/0' };
 const loginOn = (ingressClassName: string) => nginx(login, { ingressClassName });
 const loginOr = (range: string) =>
   nginx({ ...login, satisfy: 'any', 'whitelist-source-range': range });
+const mutualTls = (settings = {}) =>
+  nginx({ 'auth-tls-secret': 'xerv/ca', ...settings }, { tls: [{ hosts: ['a.example'] }] });
 const oidc = (settings = {}) => alb({ 'auth-type': 'oidc', 'certificate-arn': 'arn', ...settings });
+const bothPorts = { 'listen-ports': '[{"HTTP": 80}, {"HTTPS": 443}]' };
 const middleware = traefik({ 'router.middlewares': 'xerv-https@kubernetescrd' });
 const balancer = balancerFor();
 const cloudBalancer = (key: string, value: string, ...loadBalancerSourceRanges: string[]) =>
@@ -107,29 +111,26 @@ const requested: Row[] = [
   { what: 'source ranges', via: balancerFor(office) },
   { what: 'auth-url', via: nginx(login) },
   { what: 'auth-url on the default class', via: loginOn(''), classes: defaults('nginx') },
+  { what: 'passthrough turned off', via: nginx({ ...login, 'ssl-passthrough': 'false' }) },
+  {
+    what: 'auth-type alone and the office',
+    via: nginx({ 'auth-type': 'basic', 'whitelist-source-range': office }),
+  },
   { what: 'basic auth', via: nginx({ 'auth-type': 'basic', 'auth-secret': 'users' }) },
-  { what: 'client certificates', via: nginx({ 'auth-tls-secret': 'xerv/ca' }) },
+  { what: 'client certificates', via: mutualTls() },
   { what: 'a login or the office', via: loginOr(office) },
   { what: 'an allow-list', via: nginx({ 'allowlist-source-range': office }), typed: true },
   { what: 'F5’s basic auth', via: f5({ 'basic-auth-secret': 'users' }), typed: true },
   { what: 'HAProxy’s login', via: haproxy({ 'auth-type': 'basic-auth', 'auth-secret': 'users' }) },
   { what: 'haproxy-ingress’s login', via: community({ 'auth-secret': 'users' }) },
   { what: 'OIDC on HTTPS', via: oidc() },
+  { what: 'OIDC with a redirect', via: oidc({ ...bothPorts, 'ssl-redirect': '443' }) },
   { what: 'inbound-cidrs', via: alb({ 'inbound-cidrs': office }), typed: true },
   { what: 'OpenShift’s allow-list', via: openShift({ ip_allowlist: office }), typed: true },
   { what: 'a login beside source ranges', via: [nginx(login), balancerFor(office)] },
-  { what: 'unreadable classes', via: nginx(login), classes: null },
-  { what: 'two default classes', via: loginOn(''), classes: defaults('nginx', 'traefik') },
-  { what: 'an unknown controller', via: loginOn('custom') },
-  { what: 'auth-url on GKE, which has no class', via: loginOn(''), classes: [] },
-  {
-    what: 'annotated ranges',
-    via: cloudBalancer('load-balancer-source-ranges', office),
-    typed: true,
-  },
   {
     what: 'a login and any address',
-    via: nginx({ ...login, 'whitelist-source-range': '0.0.0.0/0' }),
+    via: nginx({ ...login, ...anyAddress }),
   },
   {
     what: 'a login and one half',
@@ -168,13 +169,44 @@ const known: Row[] = [
 const unverified: Row[] = [
   { what: 'a Traefik middleware', via: middleware },
   { what: 'a Kong plugin', via: kong({ plugins: 'rate-limit' }) },
+  { what: 'unreadable classes', via: nginx(login), classes: null },
+  { what: 'two default classes', via: loginOn(''), classes: defaults('nginx', 'traefik') },
+  { what: 'an unknown controller', via: loginOn('custom') },
+  { what: 'auth-url on GKE, which has no class', via: loginOn(''), classes: [] },
+  { what: 'auth-secret alone', via: nginx({ 'auth-secret': 'users' }) },
+  { what: 'auth-type alone', via: nginx({ 'auth-type': 'basic' }) },
+  { what: 'satisfy: any', via: nginx({ ...login, satisfy: 'any' }) },
+  { what: 'TLS passthrough', via: nginx({ ...login, 'ssl-passthrough': 'true' }) },
+  { what: 'certificates turned off', via: mutualTls({ 'auth-tls-verify-client': 'off' }) },
+  {
+    what: 'an overridden allow-list',
+    via: nginx({ 'allowlist-source-range': office, canary: 'true' }),
+    typed: true,
+  },
+  { what: 'a canary', via: nginx({ ...login, canary: 'true' }) },
+  { what: 'a snippet', via: nginx({ ...login, 'auth-snippet': 'return 200;' }) },
+  { what: 'optional certificates', via: mutualTls({ 'auth-tls-verify-client': 'optional' }) },
+  { what: 'certificates beside HTTP', via: mutualTls({ 'ssl-redirect': 'false' }) },
+  { what: 'certificates without TLS', via: nginx({ 'auth-tls-secret': 'xerv/ca' }) },
   { what: 'a pattern file', via: haproxy({ 'allow-list': 'patterns/ips' }), typed: true },
+  { what: 'OIDC beside HTTP', via: oidc(bothPorts) },
+  { what: 'OIDC without HTTPS', via: alb({ 'auth-type': 'oidc' }) },
+  {
+    what: 'OIDC that the Service turns off',
+    via: [oidc(), object('Service', {}, { 'alb.ingress.kubernetes.io/auth-type': 'none' })],
+  },
   {
     what: 'an ALB’s security groups',
     via: alb({ 'inbound-cidrs': office, 'security-groups': 'sg-1' }),
     typed: true,
   },
+  { what: 'commas on OpenShift', via: openShift({ ip_whitelist: `${office},::1` }), typed: true },
   { what: 'Azure’s tags', via: cloudBalancer('azure-allowed-service-tags', 'Internet', office) },
+  {
+    what: 'annotated ranges',
+    via: cloudBalancer('load-balancer-source-ranges', office),
+    typed: true,
+  },
   { what: 'an extension filter', via: filtered('ExtensionRef'), typed: true },
   { what: 'a middleware beside source ranges', via: [middleware, balancerFor(office)] },
   { what: 'ALLOW for a namespace behind an Ingress', via: nginx({}), policy: allow(shop) },
@@ -195,6 +227,11 @@ const unverified: Row[] = [
 ];
 
 const open: Row[] = [
+  { what: 'auth-type alone and any address', via: nginx({ 'auth-type': 'basic', ...anyAddress }) },
+  {
+    what: 'an overridden login and any address',
+    via: nginx({ ...login, canary: 'true', ...anyAddress }),
+  },
   { what: 'external IPs', via: external() },
   {
     what: 'external IPs beside source ranges',

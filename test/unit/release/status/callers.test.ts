@@ -22,10 +22,7 @@ test.each([
   [
     'a login of an unknown controller',
     [plain, login],
-    [
-      expect.stringContaining('unverified (Ingress: it asks for a login)'),
-      'Test it with “status --probe”.',
-    ],
+    [expect.stringContaining('whether its controller obeys that is unknown')],
   ],
 ])('the last screen names %s', (_, objects, said) => {
   expect(describeCallers(objects)).toEqual(said);

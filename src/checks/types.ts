@@ -30,6 +30,7 @@ export interface ValueChange {
 export const standaloneText = Symbol('standaloneText');
 export const subjects = Symbol('subjects');
 export const withoutTypedName = Symbol('withoutTypedName');
+export const unnumbered = Symbol('unnumbered');
 export const needsReuse = Symbol('needsReuse');
 export const dropsByNull = Symbol('dropsByNull');
 export const suggestsBackend = Symbol('suggestsBackend');
@@ -79,6 +80,8 @@ export interface CheckResult {
   readonly [subjects]?: readonly string[];
   /** Set if a yes is enough for this result, although its check has `needsTypedName`. */
   readonly [withoutTypedName]?: true;
+  /** True if 0.11.0 did not warn here. Piped answers get no entry for the fix, which would shift their numbers. */
+  readonly [unnumbered]?: boolean;
 }
 
 type CheckResults = CheckResult | readonly CheckResult[];

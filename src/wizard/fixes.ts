@@ -1,7 +1,7 @@
 import type { Answers } from '../base/question-id.ts';
 import { asClause } from '../base/text.ts';
 import { manualChangesCheck } from '../checks/release/manual-changes.ts';
-import { type Finding, type Remedy, standaloneText } from '../checks/types.ts';
+import { type Finding, type Remedy, standaloneText, unnumbered } from '../checks/types.ts';
 import type { ManualChoice } from '../facts/check-input.ts';
 import { recordedReason } from '../plan/finding-problems.ts';
 import { readRecords } from '../plan/rollback/history.ts';
@@ -76,8 +76,9 @@ export function listedWarnings(
   shown: readonly Finding[],
 ): Finding[] {
   if (!isScripted(state)) return warnings.filter((warning) => shown.includes(warning));
+  const numbered = warnings.filter((warning) => !warning[unnumbered]);
   // Scripts count on the last fix of XV-303. The first would scale their release down unseen.
-  return warnings.map((warning) =>
+  return numbered.map((warning) =>
     warning.check === 'XV-303'
       ? { ...warning, remedies: (warning.remedies ?? []).slice(-1) }
       : warning,

@@ -9,7 +9,7 @@ import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
 import { inSetupOf } from '../shared/add-ons.ts';
 import { effectiveMode, isIstioController, strictRefusals } from '../shared/strict-mtls.ts';
-import type { Check, CheckResult, Remedy } from '../types.ts';
+import { type Check, type CheckResult, type Remedy, unnumbered } from '../types.ts';
 import { istioPath, withRevision } from './istio-traffic.ts';
 import { isAmbient, isIstioInjected } from './selected-mesh.ts';
 
@@ -130,6 +130,7 @@ export const istioStrictChecks: readonly Check[] = [
       if (mode === undefined) return pass('Plaintext connections are accepted.');
       if (mode === null) return modeUnseen;
 
+      const plain = exposures.filter((_, index) => !inMesh[index]);
       const closed = exposures.filter(({ kind }) => kind === 'Service');
       const remedies = [
         acceptPlaintext(values, port),
@@ -141,9 +142,9 @@ export const istioStrictChecks: readonly Check[] = [
         return (closed.every(({ onlyWarns }) => onlyWarns) ? warn : fail)(strictRefusals.Service, {
           evidence: [mode, ...closed.map(({ text }) => text)],
           remedies,
+          [unnumbered]: plain.every(({ onlyWarns }) => onlyWarns),
         });
 
-      const plain = exposures.filter((_, index) => !inMesh[index]);
       if (plain.length > 0) {
         const closes = plain.some(({ kind }) => kind === 'Ingress') ? 'Ingress' : 'HTTPRoute';
         return warn(strictRefusals[closes], {

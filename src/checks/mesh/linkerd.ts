@@ -9,7 +9,7 @@ import { getNode } from '../../values/tree.ts';
 import { describeAbsent, fail, pass, skip, warn } from '../results.ts';
 import { controllerText, inspectCommand, restore } from '../shared/add-ons.ts';
 import { hasGatewayApi, installGatewayApi } from '../shared/gateway-api.ts';
-import type { Check, CheckResult, Remedy } from '../types.ts';
+import { type Check, type CheckResult, type Remedy, unnumbered } from '../types.ts';
 import { isLinkerdInjected, providerOf, withoutMesh } from './selected-mesh.ts';
 
 type Linkerd = ValueOf<typeof linkerd>;
@@ -179,6 +179,7 @@ function judgePolicy(input: CheckInput, found: Linkerd): CheckResult {
     return warn('Linkerd refuses these requests, unless the caller in front is in the mesh.', {
       evidence: [...evidence, ...exposures.map(({ text }) => text)],
       remedies: [openToAll],
+      [unnumbered]: exposures.every(({ onlyWarns }) => onlyWarns),
     });
 
   const direct = exposures.filter(({ object }) => keepsClientAddress(object));
@@ -189,6 +190,7 @@ function judgePolicy(input: CheckInput, found: Linkerd): CheckResult {
         ...direct.map(({ text }) => `${text}, with externalTrafficPolicy: Local`),
       ],
       remedies: [openToAll],
+      [unnumbered]: direct.every(({ onlyWarns }) => onlyWarns),
     });
   return pass('Callers are let in.', { evidence });
 }

@@ -33,6 +33,9 @@ const hintsIfOff = (values: Values): Readonly<Partial<Record<Section, string>>> 
   network: describeUnexposed(values),
 });
 
+/** One check can warn twice, so a fix goes by the position of its warning. */
+const fixEntry = (index: number): string => `fix-${index}`;
+
 /**
  * Lets the user change any one setting, or apply the fix of a warning.
  * @returns undefined if the user goes back without a change
@@ -83,12 +86,12 @@ export async function changeSetting(
           note: markIf(hasEditedValues(state)),
           hint: 'set a chart value by its path',
         },
-        ...warnings.flatMap((warning) => {
+        ...warnings.flatMap((warning, index) => {
           const fix = fixOf(warning);
           return fix
             ? [
                 {
-                  value: warning.check,
+                  value: fixEntry(index),
                   label: `Fix ${warning.check}`,
                   hint: fix[standaloneText] ?? fix.text,
                 },
@@ -101,7 +104,7 @@ export async function changeSetting(
     if (reply.kind !== 'chosen') return undefined;
 
     selected = reply.value;
-    const warning = warnings.find(({ check }) => check === selected);
+    const warning = warnings.find((_, index) => fixEntry(index) === selected);
     const changed = await (warning ? act(state, 'fix', [warning]) : change(state, selected));
     if (changed) return changed;
   }

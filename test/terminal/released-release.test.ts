@@ -94,7 +94,8 @@ describeCluster('a release that an earlier version installed', (cluster) => {
       const podsBefore = await pods();
       const plain = await run(['upgrade', '--yes']);
       expect(plain.code, plain.stdout + plain.stderr).toBe(0);
-      expect(plain.stdout.replaceAll(/\s+/g, ' ')).toContain('set minReadySeconds to 0');
+      const announcesPause = /set\s+minReadySeconds\s+to\s+0/.test(plain.stdout);
+      expect(announcesPause, plain.stdout).toBe(isNewer('0.11.0', version));
       const pause = await here('get', 'statefulset/xerv', '-o=jsonpath={.spec.minReadySeconds}');
       expect(pause.stdout).toBe('10');
       // The pods of older releases restart for a new mount.

@@ -1,5 +1,5 @@
 // A password among a container's arguments may have any form, so no mask can find it. A description
-// of a change therefore hides every item of `args` or `command` that both sides have.
+// of a change therefore hides every argument that both sides have.
 
 import { getChild, isList, isTree, type Path, type TreeNode } from './tree.ts';
 
@@ -24,18 +24,27 @@ export function findSharedArguments(
 
 function argumentsIn(node: TreeNode | undefined, key: Key): string[] {
   if (isList(node))
-    return node.flatMap((item) => asArgument(item, key) ?? argumentsIn(item, undefined));
+    return node.flatMap(
+      (item, index) => argumentAt(node, index, key) ?? argumentsIn(item, undefined),
+    );
   return isTree(node)
     ? Object.entries(node).flatMap(([name, child]) => argumentsIn(child, name))
     : [];
 }
 
+/** Other charts and custom resources use other keys, such as `extraArgs`, so a flag counts, too. */
+const holdsArguments = (list: readonly TreeNode[], key: Key): boolean =>
+  key === 'args' ||
+  key === 'command' ||
+  list.some((item) => typeof item === 'string' && /(?:^|\s)--?[a-z]/i.test(item));
+
 /** A template does not show where its arguments end, so all templates with arguments count as one item. */
-function asArgument(item: TreeNode | undefined, listKey: Key): string | undefined {
+function argumentAt(list: readonly TreeNode[], index: number, key: Key): string | undefined {
+  const item = list[index];
   if (item === undefined || typeof item === 'object') return undefined;
-  if (listKey === 'args' || listKey === 'command') return String(item);
-  const isTemplate = listKey === 'extraObjects' && /\b(?:args|command)["']?:/.test(String(item));
-  return isTemplate ? templateMask : undefined;
+  if (key === 'extraObjects')
+    return /\b(?:args|command)["']?:/.test(String(item)) ? templateMask : undefined;
+  return holdsArguments(list, key) ? String(item) : undefined;
 }
 
 /**
@@ -55,10 +64,10 @@ export function hideArguments(
     return Object.fromEntries(
       Object.entries(masked).map(([name, child]) => [name, hide(child, name)]),
     );
-  if (!isList(masked)) return masked;
+  if (!isList(masked) || !isList(node)) return masked;
 
   return masked.map((child, index) => {
-    const item = asArgument(getChild(node, index), key);
+    const item = argumentAt(node, index, key);
     if (item === undefined || !shared.has(item)) return hide(child, index);
     return item === templateMask ? templateMask : unchangedMask;
   });

@@ -32,6 +32,16 @@ test.each<[string, Tree, Tree]>([
   ['the list grows', { args: [password] }, { args: ['new', password] }],
   ['it is partly masked', { args: [script] }, { args: [script, 'new'] }],
   ['it moves to command', { args: [password] }, { command: ['new', password] }],
+  [
+    'its list has flags under another key',
+    { global: { extraArgs: ['-a', password, 'old'] } },
+    { global: { extraArgs: ['-a', password, 'new'] } },
+  ],
+  [
+    'it is a line with flags under another key',
+    { script: [`redis-cli -a ${password}`, 'old'] },
+    { script: [`redis-cli -a ${password}`, 'new'] },
+  ],
   ['it belongs to a probe', probe('old'), probe('new')],
   [
     'its container is renamed',

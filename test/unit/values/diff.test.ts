@@ -64,8 +64,8 @@ describe('a change in words', () => {
   });
 
   it('shows a short list whole if one entry changes', () => {
-    const [line] = transitions({ words: ['serve', '--prot'] }, { words: ['serve', '--port'] });
-    expect(line).toMatch(/^words: .*serve.*--prot.* → .*serve.*--port/);
+    const [line] = transitions({ words: ['Ingress', 'Egres'] }, { words: ['Ingress', 'Egress'] });
+    expect(line).toMatch(/^words: .*Ingress.*Egres.* → .*Ingress.*Egress/);
   });
 
   it('leaves out the entries that stay if one may be an unknown password', () => {

@@ -15,7 +15,11 @@ import { type DraftPlan, makePlan, withNotices } from '../plan/plan.ts';
 import { openSession } from '../plan/session.ts';
 import { warnOfReset } from '../plan/summary/reset.ts';
 import { describeOwnFile } from '../plan/values-file/edits.ts';
-import { refuseOtherRelease, warnOfOtherRelease } from '../plan/values-file/values-owner.ts';
+import {
+  describeOtherRelease,
+  refuseOtherRelease,
+  warnOfOtherRelease,
+} from '../plan/values-file/values-owner.ts';
 import { writesToCluster } from '../release/preview.ts';
 import { placeWarnings, shownWarnings } from '../review/warning-lines.ts';
 import { warningsOf } from '../review/warnings.ts';
@@ -47,7 +51,9 @@ export async function plan(context: CommandContext): Promise<ExitCode> {
       findsNoEffect: true,
     });
     const edits = await describeOwnFile(context, session, made.change.values);
+    const mixUps = describeOtherRelease(context, request.files, session.target);
     const plan = withNotices(made, [
+      ...mixUps.map((text): Warning => ({ text, kind: 'input' })),
       ...(await warnOfReset(context, made, request)),
       ...edits.map((text): Warning => ({ text, kind: 'values' })),
     ]);

@@ -88,6 +88,16 @@ export function describeFileOwner({ release, namespace, context }: FileOwner): s
   return `${release} in namespace ${namespace}${context ? ` on ${context}` : ''}`;
 }
 
+/** Returns the warning about values that belong to another release, if there is one. */
+export function describeOtherRelease(
+  context: CommandContext,
+  files: readonly OwnedFile[],
+  target: FileOwner,
+): string[] {
+  const otherRelease = findOtherRelease(context, files, target);
+  return otherRelease ? [describeMixUp(otherRelease, target)] : [];
+}
+
 /** Warns if the values belong to another release. Commands that overwrite nothing call this. */
 export function warnOfOtherRelease(
   context: CommandContext,
@@ -98,12 +108,11 @@ export function warnOfOtherRelease(
   if (otherRelease) warn(context, otherRelease, target);
 }
 
-function warn(
-  { showOnStderr }: CommandContext,
-  { message }: OtherRelease,
-  target: FileOwner,
-): void {
-  showOnStderr(`Warning: ${message} This command is for ${describeFileOwner(target)}.\n`);
+const describeMixUp = ({ message }: OtherRelease, target: FileOwner): string =>
+  `${message} This command is for ${describeFileOwner(target)}.`;
+
+function warn({ showOnStderr }: CommandContext, other: OtherRelease, target: FileOwner): void {
+  showOnStderr(`Warning: ${describeMixUp(other, target)}\n`);
 }
 
 /**

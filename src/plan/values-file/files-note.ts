@@ -25,6 +25,7 @@ import { findGivenOwnFile } from './edits.ts';
 import { describeForgotten, findLacking, isSameFile } from './forgotten-files.ts';
 import { describeLeftBehind, type NotedChange } from './left-behind.ts';
 import { describeMerge, type FileMerge } from './merged-files.ts';
+import { differOnlyInImage } from './user-files.ts';
 
 /** The result of comparing a change with the user's files. */
 export interface FilesReport {
@@ -134,16 +135,21 @@ export async function compareUserFiles(
  * @param planned the note of a saved plan, which lists what the plan changes without the files
  */
 function cameFromFiles(
-  { live, layers }: Draft,
+  { live, layers, values }: Draft,
   removals: readonly Difference[],
   planned: FilesNote | undefined,
 ): boolean {
   const note = live?.filesNote;
   const hasValues = layers.some((layer) => layer.origin.kind === 'file' && !isEmptyFile(layer));
+  // A CI job replaces the image of an item without a name, such as an extra Job, at each deploy.
+  const isNewImage = ({ kind, path }: Difference) =>
+    kind === 'changed' && differOnlyInImage((live?.values ?? {}) as Tree, values, path);
   return (
     note !== undefined &&
     hasValues &&
-    !removals.some((change) => isNoted(note, change) || isNoted(planned, change))
+    removals.every(
+      (change) => isNewImage(change) || !(isNoted(note, change) || isNoted(planned, change)),
+    )
   );
 }
 

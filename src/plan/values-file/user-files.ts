@@ -50,18 +50,21 @@ export async function readUserFiles(
 
   const ofFiles = coalesce(chartDefaults, files.map((file) => file.values).reduce(mergeTrees, {}));
   const effective = coalesce(chartDefaults, values);
-  const differs = (path: Path) =>
-    !areEqual(getNode(ofFiles, path) ?? null, getNode(effective, path) ?? null);
   return {
     files,
     sets: (path) => files.some((file) => hasNode(file.values, path)),
-    differs,
-    differsOnlyInImage: (path) =>
-      [ofFiles, effective]
-        .flatMap((tree) => [...leaves(getNode(tree, path) ?? null, path)])
-        .every((leaf) => choosesImage(leaf.path) || !differs(leaf.path)),
+    differs: (path) => differAt(ofFiles, effective, path),
+    differsOnlyInImage: (path) => differOnlyInImage(ofFiles, effective, path),
   };
 }
+
+const differAt = (one: Tree, other: Tree, path: Path): boolean =>
+  !areEqual(getNode(one, path) ?? null, getNode(other, path) ?? null);
+
+export const differOnlyInImage = (one: Tree, other: Tree, path: Path): boolean =>
+  [one, other]
+    .flatMap((tree) => [...leaves(getNode(tree, path) ?? null, path)])
+    .every((leaf) => choosesImage(leaf.path) || !differAt(one, other, leaf.path));
 
 /** Whether a value chooses an image. A CI job usually gives that by flag, beside the files. */
 export const choosesImage = (path: Path): boolean =>

@@ -264,6 +264,20 @@ describe('an install from other files', () => {
     expect(lab.copies()).toEqual([]);
   });
 
+  test('makes no copy if a flag gives an extra object its next image', async () => {
+    const { run, copies, directory } = await withEdit('', 'install');
+    const spec = { restartPolicy: 'Never', containers: [{ name: 'migrate', image: 'migrate:0' }] };
+    const metadata = { name: 'migrate', annotations: { 'helm.sh/hook': 'pre-upgrade' } };
+    const job = { apiVersion: 'batch/v1', kind: 'Job', metadata, spec: { template: { spec } } };
+    writeFileSync(join(directory, 'team.yaml'), JSON.stringify({ extraObjects: [job] }));
+    const image = 'extraObjects[0].spec.template.spec.containers[0].image';
+
+    for (const tag of [1, 2])
+      expect(await run(`${install} --set ${image}=migrate:${tag}`)).toMatchObject({ code: 0 });
+
+    expect(copies()).toEqual([]);
+  });
+
   test.each([
     { cause: 'a deleted line', next: { 'a.yaml': level, 'b.yaml': level }, count: 0 },
     { cause: 'a forgotten file', next: { 'a.yaml': level }, count: 1 },

@@ -58,7 +58,9 @@ const reference = /^(?:\$[({]|\$[A-Z_][A-Z\d_]*$|\{\{|\/(?:etc|run|var|mnt|certs
 
 export const isSwitch = (value: string): boolean => switchValue.test(value);
 
-export const isPath = (value: string): boolean => /^(?:\/[a-z\d._-]+){2,}$/.test(value);
+/** Base64 may begin with a slash, too, so a path with capitals needs a file's extension. */
+export const isPath = (value: string): boolean =>
+  /^(?:(?:\/[a-z\d._-]+){2,}|(?:\/[\w.-]+)+\.[a-z]{3,4})$/.test(value);
 
 const mayBePassword = (value: string): boolean =>
   !(isSwitch(value) || reference.test(value) || isPath(value) || value.startsWith(secretMask));

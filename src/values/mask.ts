@@ -28,8 +28,11 @@ export interface PasswordTest {
 const namesKeyFile = (name: string, value: TreeNode): boolean =>
   /credentials$/i.test(name) && typeof value === 'string' && isPath(value);
 
+/** A name such as PASS_ACCESS_TOKEN may turn a feature on or off. */
+const isBoolean = (value: TreeNode): boolean => value === 'true' || value === 'false';
+
 const isNamedPassword = (name: string, value: TreeNode): boolean =>
-  isSecretName(name) && !isReference(value) && !namesKeyFile(name, value);
+  isSecretName(name) && !isReference(value) && !isBoolean(value) && !namesKeyFile(name, value);
 
 /** The test for refusals, and for output that scripts use again. A wider one would break them. */
 export const recognised: PasswordTest = {

@@ -154,10 +154,19 @@ describe('a template', () => {
   });
 });
 
+test('a switch of Vault’s agent is no password', () => {
+  expectNoPassword({ podAnnotations: { 'vault.hashicorp.com/agent-inject-token': 'true' } });
+});
+
 test.each([
   { name: 'GOOGLE_APPLICATION_CREDENTIALS', value: '/etc/key/account.json', count: 0 },
+  { name: 'GOOGLE_APPLICATION_CREDENTIALS', value: '/app/serviceAccountKey.json', count: 0 },
+  { name: 'GOOGLE_APPLICATION_CREDENTIALS', value: '/key.json', count: 0 },
+  { name: 'OAUTH2_PROXY_PASS_ACCESS_TOKEN', value: 'true', count: 0 },
   { name: 'DB_CREDENTIALS', value: 'hunter22', count: 1 },
+  { name: 'DB_CREDENTIALS', value: '/aHVudGVy/MjI', count: 1 },
   { name: 'DB_PASSWORD', value: '/hunter/22', count: 1 },
 ])('$name=$value holds $count passwords', ({ name, value, count }) => {
-  expect(findCredentials({ extraEnv: [{ name, value }] })).toHaveLength(count);
+  expect(findCredentials(variable(name, value))).toHaveLength(count);
+  expect(mayHoldPassword(variable(name, value))).toBe(count > 0);
 });

@@ -24,8 +24,8 @@ export function findSharedArguments(
 
 function argumentsIn(node: TreeNode | undefined, key: Key): string[] {
   if (isList(node))
-    return node.flatMap(
-      (item, index) => argumentAt(node, index, key) ?? argumentsIn(item, undefined),
+    return asArguments(node, key).flatMap(
+      (item, index) => item ?? argumentsIn(node[index], undefined),
     );
   return isTree(node)
     ? Object.entries(node).flatMap(([name, child]) => argumentsIn(child, name))
@@ -38,13 +38,15 @@ const holdsArguments = (list: readonly TreeNode[], key: Key): boolean =>
   key === 'command' ||
   list.some((item) => typeof item === 'string' && /(?:^|\s)--?[a-z]/i.test(item));
 
-/** A template does not show where its arguments end, so all templates with arguments count as one item. */
-function argumentAt(list: readonly TreeNode[], index: number, key: Key): string | undefined {
-  const item = list[index];
-  if (item === undefined || typeof item === 'object') return undefined;
+/** Returns the argument at each position of a list, or undefined where the item is none. */
+function asArguments(list: readonly TreeNode[], key: Key): (string | undefined)[] {
+  const texts = list.map((item) => (typeof item === 'object' ? undefined : String(item)));
+  // A template does not show where its arguments end, so all templates with arguments count as one item.
   if (key === 'extraObjects')
-    return /\b(?:args|command)["']?:/.test(String(item)) ? templateMask : undefined;
-  return holdsArguments(list, key) ? String(item) : undefined;
+    return texts.map((text = '') =>
+      /\b(?:args|command)["']?:/.test(text) ? templateMask : undefined,
+    );
+  return holdsArguments(list, key) ? texts : texts.fill(undefined);
 }
 
 /**
@@ -66,8 +68,9 @@ export function hideArguments(
     );
   if (!isList(masked) || !isList(node)) return masked;
 
+  const items = asArguments(node, key);
   return masked.map((child, index) => {
-    const item = argumentAt(node, index, key);
+    const item = items[index];
     if (item === undefined || !shared.has(item)) return hide(child, index);
     return item === templateMask ? templateMask : unchangedMask;
   });

@@ -1,3 +1,4 @@
+import { keyOf } from '../../cluster/objects/manifest.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
@@ -30,6 +31,11 @@ export const asPrediction = (result: CheckResult): CheckResult =>
       }
     : result;
 
+/** Only these controllers stop a pod to replace it. A CronJob, for example, just misses a run. */
+const rollingKinds = ['Deployment', 'StatefulSet', 'DaemonSet'];
+/** The name of a pod that only the dry run sends. A plain Pod of the release is helm's to create. */
+const templatePod = /^Pod\/.+-\*$/;
+
 type Results = CheckResult | readonly CheckResult[];
 
 /**
@@ -47,10 +53,13 @@ export async function judgeDryRun(
   const changes = await rolloutsOf(input, cluster);
   if (!input.isRollback && !returnsToRunningPods(input, changes)) return results;
 
-  const harmless = scheduledWorkloads(input.objects)
-    .filter(({ kind, name }) => changes[`${kind}/${name}`]?.keepsReadyPods)
-    .map(({ name }) => `Pod/${name}-*`);
-  const others = [await judge(answers.filter(({ object }) => !harmless.includes(object)))].flat();
+  const atStake = input.objects
+    .filter((one) => rollingKinds.includes(one.kind) && !changes[keyOf(one)]?.keepsReadyPods)
+    .map(({ metadata }) => `Pod/${metadata.name}-*`);
+  const blocking = answers.filter(
+    ({ object }) => !templatePod.test(object) || atStake.includes(object),
+  );
+  const others = [await judge(blocking)].flat();
   return others.some(isFailure) ? others : results.map(asPrediction);
 }
 

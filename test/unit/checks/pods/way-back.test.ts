@@ -24,6 +24,8 @@ interface WayBack {
   readonly hidesPods?: true;
   readonly renewsSecret?: true;
   readonly refusesService?: true;
+  /** The kind of an extra object that also makes pods, or is one. */
+  readonly extra?: string;
 }
 
 function workloadOf(
@@ -84,9 +86,15 @@ async function statusOf(id: CheckId, way: WayBack, isRollback: boolean): Promise
 
   const full = { pods: `${api.all('Pod').length}` };
   const { kind = 'Deployment', replicas = 1 } = before;
+  const refused = ['Pod/xerv-*', ...(way.refusesService ? ['Service/xerv'] : [])];
+  if (way.extra) {
+    const metadata = { name: 'backup', labels: {}, annotations: {} };
+    objects.push({ apiVersion: 'v1', kind: way.extra, metadata });
+    refused.push(way.extra === 'Pod' ? 'Pod/backup' : 'Pod/backup-*');
+  }
   const facts = {
     rollouts,
-    dryRun: ['Pod/xerv-*', ...(way.refusesService ? ['Service/xerv'] : [])].map((object) => ({
+    dryRun: refused.map((object) => ({
       object,
       outcome: 'refused' as const,
       reason: reasons[id] ?? 'quota',
@@ -143,12 +151,18 @@ test.each<[WayBack, string]>([
   [{ pods: 'old new broken', replicas: 2 }, 'warn'],
   [{ pods: 'new', strategy: recreate }, 'fail'],
   [{ pods: 'old broken', refusesService: true }, 'fail'],
+  [{ pods: 'old broken', extra: 'CronJob' }, 'warn'],
+  [{ pods: 'old broken', extra: 'Job' }, 'warn'],
+  [{ pods: 'old broken', extra: 'DaemonSet' }, 'fail'],
+  [{ pods: 'old broken', extra: 'Pod' }, 'fail'],
+  [{ pods: 'new', strategy: recreate, extra: 'CronJob' }, 'fail'],
 ])('a quota that refuses the pods of the rollback %j gives %s', async (way, status) => {
   expect(await statusOf('XV-104', way, true)).toBe(status);
 });
 
 test.each<[WayBack, string]>([
   [{ pods: 'old broken' }, 'warn warn pass pass'],
+  [{ pods: 'old broken', extra: 'CronJob' }, 'warn,warn warn warn pass'],
   [{ pods: 'old new broken', replicas: 2 }, 'warn warn warn warn'],
   [{ pods: 'new' }, 'fail fail fail fail'],
   [{ pods: 'old broken', replicas: 3, live: { replicas: 1 } }, 'fail fail fail fail'],

@@ -10,6 +10,7 @@ import type { AdviceContext, CauseContext, PossibleCause } from './causes/possib
 import { findPreparationCauses } from './causes/preparation.ts';
 import { findSchedulingCauses } from './causes/scheduling.ts';
 import { findBlockedUpdates, findStuckPods, unreadyCause } from './causes/unready.ts';
+import { withPodsAhead } from './movement.ts';
 import { nameValues } from './name-values.ts';
 import {
   isBelowPartition,
@@ -37,7 +38,8 @@ export function findPossibleCauses(snapshot: Snapshot, options: DiagnoseOptions)
     snapshot,
     unproven: options.unproven ?? findUnproven(snapshot, options.now),
   };
-  return findBareCauses(context).map((one) => nameValues(one, context));
+  const causes = findBareCauses(context);
+  return withPodsAhead(causes, causes).map((one) => nameValues(one, context));
 }
 
 /** Finds the same causes without naming their values, which would take most of a watch's CPU time. */

@@ -1,7 +1,7 @@
 import type { ReleaseEvent } from '../events.ts';
 import { notice } from '../outcome.ts';
 import type { GracePeriods, PossibleCause } from './causes/possible-cause.ts';
-import { createTurnWait } from './movement.ts';
+import { createTurnWait, withPodsAhead } from './movement.ts';
 import { type AnnouncedWaits, noticeMilliseconds, type TimeLimit } from './pauses.ts';
 import { confirmedCauses, graceStart, type Sighting } from './sightings.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -53,6 +53,6 @@ export function createGraceWait(timeLimit: TimeLimit, announced: AnnouncedWaits)
     const confirmed = confirmedCauses(causes, sightings, now, gracePeriods);
     if (confirmed.length === 0)
       for (const cause of causes) yield* announce(cause, now, gracePeriods);
-    return confirmed;
+    return withPodsAhead(confirmed, causes);
   };
 }

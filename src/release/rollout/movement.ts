@@ -24,6 +24,23 @@ export function awaitsTurn(
   );
 }
 
+/**
+ * Puts the faults of the new pods that had their turn before a cause that waits for them. Their
+ * success would have stopped an old pod, so more room is not the cure.
+ */
+export function withPodsAhead(
+  chosen: readonly PossibleCause[],
+  all: readonly PossibleCause[],
+): PossibleCause[] {
+  const aheadOf = ({ queuesIn }: PossibleCause) =>
+    queuesIn && hasPodsToStop(queuesIn)
+      ? all.filter(
+          ({ suspect }) => suspect?.pod.spec.nodeName && queuesIn.pods.includes(suspect.pod),
+        )
+      : [];
+  return [...new Set(chosen.flatMap((cause) => [...aheadOf(cause), cause]))];
+}
+
 const hasPodsToStop = (workload: WorkloadSnapshot): boolean =>
   workload.pods.some((pod) => pod.metadata.deletionTimestamp || !isCurrentPod(workload, pod));
 

@@ -122,6 +122,31 @@ describe('a pod that is refused while an old pod stops', () => {
   });
 });
 
+describe('a new pod that holds up the others', () => {
+  const old = makePod('xerv-2', { revision: 'old', ready: true });
+  const crashed = otherPod({
+    container: { restartCount: 1, state: { waiting: { reason: 'CrashLoopBackOff' } } },
+  });
+
+  test.each([
+    { moment: beside(otherPod(), old), causes: ['not-ready', 'unschedulable'] },
+    { moment: beside(crashed, old), causes: ['crash-loop', 'unschedulable'] },
+    { moment: quotaIsFull([otherPod(), old]), causes: ['not-ready', 'pods-refused'] },
+  ])('leads the failure, also at the time limit: $causes', async ({ moment, causes }) => {
+    expect(await watchTimeline({ 0: moment })).toMatchObject({ kind: 'failing', causes });
+    expect(await watchTimeline({ 0: moment }, { timeoutSeconds: 15 })).toMatchObject({
+      kind: 'timeout',
+      causes,
+    });
+  });
+
+  test('is not to blame if no old pod is left to make room', async () => {
+    expect(await watchTimeline({ 0: beside(otherPod()) })).toMatchObject({
+      causes: ['unschedulable'],
+    });
+  });
+});
+
 test('a ready old pod does not lengthen the wait for a full quota', async () => {
   const timeline = { 0: quotaIsFull([otherPod({ revision: 'old', ready: true })]) };
 

@@ -105,7 +105,10 @@ export async function watchTimeline(
   );
   for (;;) {
     const { done, value } = await watch.next();
-    if (done) return { kind: value.kind, seconds, notices, pauses };
+    if (done) {
+      const causes = 'diagnoses' in value ? value.diagnoses.map(({ cause }) => cause) : [];
+      return { kind: value.kind, seconds, notices, pauses, causes };
+    }
     if (value.type === 'notice') notices.push(value.message);
   }
 }

@@ -11,7 +11,7 @@ import { isCurrentPod, isPodReady, type Snapshot, type WorkloadSnapshot } from '
 
 /**
  * Whether a movement may still end this cause. Another workload of the release counts while it has
- * pods to stop, because those share the nodes and the quota.
+ * pods to stop, because those share the nodes and the quota. So does one that the change has removed.
  */
 export function awaitsTurn(
   { queuesIn }: PossibleCause,
@@ -19,6 +19,7 @@ export function awaitsTurn(
   now: number,
 ): boolean {
   if (!queuesIn) return false;
+  if (queuesIn.strangers?.some((pod) => isStopping(pod, now))) return true;
   return [queuesIn, ...workloads.filter(hasPodsToStop)].some((workload) =>
     workload.pods.some((pod) => isMoving(workload, pod, now)),
   );
@@ -44,11 +45,14 @@ export function withPodsAhead(
 const hasPodsToStop = (workload: WorkloadSnapshot): boolean =>
   workload.pods.some((pod) => pod.metadata.deletionTimestamp || !isCurrentPod(workload, pod));
 
+/** Kubernetes sets the deletion timestamp to the end of the termination grace period. */
+const isStopping = ({ metadata }: Pod, now: number): boolean =>
+  now < Date.parse(metadata.deletionTimestamp ?? '');
+
 /** Whether a pod stops, starts or pauses, and has time left for that. */
 function isMoving(workload: WorkloadSnapshot, pod: Pod, now: number): boolean {
   const { deletionTimestamp, creationTimestamp } = pod.metadata;
-  // Kubernetes sets this timestamp to the end of the termination grace period.
-  if (deletionTimestamp) return now < Date.parse(deletionTimestamp);
+  if (deletionTimestamp) return isStopping(pod, now);
   if (!workload.live || !isCurrentPod(workload, pod) || !pod.spec.nodeName) return false;
   if (isPodReady(pod)) return isInPause(workload, pod, now);
   if (hasEnded(pod) || restartsOf(pod) > 0) return false;

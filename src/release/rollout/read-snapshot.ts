@@ -163,6 +163,7 @@ function ownedBy(live: Workload | undefined, sets: readonly Workload[], pods: re
     replicaSets,
     pods: own.filter((item) => !isLeftover(item)),
     leftovers: own.filter(isLeftover),
+    strangers: pods.filter((item) => !own.includes(item)),
   };
 }
 

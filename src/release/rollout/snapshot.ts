@@ -27,6 +27,8 @@ export interface WorkloadSnapshot {
   readonly pods: readonly Pod[];
   /** Pods of a Deployment that have ended. They are not among `pods`. */
   readonly leftovers?: readonly Pod[];
+  /** Pods with its labels that it does not own, such as those of the workload that it replaces. */
+  readonly strangers?: readonly Pod[];
 }
 
 /** As much of a workload as its restart needs. */

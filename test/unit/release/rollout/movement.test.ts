@@ -27,6 +27,12 @@ const since = (type: string, second: number) =>
   otherPod({ conditions: [{ type, status: 'True', lastTransitionTime: timeAt(second) }] });
 const stoppingUntil = (second: number) => otherPod({ revision: 'old', deleted: timeAt(second) });
 
+/** A pod whose workload is gone, as after a change from a Deployment to a StatefulSet. */
+const orphaned = (pod: Pod): Pod => ({
+  ...pod,
+  metadata: { ...pod.metadata, ownerReferences: [] },
+});
+
 const { pods: waitingPods } = unscheduled("didn't have free ports");
 const beside = (...pods: Pod[]): Moment => ({ pods: [...waitingPods, ...pods], replicas: 2 });
 const pausingSince = (second: number): Moment => ({
@@ -62,6 +68,16 @@ describe('a pod that fits on no node', () => {
       when: 'an old pod has had its time to stop',
       timeline: { 0: beside(stoppingUntil(31)) },
       failsAt: 50,
+    },
+    {
+      when: 'a pod of a removed workload has stopped',
+      timeline: { 0: beside(orphaned(stoppingUntil(30))), 26: beside() },
+      failsAt: 45,
+    },
+    {
+      when: 'its creation, beside a stranger that starts',
+      timeline: { 0: beside(orphaned(otherPod())) },
+      failsAt: 20,
     },
     {
       when: 'a new pod has had its time to start',

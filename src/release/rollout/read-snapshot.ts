@@ -158,12 +158,13 @@ function ownedBy(live: Workload | undefined, sets: readonly Workload[], pods: re
     item.metadata.ownerReferences.some((reference) => reference.uid === owner);
   const replicaSets = sets.filter(isOwner(uid));
   const owners = [uid, ...replicaSets.map(({ metadata }) => metadata.uid)].filter(Boolean);
-  const own = pods.filter((item) => owners.some((owner) => isOwner(owner)(item)));
+  const isOwn = (item: Pod) => owners.some((owner) => isOwner(owner)(item));
+  const own = pods.filter(isOwn);
   return {
     replicaSets,
     pods: own.filter((item) => !isLeftover(item)),
     leftovers: own.filter(isLeftover),
-    strangers: pods.filter((item) => !own.includes(item)),
+    strangers: pods.filter((item) => !isOwn(item)),
   };
 }
 

@@ -4,7 +4,7 @@ import { withoutColours } from '../../base/printable.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import type { ContainerStatus, Pod } from '../../cluster/objects/objects.ts';
-import { allContainersOf } from '../rollout/pod-state.ts';
+import { allContainersOf, hasEarlierRun } from '../rollout/pod-state.ts';
 import type { ReleasePods } from './find-pods.ts';
 import { describeLeftovers, isLeftover } from './leftovers.ts';
 
@@ -54,8 +54,8 @@ export function hasLog(pod: Pod, { container, previous }: LogRequest): boolean {
 
 /** Whether the container that the request means has run and ended. */
 export function hasRun(pod: Pod, { container, previous }: LogRequest): boolean {
-  const { state, lastState } = statusOf(pod, container) ?? {};
-  return Boolean(lastState?.terminated ?? (!previous && state?.terminated));
+  const status = statusOf(pod, container);
+  return Boolean(status && (hasEarlierRun(status) || (!previous && status.state.terminated)));
 }
 
 function describeMissingLog(pod: Pod, request: LogRequest): string {

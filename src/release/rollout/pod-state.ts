@@ -155,6 +155,10 @@ export const conditionTime = (
 ): string | undefined =>
   status.conditions.find((one) => one.type === type)?.lastTransitionTime ?? undefined;
 
+/** The last state alone does not tell: it is gone once the node has removed the dead container. */
+export const hasEarlierRun = ({ restartCount, lastState }: ContainerStatus): boolean =>
+  restartCount > 0 || Boolean(lastState.terminated);
+
 export function restartsOf(pod: Pod): number {
   return containersOf(pod).reduce((sum, { restartCount }) => sum + restartCount, 0);
 }

@@ -1,4 +1,4 @@
-// A container that starts again soon looks healthy. Only its last state shows that it has died.
+// A container that starts again soon looks healthy. Only its last state shows how it has died.
 
 import { cut, describeDuration } from '../../base/text.ts';
 import type { ContainerStatus, Pod } from '../../cluster/objects/objects.ts';
@@ -9,7 +9,7 @@ import { explainExit, findContainerCauses, memoryLimitOf } from '../rollout/caus
 import { adviseMoreMemory } from '../rollout/causes/container-values.ts';
 import { advisePreviousLog, type CauseContext } from '../rollout/causes/possible-cause.ts';
 import { nameBriefly } from '../rollout/name-container.ts';
-import { containersOf, isInitContainer } from '../rollout/pod-state.ts';
+import { containersOf, hasEarlierRun, isInitContainer } from '../rollout/pod-state.ts';
 import type { Snapshot } from '../rollout/snapshot.ts';
 
 const dayMilliseconds = 24 * 3600 * 1000;
@@ -53,12 +53,12 @@ function findEnds(pod: Pod, context: CauseContext): End[] {
     .filter(needsAttention);
 }
 
-function readEnd(pod: Pod, { name, state, lastState }: ContainerStatus): End | undefined {
-  const ended = lastState.terminated;
+function readEnd(pod: Pod, status: ContainerStatus): End | undefined {
+  const { reason, exitCode = 0, finishedAt } = status.lastState.terminated ?? { reason: 'Unknown' };
   // A node that has lost a container does not know when it ended.
-  const time = ended?.finishedAt ?? state.running?.startedAt;
-  if (!ended || !time) return undefined;
-  return { pod, container: name, cause: causeOf(ended.reason), exitCode: ended.exitCode, time };
+  const time = finishedAt ?? status.state.running?.startedAt;
+  if (!hasEarlierRun(status) || !time) return undefined;
+  return { pod, container: status.name, cause: causeOf(reason), exitCode, time };
 }
 
 function causeOf(reason: string | null | undefined): End['cause'] {

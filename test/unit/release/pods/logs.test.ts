@@ -74,3 +74,15 @@ test('names an evicted pod and a lost log, and asks for neither', async () => {
   ]);
   expect(await readCrashes(release, 50, signal)).toMatchObject([{ pod: 'member', lines: [] }]);
 });
+
+test.each([
+  [0, 'a has not restarted.'],
+  [1, 'The node of a no longer has this log.'],
+])(
+  'after %i restarts without a last state, the previous log says: %s',
+  async (restartCount, notice) => {
+    const release = releaseOf([makePod('a', { container: { restartCount } })], {});
+    const read = await readLogs(release, { ...request, previous: true }, signal);
+    expect(read).toMatchObject({ notices: [notice], problems: [] });
+  },
+);

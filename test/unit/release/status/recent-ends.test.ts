@@ -73,6 +73,11 @@ test.each<Row & { says: RegExp }>([
     says: /restarted 1 hour ago/,
   },
   {
+    when: 'the node has removed the last run',
+    container: { lastState: {}, state: { running: { startedAt: '2026-02-02T09:00:00Z' } } },
+    says: /^xerv-0 restarted 1 hour ago \S+ A restart loses posted pipelines\.$/,
+  },
+  {
     when: 'the proxy ran out of memory',
     container: { name: 'auth' },
     says: /^Container auth of xerv-0(?!.*pipelines).*auth.resources.limits.memory/,
@@ -112,7 +117,14 @@ test.each<Row & { says: RegExp }>([
 });
 
 test.each<Row>([
-  { when: 'nothing ended', container: { lastState: {} } },
+  {
+    when: 'nothing ended',
+    container: {
+      restartCount: 0,
+      lastState: {},
+      state: { running: { startedAt: '2026-02-02T09:00:00Z' } },
+    },
+  },
   { when: 'it is over a day ago', end: { finishedAt: '2026-02-01T09:59:00Z' } },
   { when: 'a reboot ended a sidecar', end: { reason: 'Unknown' }, container: { name: 'auth' } },
   {

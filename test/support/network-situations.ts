@@ -1,5 +1,6 @@
 import type { ManifestObject } from '../../src/cluster/objects/manifest.ts';
 import type { Tree } from '../../src/values/tree.ts';
+import type { FactValue } from './reads.ts';
 
 export const object = (
   kind: string,
@@ -36,4 +37,22 @@ export const namespaces = {
 };
 export const from = (...labels: Tree[]): Tree => ({
   ingress: [{ from: labels.map((matchLabels) => ({ namespaceSelector: { matchLabels } })) }],
+});
+
+/** A required webhook for Deployments. It has no backend. */
+export const webhook = (
+  parts: Partial<FactValue<'webhooks'>[number]> = {},
+): FactValue<'webhooks'>[number] => ({
+  configuration: 'guard',
+  name: 'guard.example.com',
+  mutating: false,
+  failurePolicy: 'Fail',
+  sideEffects: 'None',
+  service: 'guard/guard',
+  reachable: false,
+  resources: ['apps/deployments'],
+  matchesNamespace: true,
+  objectSelector: '',
+  caBundle: true,
+  ...parts,
 });

@@ -6,6 +6,8 @@ import { matchesRule, webhooks } from '../../facts/reads/webhooks.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import { cmd, inTurn } from '../../shell/command.ts';
 import { getNode } from '../../values/tree.ts';
+import { rolloutsOf } from '../pods/rollouts.ts';
+import { asPrediction, returnsToRunningPods } from '../pods/way-back.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
 import type { Check, CheckResult } from '../types.ts';
 
@@ -23,7 +25,8 @@ export const webhookChecks: readonly Check[] = [
       'mutating and validating webhook configurations that match the rendered objects, and the endpoints of their Services',
     anyChart: true,
     applies: () => true,
-    run: async ({ objects, target }, cluster) => {
+    run: async (input, cluster) => {
+      const { objects, target } = input;
       const required = (await cluster.read(webhooks)).filter(
         (webhook) =>
           webhook.failurePolicy === 'Fail' &&
@@ -31,7 +34,14 @@ export const webhookChecks: readonly Check[] = [
           appliesTo(webhook, objects),
       );
       const results = required.flatMap((webhook) => judgeWebhook(webhook, target.namespace));
-      return results.length > 0 ? results : pass('No webhook blocks the release.');
+      if (results.length === 0) return pass('No webhook blocks the release.');
+
+      // helm does not create the workloads' pods, so a webhook for those alone cannot stop it.
+      const stopsHelm = required.some(
+        (webhook) => webhook.reachable === false && isCalledFor(webhook, objects.map(resourceOf)),
+      );
+      const isWayBack = !stopsHelm && returnsToRunningPods(input, await rolloutsOf(input, cluster));
+      return isWayBack ? results.map(asPrediction) : results;
     },
   },
 ];
@@ -102,19 +112,20 @@ const describe = (kind: string, name: string) =>
   cmd`kubectl describe ${kind.toLowerCase()} ${name}`;
 
 /** Whether the API server calls the webhook for one of our objects, or for their pods. */
-function appliesTo(
-  { resources, objectSelector }: Webhook,
-  objects: CheckInput['objects'],
-): boolean {
-  if (objects.length === 0) return objectSelector === '';
-  return objects
-    .flatMap(resourcesOf)
-    .some(
-      ({ resource, labels }) =>
-        resources.some((one) => matchesRule(one, resource)) &&
-        matchesSelector(objectSelector, labels),
-    );
+function appliesTo(webhook: Webhook, objects: CheckInput['objects']): boolean {
+  if (objects.length === 0) return webhook.objectSelector === '';
+  return isCalledFor(webhook, [...objects.map(resourceOf), ...objects.flatMap(podResourceOf)]);
 }
+
+const isCalledFor = (
+  { resources, objectSelector }: Webhook,
+  admitted: readonly AdmittedResource[],
+): boolean =>
+  admitted.some(
+    ({ resource, labels }) =>
+      resources.some((one) => matchesRule(one, resource)) &&
+      matchesSelector(objectSelector, labels),
+  );
 
 interface AdmittedResource {
   /** `group/plural`. */
@@ -122,13 +133,14 @@ interface AdmittedResource {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-function resourcesOf(object: ManifestObject): AdmittedResource[] {
-  const { apiVersion, kind, metadata } = object;
-  const template = getNode(object, ['spec', 'template', 'metadata', 'labels']);
-  const own = { resource: `${groupOf(apiVersion)}/${pluralOf(kind)}`, labels: metadata.labels };
-  return template
-    ? [own, { resource: '/pods', labels: template as Readonly<Record<string, string>> }]
-    : [own];
+const resourceOf = ({ apiVersion, kind, metadata }: ManifestObject): AdmittedResource => ({
+  resource: `${groupOf(apiVersion)}/${pluralOf(kind)}`,
+  labels: metadata.labels,
+});
+
+function podResourceOf(object: ManifestObject): AdmittedResource[] {
+  const labels = getNode(object, ['spec', 'template', 'metadata', 'labels']);
+  return labels ? [{ resource: '/pods', labels: labels as Readonly<Record<string, string>> }] : [];
 }
 
 /**

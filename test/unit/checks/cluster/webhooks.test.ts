@@ -1,24 +1,8 @@
 import type { CheckSituation } from '../../../support/check-input.ts';
 import { expectResults } from '../../../support/check-table.ts';
-import { object } from '../../../support/network-situations.ts';
+import { object, webhook } from '../../../support/network-situations.ts';
 import type { FactValue } from '../../../support/reads.ts';
 
-const webhook = (
-  parts: Partial<FactValue<'webhooks'>[number]> = {},
-): FactValue<'webhooks'>[number] => ({
-  configuration: 'guard',
-  name: 'guard.example.com',
-  mutating: false,
-  failurePolicy: 'Fail',
-  sideEffects: 'None',
-  service: 'guard/guard',
-  reachable: false,
-  resources: ['apps/deployments'],
-  matchesNamespace: true,
-  objectSelector: '',
-  caBundle: true,
-  ...parts,
-});
 const deployment = object('Deployment', {
   template: { metadata: { labels: { 'sidecar.istio.io/inject': 'true' } } },
 });

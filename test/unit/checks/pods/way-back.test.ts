@@ -8,6 +8,7 @@ import type { Tree } from '../../../../src/values/tree.ts';
 import { checkInput, clusterOf } from '../../../support/check-input.ts';
 import { quota } from '../../../support/limit-situations.ts';
 import { MemoryApi, type Stored } from '../../../support/memory/api.ts';
+import { webhook } from '../../../support/network-situations.ts';
 import { makeNamespaceFact, makeWorkload } from '../../../support/workloads.ts';
 
 type Kind = 'Deployment' | 'StatefulSet';
@@ -26,6 +27,8 @@ interface WayBack {
   readonly refusesService?: true;
   /** The kind of an extra object that also makes pods, or is one. */
   readonly extra?: string;
+  /** The resource of a webhook that has no backend. */
+  readonly webhookFor?: string;
 }
 
 function workloadOf(
@@ -104,6 +107,7 @@ async function statusOf(id: CheckId, way: WayBack, isRollback: boolean): Promise
     })),
     quotas: [quota(full, full)],
     limitRanges: [],
+    webhooks: way.webhookFor ? [webhook({ resources: [way.webhookFor] })] : [],
     namespace: makeNamespaceFact(),
     workload: {
       kind,
@@ -171,4 +175,13 @@ test.each<[WayBack, string]>([
 ])('the upgrade %j gives %s for XV-102, XV-103, XV-104 and XV-802', async (way, statuses) => {
   const ids = ['XV-102', 'XV-103', 'XV-104', 'XV-802'] as const;
   expect((await Promise.all(ids.map((id) => statusOf(id, way, false)))).join(' ')).toBe(statuses);
+});
+
+test.each<[WayBack, string]>([
+  [{ pods: 'old broken', webhookFor: '/pods' }, 'warn'],
+  [{ pods: 'old broken', webhookFor: 'apps/deployments' }, 'fail'],
+  [{ pods: 'old broken', webhookFor: '/pods', extra: 'Pod' }, 'fail'],
+  [{ pods: 'new', webhookFor: '/pods' }, 'fail'],
+])('a webhook without a backend gives the upgrade %j a %s', async (way, status) => {
+  expect(await statusOf('XV-107', way, false)).toBe(status);
 });

@@ -7,7 +7,13 @@ import type { PossibleCause } from './causes/possible-cause.ts';
 import { startSeconds } from './expected-seconds.ts';
 import { isInPause } from './pauses.ts';
 import { conditionTime, restartsOf, secondsSince } from './pod-state.ts';
-import { isCurrentPod, isPodReady, type Snapshot, type WorkloadSnapshot } from './snapshot.ts';
+import {
+  hasReadyNewPod,
+  isCurrentPod,
+  isPodReady,
+  type Snapshot,
+  type WorkloadSnapshot,
+} from './snapshot.ts';
 
 /**
  * Whether a movement may still end this cause. Another workload of the release counts while it has
@@ -91,9 +97,6 @@ export function createTurnWait(): (
     });
   };
 }
-
-const hasReadyNewPod = (workload: WorkloadSnapshot): boolean =>
-  workload.pods.some((pod) => isCurrentPod(workload, pod) && isPodReady(pod));
 
 function newestTimestamp({ workloads }: Snapshot): number {
   const times = workloads.flatMap(({ live, pods }) => [

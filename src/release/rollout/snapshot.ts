@@ -160,3 +160,6 @@ export function isPodReady(pod: Pod): boolean {
     pod.status.conditions.some(({ type, status }) => type === 'Ready' && status === 'True')
   );
 }
+
+export const hasReadyNewPod = (workload: WorkloadSnapshot): boolean =>
+  workload.pods.some((pod) => isCurrentPod(workload, pod) && isPodReady(pod));

@@ -8,7 +8,13 @@ import {
 import type { Workload } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand, onCluster } from '../../../shell/cluster-commands.ts';
 import { cmd } from '../../../shell/command.ts';
-import { isObserved, lacksPods, podControllerOf, type WorkloadSnapshot } from '../snapshot.ts';
+import {
+  hasReadyNewPod,
+  isObserved,
+  lacksPods,
+  podControllerOf,
+  type WorkloadSnapshot,
+} from '../snapshot.ts';
 import {
   type CauseContext,
   eventsOf,
@@ -26,6 +32,10 @@ const isTemporary = (reason: RefusalReason | undefined, said: string): boolean =
   reason === 'webhook-down' ||
   reason === 'busy' ||
   (reason === 'quota' && said.includes('exceeded quota'));
+
+/** A controller doubles its wait after each refusal, up to 1,000 seconds. */
+const backOffNote =
+  'This refusal may be out of date, because Kubernetes waits up to 17 minutes before it tries again.';
 
 /** Finds deleted workloads, and pods that the API server refuses to create. */
 export function findControllerCauses(
@@ -58,19 +68,25 @@ export function findControllerCauses(
         next: 'See what the server reports:',
         command: cmd`kubectl -n ${context.target.namespace} describe ${kind.toLowerCase()} ${name}`,
       };
+  const mayPass = isTemporary(refusal?.reason, said);
+  const advice = [
+    ...(mayPass && hasReadyNewPod(workload) ? [backOffNote] : []),
+    next,
+    ...(command ? [onCluster(context.target, command)] : []),
+  ];
 
   return [
     {
       key: `${live.metadata.uid}/refused`,
       group: `refused ${name}`,
       settles: refusal && permanentReasons.includes(refusal.reason) ? 'now' : 'refused',
-      queuesIn: isTemporary(refusal?.reason, said) ? workload : undefined,
+      queuesIn: mayPass ? workload : undefined,
       diagnosis: {
         cause: 'pods-refused',
         object: `${kind} ${name}`,
         message: `the cluster refuses pods of ${name}: ${asClause(message)}`,
         evidence: [newest ? quoteEvent(newest) : oneLine(said)],
-        next: [next, ...(command ? [onCluster(context.target, command)] : [])].join('\n'),
+        next: advice.join('\n'),
       },
     },
   ];

@@ -193,3 +193,18 @@ test.each([
     health,
   });
 });
+
+test.each([
+  { why: 'exceeded quota: team', revision: 'new', isInDoubt: true },
+  { why: 'failed calling webhook "mesh"', revision: 'new', isInDoubt: true },
+  { why: 'exceeded quota: team', revision: 'old', isInDoubt: false },
+  { why: 'failed quota: team: must specify limits.cpu', revision: 'new', isInDoubt: false },
+])(
+  'the refusal "$why" beside a ready $revision pod may be out of date: $isInDoubt',
+  async (row) => {
+    const moment = refuses(row.why, [otherPod({ revision: row.revision, ready: true })]);
+    const { kind, advice } = await watchTimeline({ 0: moment });
+
+    expect([kind, advice.includes('out of date')]).toEqual(['failing', row.isInDoubt]);
+  },
+);

@@ -106,8 +106,10 @@ export async function watchTimeline(
   for (;;) {
     const { done, value } = await watch.next();
     if (done) {
-      const causes = 'diagnoses' in value ? value.diagnoses.map(({ cause }) => cause) : [];
-      return { kind: value.kind, seconds, notices, pauses, causes };
+      const diagnoses = 'diagnoses' in value ? value.diagnoses : [];
+      const causes = diagnoses.map(({ cause }) => cause);
+      const advice = diagnoses.map(({ next }) => next).join('\n');
+      return { kind: value.kind, seconds, notices, pauses, causes, advice };
     }
     if (value.type === 'notice') notices.push(value.message);
   }

@@ -4,6 +4,7 @@ import { type RefusedField, refusedFields } from '../../cluster/failures/refused
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { valueBehind } from '../../cluster/objects/value-behind.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
+import { templatePodOf } from '../../facts/reads/change.ts';
 import { findChangedValues } from '../../values/changed-values.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
 import { isInSecurityContext } from '../../values/dropping-nulls.ts';
@@ -57,7 +58,7 @@ function trace(result: DryRunResult, input: CheckInput, injectsByDefault: boolea
   const object = input.objects.find(
     ({ kind, metadata: { name }, ...rest }) =>
       result.object === `${kind}/${name}` ||
-      (result.object === `Pod/${name}-*` && getNode(rest, ['spec', 'template', 'spec'])),
+      (result.object === templatePodOf(name) && getNode(rest, ['spec', 'template', 'spec'])),
   );
   if (!object || !input.layers) return { object, found: [], isComplete: false };
   const above = result.object === `${object.kind}/${object.metadata.name}` ? [] : template;

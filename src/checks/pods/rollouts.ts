@@ -1,6 +1,6 @@
 import { withoutFullStop } from '../../base/text.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
-import { rollouts } from '../../facts/reads/change.ts';
+import { rollouts, templatePodOf } from '../../facts/reads/change.ts';
 import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { parseQuantity } from '../../values/quantity.ts';
@@ -107,7 +107,7 @@ export function irrelevantRefusal(
   return ({ object, message }) =>
     running.some(
       (workload) =>
-        object === `Pod/${workload.name}-*` &&
+        object === templatePodOf(workload.name) &&
         (changes[`${workload.kind}/${workload.name}`]?.restarts === false ||
           (!workload.startsFirst(workload.replicas) && fitsAlone(message))),
     );

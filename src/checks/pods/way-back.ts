@@ -1,5 +1,6 @@
 import { keyOf } from '../../cluster/objects/manifest.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
+import { isTemplatePod, templatePodOf } from '../../facts/reads/change.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { type DryRunResult, isPodResult } from '../cluster/refusals.ts';
@@ -33,8 +34,6 @@ export const asPrediction = (result: CheckResult): CheckResult =>
 
 /** Only these controllers stop a pod to replace it. A CronJob, for example, just misses a run. */
 const rollingKinds = ['Deployment', 'StatefulSet', 'DaemonSet'];
-/** The name of a pod that only the dry run sends. A plain Pod of the release is helm's to create. */
-const templatePod = /^Pod\/.+-\*$/;
 
 type Results = CheckResult | readonly CheckResult[];
 
@@ -55,9 +54,9 @@ export async function judgeDryRun(
 
   const atStake = input.objects
     .filter((one) => rollingKinds.includes(one.kind) && !changes[keyOf(one)]?.keepsReadyPods)
-    .map(({ metadata }) => `Pod/${metadata.name}-*`);
+    .map(({ metadata }) => templatePodOf(metadata.name));
   const blocking = answers.filter(
-    ({ object }) => !templatePod.test(object) || atStake.includes(object),
+    ({ object }) => !isTemplatePod(object) || atStake.includes(object),
   );
   const others = [await judge(blocking)].flat();
   return others.some(isFailure) ? others : results.map(asPrediction);

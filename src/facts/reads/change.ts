@@ -10,6 +10,12 @@ import { isRefusedTooEarly } from './early-refusals.ts';
 
 /** Reads about the change itself. The command that makes the change supplies them, and no file holds them. */
 
+/** What the dry run calls the pod that it builds from a workload's template. */
+export const templatePodOf = (workload: string): string => `Pod/${workload}-*`;
+
+/** False for a plain Pod of the release, which helm itself creates. */
+export const isTemplatePod = (object: string): boolean => /^Pod\/.+-\*$/.test(object);
+
 /** The API server's answer to each rendered object, sent as a dry run. */
 export const dryRun = defineRead({
   name: 'dryRun',

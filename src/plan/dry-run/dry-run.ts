@@ -11,7 +11,7 @@ import { toolOfManager } from '../../cluster/objects/object-owner.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
 import { mayTakeOver, type Taker } from '../../cluster/objects/owner.ts';
 import type { DryRunAnswer, DryRunRequest, ReadApi } from '../../cluster/types.ts';
-import type { dryRun } from '../../facts/reads/change.ts';
+import { type dryRun, templatePodOf } from '../../facts/reads/change.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import type { TargetState } from '../../release/record/target-state.ts';
 import { crdName, readKind } from '../../release/status/read-kind.ts';
@@ -327,7 +327,7 @@ async function dryRunPod(
     },
     signal,
   );
-  const dryRun = toResult(`Pod/${source.metadata.name}-*`, undefined, answer, moved);
+  const dryRun = toResult(templatePodOf(source.metadata.name), undefined, answer, moved);
   const { outcome, message } = dryRun.entry;
   // The pod was sent with another ServiceAccount than it will have.
   if (pod.hasOtherAccount && outcome === 'refused' && /account/i.test(message))

@@ -224,7 +224,7 @@ describeCluster('bad input', (cluster) => {
     await runCommand(cluster.tools.helm4, ['install', 'xerv', chart, '-n', foreign], { env });
     for (const command of ['install', 'upgrade', 'uninstall']) {
       const result = await run([command, '--yes']);
-      expect(result.stderr).toMatch(/other/);
+      expect(result.stderr).toContain('uses another chart: other 1.0.0');
       expect(result.code).toBe(3);
     }
     expect(await readdir(directory)).not.toContain('xerv-values.yaml');

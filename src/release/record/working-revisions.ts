@@ -8,6 +8,7 @@ import { readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
 import {
   isCurrentPod,
   isPodReady,
+  readyNewPods,
   type Snapshot,
   type WorkloadSnapshot,
   xervWorkloads,
@@ -69,8 +70,7 @@ export async function readRevisions(
 }
 
 function isRolledOut(workload: WorkloadSnapshot): boolean {
-  const ready = workload.pods.filter((pod) => isCurrentPod(workload, pod) && isPodReady(pod));
-  return countAvailable(workload, ready) >= workload.replicas;
+  return countAvailable(workload, readyNewPods(workload)) >= workload.replicas;
 }
 
 /**

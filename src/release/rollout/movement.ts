@@ -8,9 +8,9 @@ import { startSeconds } from './expected-seconds.ts';
 import { isInPause } from './pauses.ts';
 import { conditionTime, restartsOf, secondsSince } from './pod-state.ts';
 import {
-  hasReadyNewPod,
   isCurrentPod,
   isPodReady,
+  readyNewPods,
   type Snapshot,
   type WorkloadSnapshot,
 } from './snapshot.ts';
@@ -88,7 +88,7 @@ export function createTurnWait(): (
       if (!queuesIn) return cause;
       if (awaitsTurn(cause, snapshot, now + clockOffset)) lastMovements.set(key, now);
 
-      const isUnderWay = lastMovements.has(key) || hasReadyNewPod(queuesIn);
+      const isUnderWay = lastMovements.has(key) || readyNewPods(queuesIn).length > 0;
       return {
         ...cause,
         key: `${key}/${lastMovements.get(key) ?? 0}`,

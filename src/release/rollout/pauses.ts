@@ -7,8 +7,7 @@ import type { GracePeriods } from './causes/possible-cause.ts';
 import { conditionTime, containersOf, secondsSince } from './pod-state.ts';
 import {
   hasUnavailableReadyPods,
-  isCurrentPod,
-  isPodReady,
+  readyNewPods,
   type Snapshot,
   type WorkloadSnapshot,
 } from './snapshot.ts';
@@ -35,9 +34,7 @@ export const findPauses = ({ workloads }: Snapshot): Pause[] =>
   workloads
     .filter(hasUnavailableReadyPods)
     .flatMap((workload) =>
-      workload.pods
-        .filter((pod) => isCurrentPod(workload, pod) && isPodReady(pod))
-        .map((pod) => ({ pod, seconds: pauseSecondsOf(workload) })),
+      readyNewPods(workload).map((pod) => ({ pod, seconds: pauseSecondsOf(workload) })),
     );
 
 /** Whether the rollout pauses for this ready pod. A controller that backs off may not count it for minutes. */

@@ -161,5 +161,5 @@ export function isPodReady(pod: Pod): boolean {
   );
 }
 
-export const hasReadyNewPod = (workload: WorkloadSnapshot): boolean =>
-  workload.pods.some((pod) => isCurrentPod(workload, pod) && isPodReady(pod));
+export const readyNewPods = (workload: WorkloadSnapshot): Pod[] =>
+  workload.pods.filter((pod) => isCurrentPod(workload, pod) && isPodReady(pod));

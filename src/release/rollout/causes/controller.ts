@@ -9,10 +9,10 @@ import type { Workload } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand, onCluster } from '../../../shell/cluster-commands.ts';
 import { cmd } from '../../../shell/command.ts';
 import {
-  hasReadyNewPod,
   isObserved,
   lacksPods,
   podControllerOf,
+  readyNewPods,
   type WorkloadSnapshot,
 } from '../snapshot.ts';
 import {
@@ -70,7 +70,7 @@ export function findControllerCauses(
       };
   const mayPass = isTemporary(refusal?.reason, said);
   const advice = [
-    ...(mayPass && hasReadyNewPod(workload) ? [backOffNote] : []),
+    ...(mayPass && readyNewPods(workload).length > 0 ? [backOffNote] : []),
     next,
     ...(command ? [onCluster(context.target, command)] : []),
   ];

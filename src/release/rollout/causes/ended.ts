@@ -2,7 +2,7 @@ import type { Pod } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
 import { endReason, hasEnded } from '../../pods/leftovers.ts';
 import { containersOf, secondsSince } from '../pod-state.ts';
-import { isCurrentPod, isPodReady, type WorkloadSnapshot } from '../snapshot.ts';
+import { isCurrentPod, readyNewPods, type WorkloadSnapshot } from '../snapshot.ts';
 import { type CauseContext, oneLine, type PossibleCause } from './possible-cause.ts';
 
 /** Describes a StatefulSet's pod that its node has ended. Its containers only say that they were killed. */
@@ -34,8 +34,8 @@ export function findRepeatedEnds(
   workload: WorkloadSnapshot,
   context: CauseContext,
 ): PossibleCause[] {
-  const { name, replicas, pods, leftovers = [] } = workload;
-  const ready = pods.filter((pod) => isCurrentPod(workload, pod) && isPodReady(pod));
+  const { name, replicas, leftovers = [] } = workload;
+  const ready = readyNewPods(workload);
   const { now } = context;
   const recent = leftovers
     .filter((pod) => isCurrentPod(workload, pod) && ageOf(pod, now) < recentSeconds)

@@ -6,8 +6,7 @@ import { matchesRule, webhooks } from '../../facts/reads/webhooks.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import { cmd, inTurn } from '../../shell/command.ts';
 import { getNode } from '../../values/tree.ts';
-import { rolloutsOf } from '../pods/rollouts.ts';
-import { asPrediction, returnsToRunningPods } from '../pods/way-back.ts';
+import { judgePredictions } from '../pods/way-back.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
 import type { Check, CheckResult } from '../types.ts';
 
@@ -40,8 +39,7 @@ export const webhookChecks: readonly Check[] = [
       const stopsHelm = required.some(
         (webhook) => webhook.reachable === false && isCalledFor(webhook, objects.map(resourceOf)),
       );
-      const isWayBack = !stopsHelm && returnsToRunningPods(input, await rolloutsOf(input, cluster));
-      return isWayBack ? results.map(asPrediction) : results;
+      return stopsHelm ? results : judgePredictions(results, input, cluster);
     },
   },
 ];

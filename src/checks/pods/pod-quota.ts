@@ -39,7 +39,7 @@ import {
   surgePods,
   withStopFirst,
 } from './rollouts.ts';
-import { asPrediction, returnsToRunningPods } from './way-back.ts';
+import { judgePredictions } from './way-back.ts';
 
 /** Quotas on pods and their requests. */
 export const podQuotaCheck: Check = {
@@ -55,8 +55,7 @@ export const podQuotaCheck: Check = {
     const found = await cluster.read(quotas);
     if (found.length === 0) return pass('The namespace has no quota.');
     const results = [await checkPodQuota(input, found, cluster)].flat();
-    const isWayBack = returnsToRunningPods(input, await rolloutsOf(input, cluster));
-    return isWayBack ? results.map(asPrediction) : results;
+    return judgePredictions(results, input, cluster);
   },
 };
 

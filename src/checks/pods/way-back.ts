@@ -8,7 +8,7 @@ import type { CheckResult } from '../types.ts';
 import { type Rollouts, rolloutsOf } from './rollouts.ts';
 
 /** Whether an upgrade only goes back to pods that still run, and keeps them running. */
-export function returnsToRunningPods({ objects }: CheckInput, changes: Rollouts): boolean {
+function returnsToRunningPods({ objects }: CheckInput, changes: Rollouts): boolean {
   return (
     Object.values(changes).some(({ returns }) => returns) &&
     scheduledWorkloads(objects).every(({ kind, name, replicas }) => {
@@ -23,7 +23,7 @@ export function returnsToRunningPods({ objects }: CheckInput, changes: Rollouts)
 }
 
 /** Turns a failure that predicts refused pods into a warning. */
-export const asPrediction = (result: CheckResult): CheckResult =>
+const asPrediction = (result: CheckResult): CheckResult =>
   result.status === 'fail'
     ? {
         ...result,
@@ -31,6 +31,16 @@ export const asPrediction = (result: CheckResult): CheckResult =>
         message: `${result.message} New pods may not start, but no ready pod stops to make way for them.`,
       }
     : result;
+
+/** Judges results that only predict refused pods. They do not block an upgrade back to the running ones. */
+export async function judgePredictions(
+  results: readonly CheckResult[],
+  input: CheckInput,
+  cluster: ClusterReader,
+): Promise<readonly CheckResult[]> {
+  const isWayBack = returnsToRunningPods(input, await rolloutsOf(input, cluster));
+  return isWayBack ? results.map(asPrediction) : results;
+}
 
 /** Only these controllers stop a pod to replace it. A CronJob, for example, just misses a run. */
 const rollingKinds = ['Deployment', 'StatefulSet', 'DaemonSet'];

@@ -8,12 +8,14 @@ import {
 import type { ReleaseWriter } from '../release/types.ts';
 import { noteSecret } from '../values/redact.ts';
 import { concludeRollout } from './conclude-rollout.ts';
-import { type EarlyEnd, endEarly } from './end-early.ts';
-import { concludeConflict, findConflictWithSteps } from './find-conflict.ts';
+import { type EarlyEnd, endEarly, isDeployed } from './end-early.ts';
+import { concludeConflict, findConflictAfterWait, findConflictWithSteps } from './find-conflict.ts';
 import { clearUntouchedOnFirstWrite, markUntouched } from './mark-untouched.ts';
+import { reportOutages } from './report-outages.ts';
 import { endReservations, newReservation, reserveSecrets } from './reserve-secrets.ts';
 import { withSavedPipelines } from './steps/keep-pipelines.ts';
 import { withNewApiKey } from './steps/replace-api-key.ts';
+import { confirmHelm } from './steps/run-helm.ts';
 import { type Attempt, newProgress, type Step, type SteppedChange } from './steps/step.ts';
 import { isFinalHelm, reachesPods } from './steps/step-kind.ts';
 import { readEarlierPods } from './watched-pods.ts';
@@ -30,7 +32,10 @@ export type AfterSteps = (
  * it SIGTERM. After the last run, each remaining step handles the abort itself.
  * @returns how the change ended, after it has yielded the outcome event
  */
-export async function* applyRelease(
+export const applyRelease: typeof runAttempt = (deps, ...rest) =>
+  reportOutages(deps, runAttempt(deps, ...rest));
+
+async function* runAttempt(
   deps: ReleaseWriter,
   change: SteppedChange,
   signal: AbortSignal,
@@ -53,11 +58,12 @@ export async function* applyRelease(
   const attempt: Attempt = {
     deps,
     change,
+    steps: change.steps,
     signal,
     reservation: newReservation(),
     progress: { ...newProgress(), earlierPods },
   };
-  const outcomeOfSteps = yield* holdOutcome(runSteps(attempt, change.steps, stepDeps));
+  const outcomeOfSteps = yield* holdOutcome(runSteps(attempt, stepDeps));
 
   const ended = await markUntouched(attempt, outcomeOfSteps);
   await endReservations(attempt);
@@ -72,9 +78,9 @@ export async function* applyRelease(
  */
 async function* runSteps(
   attempt: Attempt,
-  steps: readonly Step[],
   stepDeps: ReleaseWriter,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
+  const { steps } = attempt;
   for (const [index, step] of steps.entries()) {
     // A watch may still be marking the revision as one that ran.
     await attempt.progress.marking;
@@ -90,7 +96,9 @@ async function* runSteps(
     const conflict = isTrial && (await findConflictWithSteps(attempt.deps, attempt.change, steps));
     if (conflict) return yield* endEarly(attempt, { kind: 'conflict-after-trial', conflict });
   }
-  return yield* concludeRollout(attempt);
+  // The watch may have outlasted an outage that was too long for the step of helm.
+  const end = attempt.progress.isHelmUnconfirmed ? await confirmHelm(attempt) : undefined;
+  return yield* end ? endEarly(attempt, end) : concludeRollout(attempt);
 }
 
 /** After helm's last run, an abort no longer ends the change here: the remaining steps handle it. */
@@ -112,6 +120,9 @@ async function* runStep(
 ): AsyncGenerator<ReleaseEvent, EarlyEnd | undefined> {
   const problem = await reserveSecrets(attempt, step.reserves ?? []);
   if (problem) return { kind: 'secret-missing', problem };
+  // Once helm has run, the watch notices someone else's change.
+  const conflict = step.writes && !isDeployed(attempt) && (await findConflictAfterWait(attempt));
+  if (conflict) return { kind: 'conflict-after-wait', conflict };
 
   yield stepEvent(step.name, 'started');
   if (reachesPods(step)) attempt.progress.reachedPods = true;

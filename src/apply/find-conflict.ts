@@ -1,18 +1,16 @@
 import type { Problem } from '../base/errors.ts';
 import { advise, ownCommand } from '../cli/own-command.ts';
 import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
-import type { ApiFailure, Release } from '../cluster/types.ts';
+import { noticeGaps } from '../cluster/hiccups/complete-reads.ts';
+import { keyOf } from '../cluster/objects/manifest.ts';
+import type { ApiFailure } from '../cluster/types.ts';
 import { concludeFailed } from '../release/outcome.ts';
 import { isInstalled } from '../release/record/release-state.ts';
 import type { Change, ReleaseReader, ReleaseWriter } from '../release/types.ts';
-import type { Step } from './steps/step.ts';
+import { getNode } from '../values/tree.ts';
+import type { Attempt, Conflict, CreatedRevision, Step } from './steps/step.ts';
 
-/** The reason why a change must not start. */
-export interface Conflict {
-  /** The end of a sentence: "The upgrade was not started: …". */
-  readonly why: string;
-  readonly problem: Problem;
-}
+const unanswered = 'the cluster does not answer';
 
 /** Failures that make every later request fail, too. */
 const connectionFailures: readonly ApiFailure['kind'][] = [
@@ -30,23 +28,28 @@ const connectionFailures: readonly ApiFailure['kind'][] = [
  */
 export async function findConflict(
   { releases, access }: Pick<ReleaseReader, 'releases' | 'access'>,
-  { target, live, copy }: Pick<Change, 'target' | 'live' | 'copy'>,
+  {
+    target,
+    live,
+    copy,
+  }: Pick<Change, 'target' | 'copy'> & { readonly live: CreatedRevision | undefined },
   { allowMissing = false } = {},
 ): Promise<Conflict | undefined> {
   const { namespace, release: name } = target;
   const reviewed = live ?? copy;
   const read = await releases.history({ namespace, name, expected: reviewed?.revision });
   if (!read.ok)
-    return connectionFailures.includes(read.failure.kind)
+    return read.failure.isHiccup || connectionFailures.includes(read.failure.kind)
       ? {
-          why: 'the cluster does not answer',
+          why: unanswered,
+          isUnknown: true,
           problem: describeApiFailure(read.failure, { doing: 'ask the cluster', access }),
         }
       : undefined;
   const current = isInstalled(read.value) ? read.value.newest : undefined;
   if (allowMissing && current === undefined) return undefined;
-  if (current?.revision === reviewed?.revision && current?.updated === reviewed?.updated)
-    return undefined;
+  const updated = reviewed?.updated ?? current?.updated;
+  if (current?.revision === reviewed?.revision && current?.updated === updated) return undefined;
   return {
     why: 'it changed after you reviewed it',
     problem: {
@@ -68,15 +71,52 @@ export async function findConflictWithSteps(
   return (await findConflict(deps, change)) ?? (await outdated);
 }
 
+/** Works like {@link findConflictWithSteps} in the middle of a change, and allows for its own writes. */
+export async function findLaterConflict(attempt: Attempt): Promise<Conflict | undefined> {
+  const { deps, change, steps, progress } = attempt;
+  const { createdRevision, removedStatefulSets } = progress;
+  const wanted = change.manifest.objects.map(keyOf);
+  const removed = [
+    ...removedStatefulSets.map((set) => `StatefulSet/${getNode(set, ['metadata', 'name'])}`),
+    ...change.recorded.map(keyOf).filter((key) => !wanted.includes(key)),
+  ];
+  const outdated = await findOutdatedStep(deps, steps, removed);
+
+  // The record comes last, because the server may go away again while the pods are asked.
+  const expected = { ...change, live: createdRevision ?? change.live };
+  const allowMissing = change.copy !== undefined && !createdRevision;
+  const conflict = (await findConflict(deps, expected, { allowMissing })) ?? outdated;
+  progress.hiccupsAtLastLook = deps.patience?.hiccups ?? 0;
+  return conflict;
+}
+
+/** Looks for a conflict if the change has waited for the API server since its last look. */
+export async function findConflictAfterWait(attempt: Attempt): Promise<Conflict | undefined> {
+  const hasWaited =
+    (attempt.deps.patience?.hiccups ?? 0) > (attempt.progress.hiccupsAtLastLook ?? 0);
+  return hasWaited ? findLaterConflict(attempt) : undefined;
+}
+
 async function findOutdatedStep(
   deps: ReleaseWriter,
   steps: readonly Step[],
+  removed?: readonly string[],
 ): Promise<Conflict | undefined> {
-  for (const precondition of new Set(steps.map((step) => step.precondition))) {
-    const problem = await precondition?.(deps);
-    if (problem) return { why: 'it changed after you reviewed it', problem };
+  for (const precondition of new Set(steps.flatMap((step) => step.precondition ?? []))) {
+    const conflict = await checkPrecondition(deps, (reader) => precondition(reader, removed));
+    if (conflict) return conflict;
   }
   return undefined;
+}
+
+/** A precondition that a hiccup keeps from reading does not hold. */
+export async function checkPrecondition(
+  deps: ReleaseWriter,
+  precondition: (deps: ReleaseWriter) => Promise<Problem | undefined>,
+): Promise<Conflict | undefined> {
+  const { result: problem, gap } = await noticeGaps(deps, precondition);
+  if (problem) return { why: 'it changed after you reviewed it', problem };
+  return gap && { why: unanswered, isUnknown: true, problem: gap };
 }
 
 /**
@@ -96,6 +136,8 @@ export const concludeConflict = (
     problems: [problem],
   });
 
-function describeRelease(release: Release | undefined): string {
-  return release ? `${release.status} at revision ${release.revision}` : 'not installed';
+function describeRelease(release: CreatedRevision | undefined): string {
+  return release
+    ? `${release.status ?? 'deployed'} at revision ${release.revision}`
+    : 'not installed';
 }

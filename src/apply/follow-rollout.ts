@@ -3,7 +3,7 @@ import type { RevisionMark, RevisionName } from '../cluster/types.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { concludeCancelled, concludeFailed, notice, type Outcome } from '../release/outcome.ts';
 import { askXerv } from '../release/pods/ask-xerv.ts';
-import { rollBackTo } from '../release/record/describe-state.ts';
+import { finishRollback, rollBackTo } from '../release/record/describe-state.ts';
 import { releaseShape } from '../release/rollout/read-snapshot.ts';
 import { countPods, type RolloutState } from '../release/rollout/rollout-state.ts';
 import { type WatchOptions, type WatchResult, watchRollout } from '../release/rollout/watch.ts';
@@ -98,7 +98,10 @@ async function* concludeUnready(
       return yield* concludeFailed(deps.writes.any(), {
         message: `The rollout can no longer be watched: ${result.message}`,
         state: `Release ${target.release} is deployed; the state of its pods is unknown.`,
-        next: [status],
+        next: [
+          status,
+          ...(change.action === 'rollback' ? [finishRollback(target, change.revision)] : []),
+        ],
       });
     case 'failing':
     case 'timeout':

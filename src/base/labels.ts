@@ -29,6 +29,8 @@ export const revisionLabels = {
   untouched: 'create-xerv-deploy/untouched-revision',
   /** It is the first of two revisions in one upgrade. */
   halfway: 'create-xerv-deploy/halfway-revision',
+  /** It is unfinished, and its manifest now holds objects of the revision before it. */
+  mixed: 'create-xerv-deploy/mixed-revision',
 } as const;
 
 export const ownAnnotations = {

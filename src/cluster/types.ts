@@ -163,7 +163,7 @@ export interface Api extends ReadApi {
     signal?: AbortSignal,
   ): Promise<ApiResult<T>>;
   /** Server-side apply. The path names the field manager. */
-  apply(path: string, object: unknown): Promise<ApiResult<unknown>>;
+  apply(path: string, object: unknown, signal?: AbortSignal): Promise<ApiResult<unknown>>;
   delete(path: string, options?: DeleteOptions, signal?: AbortSignal): Promise<ApiResult<void>>;
   /** Ends the connection and its process; safe to call twice. */
   close(): Promise<void>;

@@ -53,7 +53,7 @@ export function noteApiWrites(api: Api, writes: Writes): Api {
       tracking(objectAt(path, body), () => api.post(path, body, ...rest)),
     postYaml: (path, ...rest) => tracking(objectAt(path), () => api.postYaml(path, ...rest)),
     patch: (path, ...rest) => tracking(objectAt(path), () => api.patch(path, ...rest)),
-    apply: (path, object) => tracking(objectAt(path), () => api.apply(path, object)),
+    apply: (path, ...rest) => tracking(objectAt(path), () => api.apply(path, ...rest)),
     delete: (path, ...rest) => tracking(objectAt(path), () => api.delete(path, ...rest)),
   };
 }

@@ -1,4 +1,5 @@
 import { handOverRelease, handOverSteps } from '../apply/hand-over.ts';
+import { reportOutages } from '../apply/report-outages.ts';
 import type { ExitCode } from '../base/exit-codes.ts';
 import type { CommandContext } from '../command-context.ts';
 import { planHandOver } from '../plan/hand-over/hand-over.ts';
@@ -35,8 +36,8 @@ async function reviewAndApply(context: CommandContext, session: Session): Promis
     return reportAll(context, reporter, concludeDone({ message, state: '', next }));
   }
   const consent = await askToChange(context, 'hand-over', target);
-  const events = consent
-    ? handOverRelease(session.withConsent(consent), plan, context.signal)
-    : declined(context);
+  if (!consent) return reportAll(context, reporter, declined(context));
+  const deps = session.withConsent(consent);
+  const events = reportOutages(deps, handOverRelease(deps, plan, context.signal));
   return reportAll(context, reporter, events);
 }

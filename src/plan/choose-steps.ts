@@ -9,6 +9,7 @@ import {
   keptObjects,
   makeSecrets,
   recordKeptObjects,
+  recordLeftObjects,
   takeOverObjects,
 } from '../apply/steps/prepare.ts';
 import { replaceApiKey } from '../apply/steps/replace-api-key.ts';
@@ -102,6 +103,14 @@ function* preparingSteps(input: StepsInput): Iterable<Step> {
 /** Yields the steps that complete helm's record, so that helm can roll back to it. */
 function* rollbackRecordSteps({ change, objects }: StepsInput): Iterable<Step> {
   if (change.action !== 'rollback') return;
+  if (change.followsUnfinished)
+    yield {
+      kind: 'supporting',
+      name: 'add what the unfinished rollback has left to helm’s record',
+      why: 'before helm, which removes only what its newest record has',
+      writes: true,
+      run: (attempt) => recordLeftObjects(attempt, change.live),
+    };
   const kept = keptObjects(change.live, objects);
   if (kept.length > 0)
     yield {

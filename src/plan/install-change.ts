@@ -27,6 +27,8 @@ export function toInstallChange(
     action: live ? 'upgrade' : 'install',
     target: session.target,
     chart: draft.chart,
+    chartName: draft.chartName,
+    chartVersion: draft.chartVersion,
     values: draft.values,
     secrets: draft.secrets,
     ...(description && { description: toDescription(description) }),

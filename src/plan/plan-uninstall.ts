@@ -4,6 +4,7 @@ import { listOurSecrets } from '../apply/secrets.ts';
 import { ownClaims, type UninstallPlan } from '../apply/uninstall/uninstall-plan.ts';
 import { uninstallPermissionProblems } from '../checks/cluster/permissions.ts';
 import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
+import { noticeGaps } from '../cluster/hiccups/complete-reads.ts';
 import { stayingBehind } from '../cluster/objects/current-objects.ts';
 import {
   allWorkloadsOf,
@@ -51,6 +52,18 @@ export async function planUninstall(
   deps: ReleaseReader,
   target: Target,
   signal = new AbortController().signal,
+): Promise<UninstallPlan> {
+  const { result: plan, gap } = await noticeGaps(deps, (reader) =>
+    readPlan(reader, target, signal),
+  );
+  const isRefused = plan.problems.length > 0 && !plan.isAbsent;
+  return gap && !isRefused ? { ...plan, isAbsent: false, problems: [gap] } : plan;
+}
+
+async function readPlan(
+  deps: ReleaseReader,
+  target: Target,
+  signal: AbortSignal,
 ): Promise<UninstallPlan> {
   const { api, access } = deps;
   const state = await readTargetState(deps, target, signal);

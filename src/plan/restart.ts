@@ -9,6 +9,7 @@ import { exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
+import { refuseGaps } from '../cluster/hiccups/complete-reads.ts';
 import type { CommandContext } from '../command-context.ts';
 import { listEndedTrialPods } from '../release/pods/trial-pods.ts';
 import { isInstalled, releaseStateProblems } from '../release/record/release-state.ts';
@@ -65,14 +66,10 @@ export async function makeRestartPlan(
 
   const pods = restarting.flatMap((workload) => workload.pods);
   const action = 'restart';
-  const pipelines = await planPipelines(
-    session,
-    { action, target, manifest, running: manifest.objects, secrets },
-    {
-      stopping: pods,
-      running: restarting.flatMap((workload) => (workload.server ? [] : workload.pods)),
-    },
-    signal,
+  const running = restarting.flatMap((workload) => (workload.server ? [] : workload.pods));
+  const change = { action, target, manifest, running: manifest.objects, secrets } as const;
+  const pipelines = await refuseGaps(session, (access) =>
+    planPipelines(access, change, { stopping: pods, running }, signal),
   );
 
   const findings = skipFindings(await checkRestart(session, restarting, signal), skips);
@@ -106,17 +103,13 @@ export async function makeRestartPlan(
   return {
     session,
     change: {
-      action,
-      target,
+      ...change,
       live,
       // A restart changes no object, and finds its pods by the record.
-      running: manifest.objects,
       recorded: manifest.objects,
-      manifest,
       steps,
       atRisk,
       timeoutSeconds,
-      secrets,
       notes: { editedPipeline: pipelines.edited },
     },
     findings,

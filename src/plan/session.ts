@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { clock } from '../base/clock.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { oldestHelm } from '../base/versions.ts';
@@ -9,6 +9,9 @@ import { openApi } from '../cluster/api/connection.ts';
 import { createHelm, type HelmDependencies } from '../cluster/helm/helm.ts';
 import { historyLimitOf } from '../cluster/helm/history-limit.ts';
 import { openReleaseStorage } from '../cluster/helm/storage/releases.ts';
+import { Patience } from '../cluster/hiccups/patience.ts';
+import { patientApi } from '../cluster/hiccups/patient-api.ts';
+import { patientRunInPod, retryingRunInPod } from '../cluster/hiccups/pod-commands.ts';
 import { readIdentity } from '../cluster/kubeconfig/identity.ts';
 import { resolveAccess } from '../cluster/kubeconfig/kubeconfig.ts';
 import { createExec } from '../cluster/process/exec.ts';
@@ -35,6 +38,7 @@ export interface Session extends ReleaseReader {
   readonly helmVersion: HelmVersion;
   /** How many revisions helm keeps. */
   readonly historyLimit: number;
+  /** Opens the cluster for one change. Its requests wait for the API server; those of the session never do. */
   readonly withConsent: (consent: Consent) => ReleaseWriter;
   /** The access for steps that write nothing, and so need no consent. A write through it throws. */
   readonly withoutConsent: ReleaseWriter;
@@ -58,7 +62,7 @@ export async function openSession(
 
   const exec = createExec(debug);
   const onStderrLine = (line: string) => showOnStderr(`${line}\n`);
-  const api = openApi(access, { kubectl, exec, env, onStderrLine, debug });
+  const api = openApi(access, { kubectl, exec, env, onStderrLine, debug, quitting: signal });
   const removeCleanup = cleanup.add(() => void api.close());
   const close = async () => {
     removeCleanup();
@@ -97,13 +101,12 @@ export async function openSession(
       api,
       helm,
       access,
-      runInPod: createRunInPod({ kubectl, exec, env, access }),
+      runInPod: retryingRunInPod(createRunInPod({ kubectl, exec, env, access }), api),
       cleanup,
-      now: Date.now,
-      sleep: pause,
+      ...clock,
     };
-    const writerFor = (writes: Writes): ReleaseWriter => ({
-      ...guardWrites(connection, helmDependencies, writes),
+    const writerFor = (writes: Writes, patience?: Patience): ReleaseWriter => ({
+      ...guardWrites(connection, helmDependencies, writes, patience),
       contextNamespace: otherNamespace(context, target, resolved.namespace),
     });
     const withoutConsent = writerFor(forbiddenWrites);
@@ -113,7 +116,7 @@ export async function openSession(
       historyLimit: historyLimitOf(helmEnv),
       timeoutSeconds,
       target,
-      withConsent: () => writerFor(context.writes),
+      withConsent: () => writerFor(context.writes, new Patience({ ...clock, signal })),
       withoutConsent,
       close,
     };
@@ -134,12 +137,20 @@ function guardWrites(
   connection: Connection,
   helmDependencies: HelmDependencies,
   writes: Writes,
+  patience: Patience | undefined,
 ): Omit<ReleaseWriter, 'contextNamespace'> {
-  const api = noteApiWrites(connection.api, writes);
+  // Each try is noted on its own, because a refused repeat says nothing about the try before it.
+  const noted = noteApiWrites(connection.api, writes);
+  const api = patience ? patientApi(noted, patience) : noted;
   const releases = openReleaseStorage(api, helmDependencies);
   const helm = noteHelmWrites(connection.helm, releases, writes);
   const runInPod = notePodWrites(connection.runInPod, writes);
-  return { ...connection, api, releases, helm, runInPod, writes };
+  const waiting = patience && {
+    patience,
+    watchApi: connection.api,
+    runInPod: patientRunInPod(runInPod, api, patience),
+  };
+  return { ...connection, api, releases, helm, runInPod, writes, ...waiting };
 }
 
 /**
@@ -206,11 +217,6 @@ function usableVersion(result: HelmResult<HelmVersion>): HelmVersion {
       next: `Install helm ${oldestHelm} or newer: https://helm.sh/docs/intro/install/`,
     });
   return result.value;
-}
-
-/** Sleeps, and ends early without an error when the signal aborts. */
-async function pause(milliseconds: number, signal?: AbortSignal): Promise<void> {
-  await sleep(milliseconds, undefined, signal ? { signal } : {}).catch(() => {});
 }
 
 declare const agreed: unique symbol;

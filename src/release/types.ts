@@ -1,4 +1,5 @@
 import type { FilesNote } from '../cluster/helm/storage/files-note.ts';
+import type { Patience } from '../cluster/hiccups/patience.ts';
 import type { CurrentObjects } from '../cluster/objects/current-objects.ts';
 import type { Manifest } from '../cluster/objects/manifest.ts';
 import type { Unrecorded } from '../cluster/objects/owner.ts';
@@ -60,6 +61,10 @@ export interface ReleaseWriter extends ReleaseReader {
   readonly releases: ReleaseStorage;
   /** What `api`, `helm`, `releases` and `runInPod` have written. */
   readonly writes: Writes;
+  /** Makes `api`, `releases` and `runInPod` wait for the API server. Without consent, nothing waits. */
+  readonly patience?: Patience;
+  /** The API for a watch, which has its own patience. The default is `api`. */
+  readonly watchApi?: ReadApi;
   /** Shorter ones let a test see a failure sooner. */
   readonly gracePeriods?: GracePeriods;
 }
@@ -112,6 +117,11 @@ interface ChangeNotes {
 
 /** What only a change through helm has. */
 export interface HelmFields {
+  /** The chart's name and version, as helm will record them. */
+  readonly chartName: string;
+  readonly chartVersion: string;
+  /** Values for helm: every layer except the chart's defaults, without secrets. */
+  readonly values: Tree;
   readonly createNamespace: boolean;
   /** PVCs that helm would delete in this change. We keep them. */
   readonly claimsToKeep: readonly string[];
@@ -129,8 +139,6 @@ export interface HelmFields {
 export interface InstallChange extends Change, HelmFields {
   readonly action: 'install' | 'upgrade';
   readonly chart: Chart;
-  /** Values for helm: every layer except the chart's defaults, without secrets. */
-  readonly values: Tree;
   /** Description of the revision in helm's record; helm's own by default. */
   readonly description?: string;
 }
@@ -144,6 +152,8 @@ export interface RollbackChange extends Change, HelmFields {
   readonly description?: string | undefined;
   /** Whether helm's record of the revision lacks the number of pods, which the manifest has. */
   readonly lacksReplicas?: boolean;
+  /** Whether the manifest of `live` has objects of earlier revisions, which helm's record still lacks. */
+  readonly followsUnfinished?: boolean;
   /** Set if its values are not quite those of the revision: then helm applies them as an upgrade. */
   readonly changed?: Pick<InstallChange, 'chart' | 'values' | 'description'>;
 }

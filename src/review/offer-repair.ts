@@ -1,4 +1,5 @@
 import { describeRepair, findDamage, repairRecord } from '../apply/repair.ts';
+import { withOutageNotices } from '../apply/report-outages.ts';
 import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { releaseRecordCheck } from '../checks/release/release-record.ts';
@@ -54,7 +55,8 @@ export async function offerRepair(
   if (!damage) return false;
   const why = `helm cannot ${action} release ${name} as it is. A repair ${describeRepair(damage)}; the old record stays in the cluster as a Secret.`;
   if (!isConfirmed && !(await confirm(why, name))) return false;
-  const events = repairRecord(session.withConsent(consentGiven), target, history, damage, signal);
+  const deps = session.withConsent(consentGiven);
+  const events = withOutageNotices(deps, repairRecord(deps, target, history, damage, signal));
   for (;;) {
     const result = await events.next();
     if (!result.done) report?.(result.value);

@@ -65,7 +65,12 @@ type PlannedUndo =
 
 const skipped = (why: string): Skipped => ({ kind: 'skipped', why });
 const nothingChanged = skipped('this command has not changed what runs');
-const possibleConflict = skipped('someone else may have changed the release meanwhile');
+const possibleConflict = ({ deps }: Attempt): Skipped =>
+  skipped(
+    deps.patience?.isOver
+      ? 'the cluster does not answer'
+      : 'someone else may have changed the release meanwhile',
+  );
 
 /** Returns the hook that undoes a failed change, or undefined without `--rollback-on-failure`. */
 export function rollBackOnFailure(
@@ -77,7 +82,10 @@ export function rollBackOnFailure(
   if (!onFailure) return undefined;
   return async function* (attempt, ended) {
     if (ended.event.outcome === 'done' || !attempt.deps.writes.any()) return ended;
-    return yield* undoChange({ context, reporter, plan, attempt }, onFailure, ended);
+    // The user has agreed to the undo, so its plan waits for the API server, too.
+    const session = { ...plan.session, ...attempt.deps };
+    const failed = { context, reporter, plan: { ...plan, session }, attempt };
+    return yield* undoChange(failed, onFailure, ended);
   };
 }
 
@@ -130,7 +138,7 @@ async function decide(
     // Guided steps change the current revision's objects before helm makes a new revision.
     (progress.reachedPods && restoresCurrent);
   if (!needsUndo) return nothingChanged;
-  if (!(await isOnlyChange(attempt, revision))) return possibleConflict;
+  if (!(await isOnlyChange(attempt, revision))) return possibleConflict(attempt);
   if (progress.failedTrial && restoresCurrent) return { kind: 'still-runs', revision };
   return { kind: 'undo', action: onFailure };
 }
@@ -176,7 +184,7 @@ async function planUndo(failed: FailedChange, undo: UndoAction): Promise<Planned
   if (attempt.signal.aborted) return { kind: 'cancelled' };
   if (planned.kind === 'skipped') return planned;
   // Someone may have changed the release during the planning. The undo itself detects a later conflict.
-  if (!(await isOnlyChange(attempt, revisionToRestore(undo)))) return possibleConflict;
+  if (!(await isOnlyChange(attempt, revisionToRestore(undo)))) return possibleConflict(attempt);
   return planned;
 }
 

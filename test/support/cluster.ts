@@ -88,10 +88,12 @@ export async function clientOf({ kubeconfigs }: SharedCluster): Promise<Client> 
 /**
  * A namespace for the running test, emptied afterwards. The tags `journey` and `strict` make it strict.
  * @param labels of the namespace, such as those of Pod Security
+ * @param onFinished the test's own hook, for concurrent tests
  */
 export async function makeNamespace(
   cluster: SharedCluster,
   labels: Readonly<Record<string, string>> = {},
+  onFinished = onTestFinished,
 ): Promise<string> {
   const tags = TestRunner.getCurrentTest()?.tags ?? [];
   const client = await clientOf(cluster);
@@ -100,7 +102,7 @@ export async function makeNamespace(
   const made = await client.send('POST', '/api/v1/namespaces', { body });
   if (made.status >= 300) throw new Error(made.body.message);
   // Deleting the namespace would cost the control plane more than the test's install.
-  onTestFinished(async () => {
+  onFinished(async () => {
     const core = ['pods', 'secrets', 'persistentvolumeclaims'];
     const paths = [
       ...['deployments', 'statefulsets'].map((kind) => `/apis/apps/v1/namespaces/${name}/${kind}`),

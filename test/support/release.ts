@@ -8,6 +8,7 @@ import { onTestFinished } from 'vitest';
 import { applyRelease } from '../../src/apply/apply.ts';
 import { planSecrets } from '../../src/apply/secrets.ts';
 import type { SteppedChange } from '../../src/apply/steps/step.ts';
+import { bundledChartVersion } from '../../src/base/bundled-chart.ts';
 import { parseInvocation } from '../../src/cli/parse.ts';
 import { openApi } from '../../src/cluster/api/connection.ts';
 import { createHelm } from '../../src/cluster/helm/helm.ts';
@@ -161,6 +162,8 @@ export async function makePlan(
     action: live ? 'upgrade' : 'install',
     target,
     chart: { reference: chart, bundled: chart === bundledChart },
+    chartName: 'xerv',
+    chartVersion: bundledChartVersion,
     values,
     createNamespace: options.createNamespace ?? state.namespace === 'absent',
     secrets,

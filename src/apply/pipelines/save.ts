@@ -102,16 +102,18 @@ export async function writeFiles(
 /**
  * Replaces the pipelines in the Secret, so call it only after `readStash` has succeeded.
  * Without pipelines, it deletes the Secret.
+ * @param resourceVersion as it was read. A write may wait a minute, in which another command can save pipelines.
  * @returns whether the Secret now holds exactly these pipelines
  */
 export async function writeStash(
   api: Api,
   target: ReleaseName,
   pipelines: readonly SavedPipeline[],
+  resourceVersion?: string,
 ): Promise<boolean> {
   const path = stashPath(target);
   if (pipelines.length === 0) {
-    const deleted = await api.delete(path);
+    const deleted = await api.delete(path, resourceVersion ? { resourceVersion } : {});
     return deleted.ok || deleted.failure.kind === 'not-found';
   }
   // A Secret's type is immutable, so the patch cannot change a user's Secret of the same name.
@@ -121,8 +123,9 @@ export async function writeStash(
     labels: { 'app.kubernetes.io/instance': target.release },
   };
   const body = { apiVersion: 'v1', kind: 'Secret', metadata, ...content };
+  const unchanged = resourceVersion ? { metadata: { resourceVersion } } : {};
   const created = await api.post(paths.secrets(target.namespace), body, anyObject);
-  return created.ok || (await api.patch(path, content, anyObject)).ok;
+  return created.ok || (await api.patch(path, { ...content, ...unchanged }, anyObject)).ok;
 }
 
 /**
@@ -139,5 +142,5 @@ export async function replaceInStash(
   if (stash.unreadable) return false;
   const kept = stash.pipelines.filter(({ process }) => !processes.includes(process));
   const left = [...kept, ...pipelines];
-  return (await writeStash(api, target, left)) && left.length === 0;
+  return (await writeStash(api, target, left, stash.resourceVersion)) && left.length === 0;
 }

@@ -54,13 +54,15 @@ export async function changePodsFirst(
 ): Promise<StepEnd | undefined> {
   const { change, progress } = attempt;
   if (change.action !== 'upgrade' || !change.live) return undefined;
-  const revision = change.live.revision + 1;
+  const expected = change.live.revision + 1;
   progress.startedHelm = true;
   const finalReplicas = workloadsOf(change.manifest.objects)[0]?.object.spec.replicas ?? replicas;
   // The note is written before and after helm, because an earlier step may have removed the StatefulSet.
-  await noteChange(attempt, { replicas: finalReplicas }, revision);
+  await noteChange(attempt, { replicas: finalReplicas }, expected);
   const values = setNode(change.values, ['replicaCount'], replicas);
   const end = await applyWithHelm({ ...attempt, change: { ...change, values } });
+  // Each failed attempt of helm adds a revision.
+  const revision = progress.createdRevision?.revision ?? expected;
   await noteChange(attempt, { replicas: finalReplicas }, revision);
   if (end) {
     await dropStaleNote(attempt);

@@ -71,7 +71,8 @@ async function* savePipelines(
     ...stash.pipelines.filter(({ process }) => !answered.includes(process)),
     ...fetched,
   ];
-  const isStashed = !stash.unreadable && (await writeStash(deps.api, target, saved));
+  const isStashed =
+    !stash.unreadable && (await writeStash(deps.api, target, saved, stash.resourceVersion));
   const written = await writeFiles(deps.cleanup, isStashed ? [] : saved);
   if (written.problem) return stepFailed(written.problem);
   progress.savedPipelines = { saved, isStashed };

@@ -1,4 +1,4 @@
-import { optional } from '../../cluster/api/api-result.ts';
+import { mayHaveHappened, optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { keyOf, workloadsOf } from '../../cluster/objects/manifest.ts';
@@ -120,7 +120,7 @@ export async function createSecrets(
   for (const secret of missing) {
     const created = await createSecret(attempt, secret);
     // If the answer was lost, the Secret may exist.
-    if (created.ok || created.failure.status === undefined) {
+    if (created.ok || mayHaveHappened(created.failure)) {
       progress.createdSecrets = [...progress.createdSecrets, secret.name];
       progress.reservedSecrets.add(secret.name);
     }
@@ -133,6 +133,19 @@ export async function createSecrets(
     });
   }
   return undefined;
+}
+
+/** Gives the record of an unfinished rollback the manifest that the plan has compared with. */
+export async function recordLeftObjects(attempt: Attempt, live: Release): Promise<StepResult> {
+  const recorded = await attempt.deps.releases.change(live, {
+    manifest: () => live.manifest.text,
+    status: 'failed',
+    mark: 'mixed',
+    expected: live,
+  });
+  return recorded.ok
+    ? undefined
+    : stepFailure(attempt, recorded.failure, 'change helm’s record of the release');
 }
 
 /** Returns the objects of an earlier revision that still exist outside the live revision, such as kept PVCs. */

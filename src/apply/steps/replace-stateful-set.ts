@@ -1,6 +1,7 @@
 import * as z from 'zod/mini';
 import { optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
+import { metHiccup } from '../../cluster/hiccups/recognise.ts';
 import { fieldManager } from '../../cluster/objects/field-managers.ts';
 import { isReplaceable, workloadDifferences } from '../../cluster/objects/immutable-fields.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
@@ -78,6 +79,7 @@ async function removeWithoutPods(
   for (let waited = 0; waited < orphanMilliseconds; waited += 100) {
     const live = await optional(api.get(path, anyObject));
     if (live.ok && live.value?.metadata.uid !== uid) return success;
+    if (!live.ok && live.failure.isHiccup) return live;
     await sleep(100);
   }
   return { ok: false, failure: notGone };
@@ -107,6 +109,10 @@ export async function restoreStatefulSets({ deps, change, progress }: Attempt): 
       const kept = { name, labels, annotations, managedFields };
       const body = { ...original, metadata: kept, status: undefined };
       const created = await api.post(`${collection}?fieldManager=${fieldManager}`, body, anyObject);
+      if (metHiccup(found) && !created.ok)
+        return [
+          `StatefulSet ${name} was being replaced, and may be missing. Its pods still run, but without it nothing replaces them.`,
+        ];
       if (!created.ok)
         return [
           `StatefulSet ${name} is missing (${created.failure.message}). Its pods still run, but nothing replaces them: run the same command again.`,

@@ -1,10 +1,16 @@
+import { lostServer } from '../../cluster/helm/failures.ts';
 import { revisionsToKeep } from '../../cluster/helm/history-limit.ts';
-import type { HelmFailure, ReleaseHistory } from '../../cluster/types.ts';
+import type { FailedRun, HelmFailure, ReleaseHistory } from '../../cluster/types.ts';
 import { isLostRace } from '../../cluster/writes.ts';
 import type { InstallChange, RollbackChange } from '../../release/types.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
 import { helmJson } from '../../values/yaml.ts';
+import { findConflictAfterWait } from '../find-conflict.ts';
+import { finishRecords, finishRemovals } from '../helm/finish.ts';
+import { type HelmAttempts, recoverChange } from '../helm/recover.ts';
+import { whileServerAnswers } from '../helm/watch-server.ts';
 import { dropStaleNote } from './note-change.ts';
+import { stepFailure } from './prepare.ts';
 import type { Attempt, CreatedRevision, StepEnd } from './step.ts';
 import { recordValuesAsApplied } from './write-values.ts';
 
@@ -15,14 +21,15 @@ type HelmInput = Pick<InstallChange, 'chart' | 'values' | 'description'>;
 export async function runHelm(attempt: Attempt): Promise<StepEnd | undefined> {
   attempt.progress.startedHelm = true;
   await dropStaleNote(attempt);
-  const end = await applyWithHelm(attempt);
-  if (!end) await recordValuesAsApplied(attempt);
-  return end;
+  return applyWithHelm(attempt, { isLast: true });
 }
 
 /** Runs helm and records the revision that it creates. A step before {@link runHelm} may call it, too. */
-export async function applyWithHelm(attempt: Attempt): Promise<StepEnd | undefined> {
-  const { deps, change, progress } = attempt;
+export async function applyWithHelm(
+  attempt: Attempt,
+  { isLast = false } = {},
+): Promise<StepEnd | undefined> {
+  const { deps, change, signal, progress } = attempt;
   if (change.action === 'restart') return undefined;
   const { releases } = deps;
   const release = { namespace: change.target.namespace, name: change.target.release };
@@ -42,35 +49,83 @@ export async function applyWithHelm(attempt: Attempt): Promise<StepEnd | undefin
     restoreMarks = await releases.rememberMarks(release);
   }
 
-  const result = await callHelm(attempt, change, historyBefore);
+  const conflict = await findConflictAfterWait(attempt);
+  if (conflict) return { kind: 'conflict-after-wait', conflict };
 
   const newestBefore = (historyBefore?.newest ?? change.live)?.revision ?? 0;
-  const [history] = await Promise.all([readHistory(newestBefore + 1), restoreMarks?.()]);
   const baseRevision = (progress.createdRevision ?? change.live)?.revision ?? newestBefore;
-  const run = { change, history, newestBefore, baseRevision };
+  const attempts: HelmAttempts = { before: historyBefore, failed: [] };
+  const result = await whileServerAnswers(deps, signal, (stop) =>
+    callHelm({ ...attempt, signal: stop }, change, attempts),
+  );
+
+  const [history] = await Promise.all([readHistory(newestBefore + 1), restoreMarks?.()]);
+  const lastFailed = attempts.failed.at(-1);
+  const run = { change, history, newestBefore: lastFailed ?? newestBefore, baseRevision, attempts };
+  if (attempts.conflict && !attempts.conflict.isUnknown)
+    return { kind: 'conflict-after-wait', conflict: attempts.conflict };
   if (!result.ok) {
     await recordFailure(attempt, run, result.failure);
     return { kind: 'helm-failed', failure: result.failure };
   }
   await recordSuccess(attempt, run, result.value);
+  if (!isLast) return undefined;
+
+  await recordValuesAsApplied(attempt);
+  progress.isHelmUnconfirmed = !history || (await confirmHelm(attempt, history)) !== undefined;
   return undefined;
 }
 
-function callHelm(
-  { deps: { helm }, signal }: Attempt,
-  change: HelmChange,
-  history: ReleaseHistory | undefined,
-) {
+/**
+ * Does what a successful helm has left undone, unless someone else has changed the release since.
+ * @param known helm's records, if the caller has just read them
+ */
+export async function confirmHelm(
+  attempt: Attempt,
+  known?: ReleaseHistory,
+): Promise<StepEnd | undefined> {
+  const { deps, change, progress } = attempt;
+  const { namespace, release: name } = change.target;
+  const read = known
+    ? { ok: true as const, value: known }
+    : await deps.releases.history({ namespace, name });
+  if (!read.ok)
+    return read.failure.isHiccup
+      ? { kind: 'helm-failed', failure: lostServer(read.failure.message) }
+      : undefined;
+  if (!read.value || read.value.newest.revision !== progress.createdRevision?.revision)
+    return undefined;
+
+  const recorded = await finishRecords(attempt, read.value);
+  if (!recorded.ok) {
+    const message = 'helm has applied the objects, but could not finish its record.';
+    const failure = { kind: 'other', message, detail: recorded.failure.message, next: '' } as const;
+    return { kind: 'helm-failed', failure };
+  }
+  const removed = await finishRemovals(attempt);
+  return removed.ok
+    ? undefined
+    : stepFailure(attempt, removed.failure, 'delete the objects that helm has left');
+}
+
+function callHelm(attempt: Attempt, change: HelmChange, attempts: HelmAttempts) {
+  const { helm } = attempt.deps;
   const { release, namespace } = change.target;
   // Even if nobody saw the current revision run, `--rollback-on-failure` may return to it.
   const rollbackGoal = change.workingRevision ?? change.live?.revision;
-  const keptRevisions = rollbackGoal === undefined ? 0 : revisionsToKeep(history, rollbackGoal);
+  // A rollback's own goal must outlast an attempt that fails.
+  const oldest =
+    change.action === 'rollback'
+      ? Math.min(change.revision, rollbackGoal ?? Infinity)
+      : rollbackGoal;
+  const keptRevisions = oldest === undefined ? 0 : revisionsToKeep(attempts.before, oldest);
   const common = {
     release,
     namespace,
     forceConflicts: change.forceConflicts,
     keptRevisions,
-    signal,
+    signal: attempt.signal,
+    recover: (run: FailedRun) => recoverChange(attempt, attempts, run),
   };
   const upgrade = ({ chart, values, description }: HelmInput) =>
     helm.upgradeInstall({
@@ -92,16 +147,19 @@ interface HelmRun {
   readonly change: HelmChange;
   /** helm's records after the run. */
   readonly history: ReleaseHistory | undefined;
-  /** The number of the newest revision just before the run. */
+  /** The number of the newest revision just before the run, or of the run's last failed attempt. */
   readonly newestBefore: number;
   /** The revision that this change builds on: the reviewed one, or the one of its earlier run. */
   readonly baseRevision: number;
+  readonly attempts: HelmAttempts;
 }
 
 /** helm prints no number for a failed revision, so its records must show whether this run made it. */
 async function recordFailure(attempt: Attempt, run: HelmRun, failure: HelmFailure): Promise<void> {
   const { change, history, newestBefore } = run;
   const newest = history?.newest;
+  if (newest && newest.revision === attempt.progress.createdRevision?.revision)
+    return recordRevision(attempt, run, newest);
   if (!newest || newest.revision <= newestBefore || isLostRace(failure)) return;
   if (change.action === 'rollback') return noteFiles(attempt, change, newest.revision);
   const isOurs = newest.status === 'failed' && areEqual(newest.values as Tree, change.values);
@@ -122,13 +180,16 @@ async function recordSuccess(attempt: Attempt, run: HelmRun, output: string): Pr
 
 async function recordRevision(
   attempt: Attempt,
-  { change, history, baseRevision }: HelmRun,
+  { change, history, baseRevision, attempts }: HelmRun,
   created: CreatedRevision,
 ): Promise<void> {
   attempt.progress.createdRevision = created;
   const hasForeignRevision = history?.revisions.some(
     ({ revision, status }) =>
-      revision > baseRevision && revision < created.revision && status !== 'failed',
+      revision > baseRevision &&
+      revision < created.revision &&
+      status !== 'failed' &&
+      !attempts.failed.includes(revision),
   );
   if (hasForeignRevision) attempt.progress.foundConflict = true;
   await noteFiles(attempt, change, created.revision);

@@ -20,6 +20,7 @@ export interface CreatedRevision {
   readonly revision: number;
   /** The time tells two revisions of the same number apart, because a reinstall starts at 1 again. */
   readonly updated?: string;
+  readonly status?: string;
 }
 
 /**
@@ -53,6 +54,10 @@ export interface Progress {
   createdRevision?: CreatedRevision;
   /** Set once it is known that someone else changed the release during this change. */
   foundConflict?: boolean;
+  /** How many calls had met a hiccup when the change last looked for conflicts. */
+  hiccupsAtLastLook?: number;
+  /** Set while helm has succeeded, but the cluster has not shown whether it finished its work. */
+  isHelmUnconfirmed?: boolean;
   /** The saved pipelines that are not deployed again yet, and whether a Secret holds them. */
   savedPipelines?: { readonly saved: readonly SavedPipeline[]; readonly isStashed: boolean };
   /** The write that marks the revision as one that ran. Only the reads for the outcome run beside it. */
@@ -88,10 +93,20 @@ export type SteppedChange = (InstallChange | RollbackChange | RestartChange) & {
 export interface Attempt {
   readonly deps: ReleaseWriter;
   readonly change: InstallChange | RollbackChange | RestartChange;
+  readonly steps: readonly Step[];
   readonly signal: AbortSignal;
   /** The annotation key with which this change reserves Secrets. */
   readonly reservation: string;
   readonly progress: Progress;
+}
+
+/** The reason why a change must not start or continue. */
+export interface Conflict {
+  /** The end of a sentence: "The upgrade was not started: …". */
+  readonly why: string;
+  readonly problem: Problem;
+  /** Set if the cluster did not say whether someone has changed anything. */
+  readonly isUnknown?: true;
 }
 
 /** The reason why a step ends the change. */
@@ -99,6 +114,7 @@ export type StepEnd =
   /** The step has reported the outcome itself. */
   | { readonly kind: 'concluded'; readonly outcome: Outcome }
   | { readonly kind: 'step-failed'; readonly problem: Problem }
+  | { readonly kind: 'conflict-after-wait'; readonly conflict: Conflict }
   | { readonly kind: 'helm-failed'; readonly failure: HelmFailure }
   | { readonly kind: 'trial-failed'; readonly diagnoses: readonly Diagnosis[] };
 
@@ -134,8 +150,15 @@ export interface Step extends Omit<PlanStep, 'step'> {
   readonly reserves?: readonly string[];
   /** The text for the finished step, if the step's name would then mislead. */
   readonly doneText?: string;
-  /** Runs before the first step, and after each trial. Returns a problem if this step would no longer do what was reviewed. */
-  readonly precondition?: (deps: ReleaseWriter) => Promise<Problem | undefined>;
+  /**
+   * Runs before the first step, after each trial, and after a wait for the API server.
+   * @param removed is set once the change may have written to the release. It lists the objects that it may have deleted, as `Kind/name`.
+   * @returns a problem if this step would no longer do what was reviewed
+   */
+  readonly precondition?: (
+    deps: ReleaseWriter,
+    removed?: readonly string[],
+  ) => Promise<Problem | undefined>;
   readonly run: (
     attempt: Attempt,
   ) => AsyncGenerator<ReleaseEvent, StepResult> | Promise<StepResult>;

@@ -2,19 +2,21 @@
 
 import { servers } from '../../base/backends.ts';
 import { cut, joinWithAnd } from '../../base/text.ts';
+import { mayHaveHappened } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { refusalOf } from '../../cluster/failures/refusal.ts';
+import { timeWithoutOutages } from '../../cluster/hiccups/patience.ts';
 import { anyObject, type Pod } from '../../cluster/objects/objects.ts';
 import { isAuthContainer, isCanary, xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import { notice } from '../../release/outcome.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
-import { createSecrets } from '../steps/prepare.ts';
+import { createSecrets, stepFailure } from '../steps/prepare.ts';
 import { type Attempt, type Step, type StepResult, unfinished } from '../steps/step.ts';
 import { type Admission, admitTrial } from './admit-trial.ts';
 import { type Trial, trialSeconds } from './trial-pod.ts';
-import { type TrialResult, watchTrial } from './watch-trial.ts';
+import { type TrialResult, watchTrial, withoutAnswer } from './watch-trial.ts';
 
 /** Such as `the new image and pipeline`, or `the canary’s new image`. */
 export function describeTrial({ template, newImages, hasNewPipeline }: Trial): string {
@@ -48,13 +50,14 @@ async function* runTrial(attempt: Attempt, trial: Trial): AsyncGenerator<Release
   const end = await createSecrets(attempt, trial.hasNewPipeline ? secrets : []);
   if (end) return end;
 
-  const deadline = deps.now() + trialSeconds * 1000;
+  const deadline = timeWithoutOutages(deps) + trialSeconds * 1000;
   let result = yield* runPod(attempt, trial, deadline);
   if (result.kind === 'unknown' && result.isRefusedByNode && trial.nodeName)
     result = yield* runPod(attempt, { ...trial, nodeName: undefined }, deadline);
 
   if (result.kind === 'passed') return undefined;
   if (result.kind === 'failed') return { kind: 'trial-failed', diagnoses: result.diagnoses };
+  if (result.kind === 'cut-off') return stepFailure(attempt, result.failure, 'finish the trial');
   if (result.kind === 'unknown')
     yield notice(
       `The ${change.action} continues without the trial's answer: ${result.why}`,
@@ -70,11 +73,11 @@ async function* runPod(
 ): AsyncGenerator<ReleaseEvent, TrialResult> {
   const { pod, failure } = await createPod(attempt, trial);
   const { name } = pod.metadata;
-  const result: TrialResult = failure
-    ? { kind: 'unknown', why: failure.message }
+  const result = failure
+    ? withoutAnswer(failure)
     : await watchTrial(attempt, trial, name, deadline);
   // If the answer was lost, the pod may exist.
-  if (failure?.status === undefined)
+  if (!failure || mayHaveHappened(failure))
     yield* deleteTrialPods(attempt.deps, attempt.change.target.namespace, [name]);
   return result;
 }
@@ -87,6 +90,7 @@ async function createPod({ deps, change, signal }: Attempt, trial: Trial): Promi
   const create = (pod: object) => deps.api.post(paths.pods(namespace), pod, anyObject);
   for (let seconds = 0; ; seconds += 1) {
     const admission = await admitTrial(release, trial, create);
+    if (admission.failure?.isHiccup) return admission;
     const reason = admission.failure && refusalOf(admission.failure)?.reason;
     if ((reason !== 'quota' && reason !== 'busy') || seconds === quotaSeconds) return admission;
     await deps.sleep(1000, signal).catch(() => {});

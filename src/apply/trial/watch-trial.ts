@@ -1,7 +1,9 @@
 import { withoutColours } from '../../base/printable.ts';
 import { paths } from '../../cluster/api/paths.ts';
+import { timeWithoutOutages } from '../../cluster/hiccups/patience.ts';
 import { type ContainerStatus, type Pod, pod as podSchema } from '../../cluster/objects/objects.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
+import type { ApiFailure } from '../../cluster/types.ts';
 import { type Diagnosis, rejectedPipeline } from '../../release/events.ts';
 import { endReason, hasEnded } from '../../release/pods/leftovers.ts';
 import { findContainerCauses } from '../../release/rollout/causes/container.ts';
@@ -28,14 +30,19 @@ export type TrialResult =
   | { readonly kind: 'failed'; readonly diagnoses: readonly Diagnosis[] }
   /** The trial proves nothing, so the upgrade continues. */
   | { readonly kind: 'unknown'; readonly why: string; readonly isRefusedByNode?: boolean }
+  /** The wait for the API server has run out, so the upgrade stops. */
+  | { readonly kind: 'cut-off'; readonly failure: ApiFailure }
   | { readonly kind: 'cancelled' };
+
+export const withoutAnswer = (failure: ApiFailure): TrialResult =>
+  failure.isHiccup ? { kind: 'cut-off', failure } : { kind: 'unknown', why: failure.message };
 
 /** The time between two reads of the pod. */
 const pauseMilliseconds = 250;
 
 /**
  * Waits for the answer of a trial pod.
- * @param deadline milliseconds since the epoch
+ * @param deadline a time of {@link timeWithoutOutages}
  */
 export async function watchTrial(
   attempt: Attempt,
@@ -49,12 +56,12 @@ export async function watchTrial(
   const sightings = new Map<string, Sighting>();
   const { failing } = await readAdviceContext(attempt);
   let lastSeen = 'the cluster did not answer';
-  while (now() < deadline) {
+  while (timeWithoutOutages(deps) < deadline) {
     await sleep(pauseMilliseconds, signal).catch(() => {});
     const read = await api.get(path, podSchema, signal);
     if (signal.aborted) return { kind: 'cancelled' };
-    if (!read.ok && isTransient(read.failure)) continue;
-    if (!read.ok) return { kind: 'unknown', why: read.failure.message };
+    if (!read.ok && isTransient(read.failure) && !read.failure.isHiccup) continue;
+    if (!read.ok) return withoutAnswer(read.failure);
     const pod = read.value;
     const context = { ...(await readContext(attempt, pod)), failing };
     const causes = confirmedCauses(findCauses(pod, trial, context), sightings, now(), gracePeriods);

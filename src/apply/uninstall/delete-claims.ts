@@ -1,6 +1,8 @@
 import type { Problem } from '../../base/errors.ts';
-import { optional } from '../../cluster/api/api-result.ts';
+import { mayHaveHappened, optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
+import { timeWithoutOutages } from '../../cluster/hiccups/patience.ts';
+import { metHiccup } from '../../cluster/hiccups/recognise.ts';
 import {
   type PersistentVolumeClaim,
   persistentVolumeClaim,
@@ -24,7 +26,7 @@ export interface Deletion {
   readonly problem: Problem | undefined;
 }
 
-type Deleter = Pick<ReleaseWriter, 'api' | 'now' | 'sleep'>;
+type Deleter = Pick<ReleaseWriter, 'api' | 'now' | 'sleep' | 'patience'>;
 
 /** How long the deletion of PVCs may take. */
 const defaultTimeoutSeconds = 60;
@@ -41,28 +43,29 @@ export async function deleteClaims(
   timeoutSeconds = defaultTimeoutSeconds,
   signal?: AbortSignal,
 ): Promise<Deletion[]> {
-  const deadline = deps.now() + timeoutSeconds * 1000;
+  const deadline = timeWithoutOutages(deps) + timeoutSeconds * 1000;
   return Promise.all(claims.map((claim) => deleteClaim(deps, target, claim, deadline, signal)));
 }
 
 async function deleteClaim(
-  { api, now, sleep }: Deleter,
+  deps: Deleter,
   target: Target,
   claim: DeletedClaim,
   deadline: number,
   signal?: AbortSignal,
 ): Promise<Deletion> {
+  const { api, sleep } = deps;
   const path = `${paths.claims(target.namespace)}/${claim.name}`;
   const readClaim = () => optional(api.get(path, persistentVolumeClaim));
   const response = await api.delete(path, { uid: claim.uid });
   if (!response.ok) {
     // The request may have worked although its answer was lost.
-    const wasDeleted =
-      unansweredKinds.has(response.failure.kind) && isGone(await readClaim(), claim);
+    const wasDeleted = mayHaveHappened(response.failure) && isGone(await readClaim(), claim);
     return wasDeleted ? gone(claim) : notDeleted(claim, response.failure);
   }
   let read = await readClaim();
-  while (!isGone(read, claim) && now() < deadline && !signal?.aborted) {
+  const hasTime = () => timeWithoutOutages(deps) < deadline && !signal?.aborted;
+  while (!isGone(read, claim) && !metHiccup(read) && hasTime()) {
     await sleep(pauseMilliseconds, signal);
     read = await readClaim();
   }
@@ -77,13 +80,11 @@ function gone(claim: DeletedClaim): Deletion {
   return { claim, fate: 'gone', problem: undefined };
 }
 
-/** After these failures, nobody knows whether the server has deleted the PVC. */
-const unansweredKinds = new Set<ApiFailure['kind']>(['unreachable', 'timeout', 'cancelled']);
-
-function notDeleted(claim: DeletedClaim, { kind, message }: ApiFailure): Deletion {
+function notDeleted(claim: DeletedClaim, failure: ApiFailure): Deletion {
+  const { kind, message } = failure;
   // A conflict means that the PVC of that name has another uid.
   if (kind === 'not-found' || kind === 'conflict') return gone(claim);
-  const fate = unansweredKinds.has(kind) ? 'unknown' : 'there';
+  const fate = mayHaveHappened(failure) ? 'unknown' : 'there';
   return { claim, fate, problem: deletionFailure(claim, message) };
 }
 

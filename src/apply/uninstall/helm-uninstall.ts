@@ -1,14 +1,23 @@
 import { ownCommand } from '../../cli/own-command.ts';
+import { repeatIfTransient } from '../../cluster/helm/repeat-change.ts';
+import { fieldManager } from '../../cluster/objects/field-managers.ts';
 import { isKeptOnUninstall } from '../../cluster/objects/manifest.ts';
+import type { FailedRun, Recovery } from '../../cluster/types.ts';
 import type { ReleaseEvent, StepState } from '../../release/events.ts';
 import { concludeCancelled, concludeFailed, type Outcome, step } from '../../release/outcome.ts';
+import { findNewPipeline } from '../../release/pipelines/forgotten.ts';
 import { describeState, recoveryCommands } from '../../release/record/describe-state.ts';
 import {
   nameObject,
   type ObjectState,
   readObjectStates,
 } from '../../release/status/object-states.ts';
+import { findPath } from '../../release/status/read-kind.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
+import { checkPrecondition, concludeConflict, findConflict } from '../find-conflict.ts';
+import { whileServerAnswers } from '../helm/watch-server.ts';
+import type { Conflict } from '../steps/step.ts';
+import { finishCommand, type UninstallChoices } from './messages.ts';
 import type { UninstallPlan } from './uninstall-plan.ts';
 
 /** How long Kubernetes may take to delete the objects, in milliseconds. */
@@ -19,7 +28,7 @@ const deletionTimeoutMilliseconds = 10_000;
  * @returns the objects that still exist, or whose state is unknown
  */
 export async function* waitForRemoval(
-  { api, sleep }: Pick<ReleaseWriter, 'api' | 'sleep'>,
+  { api, sleep, patience }: Pick<ReleaseWriter, 'api' | 'sleep' | 'patience'>,
   { target, manifest }: Pick<UninstallPlan, 'target' | 'manifest'>,
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, readonly ObjectState[]> {
@@ -30,8 +39,8 @@ export async function* waitForRemoval(
     for (const state of gone) yield { type: 'removed', object: nameObject(state, target) };
     const remaining = states.filter((state) => !gone.includes(state));
     awaited = remaining.map(({ object }) => object);
-    if (awaited.length === 0 || waited >= deletionTimeoutMilliseconds || signal.aborted)
-      return remaining;
+    const isLate = waited >= deletionTimeoutMilliseconds || patience?.isOver;
+    if (awaited.length === 0 || isLate || signal.aborted) return remaining;
     await sleep(500, signal);
   }
 }
@@ -40,15 +49,73 @@ export async function* waitForRemoval(
 export const removalStep = ({ removes }: UninstallPlan, state: StepState): ReleaseEvent =>
   step(`${removes.length} objects removed by helm`, state);
 
-/** @returns the outcome if helm failed or was cancelled */
+/** Finds what someone else has done while the uninstall waited for the API server. */
+async function findConflictAfterWait(
+  deps: ReleaseWriter,
+  plan: UninstallPlan,
+): Promise<Conflict | undefined> {
+  const posted = await checkPrecondition(deps, (reader) =>
+    findNewPipeline(reader, plan, plan.atRisk),
+  );
+  const reviewed = { target: plan.target, live: plan.release };
+  return (await findConflict(deps, reviewed, { allowMissing: true })) ?? posted;
+}
+
+/** Decides whether helm may run again, apart from conflicts. An uninstall ignores helm's lock. */
+async function recoverUninstall(
+  deps: ReleaseWriter,
+  plan: UninstallPlan,
+  run: FailedRun,
+): Promise<Recovery> {
+  if (deps.releases.isOutside) return repeatIfTransient(run);
+  const { namespace, release: name } = plan.target;
+  const { isHiccup, hidesCause } = run.failure;
+  const read = await deps.releases.history({ namespace, name });
+  if (!read.ok || (plan.release?.hasHooks && (isHiccup || hidesCause))) return 'stop';
+  // helm deletes the newest record last.
+  if (!read.value) return 'done';
+  return hidesCause && (await refusesDeletion(deps, plan)) ? 'stop' : 'repeat';
+}
+
+/** helm does not say why it could not delete an object, so a dry run tells a refusal from a hiccup. */
+async function refusesDeletion(
+  { api }: ReleaseWriter,
+  { target, manifest }: UninstallPlan,
+): Promise<boolean> {
+  for (const object of manifest.filter((one) => !isKeptOnUninstall(one))) {
+    const path = await findPath(api, object, target.namespace);
+    if (!path) return true;
+    const { result } = await api.dryRun({ method: 'delete', path, object, fieldManager });
+    if (!result.ok && result.failure.kind !== 'not-found') return true;
+  }
+  return false;
+}
+
+/** @returns the outcome if helm failed, was cancelled, or must not run */
 export async function* uninstallWithHelm(
   deps: ReleaseWriter,
-  { target }: UninstallPlan,
+  plan: UninstallPlan,
+  choices: UninstallChoices,
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, Outcome | undefined> {
+  const { target } = plan;
   const { release, namespace } = target;
-  const result = await deps.helm.uninstall({ release, namespace, signal });
+  const stopFor = (found: Conflict) =>
+    concludeConflict(deps, 'The uninstall stopped', found, 'Nothing was removed.');
+  const earlyConflict = deps.patience?.hiccups && (await findConflictAfterWait(deps, plan));
+  if (earlyConflict) return yield* stopFor(earlyConflict);
+
+  let conflict: Conflict | undefined;
+  const recover = async (run: FailedRun) => {
+    const next = await recoverUninstall(deps, plan, run);
+    if (next === 'repeat') conflict = await findConflictAfterWait(deps, plan);
+    return conflict ? 'stop' : next;
+  };
+  const result = await whileServerAnswers(deps, signal, (stop) =>
+    deps.helm.uninstall({ release, namespace, signal: stop, recover }),
+  );
   if (result.ok) return undefined;
+  if (conflict && !conflict.isUnknown) return yield* stopFor(conflict);
   const { failure } = result;
   // Someone else has removed the release, so the uninstall continues with its leftovers.
   if (failure.kind === 'not-found') return undefined;
@@ -56,10 +123,12 @@ export async function* uninstallWithHelm(
   const read = await deps.releases.history({ namespace, name: release });
   const state = read.ok
     ? describeState(read.value, target)
-    : `Could not read the release's state: ${read.failure.message}`;
+    : `Could not read the release's state: ${read.failure.message}. It may be partly removed.`;
   const next = [
     `See the state: ${ownCommand(target, 'status')}`,
-    ...(read.ok ? recoveryCommands(read.value, target) : []),
+    ...(read.ok && !failure.isHiccup
+      ? recoveryCommands(read.value, target)
+      : [finishCommand(plan, choices)]),
   ];
 
   if (failure.kind === 'cancelled')

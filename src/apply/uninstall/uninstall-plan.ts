@@ -39,7 +39,7 @@ export interface UninstallPlan {
   /** What the user should know before confirming. */
   readonly warnings: readonly string[];
   /** Set if nothing of the release exists. `problems` then says only that. */
-  readonly isAbsent?: true;
+  readonly isAbsent?: boolean;
   /** Why the uninstall is not possible. */
   readonly problems: readonly Problem[];
 }

@@ -17,6 +17,7 @@ import {
 import type { ReleaseWriter } from '../../release/types.ts';
 import { deleteUnusedSecrets } from '../delete-secrets.ts';
 import { concludeConflict, findConflict } from '../find-conflict.ts';
+import { reportOutages } from '../report-outages.ts';
 import { listOurSecrets } from '../secrets.ts';
 import { deleteTrialPods } from '../trial/trial.ts';
 import type { Deletion } from './delete-claims.ts';
@@ -47,7 +48,10 @@ import { describeStuckPods, waitForPodsToStop } from './wait-for-pods.ts';
  * interrupted one.
  * @returns how it ended, after the outcome event
  */
-export async function* uninstallRelease(
+export const uninstallRelease: typeof runUninstall = (deps, ...rest) =>
+  reportOutages(deps, runUninstall(deps, ...rest));
+
+async function* runUninstall(
   deps: ReleaseWriter,
   plan: UninstallPlan,
   choices: UninstallChoices,
@@ -78,7 +82,7 @@ export async function* uninstallRelease(
   let lingering: readonly ObjectState[] = [];
   if (plan.release && !signal.aborted) {
     yield removalStep(plan, 'started');
-    const helmFailure = yield* uninstallWithHelm(deps, plan, signal);
+    const helmFailure = yield* uninstallWithHelm(deps, plan, choices, signal);
     if (helmFailure) return helmFailure;
     lingering = yield* waitForRemoval(deps, plan, signal);
     yield removalStep(plan, lingering.length === 0 ? 'done' : 'unfinished');

@@ -12,6 +12,8 @@ export interface ApiFailure {
     | 'invalid'
     | 'cancelled'
     | 'other';
+  /** Set if waiting may help: see `hiccups/recognise.ts`. A write may have happened all the same. */
+  readonly isHiccup?: true;
   /** HTTP status; absent without an answer. */
   readonly status?: number;
   /** The server's message, or kubectl's if the server did not answer. */
@@ -34,6 +36,10 @@ export const originalMessage = (failure: {
   readonly message: string;
   readonly original?: SecretMaterial | undefined;
 }): string => failure.original?.reveal() ?? failure.message;
+
+/** Whether the server may have carried out a failed write. */
+export const mayHaveHappened = ({ kind, status, isHiccup }: ApiFailure): boolean =>
+  status === undefined || isHiccup || kind === 'unreachable' || kind === 'timeout';
 
 export type ApiResult<T> =
   | { readonly ok: true; readonly value: T }

@@ -1,20 +1,15 @@
 import { Readable } from 'node:stream';
-import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod/mini';
-import { shareSignal } from '../../base/share-signal.ts';
 import { objectMetadata } from '../objects/parts.ts';
-import type { Api, ApiFailure, ApiResult, DryRunRequest, Page, PageOptions } from '../types.ts';
+import type { Api, ApiResult, DryRunRequest, Page, PageOptions } from '../types.ts';
 import { parseAnswer, parseValue } from './api-answer.ts';
-import { toApiFailure } from './api-failure.ts';
-import { isReview, reviews } from './permissions.ts';
+import { reviews } from './permissions.ts';
 import { readLines } from './read-lines.ts';
-import { type ApiAnswer, type ApiRequest, applyPatch, type Transport } from './transport.ts';
+import { createSender, type UntimedRequest } from './send.ts';
+import { type ApiRequest, applyPatch, type Transport } from './transport.ts';
 
 /** Objects per page when we read a whole list. */
 const pageSize = 500;
-const maxRetries = 3;
-/** Pause before the first retry, in milliseconds. Each further pause is three times as long. */
-const firstPause = 100;
 
 const partialObjects = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1';
 
@@ -35,21 +30,19 @@ const metadataOnly = z.pipe(
   z.transform(({ metadata }) => metadata),
 );
 
-type Sent =
-  | { ok: true; answer: ApiAnswer }
-  | { ok: false; failure: ApiFailure; warnings?: readonly string[] };
-
-type UntimedRequest = Omit<ApiRequest, 'timeoutMilliseconds'>;
-
 /**
  * Adds time limits, retries, paging and parsing to a transport.
  *
  * @param timeoutMilliseconds limit of one call including its retries; each page of a list counts as
  *   a call
+ * @param quitting see {@link createSender}
  */
-export function createApi(transport: Transport, timeoutMilliseconds: number): Api {
-  const send = (request: UntimedRequest) =>
-    sendWithRetries(transport, request, timeoutMilliseconds);
+export function createApi(
+  transport: Transport,
+  timeoutMilliseconds: number,
+  quitting?: AbortSignal,
+): Api {
+  const send = createSender(transport, timeoutMilliseconds, quitting);
 
   const sendJson = async <T>(
     request: UntimedRequest,
@@ -122,9 +115,9 @@ export function createApi(transport: Transport, timeoutMilliseconds: number): Ap
     },
     patch: (path, body, schema, signal) =>
       sendJson({ method: 'PATCH', path, body: JSON.stringify(body), signal }, schema),
-    apply: (path, object) =>
+    apply: (path, object, signal) =>
       sendJson(
-        { method: 'PATCH', path, body: JSON.stringify(object), contentType: applyPatch },
+        { method: 'PATCH', path, body: JSON.stringify(object), contentType: applyPatch, signal },
         anyJson,
       ),
 
@@ -161,33 +154,6 @@ export function createApi(transport: Transport, timeoutMilliseconds: number): Ap
     },
     close: () => transport.close(),
   };
-}
-
-/** Sends a request, and repeats it while a retry is safe and fits in the time limit. */
-async function sendWithRetries(
-  transport: Transport,
-  request: UntimedRequest,
-  timeoutMilliseconds: number,
-): Promise<Sent> {
-  shareSignal(request.signal);
-  const deadline = Date.now() + timeoutMilliseconds;
-  for (let attempt = 0; ; attempt += 1) {
-    const left = attempt === 0 ? timeoutMilliseconds : Math.max(deadline - Date.now(), 1);
-    const result = await transport.send({ ...request, timeoutMilliseconds: left });
-    if (!result.answered) return { ok: false, failure: result.failure };
-    const { answer } = result;
-    if (answer.status >= 200 && answer.status < 300) return { ok: true, answer };
-
-    const failure = toApiFailure(answer);
-    const pause = pauseBeforeRetry(request, answer, failure, attempt);
-    if (pause === undefined || Date.now() + pause >= deadline)
-      return { ok: false, failure, ...(answer.warnings && { warnings: answer.warnings }) };
-    try {
-      await sleep(pause, undefined, request.signal && { signal: request.signal });
-    } catch {
-      return { ok: false, failure: { kind: 'cancelled', message: 'the request was cancelled' } };
-    }
-  }
 }
 
 /** Collects the items of a list, following its continue tokens. */
@@ -235,33 +201,6 @@ function dryRunRequest(
         body: JSON.stringify({ ...deleteOptions, dryRun: ['All'] }),
       };
   }
-}
-
-const isDryRun = (path: string) => /[?&]dryRun=All/.test(path);
-
-/**
- * Decides whether to retry. Reads: if the server is busy or fails. Writes: only if the server sends
- * Retry-After, because only then it has certainly done nothing. Never if the server is unreachable:
- * the user should see that at once.
- * @returns the pause in milliseconds, or undefined for no retry
- */
-function pauseBeforeRetry(
-  { method, path }: Pick<ApiRequest, 'method' | 'path'>,
-  { status, retryAfterSeconds }: ApiAnswer,
-  { kind, message }: ApiFailure,
-  attempt: number,
-): number | undefined {
-  if (attempt >= maxRetries || kind === 'unreachable' || kind === 'unauthorized') return undefined;
-  if (status !== 429 && status < 500) return undefined;
-  const isRead = method === 'GET' || isReview(path) || isDryRun(path);
-  if (!isRead && retryAfterSeconds === undefined) return undefined;
-  // A webhook that just timed out will not answer a moment later, nor will a pod out of reach.
-  if (/webhook|^error trying to reach service/.test(message)) return undefined;
-  // Server-side apply reports an invalid object as status 500.
-  if (message.startsWith('failed to create typed patch object')) return undefined;
-  return retryAfterSeconds === undefined
-    ? firstPause * 3 ** attempt
-    : Math.max(retryAfterSeconds * 1000, firstPause);
 }
 
 function pagePath(path: string, limit: number, token: string | undefined): string {

@@ -19,6 +19,8 @@ export interface ConnectionDependencies {
   /** Parent of the socket's private directory; the system's temporary directory by default. */
   readonly temporaryDirectory?: string;
   readonly debug?: DebugLog | undefined;
+  /** Aborts when the user quits. Requests still work afterwards, for the clean-up. */
+  readonly quitting?: AbortSignal;
 }
 
 type Dependencies = ConnectionDependencies & { readonly onStderrLine: (line: string) => void };
@@ -35,7 +37,8 @@ const maxRestarts = 3;
  */
 export function openApi(access: ClusterAccess, given: ConnectionDependencies): Api {
   const dependencies = { ...given, onStderrLine: withoutRepeats(given.onStderrLine) };
-  return createApi(openTransport(access, dependencies), access.requestTimeoutMilliseconds);
+  const transport = openTransport(access, dependencies);
+  return createApi(transport, access.requestTimeoutMilliseconds, given.quitting);
 }
 
 /**

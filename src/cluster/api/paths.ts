@@ -5,6 +5,8 @@ const within = (group: string, plural: string) => (namespace: string) =>
 
 /** Paths of the API. */
 export const paths = {
+  /** The API server answers this by itself, without etcd or a webhook. */
+  version: '/version',
   namespace: (namespace: string) => `/api/v1/namespaces/${encodeURIComponent(namespace)}`,
   pods: within('api/v1', 'pods'),
   claims: within('api/v1', 'persistentvolumeclaims'),

@@ -80,6 +80,9 @@ export async function startProxy(options: ProxyOptions): Promise<ProxyStart> {
   return { started: false, why: 'failed', message: failure };
 }
 
+/** Go's library logs this for each answer that a lost connection cuts off. The request reports that itself. */
+const cutAnswerLine = /(?<=^\d{4}\/\d\d\/\d\d [\d:]+ ).*ReverseProxy.*/;
+
 function launch(options: ProxyOptions, directory: string, socketPath: string) {
   const command = [
     options.kubectl,
@@ -104,6 +107,8 @@ function launch(options: ProxyOptions, directory: string, socketPath: string) {
   let spokeAt = 0;
   const stderr = createStderrFilter((line) => {
     if (closing) return;
+    const [complaint] = cutAnswerLine.exec(line) ?? [];
+    if (complaint) return options.debug?.start(['kubectl', 'proxy'])(complaint);
     spokeAt = Date.now();
     options.onStderrLine(line);
   });

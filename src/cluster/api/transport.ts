@@ -38,6 +38,9 @@ export const headersUnsupported = 'HeadersUnsupported';
 export const loginLimit = 5 * 60_000;
 export const loginTimeoutMessage = `getting credentials: no login within ${loginLimit / 60_000} min`;
 
+/** How long a healthy answer takes at most. On Windows, each request first starts a kubectl and its credential plugin. */
+export const promptAnswerSeconds = (): number => (process.platform === 'win32' ? 7 : 2);
+
 export type TransportResult =
   | { readonly answered: true; readonly answer: ApiAnswer }
   | { readonly answered: false; readonly failure: ApiFailure };

@@ -1,5 +1,6 @@
 import { redact } from '../../values/redact.ts';
 import { explainRefusal, readRefusal } from '../failures/refusal.ts';
+import { tellsOfHiccup } from '../hiccups/recognise.ts';
 import type { HelmFailure } from '../types.ts';
 
 /** What a helm command was about; messages to the user name it. */
@@ -22,6 +23,21 @@ const release = ({ release: name }: HelmContext) => `release ${name ?? ''}`.trim
 const inNamespace = ({ namespace }: HelmContext) => (namespace ? ` -n ${namespace}` : '');
 const logInAgain = "Log in again with your provider's CLI, then run this again.";
 
+const unreachable = {
+  kind: 'unreachable',
+  message: 'helm cannot reach the cluster.',
+  next: 'Check that the cluster is up and that this machine can reach it (VPN, proxy).',
+} as const;
+
+export const lostServer = (detail: string): HelmFailure => ({
+  ...unreachable,
+  detail: redact(detail),
+  isHiccup: true,
+});
+
+/** Tells a request's "unexpected EOF" from that of a broken template or archive. */
+const failedRequest = /"https?:\/\/|response body|the server|etcdserver|apiserver/;
+
 /**
  * Classifies helm's messages, the most specific first. Only the message tells failures apart,
  * because helm always exits with 1.
@@ -34,10 +50,9 @@ const rules: readonly FailureRule[] = [
     next: logInAgain,
   },
   {
-    kind: 'unreachable',
+    ...unreachable,
     pattern: /cluster unreachable|dial tcp|no such host|connection refused|TLS handshake timeout/i,
-    message: () => 'helm cannot reach the cluster.',
-    next: 'Check that the cluster is up and that this machine can reach it (VPN, proxy).',
+    message: () => unreachable.message,
   },
   {
     // `upgrade --install` prints both only if another helm created the release at the same time.
@@ -127,10 +142,15 @@ export function classifyHelmError(stderr: string, context: HelmContext): HelmFai
   if (refusal) {
     return {
       kind: kindOfRefusal(refusal.reason),
+      ...(refusal.reason === 'busy' && tellsOfHiccup(detail) && { isHiccup: true }),
       detail: redact(detail),
       ...explainRefusal(refusal, context),
     };
   }
+  // Only a command about a release contacts the cluster.
+  if (context.release && failedRequest.test(detail) && tellsOfHiccup(detail))
+    return lostServer(detail);
+
   for (const { kind = 'other', pattern, message, next } of rules) {
     const match = pattern.exec(detail);
     if (!match) continue;
@@ -138,6 +158,7 @@ export function classifyHelmError(stderr: string, context: HelmContext): HelmFai
   }
   return {
     kind: 'other',
+    ...(detail.startsWith('failed to delete release: ') && { hidesCause: true }),
     message: 'helm failed.',
     detail: redact(detail || 'It gave no reason.'),
     next: 'Run this again once the cause is fixed.',

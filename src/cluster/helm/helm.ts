@@ -1,6 +1,5 @@
 import { isInRange, oldestHelm } from '../../base/versions.ts';
 import { redact } from '../../values/redact.ts';
-import { retry } from '../api/retry.ts';
 import { childEnvironment, type Environment } from '../process/child-environment.ts';
 import type {
   ChartSource,
@@ -24,6 +23,7 @@ import {
 import { isChartDirectory, parseChartMetadata, readChartFile } from './chart.ts';
 import { classifyHelmError, type HelmContext } from './failures.ts';
 import { raisedLimit } from './history-limit.ts';
+import { repeatChange } from './repeat-change.ts';
 
 export type { Helm } from '../types.ts';
 
@@ -229,12 +229,8 @@ async function runChange(
     ...more,
   };
 
-  const isTransient = (result: HelmResult<string>) =>
-    !result.ok && result.failure.kind === 'transient';
-  let attempts = 0;
-  const attempt = () => {
+  const attempt = (attempts: number) => {
     // Each attempt may add a revision, even if it fails.
-    attempts += 1;
     const args = argumentsFor(raisedLimit(dependencies.env, keptRevisions + attempts));
     return run(
       dependencies,
@@ -242,7 +238,7 @@ async function runChange(
       { ...options, ...(signal && { signal: stopSignal(signal) }) },
     );
   };
-  return retry(attempt, isTransient, signal);
+  return repeatChange(attempt, options);
 }
 
 /**

@@ -33,6 +33,10 @@ export interface HelmFailure {
     /** A retry can succeed a moment later. */
     | 'transient'
     | 'other';
+  /** Set if helm has lost the API server, or that server was busy. */
+  readonly isHiccup?: true;
+  /** Set if helm's message would be the same after a hiccup and after a refusal. */
+  readonly hidesCause?: true;
   /** What happened, for the user. */
   readonly message: string;
   /** helm's own message without secrets; may have several lines. */
@@ -79,7 +83,24 @@ interface ApplyOptions {
   readonly keptRevisions?: number | undefined;
 }
 
-export interface UpgradeInstallOptions extends HelmCallOptions, ApplyOptions {
+/** A run of helm whose failure may pass. The times are milliseconds since the epoch. */
+export interface FailedRun {
+  readonly failure: HelmFailure;
+  readonly startedAt: number;
+  readonly endedAt: number;
+  /** Whether no attempt is left. */
+  readonly isLast: boolean;
+}
+
+/** What follows a failed run. It is `done` if helm had finished, and only missed the last answer. */
+export type Recovery = 'repeat' | 'stop' | 'done';
+
+interface ChangeOptions extends HelmCallOptions {
+  /** Prepares the next attempt, and decides whether there is one. */
+  readonly recover?: (run: FailedRun) => Promise<Recovery>;
+}
+
+export interface UpgradeInstallOptions extends ChangeOptions, ApplyOptions {
   readonly chart: ChartSource;
   readonly release: string;
   readonly namespace: string;
@@ -91,7 +112,7 @@ export interface UpgradeInstallOptions extends HelmCallOptions, ApplyOptions {
   readonly onStderrLine?: (line: string) => void;
 }
 
-export interface UninstallOptions extends HelmCallOptions {
+export interface UninstallOptions extends ChangeOptions {
   readonly release: string;
   readonly namespace: string;
   readonly onStderrLine?: (line: string) => void;

@@ -1,4 +1,5 @@
 import { redact } from '../../values/redact.ts';
+import { tellsOfHiccup } from '../hiccups/recognise.ts';
 import type { ClusterAccess, Exec } from '../types.ts';
 import { kubectlAccessArguments } from './access-arguments.ts';
 import { childEnvironment, type Environment } from './child-environment.ts';
@@ -13,12 +14,20 @@ interface PodCommand {
   readonly input?: string | undefined;
   /** Without it, the command counts as a write and needs consent. */
   readonly readOnly?: boolean;
+  /** kubectl may take a cut connection for the command's success. Missing output then gives that away. */
+  readonly alwaysPrints?: boolean;
 }
 
 /** The exit code of a command in a container, or why it did not run there. */
 export type PodCommandResult =
   | { readonly ran: true; readonly exitCode: number; readonly stdout: string }
-  | { readonly ran: false; readonly why: string; readonly isForbidden?: true };
+  | {
+      readonly ran: false;
+      readonly why: string;
+      readonly isForbidden?: true;
+      readonly isHiccup?: boolean;
+      readonly stoppedBy?: 'time limit' | 'signal';
+    };
 
 export type RunInPod = (command: PodCommand, signal?: AbortSignal) => Promise<PodCommandResult>;
 
@@ -34,7 +43,7 @@ const refused = /\(Forbidden\)|\bis forbidden\b|admission webhook "[^"]*" denied
 
 /** Makes the function that runs commands in containers, with `kubectl exec`. It never rejects. */
 export function createRunInPod({ kubectl, exec, env, access }: RunInPodDependencies): RunInPod {
-  return async ({ namespace, pod, container, command, input }, signal) => {
+  return async ({ namespace, pod, container, command, input, alwaysPrints }, signal) => {
     const { exitCode, stdout, stderr, timedOut, cancelled, startFailure } = await exec(
       kubectl,
       [
@@ -51,6 +60,8 @@ export function createRunInPod({ kubectl, exec, env, access }: RunInPodDependenc
       },
     );
 
+    if (exitCode === 0 && alwaysPrints && stdout === '')
+      return { ran: false, why: 'the connection was cut', isHiccup: true };
     if (exitCode === 0) return { ran: true, exitCode, stdout };
     // kubectl itself fails with exit code 1, too.
     const [, code] = /^command terminated with exit code (\d+)$/m.exec(stderr) ?? [];
@@ -58,7 +69,11 @@ export function createRunInPod({ kubectl, exec, env, access }: RunInPodDependenc
 
     if (refused.test(stderr))
       return { ran: false, why: 'you may not run commands in its pods', isForbidden: true };
-    if (timedOut || cancelled) return { ran: false, why: 'the cluster did not answer in time' };
-    return { ran: false, why: startFailure?.message ?? redact(stderr.trim()) };
+    if (timedOut || cancelled) {
+      const stoppedBy = cancelled ? 'signal' : 'time limit';
+      return { ran: false, why: 'the cluster did not answer in time', stoppedBy };
+    }
+    const why = startFailure?.message ?? redact(stderr.trim());
+    return { ran: false, why, ...(tellsOfHiccup(stderr) && { isHiccup: true }) };
   };
 }

@@ -1,5 +1,6 @@
 import { isStalledByLeftovers } from '../../apply/steps/delete-leftovers.ts';
 import { type Step, shownSteps } from '../../apply/steps/step.ts';
+import { refuseGaps } from '../../cluster/hiccups/complete-reads.ts';
 import { stayingBehind } from '../../cluster/objects/current-objects.ts';
 import {
   backendOf,
@@ -33,14 +34,21 @@ export interface Comparison {
   readonly notices: readonly string[];
 }
 
-/** Reads the cluster, compares the change with it, and chooses the steps. Writes nothing. */
+/**
+ * Reads the cluster, compares the change with it, and chooses the steps. Writes nothing.
+ * @throws DeployError (3) if a hiccup hides a part of what runs
+ */
 export async function compareWithLive(
   access: CompareAccess,
   input: CompareInput,
   signal?: AbortSignal,
 ): Promise<Comparison> {
-  const cluster = await readCluster(access.api, input, signal);
-  const effects = await findEffects(access, input, cluster, signal);
+  const read = async (from: CompareAccess) => {
+    const cluster = await readCluster(from.api, input, signal);
+    return { cluster, effects: await findEffects(from, input, cluster, signal) };
+  };
+  const isFirstInstall = input.change.running.length === 0;
+  const { cluster, effects } = await (isFirstInstall ? read(access) : refuseGaps(access, read));
   const steps = chooseSteps(toStepsInput(input, cluster, effects));
 
   const { pipelines, untried, apiKey, password } = effects;
@@ -65,9 +73,10 @@ function toStepsInput(
     .flatMap(({ pods = [] }) => pods)
     .filter((pod) => !stoppingPods.includes(pod));
 
-  const precondition: StepsInput['precondition'] = async (deps) => {
+  const precondition: StepsInput['precondition'] = async (deps, removed) => {
+    const reviewed = [...recorded, ...manifest.objects];
     const problems = await Promise.all([
-      findChangeSinceReview(deps.api, target.namespace, [...recorded, ...manifest.objects], live),
+      findChangeSinceReview(deps.api, target.namespace, reviewed, live, removed),
       pipelines.precondition(deps),
     ]);
     return problems.find(Boolean);

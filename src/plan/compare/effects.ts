@@ -13,7 +13,7 @@ import { describeRestart } from '../restart-step.ts';
 import type { StepsInput } from '../steps-input.ts';
 import { type ApiKeyChange, compareApiKey } from './api-key.ts';
 import { estimateDisruption } from './disruption.ts';
-import { findTrials } from './find-trial.ts';
+import { describeMissedTrials, findTrials } from './find-trial.ts';
 import { findPasswordRestarts, type PasswordRestarts } from './new-password.ts';
 import { type LiveObject, planObjects } from './objects.ts';
 import { type PlannedTrials, planTrials } from './plan-trials.ts';
@@ -73,12 +73,13 @@ export async function findEffects(
     planPipelines(access, change, xervPods, signal),
     planTrials(api, change.target, runsHelm ? findTrials(change, workloads, objects) : [], signal),
   ]);
+  const untried = [...trials.untried, ...describeMissedTrials(change, workloads, objects)];
 
   const apiKey = compareApiKey(change, workloads);
   const superseded = runsHelm
     ? await findSupersededSecrets(releases, change, ownSecrets, historyLimit)
     : [];
-  return { ...causes, ...pods, ...trials, pipelines, apiKey, superseded };
+  return { ...causes, ...pods, ...trials, untried, pipelines, apiKey, superseded };
 }
 
 function findSmallClaims(

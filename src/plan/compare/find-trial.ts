@@ -1,7 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
+import * as z from 'zod/mini';
+import { describeTrial } from '../../apply/trial/trial.ts';
 import { placementOf, type Trial } from '../../apply/trial/trial-pod.ts';
 import { allWorkloadsOf, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
-import type { Pod } from '../../cluster/objects/objects.ts';
+import { type Pod, pod as podSchema } from '../../cluster/objects/objects.ts';
 import { sourceOfPod } from '../../release/pipelines/own.ts';
 import { ordinalOfPod } from '../../release/pods/running-pods.ts';
 import type { PlannedObject } from '../../release/preview.ts';
@@ -72,6 +74,38 @@ export function findTrials(
     };
     return [{ trial, exception: findException(change, trial, written) }];
   });
+}
+
+/** Says which trials would be due if the pods could be read. */
+export function describeMissedTrials(
+  change: InstallChange | RollbackChange,
+  workloads: readonly WorkloadChange[],
+  objects: readonly PlannedObject[],
+): string[] {
+  if (workloads.every(({ pods }) => pods)) return [];
+  const [due = [], assumed = []] = [workloads, workloads.map(withAssumedPod)].map((known) =>
+    findTrials(change, known, objects).map(({ trial }) => describeTrial(trial)),
+  );
+  return assumed
+    .filter((subject) => !due.includes(subject))
+    .map(
+      (subject) =>
+        `The pods could not be read, so there is no trial. They may stop with ${subject} untried.`,
+    );
+}
+
+/** Stands in for the unread pods of a workload with one ready pod of its live template. */
+function withAssumedPod(change: WorkloadChange): WorkloadChange {
+  const [before, after] = [change.before, change.after].map((one) => asWorkload(one)?.spec);
+  if (change.pods || !before?.template || !before.replicas) return change;
+  const status = { conditions: [{ type: 'Ready', status: 'True' }] };
+  const pods = [z.parse(podSchema, { metadata: { name: '' }, spec: before.template.spec, status })];
+  return {
+    ...change,
+    pods,
+    outdated: isDeepStrictEqual(before.template, after?.template) ? [] : pods,
+    surplus: (after?.replicas ?? before.replicas) < before.replicas ? pods : [],
+  };
 }
 
 /** Names one container for each image that an exposed pod does not have, or pulls by another policy. */

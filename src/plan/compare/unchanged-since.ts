@@ -1,17 +1,25 @@
+import * as z from 'zod/mini';
 import type { Problem } from '../../base/errors.ts';
+import { fieldManager } from '../../cluster/objects/field-managers.ts';
+import { isHelmEntry } from '../../cluster/objects/helm-fields.ts';
 import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { managedObject } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
-import { getNode } from '../../values/tree.ts';
+import { getNode, type Tree } from '../../values/tree.ts';
 import { compareObjects } from './fields.ts';
 import type { LiveObject } from './objects.ts';
 import { readLiveObjects } from './read-live.ts';
 
-/** Finds what somebody changed with kubectl while the review was on the screen. */
+/**
+ * Finds what somebody changed with kubectl since the review.
+ * @param removed see `Step.precondition`
+ */
 export async function findChangeSinceReview(
   api: ReadApi,
   namespace: string,
   objects: readonly ManifestObject[],
   reviewed: ReadonlyMap<string, LiveObject>,
+  removed?: readonly string[],
 ): Promise<Problem | undefined> {
   // Kubernetes itself fills in the specification of a PVC.
   const watched = objects.filter(
@@ -21,11 +29,15 @@ export async function findChangeSinceReview(
   const live = await readLiveObjects(api, namespace, watched);
   const changes = [...live].flatMap(([key, current]) => {
     const before = reviewed.get(key);
-    if (current.state === 'absent') return `${key} is gone`;
+    if (current.state === 'absent') return removed?.includes(key) ? [] : `${key} is gone`;
     if (before?.state !== 'present' || current.state !== 'present') return [];
     const isScaled = objects.some(
       (object) => keyOf(object) === key && getNode(object, ['spec', 'replicas']) === undefined,
     );
+    const [known = [], writes = []] = [before, current].map(({ object }) =>
+      foreignWrites(object, isScaled),
+    );
+    if (removed && writes.every((write) => known.includes(write))) return [];
     return compareObjects(before.object, current.object)
       .filter(({ path }) => /^(spec|data)\b/.test(path) && !(isScaled && path === 'spec.replicas'))
       .map(({ path }) => `${key}: ${path}`);
@@ -36,4 +48,14 @@ export async function findChangeSinceReview(
     why: changes.join('\n'),
     next: 'Run this again: it shows what would happen now.',
   };
+}
+
+/** Lists who besides helm and this program has last written an object's content, and when. */
+function foreignWrites(object: Tree, isScaled: boolean): string[] {
+  const entries = z.safeParse(managedObject, object).data?.metadata.managedFields ?? [];
+  return entries
+    .filter((entry) => !isHelmEntry(entry) && entry.manager !== fieldManager)
+    .filter(({ fieldsV1 = {} }) => 'f:spec' in fieldsV1 || 'f:data' in fieldsV1)
+    .filter(({ subresource }) => !(isScaled && subresource === 'scale'))
+    .map(({ manager, time }) => `${manager} ${time}`);
 }

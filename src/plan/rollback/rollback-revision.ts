@@ -5,6 +5,7 @@ import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { copiedFrom } from '../../cluster/helm/storage/misplaced-record.ts';
 import type { ReleaseHistory, StoredRelease } from '../../cluster/types.ts';
 import { shownState } from '../../plain/history-lines.ts';
+import { readRollbackBase } from '../../release/record/unfinished-rollback.ts';
 import { isHalfway, ranBefore, stateOf } from '../../release/record/working-revisions.ts';
 import type { Target } from '../../release/target.ts';
 import type { ReleaseReader } from '../../release/types.ts';
@@ -28,6 +29,12 @@ export async function readRollbackRevision(
   if (revision === newest.revision)
     throw refuse({
       message: `Release ${name} is at revision ${revision} already.`,
+      next: describeEarlier(history),
+    });
+  if (history.mixedRevisions?.includes(revision))
+    throw refuse({
+      message: `Revision ${revision} of release ${name} was never finished.`,
+      why: 'Its record mixes the objects of two revisions, so a rollback to it would restore neither.',
       next: describeEarlier(history),
     });
 
@@ -57,6 +64,23 @@ export async function readRollbackRevision(
       next: describeEarlier(history),
     });
   return read.value;
+}
+
+/**
+ * Returns the newest revision with every object that an unfinished rollback may have left.
+ * @throws DeployError (3) if an earlier record cannot be read
+ */
+export async function withLeftObjects(
+  { releases, access }: Pick<ReleaseReader, 'releases' | 'access'>,
+  newest: StoredRelease,
+  goal: StoredRelease,
+  signal: AbortSignal,
+): Promise<StoredRelease> {
+  if (goal === newest) return newest;
+  const base = await readRollbackBase(releases, newest, goal.manifest, signal);
+  if (!base.ok)
+    throw refuse(describeApiFailure(base.failure, { doing: 'read helm’s record', access }));
+  return base.value ? { ...newest, manifest: base.value } : newest;
 }
 
 function refuse(problem: Problem): DeployError {

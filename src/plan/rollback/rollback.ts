@@ -54,7 +54,7 @@ import { type PlannedValuesFile, planValuesFile } from '../values-file/values-fi
 import { wantsNoFile } from '../values-file/values-path.ts';
 import { describeFormerPassword } from './former-password.ts';
 import { keepInRevision } from './kept-revision.ts';
-import { readRollbackRevision } from './rollback-revision.ts';
+import { readRollbackRevision, withLeftObjects } from './rollback-revision.ts';
 
 /**
  * A rollback is urgent, and its revision ran before. So only those checks run that find what stops helm or
@@ -102,14 +102,14 @@ export async function makeRollbackPlan(
 
   const { api, state, served } = liveState ?? (await readSettled(session, signal, onWait));
   const history = await readHistory(session, state, signal);
-  const live = history.newest;
   // The steps before helm may have changed the release without making a revision.
-  const isCurrent = failed !== undefined && revision === live.revision;
+  const isCurrent = failed !== undefined && revision === history.newest.revision;
   const stored = isCurrent
-    ? live
+    ? history.newest
     : await readRollbackRevision(session, target, history, revision, signal);
+  const live = await withLeftObjects(session, history.newest, stored, signal);
 
-  const current = await readRunning(api, target, state, signal);
+  const current = await readRunning(api, target, state, signal, live.manifest.objects);
   const draftBase = { current, session, api, state, served, live, manualChanges, skips };
   const { draft, goal, kept, lacksReplicas } = await draftRollback(
     context,
@@ -132,6 +132,10 @@ export async function makeRollbackPlan(
   const rollback: RollbackChange = {
     action: 'rollback',
     revision: goal.revision,
+    chartName: goal.chartName,
+    chartVersion: goal.chartVersion,
+    values: draft.values,
+    followsUnfinished: live !== history.newest,
     description,
     ...(kept && {
       changed: {

@@ -40,6 +40,7 @@ export interface Stash {
   readonly exists: boolean;
   /** Why its content is unknown. It may hold pipelines then, so nothing may replace or delete it. */
   readonly unreadable?: string;
+  readonly resourceVersion?: string | undefined;
 }
 
 export async function readStash(
@@ -59,7 +60,7 @@ export async function readStash(
   const pipelines = parsed.value.filter(({ definition, pipeline }) =>
     defines(definition, pipeline),
   );
-  return { pipelines, exists: true };
+  return { pipelines, exists: true, resourceVersion: read.value.metadata.resourceVersion };
 }
 
 export function describeUnreadable(target: ReleaseName, { unreadable }: Stash): string[] {

@@ -3,10 +3,11 @@ import { inParallel } from '../../base/in-parallel.ts';
 import { compareNames } from '../../base/text.ts';
 import { withTimeLimit } from '../../base/time-limit.ts';
 import { parseAnswer } from '../../cluster/api/api-answer.ts';
+import { promptAnswerSeconds } from '../../cluster/api/transport.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import { hasEnded } from './leftovers.ts';
-import { kubectlStartSeconds, readFromXerv, type XervAccess } from './request-xerv.ts';
+import { readFromXerv, type XervAccess } from './request-xerv.ts';
 import { apiPortOf } from './xerv-address.ts';
 
 /** What XERV in one pod says about itself, or why it was not asked. */
@@ -29,8 +30,6 @@ const statusSchema = z.looseObject({
   pipelines: z.looseObject({ ids: z.array(z.string()) }),
 });
 
-/** Time limit for all pods together. It is short, because the answers are optional. */
-const limitSeconds = 4;
 const maxConcurrent = 16;
 
 /** Like {@link askXervWithoutLimit}, for a few seconds at most. */
@@ -40,8 +39,8 @@ export function askXerv(
   pods: readonly Pod[],
   signal?: AbortSignal,
 ): Promise<XervAnswer[]> {
-  // One kubectl for the proxy, and one for curl in the pod.
-  const limit = withTimeLimit(limitSeconds + 2 * kubectlStartSeconds(), signal);
+  // The answers are optional, so all pods together get time for one try through the proxy and one with curl.
+  const limit = withTimeLimit(2 * promptAnswerSeconds(), signal);
   return askXervWithoutLimit(access, namespace, pods, limit);
 }
 

@@ -1,6 +1,6 @@
 import { withTimeLimit } from '../../base/time-limit.ts';
 import { paths } from '../../cluster/api/paths.ts';
-import { headersUnsupported } from '../../cluster/api/transport.ts';
+import { headersUnsupported, promptAnswerSeconds } from '../../cluster/api/transport.ts';
 import { type Pod, secret } from '../../cluster/objects/objects.ts';
 import {
   apiKeySourceOf,
@@ -23,12 +23,6 @@ export interface XervAccess {
 export type XervReply =
   | { readonly ok: true; readonly body: string; readonly way: 'proxy' | 'exec' }
   | { readonly ok: false; readonly why: string; readonly status?: number };
-
-/** A firewall drops the proxy's packets silently, so the first attempt has a short timeout. */
-const proxySeconds = 2;
-
-/** On Windows, each request first starts a kubectl, and that its credential plugin. */
-export const kubectlStartSeconds = (): number => (process.platform === 'win32' ? 5 : 0);
 
 /**
  * Reads a path of XERV's API in one pod.
@@ -65,7 +59,8 @@ export async function requestXerv(
 ): Promise<XervReply> {
   if (requiresApiKey(request.pod.spec)) return requestProtected(access, send, request, signal);
   const url = proxyUrl(request);
-  const proxied = await send(url, withTimeLimit(proxySeconds + kubectlStartSeconds(), signal));
+  // A firewall drops the proxy's packets silently, so the first attempt has a short timeout.
+  const proxied = await send(url, withTimeLimit(promptAnswerSeconds(), signal));
   const first = toReply(proxied);
   if (isAnswer(first)) return first;
   const { reply, ran } = await curlInPod(access, request, signal);
@@ -133,6 +128,7 @@ async function curlInPod(
       command,
       input,
       readOnly: input === undefined,
+      alwaysPrints: true,
     },
     signal,
   );

@@ -1,6 +1,7 @@
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import type { Release, ReleaseHistory } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
+import { unfinishedGoal } from './unfinished-rollback.ts';
 import { noWorkingRevision, type Revisions, ranBefore } from './working-revisions.ts';
 
 /** Whether helm's record is the same as when the plan was made. */
@@ -52,6 +53,8 @@ export function recoveryCommands(
   const { newest } = history;
   if (newest.status === 'uninstalling')
     return [advise('Finish the uninstall', ownCommand(target, 'uninstall'))];
+  const goal = unfinishedGoal(newest);
+  if (goal !== undefined) return [finishRollback(target, goal)];
   return [
     // The record has the values of the change, so nothing needs to be typed again.
     ...(wasStopped(newest)
@@ -64,6 +67,14 @@ export function recoveryCommands(
 /** Whether helm was asked to stop, such as with Ctrl+C. Those are Go's words for it. */
 export function wasStopped({ status, description }: ReleaseHistory['newest']): boolean {
   return status === 'failed' && description.includes('context canceled');
+}
+
+/** Without the number, `rollback` could return to the revision that the unfinished one was to leave. */
+export function finishRollback(target: CommandTarget, goal: number): string {
+  return advise(
+    `Finish the rollback to revision ${goal}`,
+    ownCommand(target, 'rollback', String(goal)),
+  );
 }
 
 export function rollBackTo(target: CommandTarget, revision: number): string {

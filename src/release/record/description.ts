@@ -29,6 +29,9 @@ export function usersDescription(description: string): string | undefined {
   return isReserved(description) ? description.replace(/^"([\s\S]*)"$/, '$1') : description;
 }
 
+export const isFailedRollback = ({ description }: { readonly description: string }): boolean =>
+  /^Rollback "[^"]*" failed/.test(description);
+
 /** The revision that a record rolled back to. */
 export function restoredRevision({ description }: { readonly description: string }) {
   const [, revision] = rollback.exec(description) ?? [];

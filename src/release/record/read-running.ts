@@ -84,8 +84,8 @@ export async function readRunning(
   target: ReleaseName,
   state: Pick<TargetState, 'workloads' | 'history'>,
   signal?: AbortSignal,
+  recorded = isInstalled(state.history) ? state.history.newest.manifest.objects : [],
 ): Promise<CurrentObjects> {
-  const recorded = isInstalled(state.history) ? state.history.newest.manifest.objects : [];
   return findRunning(
     target,
     state,

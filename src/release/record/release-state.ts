@@ -6,6 +6,7 @@ import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import type { Action } from '../events.ts';
 import type { OtherRelease } from './find-other-releases.ts';
 import { repairCommand } from './repair-command.ts';
+import { unfinishedGoal } from './unfinished-rollback.ts';
 import { ranBefore } from './working-revisions.ts';
 
 /** helm refuses to change a release in these states (pkg/release, IsPending). */
@@ -65,13 +66,16 @@ function foreignChart({ chartName, chartVersion }: Release, input: ReleaseStateI
 
 function pendingRelease(history: ReleaseHistory, { target, now }: ReleaseStateInput): Problem {
   const { newest } = history;
-  const ran = ranBefore(history);
+  const goal = unfinishedGoal(newest);
+  const ran = goal === undefined ? ranBefore(history) : undefined;
   return {
     message: `Release ${target.release} in namespace ${target.namespace} is ${newest.status}: a helm ${operationOf(newest)} started ${since(newest.updated, now)} and has not finished.`,
     why: 'Either it is still running somewhere, or it was killed and left its lock behind; helm refuses every change until then.',
     next: [
       `Wait if an operation is running: ${ownCommand(target, 'history')}`,
-      `If not, repair helm’s record and finish the change: ${repairCommand(target, 'upgrade')}`,
+      goal !== undefined
+        ? `If not, finish the rollback: ${ownCommand(target, 'rollback', String(goal))}`
+        : `If not, repair helm’s record and finish the change: ${repairCommand(target, 'upgrade')}`,
       ...(newest.status === 'pending-install'
         ? [
             // Not `helm uninstall`: it deletes PVCs that the release's chart does not protect.
@@ -115,8 +119,10 @@ export function nothingInstalled(
     const elsewhere = { ...target, namespace, release: name };
     if (managedBy)
       return `Release ${name} in namespace ${namespace}, managed by ${managedBy}: ${ownCommand(elsewhere, 'status')}`;
-    // The user consented to a change of another release.
-    const command = typedCommand(elsewhere, { yes: [], confirm: [] }, action);
+    // The user consented to a change of another release, and must not be led to delete this one's data.
+    const command = target.typed?.().flags.has('delete-data')
+      ? ownCommand(elsewhere, 'status')
+      : typedCommand(elsewhere, { yes: [], confirm: [] }, action);
     return `Release ${name} in namespace ${namespace} (chart ${chartVersion}): ${command}`;
   });
   const message = `Nothing is installed as release ${target.release} in namespace ${target.namespace}.`;

@@ -111,8 +111,9 @@ async function findServing(
   if (!ready) return undefined;
 
   const { namespace, name } = history.newest;
-  const applied = history.revisions.filter(({ status }) =>
-    /^(?:deployed|superseded)$/.test(status),
+  const applied = history.revisions.filter(
+    ({ revision, status }) =>
+      /^(?:deployed|superseded)$/.test(status) && !history.mixedRevisions?.includes(revision),
   );
   const candidates = await inParallel(
     applied.slice(0, maxCandidates),

@@ -59,7 +59,10 @@ export interface WatchOptions extends AdviceContext {
   readonly isReplaced?: (snapshot: Snapshot) => Promise<boolean>;
 }
 
-export type WatchDependencies = Pick<ReleaseWriter, 'now' | 'sleep' | 'gracePeriods'> & {
+export type WatchDependencies = Pick<
+  ReleaseWriter,
+  'now' | 'sleep' | 'gracePeriods' | 'watchApi'
+> & {
   readonly api: ReadApi;
 };
 
@@ -123,12 +126,12 @@ export async function* watchRollout(
   options: WatchOptions,
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, WatchResult> {
-  const { api, now, sleep } = deps;
+  const { watchApi: api = deps.api, now, sleep } = deps;
   const startedAt = now();
   const announced = options.announcedWaits ?? new Set();
   const timeLimit = createTimeLimit(startedAt, options.timeoutSeconds, announced);
   const watch: Watch = {
-    deps,
+    deps: { ...deps, api },
     options,
     signal,
     startedAt,

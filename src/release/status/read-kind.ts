@@ -4,9 +4,11 @@ import {
   type KindReference,
   kindKey,
   type Resource,
+  resourcePath,
   servedVersions,
   versionPath,
 } from '../../cluster/api/resources.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 
 /** Whether the cluster serves a kind, and as which resource. */
@@ -45,4 +47,16 @@ export function crdName({ apiVersion, kind }: KindReference): string | undefined
 function pluralOf(word: string): string {
   if (/[^aeiou]y$/.test(word)) return `${word.slice(0, -1)}ies`;
   return /(s|x|ch|sh)$/.test(word) ? `${word}es` : `${word}s`;
+}
+
+/** Returns the API path of a release's object, or undefined if its kind is not known to be served. */
+export async function findPath(
+  api: ReadApi,
+  object: ManifestObject,
+  releaseNamespace: string,
+): Promise<string | undefined> {
+  const kind = await readKind(api, object);
+  if (kind.state !== 'served') return undefined;
+  const { name, namespace = releaseNamespace } = object.metadata;
+  return resourcePath(object.apiVersion, kind.resource, namespace, name);
 }

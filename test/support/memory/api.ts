@@ -12,6 +12,8 @@ const failure = (code: number, message: string): Answer => [
   { kind: 'Status', code, message },
 ];
 
+const brokenConnection = failure(500, 'unexpected EOF');
+
 const forbidden = (plural: string) =>
   `: ${plural} is forbidden: User "ana" cannot use resource "${plural}" in API group ""`;
 
@@ -31,8 +33,13 @@ export class MemoryApi implements Transport {
   objects: Stored[] = [];
   /** The accepted writes, such as `DELETE secrets/xerv-api-key`. */
   readonly writes: string[] = [];
-  /** Sees each request in that form first, and can refuse it with an HTTP status. */
+  /**
+   * Sees each request in that form first, and can refuse it with an HTTP status. With `cut`, the connection
+   * breaks before the request arrives. With `lost`, a write takes effect, and the connection breaks then.
+   */
   onRequest: (request: string) => unknown = () => {};
+  /** Sees the input of each `kubectl exec`, and can cut its connection. */
+  cutsExec: (input: string | undefined) => boolean = () => false;
   /** Completes an object that a request creates, as a controller would. */
   onCreate: (object: Stored) => void = () => {};
   /** Reacts to an object that a request has changed or deleted, as a controller would. */
@@ -131,10 +138,12 @@ export class MemoryApi implements Transport {
       ) ?? [];
     if (plural === 'selfsubjectaccessreviews') {
       const { verb, resource } = body.spec.resourceAttributes;
-      return [201, { status: { allowed: !this.onRequest(`${verb.toUpperCase()} ${resource}`) } }];
+      const refusal = this.onRequest(`${verb.toUpperCase()} ${resource}`);
+      return [201, { status: { allowed: !refusal || typeof refusal === 'string' } }];
     }
     const request = `${method} ${[plural, name ?? body.metadata?.name].filter(Boolean).join('/')}`;
     const refusal = this.onRequest(request);
+    if (refusal === 'cut') return brokenConnection;
     if (typeof refusal === 'number')
       return failure(refusal, `${request} is refused${refusal === 403 ? forbidden(plural) : ''}`);
     if (rest || !plural || plural.endsWith('reviews')) return failure(404, 'not found');
@@ -167,7 +176,7 @@ export class MemoryApi implements Transport {
     const stored = method === 'DELETE' ? {} : this.put(changed);
     if (method === 'DELETE' && !found?.metadata.finalizers) this.remove(found?.kind, name ?? '');
     if (found) this.onChange(found);
-    return [200, stored];
+    return refusal === 'lost' ? brokenConnection : [200, stored];
   }
 }
 

@@ -91,6 +91,7 @@ export async function openChange({ from = [raftSet()], to = from, change: given 
   const attempt: Attempt = {
     deps,
     change,
+    steps: [],
     signal: cancel.signal,
     reservation: 'create-xerv-deploy/reserved-by-us',
     progress: newProgress(),

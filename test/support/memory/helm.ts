@@ -4,8 +4,10 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { parse } from 'yaml';
 import { bundledChartVersion } from '../../../src/base/bundled-chart.ts';
+import { lostServer } from '../../../src/cluster/helm/failures.ts';
+import { repeatChange } from '../../../src/cluster/helm/repeat-change.ts';
 import { isKeptByHelm, keyOf, parseManifest } from '../../../src/cluster/objects/manifest.ts';
-import type { Helm } from '../../../src/cluster/types.ts';
+import type { Helm, HelmResult, UninstallOptions } from '../../../src/cluster/types.ts';
 import { chartDefaults } from '../../../src/values/chart-values.ts';
 import { testHome } from '../home.ts';
 import type { MemoryApi, Stored } from './api.ts';
@@ -64,16 +66,20 @@ export function memoryHelm(api: MemoryApi, real: () => Promise<Helm>): Helm {
     renameSync(unfinished, file);
     return rendered;
   };
-  const change = (request: string, act: () => void) => {
-    if (api.onRequest(request))
-      return {
-        ok: false,
-        failure: { kind: 'other', message: 'helm failed.', detail: '', next: '' },
-      } as const;
-    api.writes.push(request);
-    act();
-    return done;
-  };
+  /** @param lock does all that this helm gets done if `onRequest` cuts its connection */
+  const change = (request: string, options: UninstallOptions, act: () => void, lock = () => {}) =>
+    repeatChange(async (): Promise<HelmResult<string>> => {
+      const mishap = api.onRequest(request);
+      const isHiccup = mishap === 'cut' || mishap === 'lost';
+      if (mishap && !isHiccup)
+        return {
+          ok: false,
+          failure: { kind: 'other', message: 'helm failed.', detail: '', next: '' },
+        };
+      api.writes.push(request);
+      (mishap === 'cut' ? lock : act)();
+      return isHiccup ? { ok: false, failure: lostServer('unexpected EOF') } : done;
+    }, options);
   return {
     showChart: async (...input) => (await real()).showChart(...input),
     showValues: async (...input) => (await real()).showValues(...input),
@@ -93,14 +99,26 @@ export function memoryHelm(api: MemoryApi, real: () => Promise<Helm>): Helm {
         manifest: rendered.value,
         keptRevisions,
       };
-      return change(`helm upgrade ${name}`, () => addRevision(api, record));
+      return change(
+        `helm upgrade ${name}`,
+        options,
+        () => addRevision(api, record),
+        () => putRecord(api, record, 'pending-upgrade'),
+      );
     },
-    rollback: async ({ release, revision }) =>
-      change(`helm rollback ${release} ${revision}`, () =>
-        addRevision(api, decode(recordsOf(api, release)[revision - 1] ?? {})),
-      ),
-    uninstall: async ({ release }) =>
-      change(`helm uninstall ${release}`, () => {
+    rollback: async (options) => {
+      const { release, revision } = options;
+      const goal = () => decode(recordsOf(api, release)[revision - 1] ?? {});
+      return change(
+        `helm rollback ${release} ${revision}`,
+        options,
+        () => addRevision(api, goal()),
+        () => putRecord(api, goal(), 'pending-rollback', `Rollback to ${revision}`),
+      );
+    },
+    uninstall: async (options) =>
+      change(`helm uninstall ${options.release}`, options, () => {
+        const { release } = options;
         removeObjects(api, release, []);
         loseRecord(api, release);
       }),
@@ -117,10 +135,8 @@ function removeObjects(api: MemoryApi, release: string, staying: readonly string
 }
 
 /** Also serves as the change of a colleague. */
-export function addRevision(
-  api: MemoryApi,
-  { name, namespace, config, manifest, keptRevisions }: Stored,
-): void {
+export function addRevision(api: MemoryApi, record: Stored): void {
+  const { name, namespace, manifest } = record;
   const objects = parseManifest(manifest);
   removeObjects(api, name, objects.map(keyOf));
   for (const object of objects) {
@@ -134,10 +150,20 @@ export function addRevision(
     else if (object.apiVersion === 'apps/v1') rollOut(api, api.put(marked));
     else api.put(marked);
   }
+  const previous = recordsOf(api, name).length;
+  if (previous > 0)
+    editRecord(api, previous, ({ info }) => Object.assign(info, { status: 'superseded' }), name);
+  putRecord(api, record, 'deployed');
+}
+
+function putRecord(
+  api: MemoryApi,
+  { name, namespace, config, manifest, keptRevisions }: Stored,
+  status: string,
+  description = '',
+): void {
   const version = recordsOf(api, name).length + 1;
-  if (version > 1)
-    editRecord(api, version - 1, ({ info }) => Object.assign(info, { status: 'superseded' }), name);
-  const info = { status: 'deployed', description: '', last_deployed: new Date().toISOString() };
+  const info = { status, description, last_deployed: new Date().toISOString() };
   const chart = {
     metadata: { name: 'xerv', version: bundledChartVersion, appVersion: '0.1.0' },
     values: chartDefaults,

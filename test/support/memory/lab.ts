@@ -6,6 +6,7 @@ import { isMainThread } from 'node:worker_threads';
 import { expect, onTestFinished, vi } from 'vitest';
 import { root } from '../../../scripts/setup.mjs';
 import { ensureTools } from '../../../scripts/tools.mjs';
+import { clock } from '../../../src/base/clock.ts';
 import { withoutWizard, withWizard } from '../../../src/cli/opens-wizard.ts';
 import { parseInvocation } from '../../../src/cli/parse.ts';
 import { createApi } from '../../../src/cluster/api/api.ts';
@@ -19,7 +20,6 @@ import { reportFailure } from '../../../src/commands/report-failure.ts';
 import { createCleanup } from '../../../src/files/cleanup.ts';
 import { createLineAsk } from '../../../src/plain/line-ask.ts';
 import { createPalette } from '../../../src/plain/palette.ts';
-import * as sessions from '../../../src/plan/session.ts';
 import * as yaml from '../../../src/values/yaml.ts';
 import { wizard } from '../../../src/wizard/wizard.ts';
 import { foldersWith } from '../folders.ts';
@@ -33,7 +33,6 @@ import { reconcile, statusOfPod, xervIn } from './workloads.ts';
 // nothing about Kubernetes or helm: the journeys and the cluster tests do that.
 
 const { createHelm } = helm;
-const { openSession } = sessions;
 const { readYaml } = yaml;
 
 export type Lab = Awaited<ReturnType<typeof openLab>>;
@@ -249,26 +248,16 @@ function connectTo(api: MemoryApi, time: { waited: number }): void {
     memoryHelm(api, async () => createHelm({ ...deps, path: (await ensureTools()).helm4 })),
   );
   vi.spyOn(inPod, 'createRunInPod').mockReturnValue(async ({ pod, command, input }) => {
+    if (api.cutsExec(input)) return { ran: false, why: 'error: EOF', isHiccup: true };
     if (command[0] !== 'curl') return { ran: true, exitCode: 0, stdout: '' };
     const request = { method: input ? 'POST' : 'GET', url: command.at(-1)?.replace(/^.*:\d+/, '') };
     const { status, body } = xervIn(api, pod).answer(request, input ?? '');
     const stdout = `${typeof body === 'string' ? body : JSON.stringify(body)}${status}`;
     return { ran: true, exitCode: 0, stdout };
   });
-  const clock = {
-    now: () => Date.now() + time.waited,
-    sleep: (milliseconds: number) => {
-      time.waited += milliseconds;
-      return setImmediate();
-    },
-  };
-  vi.spyOn(sessions, 'openSession').mockImplementation(async (...input) => {
-    const session = await openSession(...input);
-    return {
-      ...session,
-      ...clock,
-      withoutConsent: { ...session.withoutConsent, ...clock },
-      withConsent: (consent) => ({ ...session.withConsent(consent), ...clock }),
-    };
+  vi.spyOn(clock, 'now').mockImplementation(() => Date.now() + time.waited);
+  vi.spyOn(clock, 'sleep').mockImplementation((milliseconds) => {
+    time.waited += milliseconds;
+    return setImmediate();
   });
 }

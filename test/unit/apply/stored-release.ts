@@ -80,6 +80,7 @@ export async function storeRelease(manifests: readonly string[] = ['', '']) {
   const attempt = {
     deps,
     change,
+    steps: [],
     signal: cancel.signal,
     reservation: ownReservation,
     progress: newProgress(),

@@ -10,7 +10,8 @@ import {
   noteHelmWrites,
   notePodWrites,
 } from '../../../src/cluster/writes.ts';
-import { openSession, type Session } from '../../../src/plan/session.ts';
+import type { Session } from '../../../src/plan/session.ts';
+import * as sessions from '../../../src/plan/session.ts';
 import { openLab } from '../../support/memory/lab.ts';
 import { fakeTransport } from './fake-transport.ts';
 
@@ -97,8 +98,9 @@ describe.each(['upgradeInstall', 'rollback', 'uninstall'] as const)('helm’s %s
 });
 
 test('a session writes nothing without consent', async () => {
+  const opening = vi.spyOn(sessions, 'openSession');
   await (await openLab()).run('status');
-  const session: Session = await vi.mocked(openSession).mock.results.at(-1)?.value;
+  const session: Session = await opening.mock.results.at(-1)?.value;
   const { withoutConsent } = session;
   await expect(withoutConsent.api.delete(path)).rejects.toThrow('without consent');
   await expect(withoutConsent.helm.rollback({} as never)).rejects.toThrow('without consent');

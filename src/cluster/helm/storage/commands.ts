@@ -73,6 +73,7 @@ export function createCommandStorage(helm: HelmDependencies): ReleaseStorage {
     },
 
     chart: async () => notInCluster,
+    isOutside: true,
     change: async () => notInCluster,
     forget: async () => notInCluster,
     noteInputs: async () => {},

@@ -12,11 +12,12 @@ import type {
 export const objectPrefix = 'sh.helm.release.v1.';
 
 /** The marks that still count when a revision is superseded. */
-export const marks: readonly RevisionMark[] = ['ran', 'failed', 'unwritable', 'halfway'];
+export const marks: readonly RevisionMark[] = ['ran', 'failed', 'unwritable', 'halfway', 'mixed'];
 
 /** A stored revision, read from the labels of its object. Source: helm, pkg/storage/driver. */
 export interface StoredRevision {
   readonly object: string;
+  readonly uid: string | undefined;
   readonly namespace: string;
   readonly name: string;
   readonly revision: number;
@@ -73,9 +74,8 @@ function toRevision(metadata: ObjectMetadata, namespace: string | undefined): St
   const where = metadata.namespace ?? namespace;
   if (!metadata.name.startsWith(objectPrefix) || !name || !where || !Number.isInteger(revision))
     return [];
-  return [
-    { object: metadata.name, namespace: where, name, revision, status, labels: metadata.labels },
-  ];
+  const { name: object, uid, labels } = metadata;
+  return [{ object, uid, namespace: where, name, revision, status, labels }];
 }
 
 export const marked = (revisions: readonly StoredRevision[], mark: RevisionMark): number[] =>

@@ -76,7 +76,8 @@ export function createObjectStorage(api: Api, kind: RecordKind): ReleaseStorage 
       if (!listed.ok) return listed;
       // The newest last: if this is interrupted, the values are still there.
       for (const revision of listed.value.toReversed()) {
-        const deleted = await api.delete(pathOf(kind, revision));
+        const { uid } = revision;
+        const deleted = await api.delete(pathOf(kind, revision), uid ? { uid } : {});
         if (!deleted.ok && deleted.failure.kind !== 'not-found') return deleted;
       }
       return { ok: true, value: undefined };
@@ -201,6 +202,10 @@ async function rewriteRecord(
 
   const inSecret = (text: string) => Buffer.from(text).toString('base64');
   const encoded = encodedIn(kind, record.value);
+  const { status, mark, expected } = change;
+  const found = expected && (await decodeRelease(encoded));
+  if (found?.status !== expected?.status || found?.updated !== expected?.updated)
+    return { ok: false, failure: { kind: 'conflict', message: 'helm has written it meanwhile' } };
   const changed = await changeRecord(encoded, change);
   if (changed === undefined) return unreadable(kind, object);
 
@@ -213,11 +218,15 @@ async function rewriteRecord(
     if (!kept.ok) return kept;
   }
 
+  const labels = {
+    ...(status && { status }),
+    ...(mark && { [revisionLabels[mark]]: String(wanted.revision) }),
+  };
   const body = {
     // Makes the server refuse our change if helm has written the record meanwhile.
     metadata: {
       resourceVersion: record.value.metadata.resourceVersion,
-      ...(change.status && { labels: { status: change.status } }),
+      ...((status ?? mark) && { labels }),
     },
     data: { release: kind === 'secrets' ? inSecret(changed) : changed },
   };
@@ -273,6 +282,7 @@ function toHistory(newest: StoredRelease, revisions: readonly StoredRevision[]):
     failedRevisions: marked(revisions, 'failed'),
     unwritableRevisions: marked(revisions, 'unwritable'),
     halfwayRevisions: marked(revisions, 'halfway'),
+    mixedRevisions: marked(revisions, 'mixed'),
     ...(marked(revisions.slice(0, 1), 'untouched').length > 0 && { isUntouched: true }),
     revisions: revisions.map(({ revision, status }) => ({ revision, status })),
   };

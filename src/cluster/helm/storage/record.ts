@@ -5,7 +5,7 @@ import * as z from 'zod/mini';
 import { parseJson } from '../../../base/parse-json.ts';
 import { notePasswords } from '../../../values/redact.ts';
 import { Manifest } from '../../objects/manifest.ts';
-import { mapOf } from '../../objects/parts.ts';
+import { listOf, mapOf } from '../../objects/parts.ts';
 import type { RecordChange, StoredRelease } from '../../types.ts';
 import { type FilesNote, filesNote, maxNoteBytes } from './files-note.ts';
 
@@ -45,6 +45,7 @@ const recordSchema = z.looseObject({
   manifest: text,
   config: map,
   apply_method: z.optional(z.string()),
+  hooks: listOf(z.looseObject({ events: listOf(z.string()) })),
   info: z.looseObject({
     status: z.string(),
     first_deployed: text,
@@ -71,7 +72,8 @@ export async function decodeRelease(stored: string): Promise<StoredRelease | und
 }
 
 function toRelease(record: z.infer<typeof recordSchema>): StoredRelease {
-  const { info, chart } = record;
+  const { info, chart, hooks } = record;
+  const hasHooks = hooks.some(({ events }) => events.some((event) => event !== 'test'));
   return {
     name: record.name,
     namespace: record.namespace,
@@ -88,6 +90,7 @@ function toRelease(record: z.infer<typeof recordSchema>): StoredRelease {
     firstDeployed: info.first_deployed,
     notes: info.notes,
     chartValues: chart.values,
+    ...(hasHooks && { hasHooks }),
     ...(record.apply_method !== undefined && { applyMethod: record.apply_method }),
   };
 }

@@ -20,6 +20,8 @@ export interface Release {
   /** The user's values, without the chart's defaults. */
   readonly values: Readonly<Record<string, unknown>>;
   readonly manifest: Manifest;
+  /** Set if it has hooks other than tests. */
+  readonly hasHooks?: true;
   /** See `noteInputs`. */
   readonly inputDigests?: InputDigests | undefined;
   /** See `noteFiles`. */
@@ -71,6 +73,8 @@ export interface ReleaseHistory {
   readonly unwritableRevisions: readonly number[];
   /** Revisions that are the first of two in one upgrade. */
   readonly halfwayRevisions?: readonly number[];
+  /** Unfinished revisions whose manifest no longer follows from their values. */
+  readonly mixedRevisions?: readonly number[];
   /** Set if an upgrade of the newest revision failed before it touched XERV, and no change has begun since. */
   readonly isUntouched?: true;
   /** Newest first. */
@@ -86,6 +90,9 @@ export interface RecordChange {
   readonly description?: (description: string) => string;
   /** helm's status, such as `failed`. */
   readonly status?: string;
+  readonly mark?: RevisionMark;
+  /** The change fails with a conflict unless the record still has this status and time. */
+  readonly expected?: Pick<Release, 'status' | 'updated'>;
 }
 
 /** Where helm stores releases (HELM_DRIVER). */
@@ -93,6 +100,8 @@ export type ReleaseDriver = 'secret' | 'configmap' | 'sql' | 'memory';
 
 /** helm's release records. */
 export interface ReleaseStorage {
+  /** Set if helm stores releases outside the cluster, where this program cannot change them. */
+  readonly isOutside?: true;
   /** Returns undefined if helm stores no such release. */
   history(
     release: {

@@ -30,10 +30,3 @@ test('a refused key ends the change, and does not count as replaced', async () =
   expect(await run('replace the API key')).toMatchObject(failed);
   expect(progress.replacedApiKey).toBeUndefined();
 });
-
-test('a busy server is asked again', async () => {
-  const { api, run, sent } = await open();
-  api.onRequest = () => sent.length === 1 && 429;
-  expect(await run('replace the API key')).toBeUndefined();
-  expect(sent).toHaveLength(2);
-});

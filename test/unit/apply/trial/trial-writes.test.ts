@@ -45,7 +45,6 @@ test('the pod is deleted even if its creation got no answer', async () => {
 test.each([
   { refusal: 'a missing permission', status: 403, attempts: 1 },
   { refusal: 'a policy', status: 422, attempts: 4 },
-  { refusal: 'a busy server', status: 429, attempts: 11 },
 ])(
   '$refusal ends the trial after attempt $attempts, and nothing is deleted',
   async ({ status, attempts }) => {

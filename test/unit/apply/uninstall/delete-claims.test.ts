@@ -40,7 +40,7 @@ test('a claim that can no longer be read is not reported as mounted', async () =
 test.each<[string, ApiFailure, string]>([
   ['no answer', { kind: 'unreachable', message: 'EOF' }, 'unknown'],
   ['an answer too late', { kind: 'timeout', message: 'no answer within 15 s' }, 'unknown'],
-  ['not allowed', { kind: 'forbidden', message: 'may not delete' }, 'there'],
+  ['not allowed', { kind: 'forbidden', status: 403, message: 'may not delete' }, 'there'],
   ['gone already', { kind: 'not-found', message: 'not found' }, 'gone'],
 ])('after %s, only what is known about the claim is reported', async (_, failure, fate) => {
   const lost = { kind: 'unreachable', message: 'connection refused' } as const;

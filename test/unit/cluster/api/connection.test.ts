@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import * as z from 'zod/mini';
 import { type ConnectionDependencies, openApi } from '../../../../src/cluster/api/connection.ts';
+import { createDebugLog } from '../../../../src/cluster/debug-log.ts';
 import { createExec } from '../../../../src/cluster/process/exec.ts';
 import type { Api, ClusterAccess } from '../../../../src/cluster/types.ts';
 import { stopTimers } from '../../../support/clock.ts';
@@ -154,7 +155,7 @@ describe.skipIf(process.platform === 'win32')('the connection', () => {
     pass(limit);
     expect(await unanswered).toEqual({
       ok: false,
-      failure: { kind: 'timeout', message: 'no answer within 30 s' },
+      failure: { kind: 'timeout', message: 'no answer within 30 s', isHiccup: true },
     });
     expect(await api.get('/b', anything)).toMatchObject({ ok: true });
   });
@@ -182,6 +183,20 @@ describe.skipIf(process.platform === 'win32')('the connection', () => {
     await api.get('/later', anything);
     pass(limit);
     expect(await afterLogin).toMatchObject({ failure: { kind: 'timeout' } });
+  });
+
+  test('kubectl’s complaint about a cut answer goes to the debug log', async () => {
+    const complaint = 'httputil: ReverseProxy read error during body copy: unexpected EOF';
+    const body = `console.error('2026/12/31 07:00:00 ${complaint}'); answer({});`;
+    const shown: string[] = [];
+    const logged: string[] = [];
+    const api = await connect(await writeFakeProxy(directory, body), {
+      onStderrLine: (line: string) => shown.push(line),
+      debug: createDebugLog((line) => logged.push(line)),
+    });
+    await api.get('/a', anything);
+    await eventually(async () => shown[0] ?? logged.find((line) => line.includes(complaint)));
+    expect(shown).toEqual([]);
   });
 
   test('an abort ends the request, but not the connection', async () => {

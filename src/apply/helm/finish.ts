@@ -1,0 +1,52 @@
+// helm only logs the failure of some of its requests, and exits with 0. This does what they have left undone.
+
+import { optional } from '../../cluster/api/api-result.ts';
+import { metHiccup } from '../../cluster/hiccups/recognise.ts';
+import { isKeptByHelm, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { anyObject } from '../../cluster/objects/objects.ts';
+import { belongsTo } from '../../cluster/objects/owner.ts';
+import type { ApiResult, ReleaseHistory } from '../../cluster/types.ts';
+import { isPending } from '../../release/record/release-state.ts';
+import { findPath } from '../../release/status/read-kind.ts';
+import type { Attempt } from '../steps/step.ts';
+
+const nothingToDo: ApiResult<void> = { ok: true, value: undefined };
+
+/** Marks the newest record as deployed, and the earlier ones as superseded. */
+export async function finishRecords(
+  { deps: { releases } }: Attempt,
+  { newest, revisions }: ReleaseHistory,
+): Promise<ApiResult<void>> {
+  if (releases.isOutside) return nothingToDo;
+  for (const { revision, status } of revisions.slice(1))
+    if (status === 'deployed')
+      await releases.change({ ...newest, revision }, { status: 'superseded' });
+  if (!isPending(newest.status)) return nothingToDo;
+  return releases.change(newest, { status: 'deployed', expected: newest });
+}
+
+/** Deletes the objects that the review has shown as removed, if they still exist. It fails only on a hiccup. */
+export async function finishRemovals(attempt: Attempt): Promise<ApiResult<unknown>> {
+  const { recorded, manifest } = attempt.change;
+  const wanted = new Set(manifest.objects.map(keyOf));
+  const removed = recorded.filter(
+    (object) => !wanted.has(keyOf(object)) && object.kind !== 'PersistentVolumeClaim',
+  );
+  const results = await Promise.all(removed.map((object) => deleteIfLeft(attempt, object)));
+  return results.find(metHiccup) ?? nothingToDo;
+}
+
+async function deleteIfLeft(
+  { deps: { api }, change: { target } }: Attempt,
+  object: ManifestObject,
+): Promise<ApiResult<unknown>> {
+  const path = await findPath(api, object, target.namespace);
+  if (!path) return nothingToDo;
+  const read = await optional(api.get(path, anyObject));
+  if (!read.ok || !read.value) return read;
+
+  const { metadata } = read.value;
+  const { uid = '', deletionTimestamp, annotations } = metadata;
+  if (deletionTimestamp || isKeptByHelm(annotations) || !belongsTo(target, metadata)) return read;
+  return api.delete(path, { uid, propagationPolicy: 'Background' });
+}

@@ -1,0 +1,56 @@
+import { exitCodes } from '../base/exit-codes.ts';
+import { patienceSeconds } from '../cluster/hiccups/patience.ts';
+import type { ReleaseEvent } from '../release/events.ts';
+import { holdOutcome, notice, type Outcome } from '../release/outcome.ts';
+import type { ReleaseWriter } from '../release/types.ts';
+
+type Waiter = Pick<ReleaseWriter, 'patience'>;
+
+const notices = {
+  began: notice(
+    `The cluster is not answering. Waiting for it for up to ${patienceSeconds} s.`,
+    'warning',
+  ),
+  ended: notice('The cluster answers again.'),
+};
+
+/** Adds notices about outages to the events. A step cannot yield them, because it awaits the request that waits. */
+export async function* withOutageNotices<T>(
+  { patience }: Waiter,
+  events: AsyncGenerator<ReleaseEvent, T>,
+): AsyncGenerator<ReleaseEvent, T> {
+  // An automatic rollback runs within a change that listens already.
+  if (!patience || patience.onOutage) return yield* events;
+  const due: ReleaseEvent[] = [];
+  let wake = () => {};
+  patience.onOutage = (state) => {
+    due.push(notices[state]);
+    wake();
+  };
+
+  for (let next = events.next(); ; ) {
+    const woken = new Promise<undefined>((resolve) => {
+      wake = () => resolve(undefined);
+    });
+    const result = await Promise.race([next, woken]);
+    while (due.length > 0) yield* due.splice(0);
+    if (!result) continue;
+    if (result.done) return result.value;
+    yield result.value;
+    next = events.next();
+  }
+}
+
+/** Reports the outages of a change. If it fails because a signal has ended the wait, it counts as cancelled. */
+export async function* reportOutages(
+  deps: Waiter,
+  events: AsyncGenerator<ReleaseEvent, Outcome>,
+): AsyncGenerator<ReleaseEvent, Outcome> {
+  const { event, exitCode } = yield* holdOutcome(withOutageNotices(deps, events));
+  if (event.outcome !== 'failed' || !deps.patience?.wasInterrupted) {
+    yield event;
+    return { outcome: event.outcome, exitCode };
+  }
+  yield { ...event, outcome: 'cancelled', message: 'Cancelled while waiting for the cluster.' };
+  return { outcome: 'cancelled', exitCode: exitCodes.cancelled };
+}

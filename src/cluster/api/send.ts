@@ -1,0 +1,108 @@
+import { clock } from '../../base/clock.ts';
+import { shareSignal } from '../../base/share-signal.ts';
+import { isHiccup, tellsOfCut } from '../hiccups/recognise.ts';
+import type { ApiFailure } from '../types.ts';
+import { toApiFailure } from './api-failure.ts';
+import { paths } from './paths.ts';
+import { isReview } from './permissions.ts';
+import { quickPauses } from './retry.ts';
+import {
+  type ApiAnswer,
+  type ApiRequest,
+  promptAnswerSeconds,
+  type Transport,
+} from './transport.ts';
+
+export type UntimedRequest = Omit<ApiRequest, 'timeoutMilliseconds'>;
+
+type Sent =
+  | { ok: true; answer: ApiAnswer }
+  | { ok: false; failure: ApiFailure; warnings?: readonly string[] };
+
+const cancelled: Sent = {
+  ok: false,
+  failure: { kind: 'cancelled', message: 'the request was cancelled' },
+};
+
+/**
+ * Returns a function that sends a request, and repeats it while a retry is safe and fits in the time
+ * limit. It marks the failures that are hiccups.
+ * @param quitting once this aborts, a request that meets a hiccup gets only one try
+ */
+export function createSender(
+  transport: Transport,
+  timeoutMilliseconds: number,
+  quitting?: AbortSignal,
+): (request: UntimedRequest) => Promise<Sent> {
+  let hasAnswered = false;
+
+  async function markHiccup(request: UntimedRequest, failure: ApiFailure): Promise<ApiFailure> {
+    const serverAnswers = async () => {
+      const result = await transport.send({
+        method: 'GET',
+        path: paths.version,
+        timeoutMilliseconds: promptAnswerSeconds() * 1000,
+      });
+      return result.answered && result.answer.status < 500;
+    };
+    const isMarked = hasAnswered && (await isHiccup(request, failure, serverAnswers));
+    return isMarked ? { ...failure, isHiccup: true } : failure;
+  }
+
+  return async (request) => {
+    const { signal } = request;
+    shareSignal(signal);
+    const deadline = Date.now() + timeoutMilliseconds;
+    for (let attempt = 0; ; attempt += 1) {
+      const left = attempt === 0 ? timeoutMilliseconds : Math.max(deadline - Date.now(), 1);
+      const result = await transport.send({ ...request, timeoutMilliseconds: left });
+      const answer = result.answered ? result.answer : undefined;
+      hasAnswered ||= answer !== undefined && answer.status < 500;
+      if (answer && answer.status >= 200 && answer.status < 300) return { ok: true, answer };
+
+      const unmarked = result.answered ? toApiFailure(result.answer) : result.failure;
+      const failure = await markHiccup(request, unmarked);
+      const pause = pauseBeforeRetry(request, answer, failure, attempt);
+      const isQuitting = failure.isHiccup && quitting?.aborted;
+      if (pause === undefined || Date.now() + pause >= deadline || isQuitting)
+        return { ok: false, failure, ...(answer?.warnings && { warnings: answer.warnings }) };
+      await clock.sleep(pause, signal);
+      if (signal?.aborted) return cancelled;
+    }
+  };
+}
+
+const isDryRun = (path: string) => /[?&]dryRun=All/.test(path);
+
+/**
+ * Decides whether to retry. A read gets a retry after a hiccup, or if the server fails. A write gets one
+ * only if the server sends Retry-After, because only then it has certainly done nothing.
+ * @returns the pause in milliseconds, or undefined for no retry
+ */
+function pauseBeforeRetry(
+  { method, path }: UntimedRequest,
+  answer: ApiAnswer | undefined,
+  failure: ApiFailure,
+  attempt: number,
+): number | undefined {
+  // A silent connection has used up the time limit.
+  if (!answer && failure.kind === 'timeout') return undefined;
+  const pause = quickPauses[attempt];
+  // The first requests start together, so one cut connection can end them all before any answer.
+  const isFirstCut = attempt === 0 && tellsOfCut(failure.message);
+  if (pause === undefined || !(failure.isHiccup || isFirstCut || mayPassSoon(failure)))
+    return undefined;
+  if (answer?.retryAfterSeconds !== undefined)
+    return Math.max(answer.retryAfterSeconds * 1000, pause);
+  return method === 'GET' || isReview(path) || isDryRun(path) ? pause : undefined;
+}
+
+function mayPassSoon({ kind, status = 0, message }: ApiFailure): boolean {
+  // The user should see at once that a cluster cannot be reached at all.
+  if (kind === 'unreachable' || kind === 'unauthorized') return false;
+  if (status !== 429 && status < 500) return false;
+  // A webhook that just timed out will not answer a moment later, nor will a pod out of reach.
+  if (/webhook|^error trying to reach service/.test(message)) return false;
+  // Server-side apply reports an invalid object as status 500.
+  return !message.startsWith('failed to create typed patch object');
+}

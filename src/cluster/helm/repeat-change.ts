@@ -1,0 +1,32 @@
+import { clock } from '../../base/clock.ts';
+import { writePauses } from '../api/retry.ts';
+import type { HelmResult, UninstallOptions } from '../types.ts';
+
+/**
+ * Runs a change of helm up to five times, while its failure may pass and `recover` agrees.
+ * @param run gets the number of the attempt, from 1
+ */
+export async function repeatChange(
+  run: (attempt: number) => Promise<HelmResult<string>>,
+  { signal, recover = repeatIfTransient }: Pick<UninstallOptions, 'signal' | 'recover'>,
+): Promise<HelmResult<string>> {
+  for (let attempt = 1; ; attempt += 1) {
+    const startedAt = Date.now();
+    const result = await run(attempt);
+    if (result.ok) return result;
+    const { failure } = result;
+    if (failure.kind !== 'transient' && !failure.isHiccup && !failure.hidesCause) return result;
+
+    const endedAt = Date.now();
+    const pause = writePauses[attempt - 1];
+    await clock.sleep(pause ?? 0, signal);
+    const isLast = pause === undefined || signal?.aborted === true;
+    const next = await recover({ failure, startedAt, endedAt, isLast });
+    if (next === 'done') return { ok: true, value: '' };
+    if (next === 'stop' || isLast || signal?.aborted) return result;
+  }
+}
+
+/** Without helm's records, only a refusal is safe to repeat: after that, helm has released its lock. */
+export const repeatIfTransient: NonNullable<UninstallOptions['recover']> = async ({ failure }) =>
+  failure.kind === 'transient' ? 'repeat' : 'stop';

@@ -1,0 +1,53 @@
+// helm's rollback removes the objects and fields that the newest record has and its goal lacks. After an
+// unfinished rollback, the newest record is a copy of that goal, so the next one would remove nothing.
+
+import { isDeepStrictEqual } from 'node:util';
+import { keyOf, Manifest, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { ApiResult, StoredRelease } from '../../cluster/types.ts';
+import type { ReleaseReader } from '../types.ts';
+import { isFailedRollback, restoredRevision } from './description.ts';
+import { addObjects } from './stored-manifest.ts';
+
+/** The revision that an interrupted rollback was to restore. helm drops that number if it notes the failure itself. */
+export function unfinishedGoal(record: StoredRelease): number | undefined {
+  const isUnfinished = record.status === 'pending-rollback' || record.status === 'failed';
+  return isUnfinished ? restoredRevision(record) : undefined;
+}
+
+/**
+ * Reads the manifest that a rollback has to compare its goal with.
+ * @returns undefined if that is the newest record's own
+ */
+export async function readRollbackBase(
+  releases: ReleaseReader['releases'],
+  newest: StoredRelease,
+  goal: Manifest,
+  signal: AbortSignal,
+): Promise<ApiResult<Manifest | undefined>> {
+  const manifests = [newest.manifest];
+  let record = newest;
+  while (unfinishedGoal(record) !== undefined || isFailedRollback(record)) {
+    const read = await releases.revision({ ...record, revision: record.revision - 1 }, signal);
+    if (!read.ok) return read;
+    if (!read.value) break;
+    record = read.value;
+    manifests.unshift(record.manifest);
+  }
+  return { ok: true, value: record === newest ? undefined : mixManifests(manifests, goal) };
+}
+
+/**
+ * Returns a manifest with every object of these. The cluster may have any version of an object, and
+ * helm has work to do only for one that differs from the goal's. So the first such version counts.
+ * @param manifests the oldest first
+ */
+export function mixManifests(manifests: readonly Manifest[], goal: Manifest): Manifest {
+  const idOf = (object: ManifestObject) => `${object.metadata.namespace}/${keyOf(object)}`;
+  const wanted = new Map(goal.objects.map((object) => [idOf(object), object]));
+  const mixed = new Map<string, ManifestObject>();
+  for (const object of manifests.flatMap(({ objects }) => objects)) {
+    const id = idOf(object);
+    if (!mixed.has(id) || isDeepStrictEqual(mixed.get(id), wanted.get(id))) mixed.set(id, object);
+  }
+  return new Manifest(addObjects([...mixed.values()])(''));
+}

@@ -1,0 +1,304 @@
+import { describe, expect, test } from 'vitest';
+import type { Stored } from '../../support/memory/api.ts';
+import { editRecord, recordsOf } from '../../support/memory/helm.ts';
+import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
+import { postPipeline, upgradeAsColleague } from '../../support/memory/others.ts';
+
+const upgrade = 'upgrade --log-level warn --yes';
+const waits = /The cluster is not answering/g;
+const added = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'added' } };
+const addObject = `upgrade --set-json extraObjects=${JSON.stringify([added])}`;
+
+interface Outage {
+  readonly seconds?: number;
+  /** What happens to the request that the outage begins with. */
+  readonly first?: 'cut' | 'lost';
+  readonly meanwhile?: () => unknown;
+}
+
+/** Takes the server away at the first request that matches. */
+function goAway(
+  { api, waited }: Lab,
+  at: RegExp,
+  { seconds = 8, first = 'cut', meanwhile }: Outage = {},
+) {
+  api.onRequest = (request) => {
+    if (!at.test(request)) return undefined;
+    const end = waited() + seconds;
+    const due = [meanwhile];
+    api.onRequest = () => {
+      due.pop()?.();
+      return waited() < end && 'cut';
+    };
+    return first;
+  };
+}
+
+const helmRuns = (writes: readonly string[]) => writes.filter((write) => write.startsWith('helm'));
+const statuses = ({ api }: Lab) => recordsOf(api).map(({ metadata }) => metadata.labels.status);
+
+describe('a hiccup drops no safeguard', () => {
+  const lines = [upgrade, 'rollback', 'restart', 'uninstall', 'uninstall --delete-data'];
+  const faults: Record<string, (lab: Lab) => unknown> = {
+    'a cut list of pods': ({ api }) => (api.onRequest = (one) => one === 'GET pods' && 'cut'),
+    'a failed list of pods': ({ api }) => api.refuse(/^GET pods$/, 500),
+    'a cut question to XERV': ({ api }) => (api.cutsExec = () => true),
+  };
+
+  describe.each(Object.entries(faults))('%s', (_, disturb) => {
+    test.each(lines)('stops %s', async (line) => {
+      const lab = await openLab(raft, 'upgrade --log-level debug');
+      disturb(lab);
+      expect(await lab.run(`${line} --confirm=xerv`)).toMatchObject({ code: 3, writes: [] });
+      expect(lab.waited()).toBeLessThan(30);
+    });
+  });
+
+  test('one cut connection changes nothing', async () => {
+    const lab = await openLab(raft);
+    postPipeline(lab.api);
+    goAway(lab, /^GET pods$/, { seconds: 0 });
+    const cuts = [true];
+    lab.api.cutsExec = () => cuts.pop() ?? false;
+    const { code, text } = await lab.run(upgrade);
+    expect(code, text).toBe(0);
+    expect(text).toContain('deploy hello@v1 again');
+  });
+
+  test.each([
+    { change: '--xerv-version 0.1.1', missesTrial: true },
+    { change: '--log-level warn', missesTrial: false },
+  ])('without the right to list pods, $change only warns', async ({ change, missesTrial }) => {
+    const { api, run } = await openLab(raft);
+    api.refuse(/^GET pods$/);
+    const { code, text } = await run(`upgrade ${change} --dry-run`);
+    expect(code, text).toBe(0);
+    expect(text.includes('no trial. They may stop with the new image untried')).toBe(missesTrial);
+  });
+});
+
+describe('after consent, requests wait', () => {
+  test('and the program says so once', async () => {
+    const lab = await openLab(raft);
+    postPipeline(lab.api);
+    goAway(lab, /^POST secrets\/xerv-saved/, { seconds: 55 });
+    const { code, text } = await lab.run(upgrade);
+    expect(code, text).toBe(0);
+    expect(text.match(waits)).toHaveLength(1);
+    expect(text).toContain('The cluster answers again.');
+  });
+
+  test('for a busy server, too', async () => {
+    const { api, run, waited } = await openLab('install --require-api-key');
+    api.onRequest = (request) => request === 'PATCH secrets/xerv-api-key' && waited() < 20 && 429;
+    expect(await run('upgrade --new-api-key --confirm=xerv')).toMatchObject({ code: 0 });
+  });
+
+  test('in the plan of an automatic rollback, too', async () => {
+    const lab = await openLab('install');
+    lab.api.before(/^helm upgrade/, () => goAway(lab, /^GET ingresses$/, { seconds: 40 }));
+    const { text } = await lab.run(`upgrade ${unpullable} --rollback-on-failure --yes`);
+    expect(text).toContain('The change failed, and is rolled back.');
+    expect(text.match(waits)).toHaveLength(1);
+  });
+
+  test('until Ctrl+C', async () => {
+    const lab = await openLab(raft);
+    goAway(lab, /^helm upgrade/, { seconds: Infinity, meanwhile: lab.pressCtrlC });
+    const { code, text } = await lab.run(upgrade);
+    expect(code, text).toBe(130);
+    expect(text).toContain('helm may have left its lock');
+    expect(lab.waited()).toBeLessThan(20);
+  });
+
+  test.each([
+    { seconds: 58, says: 'The trial failed' },
+    { seconds: Infinity, says: 'The upgrade stopped before helm was started' },
+  ])('an outage of $seconds s lets no bad image past its trial', async ({ seconds, says }) => {
+    const lab = await openLab(raft);
+    goAway(lab, /^GET pods\/.*trial/, { seconds });
+    const { code, text, writes } = await lab.run(`upgrade ${unpullable} --yes`);
+    expect({ code, helm: helmRuns(writes) }).toEqual({ code: 4, helm: [] });
+    expect(text).toContain(says);
+    expect(text).not.toContain('continues without');
+  });
+});
+
+describe('a write without an answer', () => {
+  const install = 'install --require-api-key --yes';
+
+  test('counts as ours if the Secret has our reservation', async () => {
+    const lab = await openLab();
+    goAway(lab, /^POST secrets\/xerv-api-key/, { first: 'lost' });
+    expect(await lab.run(install)).toMatchObject({ code: 0 });
+  });
+
+  test('does not claim the Secret of another command', async () => {
+    const lab = await openLab();
+    const meanwhile = () => lab.api.put({ kind: 'Secret', metadata: { name: 'xerv-api-key' } });
+    goAway(lab, /^POST secrets\/xerv-api-key/, { meanwhile });
+    const { code, writes } = await lab.run(install);
+    expect({ code, writes }).toEqual({ code: 4, writes: [] });
+  });
+
+  test('is not repeated in a pod', async () => {
+    const { api, run } = await openLab(raft);
+    postPipeline(api);
+    const posts: string[] = [];
+    api.cutsExec = (input) => input !== undefined && posts.push(input) > 0;
+    expect(await run(upgrade)).toMatchObject({ code: 4 });
+    expect(posts).toHaveLength(1);
+    expect(api.names('Secret')).toContain('xerv-saved-pipelines');
+  });
+});
+
+describe('helm runs again', () => {
+  test.each([upgrade, 'rollback --yes', 'uninstall --yes'])('in %s', async (line) => {
+    const lab = await openLab(raft, 'upgrade --log-level debug');
+    goAway(lab, /^helm /);
+    const { code, text, writes } = await lab.run(line);
+    expect(code, text).toBe(0);
+    expect(helmRuns(writes)).toHaveLength(2);
+  });
+
+  test('and a rollback then returns to the revision before the change', async () => {
+    const lab = await openLab(raft);
+    goAway(lab, /^helm /);
+    expect(await lab.run(upgrade)).toMatchObject({ code: 0 });
+    lab.api.onRequest = () => {};
+    expect((await lab.run('rollback --confirm=xerv')).writes).toContain('helm rollback xerv 1');
+  });
+
+  test.each([upgrade, 'rollback --yes', 'uninstall --yes'])(
+    'unless %s only missed its last answer',
+    async (line) => {
+      const lab = await openLab(raft, 'upgrade --log-level debug');
+      goAway(lab, /^helm /, { first: 'lost' });
+      const { code, text, writes } = await lab.run(line);
+      expect(code, text).toBe(0);
+      expect(helmRuns(writes)).toHaveLength(1);
+    },
+  );
+
+  test('five times at most, and leaves no lock', async () => {
+    const lab = await openLab(raft);
+    lab.api.onRequest = (request) => request.startsWith('helm') && 'cut';
+    expect(await lab.run(upgrade)).toMatchObject({ code: 4 });
+    expect(statuses(lab)).toEqual(['deployed', ...Array(5).fill('failed')]);
+  });
+
+  test.each<[string, (record: Stored) => unknown]>([
+    ['other values', ({ config }) => (config.replicaCount = 7)],
+    ['another chart', ({ chart }) => (chart.metadata.name = 'other')],
+    ['another version of the chart', ({ chart }) => (chart.metadata.version = '9.0.0')],
+    ['an earlier time', ({ info }) => (info.last_deployed = '2020-01-01T00:00:00Z')],
+    ['a later time', ({ info }) => (info.last_deployed = '2999-01-01T00:00:00Z')],
+    ['a hook', (record) => (record.hooks = [{ events: ['test', 'pre-upgrade'] }])],
+  ])('but the lock of a record with %s stays', async (_, edit) => {
+    const lab = await openLab(raft);
+    goAway(lab, /^helm /, { meanwhile: () => editRecord(lab.api, 2, edit) });
+    expect((await lab.run(upgrade)).code).not.toBe(0);
+    expect(statuses(lab)).toEqual(['deployed', 'pending-upgrade']);
+  });
+
+  const editByHand = ({ api }: Lab) =>
+    api.patch('StatefulSet', 'xerv', {
+      metadata: { managedFields: [{ manager: 'kubectl-edit', fieldsV1: { 'f:spec': {} } }] },
+      spec: { minReadySeconds: 99 },
+    });
+  const revise = ({ api }: Lab) => upgradeAsColleague(api);
+  const post = ({ api }: Lab) => postPipeline(api, 'xerv-1', 'late');
+
+  test.each([
+    { what: 'a revision', line: upgrade, act: revise },
+    { what: 'an edit', line: upgrade, act: editByHand },
+    { what: 'a pipeline', line: upgrade, act: post },
+    { what: 'a revision', line: 'uninstall --yes', act: revise },
+    { what: 'a pipeline', line: 'uninstall --yes', act: post },
+  ])('unless a colleague adds $what during $line', async ({ line, act }) => {
+    const lab = await openLab(raft);
+    goAway(lab, /^helm /, { meanwhile: () => act(lab) });
+    const { code, text, writes } = await lab.run(line);
+    expect(code, text).toBe(4);
+    expect(text).toContain('in the meantime');
+    expect(helmRuns(writes)).toHaveLength(1);
+  });
+
+  test.each([
+    { line: 'upgrade --storage-size 20Gi --yes', at: /^POST secrets\/xerv-saved/ },
+    { line: 'uninstall --yes', at: /^GET pods\/xerv-0/ },
+  ])('and does not start if a colleague came during a wait in $line', async ({ line, at }) => {
+    const lab = await openLab(raft);
+    postPipeline(lab.api);
+    goAway(lab, at, { meanwhile: () => post(lab) });
+    const { text, writes } = await lab.run(line);
+    expect(text).toContain('in the meantime');
+    expect(writes.filter((write) => /^(helm|DELETE)/.test(write))).toEqual([]);
+  });
+});
+
+describe('what a successful helm has left undone', () => {
+  const afterHelm = ({ api }: Lab, act: () => unknown) =>
+    api.before(/^helm /, () => api.before(/^GET/, act));
+
+  test('its pending record becomes deployed', async () => {
+    const lab = await openLab();
+    afterHelm(lab, () => editRecord(lab.api, 1, ({ info }) => (info.status = 'pending-install')));
+    expect(await lab.run('install --yes')).toMatchObject({ code: 0 });
+    expect(statuses(lab)).toEqual(['deployed']);
+  });
+
+  test.each([
+    { annotations: {}, stays: false },
+    { annotations: { 'helm.sh/resource-policy': 'keep' }, stays: true },
+    { annotations: { 'meta.helm.sh/release-name': 'other' }, stays: true },
+  ])('a removed object with $annotations stays: $stays', async ({ annotations, stays }) => {
+    const lab = await openLab('install', addObject);
+    const object = lab.api.find('ConfigMap', 'added') ?? {};
+    afterHelm(lab, () => {
+      lab.api.put(object);
+      lab.api.patch('ConfigMap', 'added', { metadata: { annotations } });
+    });
+    expect(await lab.run('rollback --yes')).toMatchObject({ code: 0 });
+    expect(lab.api.names('ConfigMap').includes('added')).toBe(stays);
+  });
+});
+
+describe('if the server stays away', () => {
+  test('the outcome names the lock and the command that finishes the change', async () => {
+    const lab = await openLab(raft);
+    goAway(lab, /^helm /, { seconds: Infinity });
+    const { code, text } = await lab.run('upgrade --storage-size 20Gi --yes');
+    expect(code, text).toBe(4);
+    expect(text).toContain('helm may have left its lock');
+    expect(text).toMatch(/finish the change:\s+\S+ upgrade --storage-size 20Gi --confirm.xerv/);
+    expect(lab.waited()).toBeLessThan(80);
+  });
+
+  test.each([8, Infinity])(
+    'for %d s, the next rollback still removes what was added',
+    async (seconds) => {
+      const lab = await openLab('install', addObject);
+      goAway(lab, /^helm /, { seconds });
+      const { text } = await lab.run('rollback --yes');
+      lab.api.onRequest = () => {};
+      if (seconds === Infinity) {
+        for (const advice of [text.slice(text.indexOf('✗')), (await lab.run('status')).text])
+          expect(advice.match(/ rollback \d/g)).toEqual([' rollback 1']);
+        expect((await lab.run('rollback 1 --confirm=xerv')).text).toMatch(/ConfigMap.added/);
+      }
+
+      expect(lab.api.names('ConfigMap')).not.toContain('added');
+      const refused = await lab.run('rollback 3 --yes');
+      expect(refused).toMatchObject({ code: 3, writes: [] });
+      expect(refused.text).toContain('was never finished');
+    },
+  );
+});
+
+test('uninstall --delete-data offers only the status of another release', async () => {
+  const { run } = await openLab('install');
+  const { text } = await run('uninstall --release typo --delete-data --confirm=typo');
+  expect(text).toMatch(/Release xerv in namespace xerv.*\s+create-xerv-deploy status/);
+  expect(text).not.toContain('--delete-data');
+});

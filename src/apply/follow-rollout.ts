@@ -170,7 +170,8 @@ function rollbackAdvice(attempt: Attempt): string[] {
   // If the change made no new revision, the revision that ran before is the one that fails now.
   if (workingRevision !== undefined && workingRevision === ownRevision(attempt)?.revision)
     return [];
-  if (action === 'rollback' || action === 'restart') return [];
+  if (action === 'restart' || (action === 'rollback' && workingRevision !== live?.revision))
+    return [];
   if (workingRevision !== undefined) return [rollBackTo(target, workingRevision)];
   return [
     ...(live

@@ -3,9 +3,9 @@ import { maskValues } from './masked-manifest.ts';
 import { printPath } from './path.ts';
 import {
   findSharedArguments,
+  hiddenMask,
   hideArguments,
   type SharedArguments,
-  unchangedMask,
 } from './shared-arguments.ts';
 import { areEqual, getChild, isList, isTree, type Path, type Tree, type TreeNode } from './tree.ts';
 
@@ -151,9 +151,7 @@ function describeParts(
     before: change.kind === 'added' ? absent : sideOf(change.before),
     after: change.kind === 'removed' ? absent : sideOf(change.after),
   }).map((part) => {
-    const [before, after] = isReordered(part)
-      ? ['one order', 'another order']
-      : [textOf(part.before), textOf(part.after)];
+    const [before, after] = [textOf(part.before), textOf(part.after)];
     const start = firstShown(before, after, maxValueLength);
     return `${printPath(part.path)}: ${describe(shorten(before, start), shorten(after, start))}`;
   });
@@ -183,8 +181,7 @@ function childrenOf({ path, before, after }: Part): readonly Part[] {
     return Object.keys({ ...before.masked, ...after.masked }).map(partAt);
   if (!isList(before.masked) || !isList(after.masked)) return [];
   if (isShownWhole(before, after)) return [];
-  const pairs = [...after.masked.keys()].map(partAt);
-  if (before.masked.length === after.masked.length && !pairs.some(isShifted)) return pairs;
+  if (before.masked.length === after.masked.length) return [...after.masked.keys()].map(partAt);
 
   // Entries that only move up or down are no change.
   const onlyIn = ({ node }: Side, { node: otherList }: Side) =>
@@ -197,15 +194,7 @@ function childrenOf({ path, before, after }: Part): readonly Part[] {
   ];
 }
 
-const hasHiddenItem = ({ masked }: Side): boolean =>
-  isList(masked) && masked.includes(unchangedMask);
-
-/** Whether a hidden item has come to this place of a list, or has left it. */
-const isShifted = ({ before, after }: Part): boolean =>
-  [before.masked, after.masked].includes(unchangedMask) && !areEqual(before.node, after.node);
-
-const isReordered = ({ before, after }: Part): boolean =>
-  hasHiddenItem(before) && areEqual(before.masked, after.masked);
+const hasHiddenItem = ({ masked }: Side): boolean => isList(masked) && masked.includes(hiddenMask);
 
 /** Whether two lists are short, and hide none of their items. */
 function isShownWhole(before: Side, after: Side): boolean {

@@ -3,7 +3,7 @@
 
 import { getChild, isList, isTree, type Path, type TreeNode } from './tree.ts';
 
-export const unchangedMask = '[unchanged]';
+export const hiddenMask = '[hidden]';
 const templateMask = '[template]';
 
 export type SharedArguments = ReadonlySet<string>;
@@ -72,6 +72,6 @@ export function hideArguments(
   return masked.map((child, index) => {
     const item = items[index];
     if (item === undefined || !shared.has(item)) return hide(child, index);
-    return item === templateMask ? templateMask : unchangedMask;
+    return item === templateMask ? templateMask : hiddenMask;
   });
 }

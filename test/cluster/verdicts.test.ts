@@ -32,6 +32,7 @@ const fixed: readonly Rollout[] = [
   { ...usual, replicas: 2, stopSeconds: 20 },
   { ...usual, replicas: 5, stopSeconds: 5 },
   { ...usual, change: 'automatic rollback' },
+  { ...usual, change: 'corrected upgrade' },
 ];
 
 const faults = [

@@ -7,7 +7,7 @@ import { currentWorkload } from '../../facts/reads/workload.ts';
 import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { unaskedProxies } from '../mesh/mesh-defaults.ts';
 import { serviceNumbersCheck } from '../network/service-numbers.ts';
-import { irrelevantRefusal, type Rollouts, rolloutsOf } from '../pods/rollouts.ts';
+import { findPassingRefusals } from '../pods/passing-refusals.ts';
 import { judgeDryRun } from '../pods/way-back.ts';
 import { immutableFieldCheck } from '../release/immutable-fields.ts';
 import { foreignObjectCheck } from '../release/ownership.ts';
@@ -77,13 +77,22 @@ export const apiServerChecks: readonly Check[] = [
     stopsHelm: true,
     applies: () => true,
     run: async (input, cluster) => {
-      const [results, room, changes] = await awaitAll([
+      const [results, room = []] = await awaitAll([
         cluster.read(dryRun, 'the quota'),
         cluster.ifKnown(quotas),
-        rolloutsOf(input, cluster),
       ]);
+      const passing = await findPassingRefusals(
+        results.filter(isQuotaRefusal),
+        room,
+        input,
+        cluster,
+      );
       return judgeDryRun(results, input, cluster, (answers) =>
-        judgeQuota(answers, room ?? [], changes, input),
+        judgeQuota(
+          answers.filter((answer) => !passing.includes(answer)),
+          room,
+          input,
+        ),
       );
     },
   },
@@ -199,20 +208,19 @@ const futureSecrets = ({ plannedSecrets = [] }: CheckInput): ManifestObject[] =>
     metadata: { name, labels: {}, annotations: {} },
   }));
 
+const isQuotaRefusal = ({ reason, outcome }: DryRunResult): boolean =>
+  reason === 'quota' && outcome === 'refused';
+
 function judgeQuota(
   results: readonly DryRunResult[],
   quotas: readonly Quota[],
-  changes: Rollouts,
   input: CheckInput,
 ): CheckResult {
   const {
     objects,
     target: { namespace },
   } = input;
-  const isIrrelevant = irrelevantRefusal(objects, changes);
-  const refused = results.filter(
-    (one) => one.reason === 'quota' && one.outcome === 'refused' && !isIrrelevant(one),
-  );
+  const refused = results.filter(isQuotaRefusal);
   if (refused.length > 0)
     return fail(
       `The quota of namespace ${namespace} is too small, or requires resources to be set.`,

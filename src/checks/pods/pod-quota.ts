@@ -11,6 +11,7 @@ import { getNode } from '../../values/tree.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
 import {
   amountForPods,
+  asGroups,
   countsPods,
   podResource,
   type Quota,
@@ -31,6 +32,7 @@ import {
 import { type Check, type CheckResult, type Remedy, unnumbered } from '../types.ts';
 import { type LimitRanges, leavesRanges } from './limit-ranges.ts';
 import {
+  clearedExtraPods,
   needsOneMore,
   type Rollouts,
   rolloutsOf,
@@ -74,12 +76,14 @@ async function checkPodQuota(
   if (unset.length > 0) return describeUnsetResources(unset, input.values.auth.enabled);
 
   const running = await runningPods(input, workloads, rollouts, cluster);
+  const cleared = asGroups(Object.values(rollouts).flatMap(clearedExtraPods));
   const shortWith = (changed: readonly ScheduledWorkload[]) =>
     shortagesOf(
       quotas,
       (resource, quota) => amountForPods(resource, quota, changed),
       (resource, quota) =>
-        running.requests[resource] ?? amountForPods(resource, quota, running.pods) ?? 0,
+        (running.requests[resource] ?? amountForPods(resource, quota, running.pods) ?? 0) +
+        (amountForPods(resource, quota, cleared) ?? 0),
     );
   const shortInUpdate: ShortWith = (changed) =>
     shortWith(

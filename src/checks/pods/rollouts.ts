@@ -1,10 +1,9 @@
 import { withoutFullStop } from '../../base/text.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
-import { rollouts, templatePodOf } from '../../facts/reads/change.ts';
+import { rollouts } from '../../facts/reads/change.ts';
 import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
-import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
-import { parseQuantity } from '../../values/quantity.ts';
-import type { DryRunResult } from '../cluster/refusals.ts';
+import type { PodSpec } from '../../facts/scheduling/pods.ts';
+import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
 import { type Remedy, standaloneText, type ValueChange } from '../types.ts';
 
 export type Rollouts = ValueOf<typeof rollouts>;
@@ -52,12 +51,17 @@ export function surgePods(workload: ScheduledWorkload, changes: Rollouts): numbe
   const steady = steadyReplicas(workload, changes);
   const {
     replicas: running = steady,
-    pods = running,
+    pods,
     restarts = true,
   } = changes[`${workload.kind}/${workload.name}`] ?? {};
-  // The extra pods of an unfinished update count towards the surge, and are in the quota already.
-  const started = Math.max(0, pods - running);
+  // The extra pods that stay of an unfinished update count towards the surge, and are in the quota already.
+  const started = Math.max(0, (pods?.others.length ?? 0) - running);
   return restarts ? Math.max(0, Math.min(running, workload.surge(steady)) - started) : 0;
+}
+
+/** The pods that a failed update has added to the replicas, and that the next one removes first. */
+export function clearedExtraPods({ replicas, pods }: Rollouts[string]): PodSpec[] {
+  return pods?.cleared.slice(Math.max(0, replicas - pods.others.length)) ?? [];
 }
 
 export const stopFirstChanges: readonly ValueChange[] = [
@@ -91,42 +95,4 @@ export function withStopFirst(
     ...(alone && { [standaloneText]: extend(alone) }),
     changes: [...changes, ...stopFirstChanges],
   };
-}
-
-/**
- * Finds refusals that do not matter. The dry run adds a pod to the running ones, but the controller
- * may create none, or stop an old one first.
- */
-export function irrelevantRefusal(
-  objects: CheckInput['objects'],
-  changes: Rollouts,
-): (result: DryRunResult) => boolean {
-  const running = scheduledWorkloads(objects).filter(
-    ({ kind, name, replicas }) => replicas <= (changes[`${kind}/${name}`]?.replicas ?? 0),
-  );
-  return ({ object, message }) =>
-    running.some(
-      (workload) =>
-        object === templatePodOf(workload.name) &&
-        (changes[`${workload.kind}/${workload.name}`]?.restarts === false ||
-          (!workload.startsFirst(workload.replicas) && fitsAlone(message))),
-    );
-}
-
-/**
- * Whether the quota has room for the pod once the old one is gone.
- * @param message such as `exceeded quota: team, requested: pods=1, used: pods=1, limited: pods=1`
- */
-function fitsAlone(message: string): boolean {
-  const read = (word: string) => {
-    const list = new RegExp(`${word}: ([^ ]+=[^ ]+?)(?:, |$)`).exec(message)?.[1] ?? '';
-    const pairs = list.split(',').map((pair) => pair.split('=', 2) as [string, string?]);
-    return new Map(pairs.map(([key, amount = '']) => [key, parseQuantity(amount)]));
-  };
-  const requested = read('requested');
-  const limited = read('limited');
-  return (
-    requested.size > 0 &&
-    [...requested].every(([key, amount]) => amount <= (limited.get(key) ?? Number.NaN))
-  );
 }

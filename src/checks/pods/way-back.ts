@@ -48,8 +48,8 @@ const rollingKinds = ['Deployment', 'StatefulSet', 'DaemonSet'];
 type Results = CheckResult | readonly CheckResult[];
 
 /**
- * Judges the answers to a dry run. On the way back, a refused pod only warns unless a ready pod is at
- * stake: helm creates no pods, and the failed change itself may be what causes the refusal.
+ * Judges the answers to a dry run. On the way back, a refused pod only warns if it has no ready pod to
+ * replace: helm creates no pods, and the failed change itself may be what causes the refusal.
  */
 export async function judgeDryRun(
   answers: readonly DryRunResult[],

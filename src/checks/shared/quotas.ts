@@ -11,6 +11,12 @@ import { amountText } from './amounts.ts';
 
 export type Quota = ValueOf<typeof quotas>[number];
 
+/** Pods that are all alike. */
+export type PodGroup = Pick<ScheduledWorkload, 'pod' | 'replicas'>;
+
+export const asGroups = (pods: readonly PodGroup['pod'][]): PodGroup[] =>
+  pods.map((pod) => ({ pod, replicas: 1 }));
+
 /** A resource for which a quota has too little room left. */
 export interface Shortage {
   readonly quota: string;
@@ -90,7 +96,7 @@ export function podResource(name: string): readonly ['requests' | 'limits', stri
 export function amountForPods(
   resource: string,
   quota: Quota,
-  workloads: readonly ScheduledWorkload[],
+  workloads: readonly PodGroup[],
 ): number | undefined {
   const key = podResource(resource);
   if (!key && !['pods', 'count/pods'].includes(resource)) return undefined;
@@ -103,7 +109,7 @@ export function amountForPods(
  * Whether a quota counts the pods of a workload; undefined if that cannot be known.
  * Source: https://kubernetes.io/docs/concepts/policy/resource-quotas/#quota-scopes
  */
-export function countsPods({ scopes }: Quota, { pod }: ScheduledWorkload): boolean | undefined {
+export function countsPods({ scopes }: Quota, { pod }: PodGroup): boolean | undefined {
   const isBestEffort = pod.containers.every(({ requests, limits }) =>
     ['cpu', 'memory'].every((of) => !requests[of] && !limits[of]),
   );

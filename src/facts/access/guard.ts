@@ -13,6 +13,8 @@ export interface Guard {
   readonly asksFor?: 'login' | 'allow-list' | undefined;
   /** The addresses that get in without a login. */
   readonly ranges?: readonly string[];
+  /** Set if callers may fake one of those addresses, so that the list alone would mislead. */
+  readonly isForgeable?: true;
 }
 
 export const known = (text: string): Guard => ({ level: 'known', text });

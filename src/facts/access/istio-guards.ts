@@ -162,7 +162,7 @@ function judgeSource(source: object, exposure: Exposure): Guard {
       const guard = judgeAddresses(ranges, exposure);
       if (guard.level !== 'known' || exposure.kind !== 'Service') return guard;
       const text = `Istio’s policy asks to admit only ${ranges.join(', ')}, but callers may forge X-Forwarded-For`;
-      return { ...unverified(text), asksFor: 'allow-list', ranges };
+      return { ...unverified(text), asksFor: 'allow-list', ranges, isForgeable: true };
     },
   };
   const guards = Object.entries(judges)

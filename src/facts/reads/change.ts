@@ -5,6 +5,7 @@ import type { Owner } from '../../cluster/objects/object-owner.ts';
 import type { Unrecorded } from '../../cluster/objects/owner.ts';
 import { SecretMaterial } from '../../values/secret-material.ts';
 import { defineRead, type ValueOf } from '../reads.ts';
+import type { PodSpec } from '../scheduling/pods.ts';
 import { names } from './common-schemas.ts';
 import { isRefusedTooEarly } from './early-refusals.ts';
 
@@ -61,9 +62,15 @@ export const rollouts = defineRead({
     z.strictObject({
       replicas: z.number(),
       restarts: z.boolean(),
-      /** How many pods it has. After a failed update, they may exceed the replicas. */
-      pods: z.optional(z.number()),
-      /** Whether the ready pods stay until their replacements exist. */
+      /** Its pods. After a failed update, they may exceed the replicas. */
+      pods: z.optional(
+        z.strictObject({
+          /** The unready pods that Kubernetes removes first. */
+          cleared: z.array(z.custom<PodSpec>()),
+          others: z.array(z.custom<PodSpec>()),
+        }),
+      ),
+      /** Whether no ready pod needs a new one to replace it. */
       keepsReadyPods: z.optional(z.boolean()),
       /** Whether the template changes back to that of a ready pod. */
       returns: z.optional(z.boolean()),

@@ -1,12 +1,13 @@
+import type { Pod } from '../../cluster/objects/objects.ts';
 import { isPodReady } from '../../release/rollout/snapshot.ts';
 import { asWorkload, unavailablePods } from './disruption.ts';
 import type { WorkloadChange } from './stopping-pods.ts';
 
-/** Whether it is known to cost no ready pod if this workload can create no new one. */
+/** Whether it is known that no ready pod depends on a new pod of this workload to replace it. */
 export function keepsReadyPods(change: WorkloadChange, all: readonly WorkloadChange[]): boolean {
   // Without a ready pod of the wanted template, it may still need the workloads that make way for it.
   const affected = change.upToDate.some(isPodReady) ? [change] : all;
-  return !affected.some(mayStopBeforeReplacement);
+  return !affected.some(mayReplaceReadyPod);
 }
 
 /** Whether enough ready pods already have the wanted template, so that the controller creates none. */
@@ -15,15 +16,23 @@ export function hasWantedPods({ after, upToDate, surplus }: WorkloadChange): boo
   return staying.filter(isPodReady).length >= (asWorkload(after)?.spec.replicas || 1);
 }
 
-function mayStopBeforeReplacement(change: WorkloadChange): boolean {
+function mayReplaceReadyPod(change: WorkloadChange): boolean {
   const { after, pods, outdated } = change;
   if (!pods) return true;
-  const ready = pods.filter(isPodReady).length;
-  const spec = asWorkload(after)?.spec;
-  if (!spec) return ready > 0;
+  if (!after) return pods.some(isPodReady);
+  return outdated.some(isPodReady) && !hasWantedPods(change);
+}
 
-  if (!outdated.some(isPodReady) || hasWantedPods(change)) return false;
-  if (after?.kind === 'StatefulSet') return true;
+/**
+ * Finds the unready pods of earlier revisions that a Deployment removes before any new pod is ready.
+ * It keeps `replicas` minus `maxUnavailable` pods, and unready new ones do not count for that.
+ * Source: Kubernetes, pkg/controller/deployment/rolling.go, reconcileOldReplicaSets.
+ */
+export function findClearedPods({ after, outdated, upToDate }: WorkloadChange): Pod[] {
+  const spec = asWorkload(after)?.spec;
+  if (!spec || after?.kind !== 'Deployment') return [];
   const replicas = spec.replicas ?? 1;
-  return Math.min(ready, replicas) > replicas - unavailablePods(spec, replicas);
+  const kept = replicas - unavailablePods(spec, replicas);
+  const spare = outdated.length + upToDate.filter(isPodReady).length - kept;
+  return outdated.filter((pod) => !isPodReady(pod)).slice(0, Math.max(0, spare));
 }

@@ -1,15 +1,16 @@
 import * as z from 'zod/mini';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import { workload } from '../../cluster/objects/objects.ts';
+import { type Pod, workload } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { rollouts } from '../../facts/reads/change.ts';
 import type { ValueOf } from '../../facts/reads.ts';
+import { schedulingSpec } from '../../facts/scheduling/pods.ts';
 import { changesPods, type PlannedObject } from '../../release/preview.ts';
 import { isPodReady } from '../../release/rollout/snapshot.ts';
 import type { PlannedSecret } from '../../values/secrets.ts';
 import { keepReplicas, type LiveObject, type ObjectsInput, planObjects } from './objects.ts';
 import { readLiveObjects } from './read-live.ts';
-import { hasWantedPods, keepsReadyPods } from './ready-pods.ts';
+import { findClearedPods, hasWantedPods, keepsReadyPods } from './ready-pods.ts';
 import { readWorkloadChanges, type WorkloadChange } from './stopping-pods.ts';
 
 type Rollouts = ValueOf<typeof rollouts>;
@@ -40,7 +41,7 @@ export async function findRollouts(
 
   // A new password or key may restart even the pods that have the wanted template.
   const renewsSecret = secrets.some(({ exists, isReplaced }) => !exists || isReplaced);
-  const changes = renewsSecret ? [] : await readWorkloadChanges(api, namespace, objects, signal);
+  const changes = await readWorkloadChanges(api, namespace, objects, signal);
 
   return Object.fromEntries(
     planObjects({ ...objects, wanted, recorded })
@@ -50,7 +51,7 @@ export async function findRollouts(
       )
       .map((planned) => {
         const replicas = replicasOf(live.get(planned.object));
-        return [planned.object, { replicas, ...effectOnPods(planned, changes) }];
+        return [planned.object, { replicas, ...effectOnPods(planned, changes, renewsSecret) }];
       }),
   );
 }
@@ -61,17 +62,27 @@ const isWorkload = ({ kind }: ManifestObject): boolean =>
 function effectOnPods(
   planned: PlannedObject,
   changes: readonly WorkloadChange[],
+  renewsSecret: boolean,
 ): Omit<Rollouts[string], 'replicas'> {
   const changesTemplate = changesPods(planned);
   const change = changes.find(({ object }) => object === planned.object);
   if (!change?.pods) return { restarts: changesTemplate };
+  const cleared = findClearedPods(change);
+  const pods = {
+    cleared: specsOf(cleared),
+    others: specsOf(change.pods.filter((pod) => !cleared.includes(pod))),
+  };
+  if (renewsSecret) return { restarts: changesTemplate, pods };
   return {
     restarts: changesTemplate && !hasWantedPods(change),
-    pods: change.pods.length,
+    pods,
     keepsReadyPods: keepsReadyPods(change, changes),
     returns: changesTemplate && change.upToDate.some(isPodReady),
   };
 }
+
+const specsOf = (pods: readonly Pod[]) =>
+  pods.flatMap(({ spec }) => z.safeParse(schedulingSpec, spec).data ?? []);
 
 function replicasOf(live: LiveObject | undefined): number {
   if (live?.state !== 'present') return 0;

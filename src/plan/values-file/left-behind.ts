@@ -56,7 +56,7 @@ export async function describeLeftBehind(
     const absent = noted.filter((path) => !files.some((file) => file.path === path));
     if (absent.length === 0 || changes.every(isRepeated)) return [];
     return [
-      `The release is deployed from ${joinWithAnd(absent)}. Make this change there, too, or a later install may undo it.`,
+      `The release is deployed from ${joinWithAnd(absent)}. If this change is not there, a later install undoes it.`,
     ];
   }
 

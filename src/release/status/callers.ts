@@ -87,9 +87,10 @@ export function callersOf(
 /** Returns an empty text unless every exposure has a protection, or clearly asks for one. */
 function describeOutside(protections: readonly Protection[]): string {
   if (protections.some((one) => one.level === 'open' || isUnclear(one))) return '';
-  const limits = protections.map(({ level, exposure, text }) =>
-    level === 'known' ? text : `unverified (${exposure.kind}: ${text})`,
-  );
+  const limits = protections.map(({ level, exposure, text, ranges, isForgeable }) => {
+    if (level === 'known') return text;
+    return `unverified (${ranges && !isForgeable ? ranges.join(', ') : `${exposure.kind}: ${text}`})`;
+  });
   return limits.length > 0 ? `; from outside ${[...new Set(limits)].join(', or ')}` : '';
 }
 

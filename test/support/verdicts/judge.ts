@@ -21,13 +21,17 @@ const stallSeconds = 115;
 const newPods = '--set=podAnnotations.round=second';
 
 /** Makes the change with the program, and lets Kubernetes and helm judge its verdict. */
-export async function judge(release: Release, { change }: Rollout): Promise<Judgement> {
+export async function judge(release: Release, { change, replicas }: Rollout): Promise<Judgement> {
   const { result, verdict } = await attempts[change](release);
   const rule = (ruling: Judgement['ruling'], why: string) => ({ ruling, why, verdict });
   if (result === 'done')
     return (await release.completesWithin(0))
       ? rule('completed', `It took ${release.secondsSinceChange()} s.`)
       : rule('wrong', 'We reported success before Kubernetes had completed it.');
+
+  const { now, before } = release.readyPods();
+  if (result === 'failed' && change.includes('rollback') && now < Math.min(before, replicas))
+    return rule('wrong', `We let a rollback through that left ${now} of ${before} ready pods.`);
 
   const still = release.stillSeconds();
   if (result === 'failed' && hasQuotaWarning(verdict) && still >= stallSeconds)
@@ -38,7 +42,7 @@ export async function judge(release: Release, { change }: Rollout): Promise<Judg
       ? `We failed it after ${release.secondsSinceChange()} s, and it stood still for ${still} s.`
       : 'We refused it, so helm made the change.';
   if (result === 'refused')
-    await (change === 'upgrade' ? release.helmUpgrade(newPods) : release.helmRollback());
+    await (change.includes('upgrade') ? release.helmUpgrade(newPods) : release.helmRollback());
   return (await release.completesWithin(patienceSeconds))
     ? rule('wrong', `${ours} Kubernetes completed it in ${release.secondsSinceChange()} s.`)
     : rule('failed rightly', `${ours} Kubernetes did not complete it.`);
@@ -59,19 +63,38 @@ async function breakRelease({ run }: Release, ...flags: string[]): Promise<Verdi
   return verdict;
 }
 
+async function runSecondRevision({ helmUpgrade, completesWithin }: Release): Promise<void> {
+  // Recreate needs no spare room, and the rollback brings the first strategy back.
+  await helmUpgrade(
+    newPods,
+    '--set=updateStrategy.type=Recreate,updateStrategy.rollingUpdate=null',
+  );
+  if (!(await completesWithin(patienceSeconds)))
+    throw new Error('The second revision did not start.');
+}
+
+/** Plain helm does not record that a revision ran, so the program needs its number. */
+const rollBackToFirst = async ({ run }: Release) => readExitCode(await run('rollback', '1'));
+
 const attempts: Readonly<Record<Rollout['change'], (release: Release) => Promise<Attempt>>> = {
   upgrade: async ({ run }) => readExitCode(await run('upgrade', newPods)),
 
-  rollback: async ({ run, helmUpgrade, completesWithin }) => {
-    // Recreate needs no spare room, and the rollback brings the first strategy back.
-    await helmUpgrade(
-      newPods,
-      '--set=updateStrategy.type=Recreate,updateStrategy.rollingUpdate=null',
+  'corrected upgrade': async (release) => {
+    await breakRelease(release);
+    return readExitCode(
+      await release.run('upgrade', newPods, crash.replace('crash-loop', 'slow-start')),
     );
-    if (!(await completesWithin(patienceSeconds)))
-      throw new Error('The second revision did not start.');
-    // Plain helm does not record that a revision ran, so the program needs its number.
-    return readExitCode(await run('rollback', '1'));
+  },
+
+  rollback: async (release) => {
+    await runSecondRevision(release);
+    return rollBackToFirst(release);
+  },
+
+  'rollback to refused pods': async (release) => {
+    await runSecondRevision(release);
+    await release.refusePods();
+    return rollBackToFirst(release);
   },
 
   'rollback of a crash': async (release) => {

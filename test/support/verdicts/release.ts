@@ -23,6 +23,8 @@ export interface Verdict extends CommandResult {
 export interface Release extends Witness {
   readonly run: (...args: string[]) => Promise<Verdict>;
   readonly helmUpgrade: (...flags: string[]) => Promise<unknown>;
+  /** Adds a LimitRange that refuses the pods of the first revision. */
+  readonly refusePods: () => Promise<unknown>;
   /** Returns to the first revision. */
   readonly helmRollback: () => Promise<unknown>;
 }
@@ -88,6 +90,13 @@ export async function installRelease(
       return { ...result, outcome: outcomeOf(result) as Verdict['outcome'] };
     },
     helmUpgrade: (...flags) => helm('upgrade', 'xerv', bundledChart, '-f', file, ...flags),
+    refusePods: () =>
+      client.apply(`/api/v1/namespaces/${namespace}/limitranges/tiny`, {
+        apiVersion: 'v1',
+        kind: 'LimitRange',
+        metadata: { name: 'tiny' },
+        spec: { limits: [{ type: 'Container', max: { memory: '1Mi' } }] },
+      }),
     helmRollback: () => helm('rollback', 'xerv', '1'),
   };
 }

@@ -16,7 +16,14 @@ export const strategies = {
 
 /** A change of a release, and the conditions under which it rolls out. */
 export interface Rollout {
-  readonly change: 'upgrade' | 'rollback' | 'rollback of a crash' | 'automatic rollback';
+  /** A plain `rollback` leaves a healthy revision. */
+  readonly change:
+    | 'upgrade'
+    | 'corrected upgrade'
+    | 'rollback'
+    | 'rollback to refused pods'
+    | 'rollback of a crash'
+    | 'automatic rollback';
   readonly replicas: number;
   readonly strategy: keyof typeof strategies;
   /** What limits the number of pods. */
@@ -30,8 +37,14 @@ export interface Rollout {
 /** A value that appears twice is drawn twice as often. */
 const rollouts: fc.Arbitrary<Rollout> = fc.record({
   change: fc.oneof(
-    fc.constant('upgrade'),
-    fc.constantFrom('rollback', 'rollback of a crash', 'automatic rollback'),
+    fc.constantFrom('upgrade', 'corrected upgrade'),
+    fc.constantFrom(
+      'rollback',
+      'rollback',
+      'rollback to refused pods',
+      'rollback of a crash',
+      'automatic rollback',
+    ),
   ),
   replicas: fc.constantFrom(1, 2, 3, 4, 5, 6, 10),
   strategy: fc.constantFrom(

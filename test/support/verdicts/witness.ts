@@ -5,6 +5,8 @@ import type { Workload } from '../../../src/cluster/objects/objects.ts';
 /** Follows a release's Deployment. It shares no logic with the program's watch, which it judges. */
 export interface Witness {
   readonly completesWithin: (seconds: number) => Promise<boolean>;
+  /** The ready pods now, and just before the Deployment's specification last changed. */
+  readonly readyPods: () => { readonly now: number; readonly before: number };
   /** The time since the Deployment's specification last changed. */
   readonly secondsSinceChange: () => number;
   /** The longest time since that change in which no pod changed, and none became available. */
@@ -17,6 +19,7 @@ export function startWitness(client: Client, namespace: string, signal: AbortSig
   let changed = Date.now();
   let moved = changed;
   let longestStill = 0;
+  let readyBefore = 0;
 
   const stillSeconds = () => Math.max(longestStill, secondsSince(moved));
   const noteMovement = () => {
@@ -28,6 +31,7 @@ export function startWitness(client: Client, namespace: string, signal: AbortSig
     if (live.metadata.generation !== last?.metadata.generation) {
       changed = Date.now();
       moved = changed;
+      readyBefore = last?.status?.readyReplicas ?? 0;
       longestStill = 0;
     }
     last = live;
@@ -47,7 +51,13 @@ export function startWitness(client: Client, namespace: string, signal: AbortSig
     }
   }
 
-  return { completesWithin, stillSeconds, secondsSinceChange: () => secondsSince(changed) };
+  const readyPods = () => ({ now: last?.status?.readyReplicas ?? 0, before: readyBefore });
+  return {
+    completesWithin,
+    readyPods,
+    stillSeconds,
+    secondsSinceChange: () => secondsSince(changed),
+  };
 }
 
 const secondsSince = (time: number): number => Math.round((Date.now() - time) / 1000);

@@ -68,8 +68,9 @@ test('a template with arguments stays hidden', () => {
 });
 
 test.each([
-  { args: ['b', 'a'], line: 'args: one order → another order' },
-  { args: ['c', 'a'], line: 'args[1]: b → none, args[0]: none → c' },
+  { args: ['b', 'a'], line: 'args[0]: [hidden] → [hidden], args[1]: [hidden] → [hidden]' },
+  { args: ['c', 'a'], line: 'args[0]: [hidden] → c, args[1]: b → [hidden]' },
+  { args: ['a', 'a'], line: 'args[1]: b → [hidden]' },
   { args: ['a', 'c'], line: 'args[1]: b → c' },
 ])('a change from [a, b] to $args reads $line', ({ args, line }) => {
   expect(diffTrees({ args: ['a', 'b'] }, { args }).map(describeTransition)).toEqual([line]);
@@ -89,7 +90,7 @@ test('a manual change shows only the items that differ', async () => {
   const result = await manualChangesCheck.run(input as never, { read: () => [change] } as never);
 
   expect(result).toMatchObject({
-    message: expect.stringContaining('args is ["[unchanged]","new"]'),
+    message: expect.stringContaining('args is ["[hidden]","new"]'),
   });
   expectNoSecret(JSON.stringify(result), password);
 });

@@ -73,7 +73,7 @@ describe('a saved plan', () => {
 
     const { code, text } = await run('install --plan plan.json --yes');
 
-    expect([code, text.split('Make this change').length - 1]).toEqual([0, count]);
+    expect([code, text.split('If this change').length - 1]).toEqual([0, count]);
   });
 });
 

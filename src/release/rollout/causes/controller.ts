@@ -53,7 +53,8 @@ export function findControllerCauses(
   const events = eventsOf(context.snapshot, controller.metadata, /^FailedCreate$/).filter(
     (event) => eventTime(event) >= since,
   );
-  const failure = live.status?.conditions?.find(
+  // The Deployment's own condition may come from the ReplicaSet that this change leaves.
+  const failure = controller.status?.conditions?.find(
     ({ type, status }) => type === 'ReplicaFailure' && status === 'True',
   );
   const newest = events.at(-1);

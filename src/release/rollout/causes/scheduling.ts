@@ -47,6 +47,14 @@ function mayFitNewNode(said: string, { wasUp, snapshot }: CauseContext): boolean
   return [lacksRoom, ...others].some((words) => words.test(said));
 }
 
+/** Whether labels, taints or cordons rule out every node, so that no pod can make room by stopping. */
+function suitsNoNode(said: string): boolean {
+  const reasons = said.replace(/ preemption:.*/s, '').split(/, (?=\d+ )/);
+  return reasons.every((reason) =>
+    [lacksLabels, hadTaints, /were unschedulable/].some((words) => words.test(reason)),
+  );
+}
+
 /** Whether a pod waits for the first node of the cluster. */
 export const awaitsFirstNode = ({ hasNoNodes = false }: PossibleCause): boolean => hasNoNodes;
 
@@ -85,7 +93,7 @@ export function findSchedulingCauses(
       key: `${uid}/${gracePeriod}`,
       group: `unschedulable ${said.replace(/\d+/g, '#')}`,
       settles: isScalingUp ? 'never' : gracePeriod,
-      queuesIn: workload,
+      queuesIn: lost || suitsNoNode(said) ? undefined : workload,
       ...(fields.length > 0 && {
         suspect: { pod, fields: fields.flatMap((field) => expand(field, pod, context)) },
       }),

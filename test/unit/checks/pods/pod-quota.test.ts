@@ -236,7 +236,13 @@ describe('XV-802: the extra pods of a rolling update', () => {
         ...(!isInstall && {
           workload: { ...liveWorkload, kind: 'Deployment', replicas: running },
           nodes: allNodes(makeNode('n1')),
-          rollouts: { 'Deployment/xerv': { replicas: running, restarts, pods } },
+          rollouts: {
+            'Deployment/xerv': {
+              replicas: running,
+              restarts,
+              pods: { cleared: [], others: Array(pods).fill({}) },
+            },
+          },
         }),
       },
     });

@@ -22,6 +22,8 @@ interface WayBack {
   readonly strategy?: Tree;
   /** What else differs in the live workload. */
   readonly live?: { readonly kind?: Kind; readonly replicas?: number; readonly version?: string };
+  /** The quota's limit, which the refusal then names. By default, the pods just fill it. */
+  readonly quota?: number;
   readonly hidesPods?: true;
   readonly renewsSecret?: true;
   readonly refusesService?: true;
@@ -101,11 +103,11 @@ async function statusOf(id: CheckId, way: WayBack, isRollback: boolean): Promise
       object,
       outcome: 'refused' as const,
       reason: reasons[id] ?? 'quota',
-      message: 'refused',
+      message: way.quota ? `requested: pods=1, limited: pods=${way.quota}` : 'refused',
       warnings: [],
       elsewhere: false,
     })),
-    quotas: [quota(full, full)],
+    quotas: [quota(way.quota ? { pods: `${way.quota}` } : full, full)],
     limitRanges: [],
     webhooks: way.webhookFor ? [webhook({ resources: [way.webhookFor] })] : [],
     namespace: makeNamespaceFact(),
@@ -131,13 +133,15 @@ const recreate = { type: 'Recreate' };
 
 test.each<[WayBack, string]>([
   [{ pods: 'old broken' }, 'warn'],
-  [{ pods: 'new' }, 'warn'],
-  [{ pods: 'new new', live: { replicas: 2 } }, 'warn'],
+  [{ pods: 'new' }, 'fail'],
+  [{ pods: 'new new', live: { replicas: 2 } }, 'fail'],
+  [{ pods: 'new new new new new broken', replicas: 2, live: { replicas: 6 } }, 'fail'],
+  [{ pods: 'old old old broken broken', replicas: 4 }, 'warn'],
   [{ pods: 'new', strategy: recreate }, 'fail'],
   [{ pods: 'broken', strategy: recreate }, 'warn'],
   [{ pods: 'old new', strategy: recreate }, 'warn'],
   [{ pods: 'new new new new', replicas: 4 }, 'fail'],
-  [{ pods: 'old old new broken broken', replicas: 4 }, 'warn'],
+  [{ pods: 'old old new broken broken', replicas: 4 }, 'fail'],
   [{ pods: 'old old broken', replicas: 3, kind: 'StatefulSet' }, 'warn'],
   [{ pods: 'old broken new', replicas: 3, kind: 'StatefulSet' }, 'fail'],
   [{ pods: 'new old', kind: 'StatefulSet', live: { replicas: 2 } }, 'fail'],
@@ -152,7 +156,12 @@ test.each<[WayBack, string]>([
 
 test.each<[WayBack, string]>([
   [{ pods: 'old broken' }, 'pass'],
-  [{ pods: 'old new broken', replicas: 2 }, 'warn'],
+  [{ pods: 'old new broken', replicas: 2 }, 'pass'],
+  [{ pods: 'new new', replicas: 2 }, 'fail'],
+  [{ pods: 'new broken', replicas: 2 }, 'fail'],
+  [{ pods: 'new broken', quota: 1 }, 'fail'],
+  [{ pods: 'new new new new', replicas: 4, quota: 4 }, 'pass'],
+  [{ pods: 'new new new new', replicas: 4, quota: 2 }, 'fail'],
   [{ pods: 'new', strategy: recreate }, 'fail'],
   [{ pods: 'old broken', refusesService: true }, 'fail'],
   [{ pods: 'old broken', extra: 'CronJob' }, 'warn'],
@@ -167,7 +176,12 @@ test.each<[WayBack, string]>([
 test.each<[WayBack, string]>([
   [{ pods: 'old broken' }, 'warn warn pass pass'],
   [{ pods: 'old broken', extra: 'CronJob' }, 'warn,warn warn warn pass'],
-  [{ pods: 'old new broken', replicas: 2 }, 'warn warn warn warn'],
+  [{ pods: 'old new broken', replicas: 2 }, 'fail fail pass pass'],
+  [{ pods: 'new broken' }, 'fail fail pass pass'],
+  [{ pods: 'new broken', renewsSecret: true }, 'fail fail pass pass'],
+  [{ pods: 'new broken', replicas: 2 }, 'fail fail fail fail'],
+  [{ pods: 'new broken', quota: 1 }, 'fail fail fail fail'],
+  [{ pods: 'new new' }, 'fail fail fail fail'],
   [{ pods: 'new' }, 'fail fail fail fail'],
   [{ pods: 'old broken', replicas: 3, live: { replicas: 1 } }, 'fail fail fail fail'],
   [{ pods: 'old new', replicas: 2, strategy: recreate }, 'fail fail fail pass'],

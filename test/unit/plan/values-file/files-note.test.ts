@@ -187,7 +187,7 @@ describe('a change without the user’s files', () => {
   it('names the files in a folder without them, and warns their next command', async () => {
     const site = await installed();
     expect(await site.upgrade({ flags: tag('0.1.1'), folder: newFolder({}) })).toBe(
-      'The release is deployed from base.yaml and prod.yaml. Make this change there, too, or a later install may undo it.',
+      'The release is deployed from base.yaml and prod.yaml. If this change is not there, a later install undoes it.',
     );
     expect(await site.install({ files: both })).toContain('undoes 1 newer change');
   });

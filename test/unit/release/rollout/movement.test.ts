@@ -40,6 +40,26 @@ const pausingSince = (second: number): Moment => ({
   isPausing: true,
 });
 
+test.each([
+  { refusing: 'Deployment', causes: 0 },
+  { refusing: 'ReplicaSet', causes: 1 },
+])('a refusal on the $refusing gives $causes causes', ({ refusing, causes }) => {
+  const message = 'pods "xerv-a" is forbidden: maximum cpu usage per Container is 1';
+  const setOf = (kind: string) =>
+    makeSet({
+      status: {
+        replicas: 0,
+        conditions: kind === refusing ? [{ type: 'ReplicaFailure', status: 'True', message }] : [],
+      },
+    });
+  const snapshot = makeSnapshot({
+    kind: 'Deployment',
+    live: setOf('Deployment'),
+    replicaSets: [setOf('ReplicaSet')],
+  });
+  expect(findPossibleCauses(snapshot, { target, now: 0 })).toHaveLength(causes);
+});
+
 describe('a pod that fits on no node', () => {
   const turns = {
     0: beside(stoppingUntil(30)),
@@ -47,6 +67,25 @@ describe('a pod that fits on no node', () => {
     50: pausingSince(50),
     75: ready,
   };
+
+  test.each([
+    { reasons: "didn't match Pod's node affinity/selector", seconds: 20 },
+    { reasons: 'had untolerated taint {gpu: true}', seconds: 20 },
+    {
+      reasons: "didn't have free ports, 1 node(s) didn't match Pod's node affinity/selector",
+      seconds: 170,
+    },
+  ])(
+    'fails after $seconds s beside a long drain if the nodes $reasons',
+    async ({ reasons, seconds }) => {
+      const moment = {
+        pods: [...unscheduled(reasons).pods, stoppingUntil(151)],
+        replicas: 2,
+        lacksAutoscaler: true,
+      };
+      expect(await watchTimeline({ 0: moment })).toMatchObject({ kind: 'failing', seconds });
+    },
+  );
 
   test.each([0, 600, -600])(
     'waits while others stop, start and pause, with our clock %i s ahead',

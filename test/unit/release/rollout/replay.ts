@@ -36,6 +36,7 @@ export interface Moment {
   readonly replicas?: number;
   readonly isClaimPending?: boolean;
   readonly isGone?: boolean;
+  readonly lacksAutoscaler?: boolean;
   /** Whether the controller does not count the ready pods as available yet. */
   readonly isPausing?: boolean;
 }
@@ -45,7 +46,14 @@ export type Timeline = Readonly<Record<number, Moment>>;
 
 function answersAt(timeline: Timeline, seconds: number) {
   const past = Object.entries(timeline).filter(([second]) => Number(second) <= seconds);
-  const { pods = [], replicas = 1, isClaimPending, isGone, isPausing } = past.at(-1)?.[1] ?? {};
+  const {
+    pods = [],
+    replicas = 1,
+    isClaimPending,
+    isGone,
+    isPausing,
+    lacksAutoscaler,
+  } = past.at(-1)?.[1] ?? {};
   const events = past.flatMap(([second, { event }]) => {
     const lastTimestamp = timeAt(Number(second));
     return event ? { ...makeEvent(...event), lastTimestamp } : [];
@@ -61,7 +69,7 @@ function answersAt(timeline: Timeline, seconds: number) {
     '/persistentvolumeclaims': {
       items: [makeClaim('data-xerv-0', { phase: isClaimPending ? 'Pending' : 'Bound' })],
     },
-    '/cluster-autoscaler-status': {},
+    '/cluster-autoscaler-status': lacksAutoscaler ? undefined : {},
   });
 }
 

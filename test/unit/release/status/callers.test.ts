@@ -7,7 +7,7 @@ const keyed = deploymentOf(podWithKey);
 const plain = deploymentOf(podWithoutKey);
 const office = balancerFor('192.0.2.0/24');
 const login = object('Ingress', {}, { 'nginx.ingress.kubernetes.io/auth-url': 'https://auth' });
-const listed = 'from outside unverified (Service: it asks to admit only 192.0.2.0/24).';
+const listed = 'from outside unverified (192.0.2.0/24).';
 const probe = 'Test it with “status --probe” from an address outside the allow-list.';
 const open = expect.stringContaining('anyone who reaches it controls XERV');
 

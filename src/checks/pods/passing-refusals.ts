@@ -1,0 +1,83 @@
+import type { CheckInput } from '../../facts/check-input.ts';
+import { templatePodOf } from '../../facts/reads/change.ts';
+import type { ClusterReader } from '../../facts/reads.ts';
+import type { PodSpec } from '../../facts/scheduling/pods.ts';
+import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
+import { parseQuantity } from '../../values/quantity.ts';
+import type { DryRunResult } from '../cluster/refusals.ts';
+import { amountForPods, asGroups, type Quota, shortagesOf } from '../shared/quotas.ts';
+import { workloadsWithDefaults } from '../shared/workloads.ts';
+import { rolloutsOf } from './rollouts.ts';
+
+/**
+ * Finds the refusals of a quota that do not matter. The dry run adds a pod to the running ones, but the
+ * controller may create none, or remove others first.
+ */
+export async function findPassingRefusals(
+  refusals: readonly DryRunResult[],
+  quotas: readonly Quota[],
+  input: CheckInput,
+  cluster: ClusterReader,
+): Promise<DryRunResult[]> {
+  if (refusals.length === 0 || !input.live) return [];
+  const changes = await rolloutsOf(input, cluster);
+  // Unknown defaults must not turn the result into "unknown": the refusal itself is known.
+  const workloads = await workloadsWithDefaults(input.objects, {
+    ...cluster,
+    ifKnown: cluster.hint,
+  });
+
+  return refusals.filter(({ object, message }) => {
+    const workload = workloads.find(({ name }) => object === templatePodOf(name));
+    const change = workload && changes[`${workload.kind}/${workload.name}`];
+    if (!change) return false;
+    const { replicas, startsFirst } = workload;
+    const addsReplicas = replicas > change.replicas;
+    if (!change.restarts && !addsReplicas) return true;
+
+    const { cleared = [], others = [] } = change.pods ?? {};
+    const fits = (count: number, freed: readonly PodSpec[]) =>
+      hasRoom(quotas, { ...workload, replicas: count }, freed);
+    // If each new pod starts first, the last one runs beside an old pod.
+    const fitsInTheEnd = fits(replicas, [
+      ...cleared,
+      ...others.slice(startsFirst(replicas) ? 1 : 0),
+    ]);
+    // If our own count finds room without them, the quota refuses the pod for another reason.
+    const clearingHelps = !fits(1, []) && fits(1, cleared) && !message.includes('must specify');
+    if (clearingHelps && fitsInTheEnd) return true;
+
+    // For an upgrade, XV-802 checks whether all pods fit.
+    const mayFinish = !input.isRollback || !change.pods || fitsInTheEnd;
+    return !addsReplicas && !startsFirst(replicas) && fitsAlone(message) && mayFinish;
+  });
+}
+
+const hasRoom = (
+  quotas: readonly Quota[],
+  wanted: ScheduledWorkload,
+  freed: readonly PodSpec[],
+): boolean =>
+  shortagesOf(
+    quotas,
+    (resource, quota) => amountForPods(resource, quota, [wanted]),
+    (resource, quota) => amountForPods(resource, quota, asGroups(freed)) ?? 0,
+  ).length === 0;
+
+/**
+ * Whether the quota has room for the pod once the old one is gone.
+ * @param message such as `exceeded quota: team, requested: pods=1, used: pods=1, limited: pods=1`
+ */
+function fitsAlone(message: string): boolean {
+  const read = (word: string) => {
+    const list = new RegExp(`${word}: ([^ ]+=[^ ]+?)(?:, |$)`).exec(message)?.[1] ?? '';
+    const pairs = list.split(',').map((pair) => pair.split('=', 2) as [string, string?]);
+    return new Map(pairs.map(([key, amount = '']) => [key, parseQuantity(amount)]));
+  };
+  const requested = read('requested');
+  const limited = read('limited');
+  return (
+    requested.size > 0 &&
+    [...requested].every(([key, amount]) => amount <= (limited.get(key) ?? Number.NaN))
+  );
+}

@@ -58,6 +58,7 @@ const fileSchema = z.object({
       answers: texts,
       fixed: z.optional(questionIds),
       edits: texts,
+      fixes: z.optional(z.readonly(z.array(z.object({ check: z.string(), paths: names })))),
       typed: z.optional(z.object({ presets: names, answers: questionIds, edits: names })),
       skips: texts,
     }),

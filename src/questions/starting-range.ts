@@ -1,4 +1,4 @@
-import { type QuestionFlag, questionFlag } from '../base/question-id.ts';
+import { type Answers, type QuestionFlag, questionFlag } from '../base/question-id.ts';
 import { chartDefaults, typedValues } from '../values/chart-values.ts';
 import { type Layers, userValues } from '../values/layers.ts';
 import { coalesce } from '../values/merge.ts';
@@ -26,6 +26,15 @@ export function startingMinimum(values: Values, given: Tree): string | undefined
 export function startingMaximum(values: Values, given: Tree): string | undefined {
   const { min, max } = replicaRange(values);
   return min >= max && !isGiven(given, ...pathsOf(values).maximum) ? String(2 * min) : undefined;
+}
+
+/** Returns the range of the release's autoscaler as answers for another one. An HPA keeps at least one pod. */
+export function carryRange(live: Tree, values: Values): Answers {
+  const running = typedValues(coalesce(chartDefaults, live));
+  if (!scalerOf(running) || scalerOf(running) === scalerOf(values)) return {};
+  const { min, max } = replicaRange(running);
+  const least = scalerOf(values) === 'hpa' ? 1 : 0;
+  return { 'min-replicas': String(Math.max(min, least)), 'max-replicas': String(max) };
 }
 
 /**

@@ -193,11 +193,16 @@ function newCheckLines(plan: Plan, withFix: (finding: Finding) => Finding): read
   const { earlierWarnings = [] } = plan.review;
   const newFindings = findings.filter((finding) => !earlierWarnings.includes(finding));
   // The install showed XERV's limits as a note, so the user never saw them as warnings.
-  const earlier = byCause(earlierWarnings).flatMap((one) => (isLimit(one) ? [] : one.check));
+  const earlier = byCause(earlierWarnings).flatMap((one) =>
+    isLimit(one) ? [] : `“${one.title}” (${one.check})`,
+  );
   const passed = describePassed(plan);
   // Below the warning of a forgotten file, "Everything else stays" would read as an all-clear.
   const stays = !preview.forgottenFiles && 'Everything else stays';
-  const known = earlier.length > 0 && `${joinWithAnd([...new Set(earlier)])} warned before, too`;
+  const names = [...new Set(earlier)];
+  const known =
+    names.length > 0 &&
+    `The ${names.length === 1 ? 'check' : 'checks'} ${joinWithAnd(names)} warned before, too`;
   const summary = [passed, stays, known].filter(Boolean).join('. ');
   return [
     ...checkLines({ findings: newFindings.map(withoutRepeatedRow).map(withFix) }),

@@ -91,7 +91,7 @@ export function Confirmation({ screen, onReply }: ConfirmationProps) {
       keys={mayAgree && !isTyping ? [`y ${verb}`] : []}
       actions={actionsBeside(mayAgree ? text : '', actions)}
       hint={needsHint && mayAgree && !isTyping ? `Press y to ${verb}.` : undefined}
-      backLabel="back"
+      backLabel={screen.leadsHome ? 'home' : 'back'}
       isTyping={isTyping}
       onEndVisible={setIsAtEnd}
       bottom={

@@ -82,12 +82,14 @@ function HelpFrame({
   lines = [],
   pinned = [],
   actions = [],
+  backLabel,
   childrenText = '',
 }: ScreenProps) {
   const texts = [
     ...[...lines, ...pinned].flatMap(({ label = '', text }) => [label, text]),
     childrenText,
   ];
+  const keyHelp = helpForKeys(backLabel);
   const words = explainWords([title, ...texts, ...actions.map(({ label }) => label)].join('\n'));
   return (
     <Frame
@@ -296,7 +298,13 @@ export const frameRows = 5;
 const rowsAbovePinned = 9;
 const minPinnedRows = 2;
 
-const keyHelp: readonly Line[] = [
+/** Where Esc leads, by its label in the row of keys. */
+const escapeHelp: Readonly<Record<string, string>> = {
+  home: 'back to the home screen; your answers are kept',
+  quit: 'quit',
+};
+
+const helpForKeys = (backLabel = ''): readonly Line[] => [
   { label: '↑ ↓', text: 'move, or scroll a long text' },
   { label: 'pgup, pgdn', text: 'scroll by a page' },
   { label: 'home, end', text: 'go to the start or the end' },
@@ -304,7 +312,10 @@ const keyHelp: readonly Line[] = [
   { label: 'tab', text: 'in a question: accept, and skip the others to the review' },
   { label: '', text: 'in an empty field: skip that one, too' },
   { label: '', text: 'in a path: complete it' },
-  { label: 'esc', text: 'back to the previous screen; your answers are kept' },
+  {
+    label: 'esc',
+    text: escapeHelp[backLabel] ?? 'back to the previous screen; your answers are kept',
+  },
   { label: 'ctrl+c', text: 'quit; during a change it stops helm first' },
   { label: '^', text: 'before a key: hold Ctrl, because letters are text there' },
   { label: 'ctrl+w, u, k', text: 'in a field: delete a word, to the start, or to the end' },

@@ -28,10 +28,17 @@ export interface Choices {
   readonly fixed?: readonly QuestionId[] | undefined;
   /** Single values as JSON text by path, such as the fixes of checks. They override the answers. */
   readonly edits: Readonly<Record<string, string>>;
+  /** The fixes that the user has taken, each with the paths of the values that only it has set. */
+  readonly fixes?: readonly TakenFix[] | undefined;
   /** The choices that came from flags and variables. Sessions of 0.8.0 and older lack this. */
   readonly typed?: Typed | undefined;
   /** Ids of skipped checks, with the reason. */
   readonly skips: Readonly<Record<string, string>>;
+}
+
+export interface TakenFix {
+  readonly check: string;
+  readonly paths: readonly string[];
 }
 
 interface Typed {

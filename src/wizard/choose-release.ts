@@ -167,6 +167,7 @@ export function withoutChoices(state: WizardState): WizardState {
       resetValues: false,
       answers: {},
       edits: {},
+      fixes: undefined,
       typed: undefined,
       skips: {},
     },

@@ -6,6 +6,7 @@ import type { ManualChoice } from '../facts/check-input.ts';
 import { recordedReason } from '../plan/finding-problems.ts';
 import { readRecords } from '../plan/rollback/history.ts';
 import { overlap } from '../values/path.ts';
+import { noteFix } from './change-of-mind.ts';
 import { toEdits } from './edits.ts';
 import { replicasOf } from './fitting-replicas.ts';
 import {
@@ -127,8 +128,11 @@ export async function act(
     const replicas = fix && replicasOf(fix);
     // Unlike an edit, the answer of a fix goes when the user changes the backend.
     const answered = replicas && withAnswers(state, { replicas: String(replicas) });
-    if (answered) return withChoices(answered, { fixed: ['replicas'] });
-    return withEdits(state, toEdits((fix?.changes ?? []).map(({ path, value }) => [path, value])));
+    const edits = toEdits((fix?.changes ?? []).map(({ path, value }) => [path, value]));
+    const fixed = answered
+      ? withChoices(answered, { fixed: ['replicas'] })
+      : withEdits(state, edits);
+    return noteFix(state, fixed, finding, Object.keys(edits));
   }
 
   const earlier = isScripted(state) ? undefined : await findEarlierSkip(state, finding);

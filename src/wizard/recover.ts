@@ -2,6 +2,7 @@ import { exitCodes } from '../base/exit-codes.ts';
 import { formatLines } from '../plain/line.ts';
 import { readLiveState } from '../plan/live-state.ts';
 import { rejectedPipeline } from '../release/events.ts';
+import { problemsOf } from './connect.ts';
 import { noColors } from './evidence.ts';
 import { failureLines } from './failure-lines.ts';
 import { endingOf } from './follow.ts';
@@ -29,7 +30,7 @@ export async function recover(
   start: WizardState,
   firstFailure: Failure,
 ): Promise<Ending | NewAttempt> {
-  const state = await withCurrentHistory(start);
+  const state = { ...(await withCurrentHistory(start)), isRetry: true };
   // A change comes from the home screen, and returns to it.
   const backLabel = state.choices.intent === 'change' ? 'back' : 'quit';
   let failure = firstFailure;
@@ -84,12 +85,14 @@ const keysBeside = (options: readonly Option[], { context }: WizardState): KeyAc
   ...(context.terminal.draws ? [detailsKey] : []),
 ];
 
-/** The failed change may have added a revision. */
+/** The failed change may have added a revision. If the cluster is away, the user must still see the failure. */
 async function withCurrentHistory(state: WizardState): Promise<WizardState> {
   const { cluster, context } = state;
   if (!cluster) return state;
-  const { state: found } = await readLiveState(cluster.session, context.signal);
-  return { ...state, cluster: { ...cluster, history: found.history } };
+  const live = await readLiveState(cluster.session, context.signal).catch(problemsOf);
+  return 'state' in live
+    ? { ...state, cluster: { ...cluster, history: live.state.history } }
+    : state;
 }
 
 /** @returns undefined if the user comes back to the failure */

@@ -17,6 +17,7 @@ import { reviewScreen } from '../review/layout.ts';
 import { noteLines } from '../review/rows.ts';
 import { shownWarnings, warningLine } from '../review/warning-lines.ts';
 import { warningsOf } from '../review/warnings.ts';
+import { withoutLiveAnswers, withoutSpareFixes } from './change-of-mind.ts';
 import { chosenCommand, equivalentCommand } from './command.ts';
 import { checkAgain, checkAgainKey, problemLines, problemsOf } from './connect.ts';
 import { contextFor } from './context-for.ts';
@@ -38,7 +39,14 @@ import type { Back, Ending, ReviewResult } from './results.ts';
 import { describeDetails, reviewWithDetails } from './review-details.ts';
 import { savePlannedValues } from './save-values.ts';
 import { serverToAsk } from './sessions/unsaved.ts';
-import { currentValues, isRetrying, type WizardState, withAnswers } from './state.ts';
+import {
+  currentValues,
+  hasLastChangeFailed,
+  isRetrying,
+  isScripted,
+  type WizardState,
+  withAnswers,
+} from './state.ts';
 import type { KeyAction } from './ui.ts';
 import { writesMergedFile } from './values-files.ts';
 
@@ -46,6 +54,7 @@ import { writesMergedFile } from './values-files.ts';
 const maxPlanAgeMilliseconds = 10 * 60_000;
 
 const editKey: KeyAction = { id: 'edit', key: 'e', label: 'edit' };
+const changeMoreKey: KeyAction = { ...editKey, label: 'change more' };
 const backendKey: KeyAction = { id: 'backend', key: 'a', label: 'choose another backend' };
 const saveKey: KeyAction = { id: 'save', key: 'w', label: 'save' };
 
@@ -85,7 +94,15 @@ async function reviewOnce(start: WizardState): Promise<ReviewResult | Replan> {
   const { ui, cluster, choices } = state;
   if (!cluster) return reviewOffline(state);
 
-  const planning = await ui.busy('Checking the plan', () => tryPlan(state, cluster.session));
+  const planFor = (chosen: WizardState) =>
+    ui.busy('Checking the plan', () => tryPlan(chosen, cluster.session));
+  const needed = await withoutSpareFixes(state, async (without) => {
+    const tried = await planFor(without);
+    return tried.kind === 'planned' ? tried.plan.findings : undefined;
+  });
+  if (needed !== state) return replan(needed);
+
+  const planning = await planFor(state);
   if (planning.kind === 'refused') return showProblems(state, planning.problems);
   const { plan } = planning;
   const madeAt = Date.now();
@@ -97,8 +114,9 @@ async function reviewOnce(start: WizardState): Promise<ReviewResult | Replan> {
   if (choices.intent === 'change' && hasNothingToDo)
     return { kind: 'up-to-date', lines: describeUpToDate(plan) };
 
-  // A retry cannot be saved: saving ends with exit code 0, which would hide the failed change.
-  const reply = await showPlan(state, plan, failed, isRetry ? [] : [saveKey]);
+  // Saving ends with exit code 0, which would hide a failed change.
+  const keys = isRetry || hasLastChangeFailed(state) ? [] : [saveKey];
+  const reply = await showPlan(state, plan, failed, keys);
   if (reply.kind === 'back') return { kind: 'back', state };
   if (reply.kind === 'action') return handleKey(state, plan, failed, reply.id);
   if (Date.now() - madeAt > maxPlanAgeMilliseconds) return replan(state);
@@ -154,7 +172,7 @@ async function handleKey(
 ): Promise<Ending | Replan> {
   const shown = shownWarnings(plan);
   const warning = shown[Number(id)];
-  if (warning) return replan((await act(state, 'fix', [warning])) ?? state);
+  if (warning) return replan(withoutLiveAnswers((await act(state, 'fix', [warning])) ?? state));
   switch (id) {
     case saveKey.id:
       return save(state, plan);
@@ -241,7 +259,8 @@ async function showPlan(
   ];
   const shown = { ...plan, review: { ...review, choices, notices } };
   const lacksAddOn = missingAddOns(failed.slice(0, 1)).length > 0;
-  const keys = lacksAddOn ? [checkAgainKey, ...fixes, editKey] : [...fixes, editKey, checkAgainKey];
+  const edit = state.choices.intent === 'change' && !isScripted(state) ? changeMoreKey : editKey;
+  const keys = lacksAddOn ? [checkAgainKey, ...fixes, edit] : [...fixes, edit, checkAgainKey];
 
   const typed = typedNameFor(findings, target, preview);
   const hasKey = isFixedByKey(failed[0], fixes);
@@ -255,6 +274,7 @@ async function showPlan(
     briefLines: reviewScreen(shown, { hasKey, hasSeenLimits, isSmall: true }),
     endsWithRisks: action !== 'install',
     verb: action,
+    leadsHome: state.reviewLeadsHome === true,
     refusal: whyNotYet(failed, keys),
     typed,
     actions: [...keys, ...moreKeys],

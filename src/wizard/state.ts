@@ -87,6 +87,12 @@ export interface WizardState {
   }[];
   /** The user's answers that did not fit a later answer. */
   readonly droppedAnswers?: Choices['answers'];
+  /** The answers with which `choices.fixes` were last known to be needed. */
+  readonly answersAtFixes?: Choices['answers'];
+  /** The entry of "What do you want to change?" that the user has last used. */
+  readonly lastTopic?: string;
+  /** Esc on the review skips the questions before it, and leads to the home screen. */
+  readonly reviewLeadsHome?: boolean;
   /** Where the wizard last opened the user's editor. */
   readonly openedPlace?: FilePlace;
   /** The user has chosen to start without a preset and values file. */
@@ -137,15 +143,24 @@ export type Start = Omit<WizardState, 'ui'>;
 export const isScripted = ({ context }: Pick<WizardState, 'context'>): boolean =>
   !context.stdin.isTTY;
 
-export const isRetrying = ({ isRetry, ended }: WizardState): boolean =>
-  isRetry || ended.at(-1)?.event.outcome === 'failed';
+export const hasLastChangeFailed = ({ ended }: WizardState): boolean =>
+  ended.at(-1)?.event.outcome === 'failed';
+
+/** Leaving a failure is no retry. A script still gets the screens of a retry after it. */
+export const isRetrying = (state: WizardState): boolean =>
+  state.isRetry || (isScripted(state) && hasLastChangeFailed(state));
 
 export function withChoices<State extends Start>(state: State, changes: Partial<Choices>): State {
   return { ...state, choices: { ...state.choices, ...changes } };
 }
 
 export function withEdits(state: WizardState, edits: Edits): WizardState {
-  return withChoices(state, { edits: addEdits(state.choices.edits, edits) });
+  // A value that is set anew no longer belongs to an earlier fix.
+  const fixes = state.choices.fixes?.map((fix) => ({
+    ...fix,
+    paths: fix.paths.filter((path) => !(path in edits)),
+  }));
+  return withChoices(state, { edits: addEdits(state.choices.edits, edits), fixes });
 }
 
 /**

@@ -202,6 +202,8 @@ export interface ReviewScreen extends Screen {
   readonly refusal?: string | undefined;
   /** The screen's risks come last, so the user can agree only while the end is visible. */
   readonly endsWithRisks?: boolean;
+  /** Whether Esc leads to the home screen, instead of the previous one. */
+  readonly leadsHome?: boolean;
   /** A word that must be typed, because `y` is not enough, and why. */
   readonly typed?: { readonly word: string; readonly why: string } | undefined;
 }

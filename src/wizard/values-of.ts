@@ -4,6 +4,7 @@ import { stackLayers, type ValueChoices } from '../plan/input/stack-layers.ts';
 import { questions } from '../questions/catalogue.ts';
 import { setsAnswer } from '../questions/effect.ts';
 import type { Question } from '../questions/question.ts';
+import { carryRange } from '../questions/starting-range.ts';
 import { chartDefaults, typedValues } from '../values/chart-values.ts';
 import { type Layers, type Origin, originOf, userValues } from '../values/layers.ts';
 import { coalesce } from '../values/merge.ts';
@@ -96,7 +97,7 @@ export function valuesOf(choices: Choices, sources: ValueSources): ChosenValues 
   function apply(question: Question): void {
     const { id } = question;
     if (id in merged.chosen.answers) return;
-    const text = own[id] ?? implied(question) ?? suggestion(question);
+    const text = own[id] ?? runningBound(question) ?? implied(question) ?? suggestion(question);
     if (text === undefined) return;
     if (!question.write(text).ok || question.conflict?.(text, merged.values)) return;
     const isSame = question.read(merged.values) === text;
@@ -121,6 +122,15 @@ export function valuesOf(choices: Choices, sources: ValueSources): ChosenValues 
     const { answers, sets } = merged.chosen;
     merged = merge(answers, [...sets, setFlag(printPath(path), false)]);
     return true;
+  }
+
+  /** A switch between HPA and KEDA starts on the running range. A flag or a script keeps its own result. */
+  function runningBound(question: Question): string | undefined {
+    if (!live || !changed.has('autoscaling') || 'autoscaling' in typed || sources.isScripted)
+      return undefined;
+    const bound = carryRange(live.values, merged.values)[question.id];
+    const isSet = ({ values }: { readonly values: Tree }) => setsAnswer(values, question);
+    return bound && ![...start.presets, ...start.files].some(isSet) ? bound : undefined;
   }
 
   function implied({ implied: rule }: Question): string | undefined {
@@ -153,7 +163,7 @@ export function typedLayers(choices: Choices, sources: Pick<ValueSources, 'secre
 }
 
 /** Returns all answers, with the URLs that hold a password. */
-function answersOf(
+export function answersOf(
   { answers }: Choices,
   { secrets }: Pick<ValueSources, 'secrets'>,
 ): Choices['answers'] {

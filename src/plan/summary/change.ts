@@ -15,6 +15,7 @@ import { chartClaims, wantedSizes } from '../../release/volumes/claim-sizes.ts';
 import { imageVersion, isBareVersion, isRetagged } from '../../values/image-name.ts';
 import { originOf } from '../../values/layers.ts';
 import { isSmaller } from '../../values/quantity.ts';
+import { scalerOf } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import { describeLeftQueue, describeUnusedLogin, readQueue, withQueue } from './queue.ts';
@@ -52,7 +53,12 @@ export async function describeChange(
     !sizes.grows &&
     (mountsClaimOf(newSettings, after, before) || mountsClaimOf(oldSettings, before, after));
   const { replicas } = workloadOf(after.objects);
-  const newCount = replicas === workloadOf(draft.current.running).replicas ? undefined : replicas;
+  const running = workloadOf(draft.current.running).replicas;
+  const newCount = replicas === running ? undefined : replicas;
+  const withRunning = (row: ChangedRow): ChangedRow =>
+    row.id === 'replicas' && scalerOf(oldSettings.values) && running !== undefined
+      ? { ...row, before: `${running} (set by the autoscaler)` }
+      : row;
   const { version, rows } = compareImages(before, after, objects);
   const isRetag = action !== 'rollback' && rows.some((row) => isRetagged(row.before, row.after));
   const hasVolumes = data.length > 0 || newSettings.values.persistence.enabled;
@@ -71,6 +77,7 @@ export async function describeChange(
         shorten(moves ? withQueue(newSettings, newQueue) : newSettings, after, sizes.after),
       )
         .filter(({ id }) => id !== 'volumes' || !keepsVolume)
+        .map(withRunning)
         .map((row) => withAmounts(withSwitch(row, oldSettings, newSettings), newCount, sizes)),
     ],
     risks: [

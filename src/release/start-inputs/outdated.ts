@@ -1,12 +1,12 @@
 import { advise, ownCommand } from '../../cli/own-command.ts';
+import type { Pod } from '../../cluster/objects/objects.ts';
 import type { InputDigests, ReadApi, Release } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { apiKeySecretName } from '../../values/api-key.ts';
 import { passwordSecretName } from '../../values/bundled-server.ts';
 import { splitImage } from '../../values/image-name.ts';
-import { isStuckOnImage } from '../rollout/causes/image.ts';
 import { readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
-import type { WorkloadSnapshot } from '../rollout/snapshot.ts';
+import { isCurrentPod, type WorkloadSnapshot } from '../rollout/snapshot.ts';
 import { type ComparedInput, compareInputs, digestsOf } from './compare.ts';
 
 /** How the running pods differ from pods that would start now. */
@@ -98,12 +98,21 @@ const restartAdvice = (target: CommandTarget) =>
 /** A tag with a full version, a date or a commit is taken to stay. */
 const fixedTag = /\d+\.\d+\.\d+|[\da-f]{7}/;
 
+const hasStarted = ({ status }: Pod, container: string): boolean =>
+  status.containerStatuses.some(
+    ({ name, state, restartCount }) => name === container && (!state.waiting || restartCount > 0),
+  );
+
 function describeMovingTags(workload: WorkloadSnapshot, target: CommandTarget): string[] {
-  if (workload.pods.every(isStuckOnImage)) return [];
   return (workload.live?.spec.template?.spec.containers ?? []).flatMap(
-    ({ image, imagePullPolicy }) => {
+    ({ name, image, imagePullPolicy }) => {
       const { tag, digest } = splitImage(image);
-      if (digest || fixedTag.test(tag)) return [];
+      // A webhook may have rewritten the image of a current pod.
+      const pods = workload.pods.filter(
+        (pod) =>
+          isCurrentPod(workload, pod) || pod.spec.containers.some((one) => one.image === image),
+      );
+      if (digest || fixedTag.test(tag) || !pods.some((pod) => hasStarted(pod, name))) return [];
       const advice =
         imagePullPolicy === 'Always'
           ? restartAdvice(target)

@@ -14,9 +14,10 @@ import { contextKey, switchContext } from '../switch-context.ts';
 import { detailsKey, type Followed } from '../ui.ts';
 import { type Entry, type EntryResult, entries, suggestedRepair } from './entries.ts';
 import { showStatus } from './inspect.ts';
+import { describeDropped, keepDraft } from './keep-draft.ts';
 import { type ConnectedState, type ReleaseOverview, readOverview } from './overview.ts';
 import { hasMovedOn, noticesOf } from './panel.ts';
-import { discardKey, showHome } from './screen.ts';
+import { discardKey, hasDraft, showHome } from './screen.ts';
 
 /** What one round of the home screen passes to the next. */
 interface Home {
@@ -40,6 +41,8 @@ interface Home {
   readonly hasFailed?: boolean;
   /** The ending of the last round's change. The wizard ends with it if the release is gone. */
   readonly ending?: Ending | undefined;
+  /** The draft from before that change, if the change has not applied it. */
+  readonly unapplied?: WizardState | undefined;
 }
 
 /** Runs the home screen of a release, which returns after each change until the user leaves. */
@@ -64,6 +67,7 @@ async function runRound(home: Home): Promise<Home | ReleaseResult> {
     // The options of the next change depend on what the last change created, such as volumes.
     await checkAgain(state);
   }
+  if (home.unapplied) return withKeptDraft(home, home.unapplied, opening);
   const repair = home.hasFailed ? suggestedRepair(opening) : undefined;
   const { reply, shown } = await showHome(state, {
     overview: opening,
@@ -124,7 +128,11 @@ async function handleEntry(
   overview: ReleaseOverview,
 ): Promise<Home | ReleaseResult> {
   const start = entry.keepsDraft ? before.draft : before.base;
-  const state = { ...(isScripted(start) ? start : withSaving(start)), cluster: before.cluster };
+  const state = {
+    ...(isScripted(start) ? start : withSaving(start)),
+    cluster: before.cluster,
+    reviewLeadsHome: entry.keepsDraft === true,
+  };
   const earlierChanges = state.ended.length;
   const result = await runEntry(entry, state, overview);
   // An entry may have run changes whatever its result is: the user can go back after a failure.
@@ -143,7 +151,15 @@ async function handleEntry(
     case 'ended':
       // Saving the values ends the wizard without a change, and so does Ctrl+C during a change.
       if (!change || change.outcome === 'cancelled' || state.context.signal.aborted) return result;
-      return { ...(change.outcome === 'done' ? withoutDraft(home) : home), ending: result };
+      if (change.outcome !== 'done') return { ...home, ending: result };
+      return {
+        ...withoutDraft(home),
+        ending: result,
+        unapplied:
+          entry.keepsDraft || isScripted(state) || !hasDraft(home.draft)
+            ? undefined
+            : { ...home.draft, cluster: home.cluster },
+      };
   }
 }
 
@@ -165,13 +181,31 @@ async function runEntry(
 function afterChange(home: Home, event: Followed['event']): Home {
   const { outcome, message, problems } = event;
   if (outcome !== 'done') return { ...home, cachedOverview: undefined, hasFailed: true, news: [] };
+  const offers = home.offers.filter(({ isOfTarget }) => !isOfTarget);
   const news: readonly Line[] = [
     { text: message, sign: 'done', tone: 'strong' },
     ...describeCopies(event).map((text) => ({ text })),
     ...problems.map((problem): Line => ({ text: problem.message, sign: 'warning' })),
+    ...(offers.length < home.offers.length && !hasDraft(home.draft)
+      ? [describeDropped(['your saved answers'])]
+      : []),
   ];
-  const offers = home.offers.filter(({ isOfTarget }) => !isOfTarget);
   return { ...home, offers, cachedOverview: undefined, hasFailed: false, news };
+}
+
+async function withKeptDraft(
+  home: Home,
+  unapplied: WizardState,
+  overview: ReleaseOverview,
+): Promise<Home> {
+  const fresh = withSaving({
+    ...home.base,
+    cluster: { ...home.cluster, history: overview.history },
+  });
+  const { draft, news } = keepDraft(unapplied, fresh);
+  // The change has deleted the saved answers.
+  await draft.remember?.(draft);
+  return { ...home, draft, news: [...home.news, ...news], unapplied: undefined };
 }
 
 function withoutNews(home: Home): Home {
@@ -185,7 +219,7 @@ function withoutKnownNotices(lines: readonly Line[], overview: ReleaseOverview):
 }
 
 /** The next review asks about manual changes again, because there may be new ones by then. */
-function withDraft(home: Home, { manualChanges: _, ...draft }: WizardState): Home {
+function withDraft(home: Home, { manualChanges: _, lastTopic: __, ...draft }: WizardState): Home {
   return { ...home, draft: { ...draft, isRetry: false } };
 }
 

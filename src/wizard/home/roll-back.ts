@@ -12,7 +12,7 @@ import { act, actionsFor, whyNotYet } from '../fixes.ts';
 import { follow } from '../follow.ts';
 import type { Ending, Failure } from '../results.ts';
 import { describeDetails, reviewWithDetails } from '../review-details.ts';
-import type { WizardState } from '../state.ts';
+import { isScripted, type WizardState } from '../state.ts';
 import { writesMergedFile } from '../values-files.ts';
 
 const verb = 'roll back';
@@ -73,5 +73,10 @@ export async function rollBack(
     return rollBack((await act(state, reply.id, failed)) ?? state, revision);
 
   const events = applyRelease(session.withConsent(consentGiven), plan.change, context.signal);
-  return follow(state, `Rolling back to revision ${revision}`, events);
+  const result = await follow(state, `Rolling back to revision ${revision}`, events);
+  // If the restored pods fail, the failure's menu offers the revision that ran until now.
+  const { workingRevision, live } = plan.change;
+  const leftWorking = workingRevision === live?.revision && !isScripted(state);
+  const podsFailed = result.kind === 'failed' && result.event.diagnoses.length > 0;
+  return podsFailed && leftWorking ? { ...result, workingRevision } : result;
 }

@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import type { Line } from '../../plain/line.ts';
 import type { SessionOffer } from '../sessions/offer.ts';
 import { hasChoices } from '../sessions/resume.ts';
-import { isScripted } from '../state.ts';
+import { isScripted, type WizardState } from '../state.ts';
 import { canSwitchContext, contextKey } from '../switch-context.ts';
 import { type ChoiceScreen, detailsKey, type KeyAction, type Reply } from '../ui.ts';
 import { firstChoice, menuOptions } from './entries.ts';
@@ -16,6 +16,9 @@ import { describeRelease, hasMovedOn, healthSigns, panelOf } from './panel.ts';
 
 export const discardKey: KeyAction = { id: 'discard', key: 'x', label: 'discard' };
 const refreshKey: KeyAction = { id: 'refresh', key: 'r', label: 'refresh' };
+
+export const hasDraft = (state: WizardState): boolean =>
+  hasChoices(state) || state.choices.resetValues;
 
 /** The overview on the screen. */
 interface Shown {
@@ -38,14 +41,13 @@ export async function showHome(
   state: ConnectedState,
   opening: Opening,
 ): Promise<{ readonly reply: Reply; readonly shown: Shown }> {
-  const { ui, context, choices } = state;
-  const hasDraft = hasChoices(state) || choices.resetValues;
-  const offers = hasDraft ? [] : opening.offers;
+  const { ui, context } = state;
+  const offers = hasDraft(state) ? [] : opening.offers;
   // The repair of a failing release comes before an unfinished change.
   const isHealthy = opening.overview.status.health === 'healthy';
   const unfinished = offers.find(({ isOfTarget }) => isOfTarget && isHealthy);
   const local = {
-    hasDraft,
+    hasDraft: hasDraft(state),
     folder: basename(context.workingDirectory),
     isScripted: isScripted(state),
   };
@@ -63,7 +65,7 @@ export async function showHome(
       detailsKey,
       // Only numbered lines need this key, because a drawn screen refreshes itself.
       ...(context.terminal.draws ? [] : [refreshKey]),
-      ...(hasDraft && !overview.unrecorded ? [discardKey] : []),
+      ...(local.hasDraft && !overview.unrecorded ? [discardKey] : []),
     ],
     backLabel: 'quit',
     selected,

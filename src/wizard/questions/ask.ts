@@ -1,11 +1,29 @@
+import { workloadOf } from '../../plan/summary/settings.ts';
 import { isExposed } from '../../questions/network.ts';
-import { currentValues, type WizardState, withoutAnswers } from '../state.ts';
+import { findWorkloads } from '../../release/record/live-workloads.ts';
+import { replicaRange, scalerOf } from '../../values/scale.ts';
+import {
+  currentValues,
+  isOwnAnswer,
+  isScripted,
+  liveValuesOf,
+  type WizardState,
+  withAnswers,
+  withoutAnswers,
+} from '../state.ts';
 import { askCallers, keyQuestion } from './ask-callers.ts';
 import { askOption, optionsOf } from './ask-option.ts';
 import { askServer } from './ask-server.ts';
 import { keepFittingAnswers } from './keep-answers.ts';
 import { offerPreset } from './offer-preset.ts';
-import { type Decision, followUps, idsOf, lacksAddress } from './path.ts';
+import {
+  type Decision,
+  decisionFor,
+  findQuestion,
+  followUps,
+  idsOf,
+  lacksAddress,
+} from './path.ts';
 import { arrive, type Stop, walk } from './walk.ts';
 
 /** Whether the decision has any effect, given the answers to the other questions. */
@@ -53,8 +71,34 @@ export function askWithFollowUps(
         isChanged(start, state, decision) && isWorthAsking(state, followUp),
       ask: (state: WizardState) => askDecision(state, followUp),
     })),
+    {
+      isAsked: (state) => idsOf(decision).includes('autoscaling') && leavesAutoscaler(start, state),
+      ask: askFixedReplicas,
+    },
   ];
   return walk(start, stops, arrive);
+}
+
+/** Whether the user has just turned off the autoscaler of a running release. */
+function leavesAutoscaler(before: WizardState, after: WizardState): boolean {
+  const [runs, had, has] = [
+    liveValuesOf(after),
+    currentValues(before).values,
+    currentValues(after).values,
+  ].map((values) => values && scalerOf(values));
+  return Boolean(runs && had && !has) && !isScripted(after);
+}
+
+/** Starts on the number that runs. The values still hold the number from before the autoscaler. */
+async function askFixedReplicas(state: WizardState): Promise<WizardState | undefined> {
+  const decision = decisionFor(findQuestion('replicas'));
+  if (isOwnAnswer(state, 'replicas')) return askDecision(state, decision);
+
+  const { session } = state.cluster ?? {};
+  const read = session && (await findWorkloads(session.api, session.target, state.context.signal));
+  const live = liveValuesOf(state);
+  const running = read?.ok ? workloadOf(read.value).replicas : live && replicaRange(live).min;
+  return askDecision(withAnswers(state, { replicas: String(running || 1) }), decision);
 }
 
 /** Whether the user has changed the decision. */

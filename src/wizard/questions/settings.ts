@@ -5,6 +5,7 @@ import { describeUnexposed } from '../../questions/network.ts';
 import { type Question, type Section, sections } from '../../questions/question.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import type { Values } from '../../values/schema/index.ts';
+import { withoutLiveAnswers } from '../change-of-mind.ts';
 import { askName } from '../choose-release.ts';
 import { chooseCluster, connect } from '../connect.ts';
 import { act, fixOf } from '../fixes.ts';
@@ -72,7 +73,7 @@ export async function changeSetting(
     { value: 'release', label: 'Release name', hint: choices.release },
   ];
 
-  let selected: string | undefined;
+  let selected = isScripted(state) ? undefined : state.lastTopic;
   for (;;) {
     const reply = await ui.choose({
       title: 'What do you want to change?',
@@ -106,7 +107,9 @@ export async function changeSetting(
     selected = reply.value;
     const warning = warnings.find((_, index) => fixEntry(index) === selected);
     const changed = await (warning ? act(state, 'fix', [warning]) : change(state, selected));
-    if (changed) return changed;
+    if (!changed) continue;
+    const remembersTopic = choices.intent === 'change' && !warning;
+    return { ...withoutLiveAnswers(changed), ...(remembersTopic && { lastTopic: selected }) };
   }
 }
 

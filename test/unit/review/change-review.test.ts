@@ -6,7 +6,7 @@ import type { Preview } from '../../../src/release/preview.ts';
 import { reviewLines, reviewScreen } from '../../../src/review/layout.ts';
 
 const warning = (check: string, more: object = {}) =>
-  ({ check, status: 'warn', message: `about ${check}`, ...more }) as Finding;
+  ({ check, title: 'All is well', status: 'warn', message: `about ${check}`, ...more }) as Finding;
 const steps = [
   { kind: 'create-secrets', name: 'create Secret xerv-redis', writes: true },
   { kind: 'helm', name: 'helm upgrade', writes: true, stops: ['xerv-0'] },
@@ -41,7 +41,7 @@ test('the screen of a change ends with every new risk, and names the earlier war
     ...['50Gi → 80Gi', 'StatefulSet/xerv', 'create Secret xerv-redis', '1 pod restarts', 'xerv-0'],
     ...['roll back to revision 4', '', 'Volumes cannot shrink again.'],
     ...fresh.map(({ check }) => `about ${check} (${check})`),
-    '1 check passed. Everything else stays. XV-205 warned before, too.',
+    '1 check passed. Everything else stays. The check “All is well” (XV-205) warned before, too.',
   ]);
 });
 

@@ -62,7 +62,7 @@ test('under an autoscaler, Replicas asks for the range', async () => {
 test('Replicas follows an autoscaler that this change adds or removes', async () => {
   const added = await screenAfter(install, ['Replicas'], '--autoscaling hpa');
   expect(added.title).toBe('What is the minimum number of replicas?');
-  const removed = await screenAfter(scaled, ['Autoscaling', 'No', 'e', 'Replicas']);
+  const removed = await screenAfter(scaled, ['Autoscaling', 'No', 'enter', 'e', 'Replicas']);
   expect(removed).toMatchObject({ title: 'How many replicas?', cursor: '2' });
 });
 

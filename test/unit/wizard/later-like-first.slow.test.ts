@@ -1,49 +1,13 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
-import { CRDS } from '../../../scripts/control-plane/add-ons/install.mjs';
 import type { Answers } from '../../../src/base/question-id.ts';
 import { questions } from '../../../src/questions/catalogue.ts';
 import { chartDefaults, typedValues } from '../../../src/values/chart-values.ts';
 import { coalesce } from '../../../src/values/merge.ts';
 import type { Tree } from '../../../src/values/tree.ts';
-import {
-  istio,
-  keda,
-  kubePrometheusStack,
-  linkerd,
-  openCrd,
-  serviceObject,
-} from '../../support/add-ons.ts';
+import { openLabWithAddOns } from '../../support/memory/add-on-lab.ts';
 import { deployedValues } from '../../support/memory/helm.ts';
-import { type Lab, openLab } from '../../support/memory/lab.ts';
-
-/** Istio has no default revision, Prometheus selects by a label, and no storage class is the default. */
-async function openLabWithAddOns(): Promise<Lab> {
-  const lab = await openLab();
-  const status = { readyReplicas: 1, conditions: [{ type: 'Available', status: 'True' }] };
-  const metricsApi = (group: string, namespace: string, name: string) => ({
-    kind: 'APIService',
-    metadata: { name: `v1beta1.${group}` },
-    spec: { service: { namespace, name } },
-  });
-  const objects = [
-    ...CRDS,
-    openCrd('linkerd.io', 'ServiceProfile', { version: 'v1alpha2' }),
-    ...istio({ revision: 'canary' }),
-    ...linkerd().filter(({ kind }) => kind !== 'ConfigMap'),
-    ...keda(),
-    ...kubePrometheusStack(),
-    serviceObject('monitoring', 'tempo', 4317),
-    metricsApi('metrics.k8s.io', 'kube-system', 'metrics-server'),
-    metricsApi('external.metrics.k8s.io', 'keda', 'keda-operator-metrics-apiserver'),
-  ];
-  for (const object of objects) lab.api.put({ ...object, status });
-  lab.api.patch('Service', 'tempo', {
-    metadata: { labels: { 'app.kubernetes.io/name': 'tempo' } },
-  });
-  lab.api.patch('StorageClass', 'standard', { metadata: { annotations: null } });
-  return lab;
-}
+import type { Lab } from '../../support/memory/lab.ts';
 
 const titles = {
   Backend: 'Where should XERV keep queued work?',
@@ -138,5 +102,42 @@ test.each(rows)(
     const before = await deploy(lab, ['Custom'], base);
     expect.soft((await change(on)).effective).toEqual({ ...first.effective, ...keeps });
     expect((await change(off)).answers).toEqual(before.answers);
+  },
+);
+
+/** Chooses the first pick, takes every fix on offer, and then chooses the second pick from the review. */
+async function takeBack({ wizard }: Lab, topic: Topic, picks: readonly [string, string]) {
+  const keys = ['Change settings', topic, picks[0]];
+  let isTakenBack = false;
+  let screensLeft = 30;
+  const { screens, last, writes } = await wizard(({ verb, panel, actions = [] }) => {
+    if (keys.length > 0) return keys.shift();
+    if (panel || (verb && isTakenBack) || screensLeft-- === 0) return undefined;
+    if (!verb) return 'enter';
+    if (actions.some(({ key }) => key === 'f')) return 'f';
+    isTakenBack = true;
+    keys.push('enter', picks[1]);
+    return 'e';
+  }, '--context lab --fresh --values-out /dev/null');
+
+  const seen = screens.map((screen) => `${screen.title} ${screen.text}`).join('\n');
+  // The fix "turn it off" takes a choice back by itself, so the only sure sign of a change is its review.
+  expect(
+    screens.some(({ verb }) => verb),
+    seen,
+  ).toBe(true);
+  expect(writes).toEqual([]);
+  expect(JSON.stringify(last?.panel ?? ''), seen).toContain('Already up to date');
+}
+
+test.each(rows)(
+  '$topic: $on, taken back before it is applied, leaves nothing',
+  async ({ topic, on, off, base = {} }) => {
+    const lab = await openLabWithAddOns();
+    await deploy(lab, ['Custom'], base);
+    await takeBack(lab, topic, [on, off]);
+
+    await deploy(lab, ['Change settings', topic], { [topic]: on });
+    await takeBack(lab, topic, [off, on]);
   },
 );

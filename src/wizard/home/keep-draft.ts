@@ -89,7 +89,9 @@ export const describeDropped = (names: readonly string[]): Line => ({
 /** Names the presets and files of a draft, if they would still change the release. */
 function nameUnappliedSources(state: WizardState, wasSet: (path: Path) => boolean): string[] {
   const { presets, files, resetValues } = state.choices;
-  const sources = withChoices({ ...state, secrets: {}, pipeline: [] }, { answers: {}, edits: {} });
+  // A value that a flag overrides was never meant to be applied.
+  const answers = pick(state.choices.answers, state.given.answers);
+  const sources = withChoices({ ...state, secrets: {}, pipeline: [] }, { answers, edits: {} });
   const live = coalesce(chartDefaults, valueSourcesOf(state).live?.values ?? {});
   if (diffTrees(live, currentValues(sources).effective).every(({ path }) => wasSet(path)))
     return [];

@@ -85,9 +85,9 @@ describe('unapplied choices', () => {
     { action: upgrade, isDropped: false },
   ])('of a preset count as dropped after $action: $isDropped', async ({ action, isDropped }) => {
     const { wizard } = await openLab(redis);
-    const { last } = await wizard(action, `${line} --preset evaluation`);
+    const { last } = await wizard(action, `${line} --preset redis --redis-bundled`);
     expect(last?.options?.map(({ label }) => label)).not.toContain('Review my changes');
-    expect(newsOf(last).includes('the preset evaluation')).toBe(isDropped);
+    expect(newsOf(last).includes('the preset redis')).toBe(isDropped);
   });
 });
 

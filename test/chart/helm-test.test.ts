@@ -44,11 +44,11 @@ describe.skipIf(onWindows)('the script of `helm test`', () => {
     );
     const { code, stdout } = await runScript({
       HEALTH_URL: `${address}/api/v1/health`,
-      PROXY_STOP_URL: `${address}/stop`,
+      PROXY_STOP_URL: `${address}/other ${address}/stop`,
     });
     expect(stdout).toContain('"status":"healthy"');
     expect(code).toBe(0);
-    expect(seen).toEqual(['GET /api/v1/health', 'POST /stop']);
+    expect(seen).toEqual(['GET /api/v1/health', 'POST /other', 'POST /stop']);
   });
 
   test('fails for another server, an error or no answer', async () => {
@@ -66,7 +66,7 @@ describe('the pod of `helm test`', () => {
   test.concurrent('connects through the Service, on the configured port', async () => {
     const rendering = await render({ server: { apiPort: 9000 } });
     const pod = rendering.get('Pod', name);
-    expect(variablesOf(pod)).toEqual({
+    expect(variablesOf(pod)).toMatchObject({
       HEALTH_URL: 'http://xerv.team.svc:9000/api/v1/health',
     });
     const { ports } = rendering.get('Service', 'xerv').spec as { ports: { port: number }[] };
@@ -93,7 +93,9 @@ describe('the pod of `helm test`', () => {
   ] as const)('joins %s, and stops its proxy', async (provider, stop, label) => {
     const rendering = await render({ serviceMesh: { enabled: true, provider } });
     const pod = rendering.get('Pod', name);
-    expect(variablesOf(pod)).toMatchObject({ PROXY_STOP_URL: stop });
+    expect(variablesOf(pod)).toMatchObject({ PROXY_STOP_URL: expect.stringContaining(stop) });
+    // The namespace may inject the proxy.
+    expect(variablesOf((await render({})).get('Pod', name))).toEqual(variablesOf(pod));
     if (label) expect(pod.metadata.labels).toMatchObject({ [label]: 'true' });
     else {
       expect(pod.metadata.annotations).toMatchObject({

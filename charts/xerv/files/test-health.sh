@@ -11,7 +11,7 @@ else
   echo "XERV does not answer at $HEALTH_URL" >&2
 fi
 # A mesh's proxy that is no native sidecar would keep the pod from ending.
-if [ -n "${PROXY_STOP_URL:-}" ]; then
-  curl --silent --output /dev/null --max-time 5 --request POST "$PROXY_STOP_URL" || true
-fi
+for url in ${PROXY_STOP_URL:-}; do
+  curl --silent --output /dev/null --max-time 5 --request POST "$url" || true
+done
 exit $status

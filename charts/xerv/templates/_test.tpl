@@ -13,8 +13,8 @@ mesh it joins like XERV's pods, or STRICT would refuse it.
 {{- $hook := dict
   "helm.sh/hook" "test"
   "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
-  "helm.sh/hook-output-log-policy" "hook-succeeded,hook-failed" -}}
-{{- if include "xerv.mesh.isLinkerdInjected" . }}{{ $_ := set $hook "config.linkerd.io/proxy-admin-shutdown" "enabled" }}{{ end -}}
+  "helm.sh/hook-output-log-policy" "hook-succeeded,hook-failed"
+  "config.linkerd.io/proxy-admin-shutdown" "enabled" -}}
 {{- $annotations := list $hook (include "xerv.mesh.podAnnotations" . | fromYaml) -}}
 {{- $all := include "xerv.metadata" (dict "root" . "name" (include "xerv.test.name" .) "annotations" (include "xerv.stringMap" $annotations | fromYaml)) | fromYaml -}}
 {{- $_ := set $all "labels" (include "xerv.stringMap" (append $labels $all.labels) | fromYaml) -}}
@@ -64,13 +64,9 @@ command:
 env:
   - name: HEALTH_URL
     value: http://{{ include "xerv.fullname" . }}.{{ .Release.Namespace }}.svc:{{ include "xerv.apiPort" . }}/api/v1/health
-  {{- if include "xerv.mesh.isIstioInjected" . }}
+  {{- /* The namespace may inject Istio's or Linkerd's proxy, whatever the values say. */}}
   - name: PROXY_STOP_URL
-    value: http://localhost:15020/quitquitquit
-  {{- else if include "xerv.mesh.isLinkerdInjected" . }}
-  - name: PROXY_STOP_URL
-    value: http://localhost:4191/shutdown
-  {{- end }}
+    value: http://localhost:15020/quitquitquit http://localhost:4191/shutdown
 {{- with (.Values.tests).resources }}
 resources:
   {{- include "xerv.test.resources" . | nindent 2 }}

@@ -1,4 +1,5 @@
 import type { ByQuestion, QuestionId } from '../../base/question-id.ts';
+import { meshDefaults, meshModes, optsOut } from '../../checks/mesh/mesh-defaults.ts';
 import { claimsOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
@@ -47,7 +48,14 @@ export async function describeInstall(
         string | undefined
       >)),
   });
-  return limit ? [...rows, { label: 'Queue', text: limit }] : rows;
+
+  const mesh = (await meshDefaults(cluster)).find(({ mode }) => !optsOut(values, mode));
+  const shown = rows.map((row) =>
+    mesh && row.label === 'Mesh' && row.isUnused
+      ? { label: row.label, text: `${meshModes[mesh.mode].words}, by the namespace’s default` }
+      : row,
+  );
+  return limit ? [...shown, { label: 'Queue', text: limit }] : shown;
 }
 
 function namesNoClass(objects: readonly ManifestObject[]): boolean {

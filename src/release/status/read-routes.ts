@@ -85,9 +85,13 @@ async function readParent(
 ): Promise<Address> {
   const { object } = exposure;
   const subject = `Gateway ${parent.name}`;
-  const path = pathOf(object.apiVersion, parent.namespace ?? namespace, 'gateways', parent.name);
-  const read = await api.get(path, gateway, signal);
-  if (!read.ok) return unread(subject, read.failure);
+  const home = parent.namespace ?? namespace;
+  const read = await api.get(
+    pathOf(object.apiVersion, home, 'gateways', parent.name),
+    gateway,
+    signal,
+  );
+  if (!read.ok) return unread(`Gateway ${home}/${parent.name}`, read.failure);
 
   const { addresses = [], conditions = [], listeners = [] } = read.value.status ?? {};
   const mounts = mountsOf(exposure, apiService);
@@ -129,11 +133,16 @@ export async function readVirtualService(
     const [name = '', where = namespace] = reference.includes('/')
       ? reference.split('/').reverse()
       : reference.split('.');
+    const home = where === '.' ? namespace : where;
     const read = await api.get(
-      pathOf(object.apiVersion, where === '.' ? namespace : where, 'gateways', name),
+      pathOf(object.apiVersion, home, 'gateways', name),
       anyObject,
       signal,
     );
+    if (!read.ok && read.failure.kind === 'not-found')
+      return missing(
+        `Gateway ${name} does not exist in namespace ${home}. Name it as NAMESPACE/NAME in serviceMesh.istio.virtualService.gateways.`,
+      );
     if (!read.ok) return unread(`Gateway ${reference}`, read.failure);
     const entrances = istioEntrances(read.value, namespace);
     return { ...exists, ...urlsOf(mountsOf(exposure, apiService), () => entrances) };

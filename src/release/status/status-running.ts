@@ -12,7 +12,7 @@ import { outsideAccessOf } from './outside-access.ts';
 import type { readAddresses } from './read-addresses.ts';
 import type { ReleaseStatus } from './release-status.ts';
 import { leftoverNotices, podsOf, toWorkloadStatus } from './status-pods.ts';
-import { imagesOf } from './status-setup.ts';
+import { imagesOf, meshOfPods } from './status-setup.ts';
 
 interface Seen {
   readonly objects: readonly ManifestObject[];
@@ -31,7 +31,9 @@ export function describeRunning(
   { objects, snapshot, rollout, addresses, callers, hasPipelines, possibleCauses }: Seen,
 ) {
   const callersRow = [callers.protection, callers.advice].filter(Boolean).join('. ');
+  const mesh = meshOfPods(snapshot);
   return {
+    ...(mesh && { mesh }),
     callers: callers.protection,
     outside: outsideAccessOf(objects, addresses, snapshot),
     workloads: snapshot.workloads.map(toWorkloadStatus),

@@ -12,7 +12,21 @@ export function imagesOf(snapshot: Snapshot): readonly string[] {
   return [...new Set(images)];
 }
 
-/** `istio`, `istio (ambient)`, `linkerd` or `none`. */
+/** The mesh that has taken the pods in. A namespace can ask for one, whatever the values say. */
+export function meshOfPods(snapshot: Snapshot): string | undefined {
+  const meshes = xervWorkloads(snapshot)
+    .flatMap(({ pods }) => pods)
+    .flatMap(({ metadata, spec }) => {
+      const names = [...spec.containers, ...spec.initContainers].map(({ name }) => name);
+      if (names.includes('istio-proxy')) return 'istio';
+      if (names.includes('linkerd-proxy')) return 'linkerd';
+      const isAmbient = metadata.annotations['ambient.istio.io/redirection'] === 'enabled';
+      return isAmbient ? 'istio (ambient)' : [];
+    });
+  return meshes[0];
+}
+
+/** The mesh that the values ask for: `istio`, `istio (ambient)`, `linkerd` or `none`. */
 export function meshOf({
   values,
   chartValues,

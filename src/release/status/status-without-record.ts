@@ -12,6 +12,7 @@ import { describeInput } from '../start-inputs/outdated.ts';
 import type { ReleaseReader } from '../types.ts';
 import { namespaceEnding, readReleaseClaims } from '../volumes/claims.ts';
 import { versionIn } from '../xerv-version.ts';
+import { describeAutoscalerFault } from './autoscaler-faults.ts';
 import { callersOf, readSurroundings } from './callers.ts';
 import { judgeHealth } from './health.ts';
 import { readAddresses } from './read-addresses.ts';
@@ -54,12 +55,13 @@ async function readWithoutRecord(
 
   const now = deps.now();
   const allPods = read.value.workloads.flatMap(({ pods }) => pods);
-  const [snapshot, xerv, addresses, inputs, surroundings] = await Promise.all([
+  const [snapshot, xerv, addresses, inputs, surroundings, scalingFaults] = await Promise.all([
     looksWrong(read.value, now) ? addDetails(api, namespace, read.value, signal) : read.value,
     askXerv(deps, namespace, podsOf(read.value), signal),
     readAddresses(api, namespace, objects, signal),
     compareInputs(api, namespace, allPods, undefined, signal),
     readSurroundings(api, objects, current, signal),
+    describeAutoscalerFault(api, target, read.value, now, signal),
   ]);
 
   const rollout = rolloutState(snapshot, now);
@@ -91,7 +93,12 @@ async function readWithoutRecord(
     summary: `${describeRollout(rollout, judged)}.`,
     xerv,
     outdated,
-    notices: [...describeRecentEnds(snapshot, target, now), ...outdated, ...running.notices],
+    notices: [
+      ...describeRecentEnds(snapshot, target, now),
+      ...scalingFaults,
+      ...outdated,
+      ...running.notices,
+    ],
     problems,
   };
 }

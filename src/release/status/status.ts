@@ -37,6 +37,7 @@ import type { ReleaseReader } from '../types.ts';
 import { sizeNotices } from '../volumes/claim-sizes.ts';
 import { namespaceEnding, readReleaseClaims } from '../volumes/claims.ts';
 import { versionIn } from '../xerv-version.ts';
+import { describeAutoscalerFault } from './autoscaler-faults.ts';
 import { findShortfall } from './autoscaler-minimum.ts';
 import { callersOf, liveObjectsOf, readSurroundings } from './callers.ts';
 import { handOverNotice } from './hand-over-notice.ts';
@@ -175,6 +176,10 @@ async function readRecordedRelease(
   const progress = hasRun ? withoutPause(snapshot) : snapshot;
   const rollout = rolloutState(progress, now);
   const shortfall = await findShortfall(deps.api, target, objects, { ...rollout, now }, signal);
+  const scalingFaults =
+    shortfall && shortfall.state !== 'scaling'
+      ? [shortfall.message]
+      : await describeAutoscalerFault(deps.api, target, snapshot, now, signal);
 
   const hasFault = looksWrong(snapshot, now);
   const ran = hasFault
@@ -223,7 +228,7 @@ async function readRecordedRelease(
       ...describeRecentEnds(snapshot, target, now),
       ...left.notices,
       ...leftRoutes.map(describeLeftRoute),
-      ...(shortfall && shortfall.state !== 'scaling' ? [shortfall.message] : []),
+      ...scalingFaults,
       ...waiting,
       ...stale,
       ...outdated.movingTags,

@@ -158,7 +158,11 @@ describe('an address shows only once it exists', () => {
       { ...route('True'), ...gateway('False') },
     ],
     ['HTTPRoute', `https://${host}`, { ...route('True'), ...gateway('True') }],
-    ['VirtualService', 'not yet: Gateway flows/way does not exist', {}],
+    [
+      'VirtualService',
+      'not yet: Gateway way does not exist in namespace flows. Name it as NAMESPACE/NAME',
+      {},
+    ],
     ['VirtualService', host, live('gateways', {})],
   ] as const)('%s: %s', async (kind, said, stored) => {
     const objects = parse(...services, object(kind, 'way', specs[kind]));

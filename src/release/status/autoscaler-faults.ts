@@ -1,0 +1,80 @@
+import * as z from 'zod/mini';
+import { maskUrl } from '../../base/url-credentials.ts';
+import { resourcePath } from '../../cluster/api/resources.ts';
+import { condition, listOf, managedMetadata, optionalText } from '../../cluster/objects/parts.ts';
+import type { ReadApi } from '../../cluster/types.ts';
+import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
+import { specificationTime } from '../rollout/causes/controller.ts';
+import { oneLine } from '../rollout/causes/possible-cause.ts';
+import { type Snapshot, xervWorkloads } from '../rollout/snapshot.ts';
+
+const autoscaler = z.looseObject({
+  metadata: managedMetadata,
+  spec: z.looseObject({ scaleTargetRef: z.looseObject({ kind: optionalText, name: z.string() }) }),
+  status: z.optional(z.nullable(z.looseObject({ conditions: listOf(condition) }))),
+});
+type Autoscaler = z.infer<typeof autoscaler>;
+
+/** Each kind with the condition that says whether it works. */
+const kinds = [
+  { kind: 'ScaledObject', apiVersion: 'keda.sh/v1alpha1', works: 'Ready' },
+  { kind: 'HorizontalPodAutoscaler', apiVersion: 'autoscaling/v2', works: 'ScalingActive' },
+] as const;
+
+/** The metrics of a new pod take a minute or two to arrive. */
+const graceMs = 3 * 60_000;
+
+/**
+ * Quotes an autoscaler of XERV that has been saying for a while that it cannot work.
+ * @param now milliseconds since the epoch
+ */
+export async function describeAutoscalerFault(
+  api: ReadApi,
+  target: CommandTarget,
+  snapshot: Snapshot,
+  now: number,
+  signal?: AbortSignal,
+): Promise<string[]> {
+  // At zero replicas, an HPA always reports that it is off.
+  const running = xervWorkloads(snapshot).filter(({ live }) => live && live.spec.replicas !== 0);
+  const scalesXerv = ({ spec: { scaleTargetRef: scaled } }: Autoscaler) =>
+    running.some(
+      ({ kind, name }) => name === scaled.name && kind === (scaled.kind || 'Deployment'),
+    );
+
+  const lists = await Promise.all(
+    kinds.map(async ({ kind, apiVersion, works }) => {
+      const resource = { plural: `${kind.toLowerCase()}s`, namespaced: true };
+      const read = await api.list(
+        resourcePath(apiVersion, resource, target.namespace),
+        autoscaler,
+        signal,
+      );
+      return read.ok ? read.value.filter(scalesXerv).map((live) => ({ kind, works, live })) : [];
+    }),
+  );
+  const found = lists.flat();
+  if (found.some(({ live }) => isPaused(live))) return [];
+
+  // KEDA's own HPA only echoes a fault of its ScaledObject, so the first fault is enough.
+  for (const { kind, works, live } of found) {
+    const fault = live.status?.conditions.find(({ type }) => type === works);
+    if (fault?.status !== 'False') continue;
+    const since = Date.parse(fault.lastTransitionTime ?? '') || specificationTime(live);
+    if (now - since < graceMs) continue;
+
+    const { name } = live.metadata;
+    const lines = [
+      `${kind} ${name} cannot scale XERV (${works}=False).`,
+      `It says: ${maskUrl(oneLine(fault.message || fault.reason))}`,
+      `See why: ${kubectlCommand(target, 'describe', kind.toLowerCase(), name)}`,
+    ];
+    return [lines.join('\n')];
+  }
+  return [];
+}
+
+const isPaused = ({ metadata: { annotations }, status }: Autoscaler): boolean =>
+  annotations['autoscaling.keda.sh/paused'] === 'true' ||
+  'autoscaling.keda.sh/paused-replicas' in annotations ||
+  Boolean(status?.conditions.some((one) => one.type === 'Paused' && one.status === 'True'));

@@ -16,7 +16,7 @@ const tokenSchemes = new Set(
     .flatMap(({ schemes }) => Object.keys(schemes)),
 );
 /** A URL of Redis or NATS goes into a Secret, where nothing fills in a reference. */
-const serverSchemes = new Set(
+export const serverSchemes = new Set(
   Object.values(servers).flatMap(({ schemes }) => Object.keys(schemes)),
 );
 /** URLs with a path, in which an `@` is common. All others are taken for those of a server with a login. */

@@ -80,7 +80,7 @@ export interface CheckResult {
   readonly [subjects]?: readonly string[];
   /** Set if a yes is enough for this result, although its check has `needsTypedName`. */
   readonly [withoutTypedName]?: true;
-  /** True if 0.11.0 did not warn here. Piped answers get no entry for the fix, which would shift their numbers. */
+  /** True if an earlier release did not warn here. Piped answers get no entry for the fix, which would shift their numbers. */
   readonly [unnumbered]?: boolean;
 }
 

@@ -1,7 +1,7 @@
 import { type ServerName, serverNames, servers, urlKey } from '../base/backends.ts';
 import { hasFeature } from '../base/xerv-features.ts';
 import type { Values } from '../values/schema/index.ts';
-import { encodeCredentials, urlProblem } from '../values/server-url.ts';
+import { encodeCredentials, isSentinelUrl, urlProblem } from '../values/server-url.ts';
 import type { Tree } from '../values/tree.ts';
 import { textQuestion, yesNoQuestion } from './kinds.ts';
 import { knownFact, plainOption, secretEntries, soundsLikeUrl } from './options.ts';
@@ -111,10 +111,12 @@ function urlQuestion(backend: ServerName): Question {
       return existingSecret ? undefined : url || undefined;
     },
     // Do not repeat the answer: it may contain a password.
-    write: (answer) =>
-      urlProblem(backend, encodeCredentials(answer)) === undefined
-        ? accept(connection(backend, { url: answer, existingSecret: '' }))
-        : reject(`That is not a ${product} URL`, `For example: ${example}`),
+    write: (answer) => {
+      const problem = urlProblem(backend, encodeCredentials(answer));
+      if (!problem) return accept(connection(backend, { url: answer, existingSecret: '' }));
+      const what = isSentinelUrl(answer) ? problem : `is not a ${product} URL`;
+      return reject(`That ${what}`, `For example: ${example}`);
+    },
   };
 }
 

@@ -10,7 +10,11 @@ import {
 import { hasPassword, secretMask } from '../base/url-credentials.ts';
 import { describeOrigin, type Layers, originOf, userValues } from './layers.ts';
 import { definesSecretVariable, isSuspectedKey, recognised } from './mask.ts';
-import { textToJudge, withFieldsAsReferences } from './password-references.ts';
+import {
+  textToJudge,
+  withFieldsAsReferences,
+  withServerReferences,
+} from './password-references.ts';
 import { printPath, upToList } from './path.ts';
 import { definesSecretData, isSecretData } from './secret-objects.ts';
 import { getNode, leaves, type Path, type Tree, type TreeNode } from './tree.ts';
@@ -78,8 +82,9 @@ function kindOfCredential(
 export function findPasswordsInArguments(argv: readonly string[]): readonly Problem[] {
   return argv.flatMap((argument, index) => {
     const isMasked = argument.includes(secretMask);
-    // `findPasswordsInSets` later refuses a template that stands anywhere else in such an argument.
-    const text = argument.includes('podAnnotations') ? withFieldsAsReferences(argument) : argument;
+    // `findPasswordsInSets` later refuses a reference that stands anywhere else in such an argument.
+    let text = argument.includes('podAnnotations') ? withFieldsAsReferences(argument) : argument;
+    if (argument.includes('extraEnv')) text = withServerReferences(text);
     if (!isMasked && !hasPassword(text)) return [];
     const flag = nameArgument(argv, index);
     return [isMasked ? maskedSecret(flag) : passwordInArgument(flag)];

@@ -10,7 +10,7 @@ import {
 } from '../base/suspected-passwords.ts';
 import { hasPassword, maskUrl, secretMask } from '../base/url-credentials.ts';
 import { isReference, referencePattern } from '../base/variable-references.ts';
-import { textToJudge } from './password-references.ts';
+import { textToJudge, withServerReferences } from './password-references.ts';
 import { parsePath } from './path.ts';
 import { isSecretName } from './secret-name.ts';
 import { dataAssignment, definesSecretData } from './secret-objects.ts';
@@ -86,7 +86,9 @@ export function maskExpression(expression: string, known: Known = [expression]):
     isSecret(path.split(/[.\]]/).at(-1) ?? '', value) || leadsToSecret(path, value, known);
   const quotedMask = `"${secretMask}"`;
   const isSuspected = (value: string) => hasSuspectedForm(withoutEscapes(value));
-  return maskUrl(maskObjects(expression, known))
+  const text = maskObjects(expression, known);
+  const hasOnlyReferences = text.includes('extraEnv') && !hasPassword(withServerReferences(text));
+  return (hasOnlyReferences ? text : maskUrl(text))
     .replace(jsonText, (text) => (isSuspected(text.slice(1, -1)) ? quotedMask : text))
     .replace(assignmentWithCommas, (whole, path: string, value: string) =>
       isSecretAt(path, value) || isSuspected(value) ? `${path}=${secretMask}` : whole,

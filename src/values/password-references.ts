@@ -1,5 +1,6 @@
 // The tests for passwords let a reference pass, but see only its text. This file adds its place.
 
+import { serverSchemes } from '../base/url-credentials.ts';
 import { referencePattern } from '../base/variable-references.ts';
 import { isSecretName } from './secret-name.ts';
 import { isSecretData } from './secret-objects.ts';
@@ -12,12 +13,28 @@ const noReference = '$(0)';
 /** Rewrites the text at a path for the tests for passwords. The result is not meant to be shown. */
 export function textToJudge(tree: Tree, path: Path, text: string): string {
   if (isPodAnnotation(path)) return withFieldsAsReferences(text);
-  return text.replace(references, (reference) =>
+  const judged = isVariableValue(path) ? withServerReferences(text) : text;
+  return judged.replace(references, (reference) =>
     isSecretData(tree, path) || isSpelledOut(tree, reference.slice(2, -1))
       ? noReference
       : reference,
   );
 }
+
+const isVariableValue = (path: Path): boolean =>
+  path.at(-1) === 'value' && ['extraEnv', 'env'].includes(String(path.at(-3)));
+
+const serverBeforeReference = new RegExp(
+  String.raw`\b(?:${[...serverSchemes].join('|')})(?=://[^\s@]*${referencePattern})`,
+  'g',
+);
+
+/**
+ * Lets a reference pass in a URL of Redis or NATS, by giving the URL an ordinary scheme. Kubernetes
+ * fills in a reference in a container's variable, unlike one in the backend's Secret.
+ */
+export const withServerReferences = (text: string): string =>
+  text.replace(serverBeforeReference, 'tcp');
 
 /** In `extraObjects`, helm fills in a template from the values, which then hold the password. */
 const isPodAnnotation = (path: Path): boolean =>

@@ -24,6 +24,8 @@ export function urlProblem(name: ServerName, text: string): string | undefined {
   if (/[\r\n]$/.test(text))
     return 'ends with a line break, which clients treat as part of the address';
   if (text !== text.trim()) return 'has white space around it';
+  if (isSentinelUrl(text))
+    return 'is a Sentinel address, but XERV needs one that always leads to the primary';
   if (findUserInfo(text).some(({ start, end }) => /[/?#]/.test(text.slice(start, end))))
     return 'has a /, ? or # in its password, where clients stop reading (write %2F, %3F or %23)';
   return readUrls(name, text).includes(undefined)
@@ -35,6 +37,12 @@ export function urlProblem(name: ServerName, text: string): string | undefined {
 export function hasLogin(name: ServerName, text: string): boolean {
   return readUrls(name, text).some((url) => url?.username || url?.password);
 }
+
+/** Other clients take schemes such as `redis+sentinel://`. */
+export const isSentinelUrl = (text: string): boolean => /^[a-z+-]*sentinel[a-z+-]*:\/\//.test(text);
+
+/** The usual port of Redis Sentinel. A Service that has it leads to the replicas, too. */
+export const sentinelPort = 26_379;
 
 export const isUrlList = (name: ServerName, text: string) => readUrls(name, text).length > 1;
 

@@ -126,6 +126,12 @@ const formAdvice: Readonly<Record<string, string>> = {
   'ingress.tls': 'Write it as [{secretName: SECRET, hosts: [HOST]}], or as [] for none.',
 };
 
+/** Advice where the nearest allowed number would do the opposite of what the user wants. */
+const boundAdvice: Readonly<Record<string, string>> = {
+  'keda.triggers.cron.desiredReplicas':
+    'A window is when XERV runs. Give the working hours as start and end, and set keda.minReplicaCount to 0 for the rest of the time.',
+};
+
 function describeIssue(issue: z.core.$ZodIssue, values: Tree): Problem[] {
   const path = issue.path as Path;
   const node = getNode(values, path);
@@ -157,7 +163,10 @@ function describeIssue(issue: z.core.$ZodIssue, values: Tree): Problem[] {
     case 'too_big': {
       if (node === '') return problem('must not be empty', 'Give it a value.');
       const limit = issue.code === 'too_small' ? `least ${issue.minimum}` : `most ${issue.maximum}`;
-      return problem(`must be at ${limit}${typeof node === 'string' ? ' characters long' : ''}`);
+      return problem(
+        `must be at ${limit}${typeof node === 'string' ? ' characters long' : ''}`,
+        boundAdvice[where.replace(/\[\d+\]/g, '')],
+      );
     }
     case 'invalid_key':
       return problem('is not a valid key', issue.issues[0]?.message);

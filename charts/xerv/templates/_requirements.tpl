@@ -29,6 +29,8 @@ allowed.
 {{- if .existingSecret -}}
 {{- else if not .url -}}
 dispatch.{{ .name }}.url is empty: set it (such as {{ .example }}), or name a Secret that holds it in dispatch.{{ .name }}.existingSecret. For evaluation, dispatch.{{ .name }}.bundled.enabled runs one.
+{{- else if regexMatch "^[a-z+-]*sentinel[a-z+-]*://" .url -}}
+dispatch.{{ .name }}.url is a Sentinel address, but XERV does not ask Sentinel: give an address that always leads to the primary (such as {{ .example }}).
 {{- else if not (regexMatch (printf "^%s(\\s*,\\s*%s)*$" $one $one) .url) -}}
 dispatch.{{ .name }}.url must start with {{ join "://, " (initial $schemes) }}:// or {{ last $schemes }}:// (such as {{ .example }}).
 {{- end -}}

@@ -58,16 +58,18 @@ export async function referenceProblems(
           ? report('fail', { ...problem, next: missingPipelineAdvice })
           : report('fail', problem, [skipIfLater('XV-202')]));
 
+      const isOfUser =
+        one.kind === 'Secret' && !isOwnSecretName(one.name, effective, target.release);
+      const fromStore = async (key?: string) =>
+        isOfUser ? awaitedFromStore({ objects, target }, api, one.name, key) : undefined;
+
       if (namespaceState === 'absent') return [gone(withoutNamespace(one, target))];
       const path = `${collections[one.kind](namespace)}/${one.name}`;
       const found = await api.get(path, dataHolder);
       if (!found.ok) {
         if (found.failure.kind !== 'not-found')
           return [report('unknown', unseen(one, namespace, found.failure))];
-        const isOfUser =
-          one.kind === 'Secret' && !isOwnSecretName(one.name, effective, target.release);
-        const coming = isOfUser && (await awaitedFromStore({ objects, target }, api, one.name));
-        return [coming || gone(missing(one, namespace))];
+        return [(await fromStore()) ?? gone(missing(one, namespace))];
       }
 
       const presentKeys = Object.keys({ ...found.value.data, ...found.value.binaryData });
@@ -82,6 +84,7 @@ export async function referenceProblems(
               `${one.kind} ${one.name} has no key ${key} yet.`,
               'change',
             ) ??
+            (await fromStore(key)) ??
             report('fail', {
               ...missingKey(one, namespace, key, presentKeys),
               ...(server && isOfServer

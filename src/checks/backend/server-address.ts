@@ -3,6 +3,7 @@ import { type QuestionId, questionFlag } from '../../base/question-id.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
 import { bundledLoginNote, describeMissing, hasFeature } from '../../base/xerv-features.ts';
 import { paths } from '../../cluster/api/paths.ts';
+import type { Service } from '../../cluster/objects/cluster.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { secret } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
@@ -14,7 +15,13 @@ import type { ServiceAddress } from '../../values/addresses.ts';
 import { addressPaths, isBundled } from '../../values/bundled-server.ts';
 import { originOf } from '../../values/layers.ts';
 import { connectionPaths } from '../../values/secrets.ts';
-import { addressOf, hasLogin, isUrlList, urlProblem } from '../../values/server-url.ts';
+import {
+  addressOf,
+  hasLogin,
+  isUrlList,
+  sentinelPort,
+  urlProblem,
+} from '../../values/server-url.ts';
 import { getNode, type Path } from '../../values/tree.ts';
 import { isUnservedLoopback, warnOfLoopback } from '../network/loopback.ts';
 import { withFound } from '../network/service-address.ts';
@@ -127,14 +134,30 @@ export async function serverAddressProblems(
     ? await findServerHosts(cluster, server, target.namespace, missing)
     : [];
   const remedies = adviseAddress(server, offers);
-
   return [
     ...limits.flatMap(({ why, ...limit }) => (why ? [report('warn', { ...limit, why })] : [])),
     ...missing.map((service) => judgeMissing(input, server, url, service, remedies)),
+    ...warnOfSentinel(name, hosts, existing),
     ...(isLoopback ? [warnOfLoopback(name, remedies)] : []),
     ...existing.flatMap(({ live, port }) => judgePort(name, live, port ?? defaultPort(server))),
     // The server's answer would quote a part of the URL.
     ...unseen.map((result) => (isSecret ? unknown(result.message) : result)),
+  ];
+}
+
+function warnOfSentinel(
+  name: string,
+  hosts: string,
+  services: readonly { readonly live: Service }[],
+): CheckResult[] {
+  const ports = services.flatMap(({ live }) => live.spec.ports.map(({ port }) => port));
+  if (!hosts.includes(`:${sentinelPort}`) && !ports.includes(sentinelPort)) return [];
+  return [
+    report('warn', {
+      message: `${name} may lead to Sentinel or to a replica.`,
+      why: `The address or its Service has Sentinel’s port ${sentinelPort}. XERV does not ask Sentinel, and a replica takes no writes.`,
+      next: 'Give an address that always leads to the primary.',
+    }),
   ];
 }
 
@@ -212,7 +235,7 @@ export const serverAddressCheck: Check = {
   id: 'XV-201',
   category: 'backend',
   title: 'The backend’s address can work',
-  why: 'No pod can reach a Service that does not exist. The addresses in presets and documentation are only examples. The check only warns of a missing Service if the URL has a password or is in a Secret, or if an operator’s resource in extraObjects may create the Service. It also warns of a list of URLs, of localhost in a pod without an extra container, and of a port that the Service lacks, unless that is headless or an ExternalName. If you have no server, --redis-bundled or --nats-bundled runs one for evaluation. The bundled NATS requires a login, which XERV 0.1.0 cannot send.',
+  why: 'No pod can reach a Service that does not exist. The addresses in presets and documentation are only examples. The check only warns of a missing Service if the URL has a password or is in a Secret, or if an operator’s resource in extraObjects may create the Service. It also warns of Sentinel, of a list of URLs, of localhost in a pod without an extra container, and of a port that the Service lacks, unless that is headless or an ExternalName. If you have no server, --redis-bundled or --nats-bundled runs one for evaluation. The bundled NATS requires a login, which XERV 0.1.0 cannot send.',
   fix: 'Give the address of your server, or a Secret that holds it. For evaluation, use --redis-bundled or --nats-bundled.',
   reads:
     'dispatch.redis.url, dispatch.nats.url, or the URL in the Secret that the values name, whose credentials are never shown; the Service of that name, and its ports; if the host is wrong, the Services that look like the server',

@@ -8,7 +8,7 @@ import { bundledServerOf } from '../../values/bundled-server.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
 import { fail, pass, skip, warn } from '../results.ts';
-import type { Check, CheckResult, Remedy } from '../types.ts';
+import { type Check, type CheckResult, type Remedy, unnumbered } from '../types.ts';
 
 type Autoscaler = ValueOf<typeof autoscalers>[number];
 
@@ -82,25 +82,30 @@ function judgeOthers(all: readonly Autoscaler[], { values, objects, target }: Ch
   );
   // KEDA creates an autoscaler for each ScaledObject; it does not count as another one.
   const others = ours.filter(
-    ({ name, owner }) => owner !== target.release && !madeByKeda.has(name),
+    ({ name, owner, isExtra }) => (isExtra || owner !== target.release) && !madeByKeda.has(name),
   );
   if (others.length === 0) return pass('Nothing else does.');
   return others.map((other) => judgeOther(other, values, target.namespace));
 }
 
 function judgeOther(
-  { kind, name, target, owner, keptBy }: Autoscaler,
+  { kind, name, target, owner, keptBy, isExtra }: Autoscaler,
   values: CheckInput['values'],
   namespace: string,
 ): CheckResult {
   const isVertical = kind === 'VerticalPodAutoscaler';
   const scaler = scalerOf(values);
-  const section = isVertical ? values.vpa.enabled && 'vpa' : sections[scaler ?? 'none'];
+  const section = isVertical
+    ? values.vpa.enabled && values.vpa.updateMode !== 'Off' && 'vpa'
+    : sections[scaler ?? 'none'];
   const evidence = [
     `${kind} ${name}: scales ${target}; ${owner ? `of release ${owner}` : 'of no helm release'}`,
   ];
 
-  const source = keptBy ? `the Git repository of ${keptBy}` : owner && `helm release ${owner}`;
+  // A release that already runs with such an extra object must still upgrade.
+  const refuse = isExtra ? warn : fail;
+  const keeper = keptBy ? `the Git repository of ${keptBy}` : owner && `helm release ${owner}`;
+  const source = isExtra ? 'extraObjects' : keeper;
   const remove = (verb: string): Remedy =>
     source
       ? { text: `${verb} the other one from ${source}.` }
@@ -110,7 +115,8 @@ function judgeOther(
         };
 
   if (section)
-    return fail(`${kind} ${name} scales ${target} already; two would undo each other’s work.`, {
+    return refuse(`${kind} ${name} scales ${target} already; two would undo each other’s work.`, {
+      ...(isExtra && { [unnumbered]: true }),
       evidence,
       remedies: [
         {
@@ -123,7 +129,7 @@ function judgeOther(
 
   if (isVertical) return pass(`${kind} ${name} sets the requests of ${target}.`, { evidence });
   if (values.dispatch.backend === 'raft')
-    return fail(`${kind} ${name} scales ${target}, whose raft members are fixed.`, {
+    return refuse(`${kind} ${name} scales ${target}, whose raft members are fixed.`, {
       evidence,
       remedies: [remove('Remove')],
     });

@@ -27,7 +27,7 @@ export const scalingChecks: readonly Check[] = [
     applies: ({ values }) => values.dispatch.backend === 'raft',
     run: ({ values }) => {
       const on = (['keda', 'autoscaling'] as const).filter((section) => values[section].enabled);
-      if (on.length === 0) return pass('No autoscaler is on.');
+      if (on.length === 0) return pass('autoscaling and keda are off.');
       return fail('Raft needs a fixed number of replicas.', {
         evidence: ['dispatch.backend: raft', ...on.map((section) => `${section}.enabled: true`)],
         remedies: [

@@ -53,7 +53,8 @@ export function judgeIstio(
 const xervWorkloadsOf = (objects: readonly ManifestObject[]): ManifestWorkload[] =>
   workloadsOf(objects).filter(({ object }) => xervContainerOf(object.spec.template?.spec));
 
-function isPolicyFor(policy: ManifestObject, objects: readonly ManifestObject[]): boolean {
+/** Whether an object is an AuthorizationPolicy that Istio enforces at XERV's pods. */
+export function isPolicyFor(policy: ManifestObject, objects: readonly ManifestObject[]): boolean {
   const { kind, apiVersion, metadata } = policy;
   if (kind !== 'AuthorizationPolicy' || !apiVersion.startsWith('security.istio.io/')) return false;
   const { targetRef, targetRefs } = mapAt(policy, 'spec');

@@ -2,6 +2,7 @@ import { defaultPort, type ServerName } from '../../base/backends.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { type Service, service } from '../../cluster/objects/objects.ts';
 import type { ServiceAddress } from '../../values/addresses.ts';
+import { sentinelPort } from '../../values/server-url.ts';
 import { type ClusterReader, ReadError } from '../reads.ts';
 import { knownServices } from './known-services.ts';
 
@@ -42,6 +43,7 @@ function asServer({ metadata: { name, namespace, labels }, spec }: Service, serv
   // A bundled server belongs to its release, and goes away with it.
   const isBundled = labels['helm.sh/chart']?.startsWith('xerv-');
   if (isBundled || /-(headless|replicas?|metrics|sentinel)$/.test(name)) return [];
+  if (spec.ports.some(({ port }) => port === sentinelPort)) return [];
   const usual = defaultPort(server);
   const port =
     spec.ports.find((one) => one.port === usual || one.name === server)?.port ??

@@ -1,5 +1,4 @@
 import { isFinalHelm } from '../../apply/steps/step-kind.ts';
-import { limitsNote } from '../../base/xerv-features.ts';
 import { compareTakenSettings, type TakenSetting } from '../../checks/release/take-over.ts';
 import type { Finding } from '../../checks/types.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -16,7 +15,7 @@ import type { FileMerge } from '../values-file/merged-files.ts';
 import { describeChange } from './change.ts';
 import { findEarlierWarnings } from './earlier-warnings.ts';
 import { describeInstall } from './install.ts';
-import { describeChosenLimits } from './limits.ts';
+import { describeLimits } from './limits.ts';
 import {
   describeMovedPasswords,
   releaseNotices,
@@ -140,9 +139,6 @@ async function describeFirstInstall(
     ),
     ...(unrecorded && { takenSettings: compareTakenSettings(unrecorded, manifest.objects) }),
     totals: await describeTotals(manifest.objects, cluster),
-    ...(values && {
-      limits: limitsNote(values),
-      chosenLimits: describeChosenLimits(values, findings),
-    }),
+    ...(values && describeLimits(values, findings)),
   };
 }

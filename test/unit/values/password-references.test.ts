@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { hasPassword } from '../../../src/base/url-credentials.ts';
 import {
   findCredentials,
   findPasswordsInArguments,
@@ -38,6 +37,9 @@ describe('a reference', () => {
     ['DB', url(braces('DB_PASSWORD'))],
     ['DB', 'postgres://$(USER):$(db.password)@$(HOST):$(PORT)/orders'],
     ['DB', 'postgres://$(USER)@db/orders'],
+    ['CACHE', 'redis://:$(REDIS_PASSWORD)@cache'],
+    ['CACHE', 'rediss://cache?password=$(LOGIN)'],
+    ['BUS', 'nats://$(TOKEN)@bus'],
     ['DB', 'postgres://orders@server:$(LOGIN)@db/orders'],
     ['DB', 'jdbc:postgresql://db/orders?password=$(LOGIN)&ssl=true'],
   ])('is no password: %s=%s', (name, value) => {
@@ -67,6 +69,7 @@ describe('a reference', () => {
   ])('must be the whole password: %s', (text) => {
     expectPassword(variable('DB_PASSWORD', text));
     expectPassword(variable('DB', url(text)));
+    expectPassword(variable('CACHE', `redis://:${text}@cache`));
     expectPassword(variable('DB', `https://db/?token=${text}`));
     expect(findCredentials(job(text))).toHaveLength(1);
     expect(maskExpression(`env[0].name=API_TOKEN,env[0].value=${text}`)).not.toContain('hunter2');
@@ -76,6 +79,10 @@ describe('a reference', () => {
     `${url('$(A)')}?password=hunter2`,
     `${url('$(A)')} ${url('hunter2')}`,
     'postgres://hunter2!:$(A)@db',
+    'nats://hunter2@$(HOST)',
+    'nats://hunter2$(A)@bus',
+    'nats://$(A)@one,nats://hunter2@two',
+    'nats://$(HOST),hunter2@two',
   ])('hides no password beside it: %s', (text) => expectPassword(variable('DB', text)));
 
   test('is no password in an object that is given as text', () => {
@@ -112,8 +119,8 @@ describe('a reference', () => {
   });
 
   test.each(['redis://:$(A)@redis', 'nats://$(A)@nats', 'rediss://redis?password=$(A)'])(
-    'counts in %s',
-    (text) => expect(hasPassword(text)).toBe(true),
+    'counts in the backend’s URL %s',
+    (url) => expectPassword({ dispatch: { redis: { url } } }),
   );
 });
 

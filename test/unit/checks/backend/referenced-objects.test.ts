@@ -203,4 +203,28 @@ ${more}`);
 
     expect(results).toMatchObject([{ status: expected }]);
   });
+
+  test.each([
+    ['warn', 'new'],
+    ['fail', 'other'],
+  ])('makes XV-202 %s for its missing key "new" if the class lists "%s"', async (status, key) => {
+    const objects = parseManifest(`
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: xerv}
+spec:
+  template:
+    spec:
+      containers: [{name: xerv, env: [{name: A, valueFrom: {secretKeyRef: {name: login, key: new}}}], volumeMounts: [{name: store}]}]
+      volumes: [{name: store, csi: {driver: ${usual.driver}, volumeAttributes: {secretProviderClass: vault}}}]`);
+    const transport = fakeTransport(({ path }) => ({
+      status: 200,
+      json: path.endsWith('/vault')
+        ? { spec: { secretObjects: [{ secretName: 'login', data: [{ key }] }] } }
+        : { metadata: { name: 'login' }, data: { old: '' } },
+    }));
+    const input = { target, namespaceState: usual.namespaceState, objects, effective: {} };
+
+    expect(await referenceProblems(input, createApi(transport, 1_000))).toMatchObject([{ status }]);
+  });
 });

@@ -1,0 +1,71 @@
+// Source: https://istio.io/latest/docs/ambient/usage/l4-policy/
+
+import { joinWithAnd } from '../../base/text.ts';
+import { listAt, mapAt, textAt } from '../../cluster/objects/rendered.ts';
+import { isPolicyFor } from '../../facts/access/istio-guards.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
+import { warn } from '../results.ts';
+import type { CheckResult } from '../types.ts';
+
+type Input = Pick<CheckInput, 'values' | 'objects'>;
+
+/** The chart's policies that judge a caller at the pod, where a waypoint hides who calls. */
+export const callerPolicies = ({ networkPolicy, serviceMesh }: Input['values']): string[] => [
+  ...(networkPolicy.enabled ? ['NetworkPolicy'] : []),
+  ...(serviceMesh.istio.authorizationPolicy.enabled ? ['AuthorizationPolicy'] : []),
+];
+
+export function warnOfWaypoint({ values }: Input, waypoint: string): CheckResult[] {
+  const policies = callerPolicies(values);
+  if (policies.length === 0) return [];
+  return [
+    warn(`Behind waypoint ${waypoint}, the ${joinWithAnd(policies)} cannot tell callers apart.`, {
+      evidence: [
+        'The pods see only the waypoint. A policy that admits it admits everyone behind it, and any other refuses your clients.',
+      ],
+      remedies: [
+        {
+          text: 'Guard the waypoint itself: add an AuthorizationPolicy whose targetRefs name XERV’s Service, and let the pods admit the waypoint.',
+        },
+        {
+          text: 'Or bypass the waypoint and its rules: set istio.io/use-waypoint to none in service.labels.',
+        },
+      ],
+    }),
+  ];
+}
+
+/** ztunnel sees connections, not requests, so it cannot read these fields and condition keys. */
+const httpField =
+  /^(?:not)?(?:hosts|methods|paths|requestPrincipals|remoteIpBlocks)$|^request\.|^remote\.ip$/i;
+
+const httpFieldsOf = (rule: unknown): string[] =>
+  [
+    ...listAt(rule, 'from').flatMap((entry) => Object.keys(mapAt(entry, 'source'))),
+    ...listAt(rule, 'to').flatMap((entry) => Object.keys(mapAt(entry, 'operation'))),
+    ...listAt(rule, 'when').map((entry) => textAt(entry, 'key')),
+  ].filter((field) => httpField.test(field));
+
+/** Warns of the policies that select the pods, and so run in ztunnel, but ask about HTTP. */
+export function warnOfHttpFields({ objects }: Input): CheckResult[] {
+  return objects
+    .filter((object) => isPolicyFor(object, objects))
+    .flatMap((policy) => {
+      const fields = [...new Set(listAt(policy, 'spec', 'rules').flatMap(httpFieldsOf))];
+      if (fields.length === 0) return [];
+      const effect =
+        textAt(policy, 'spec', 'action') === 'DENY'
+          ? 'A DENY rule with only such fields may refuse nobody. One with other fields, too, refuses more than it says.'
+          : 'A rule with such a field never matches.';
+      return warn(
+        `In ambient mode, the HTTP fields of AuthorizationPolicy ${policy.metadata.name} do not work as written: ${fields.join(', ')}.`,
+        {
+          evidence: [effect],
+          remedies: [
+            { text: 'Use only principals, namespaces, ipBlocks and ports in its rules.' },
+            { text: 'Or use sidecars, which read HTTP.', flags: '--istio-mode sidecar' },
+          ],
+        },
+      );
+    });
+}

@@ -432,8 +432,8 @@ metrics:
   # metric_relabel_configs with source_labels [__name__], regex xerv_(xerv_.*), target_label
   # __name__.
   scrapeAnnotations: false
-  # Labels by which alerts and scaling find this release's series. Empty: namespace, and job as
-  # the monitors below set it.
+  # Labels by which alerts, the dashboard and scaling find this release's series. Empty:
+  # namespace, and job as the monitors below set it.
   # Example:
   #   matchers:
   #     namespace: xerv
@@ -601,7 +601,7 @@ monitoring:
     annotations: {}
     # Namespace of the object. Empty: the release's.
     namespace: ""
-    # More labels for each alert, for example to route it.
+    # More labels for the chart's alerts, for example to route them. extraRules do not get them.
     # Example:
     #   ruleLabels:
     #     team: platform
@@ -1307,7 +1307,8 @@ keda:
       enabled: false
       # Average memory use, in percent of the request.
       threshold: "80"
-    # Schedules, each with the number of replicas to run.
+    # Windows in which XERV runs, each with its number of replicas. Outside them,
+    # minReplicaCount and the other triggers decide.
     # Example:
     #   cron:
     #     - timezone: Europe/Berlin

@@ -1,22 +1,11 @@
 // @module-tag slow
-import { execFile } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { promisify } from 'node:util';
+
 import { beforeEach, expect, test } from 'vitest';
-import { stringify } from 'yaml';
 import { alertNames } from '../../src/values/schema/monitoring.ts';
-import { ensureDebianProgram } from '../support/debian-programs.ts';
+import { expectRuleTests, hasPromtool } from '../support/promtool.ts';
 import { render } from '../support/render.ts';
 
-const run = promisify(execFile);
-
-let promtool: Awaited<ReturnType<typeof ensureDebianProgram>>;
-beforeEach(async ({ skip }) => {
-  skip(process.platform !== 'linux', 'promtool comes from a Debian package');
-  promtool ??= await ensureDebianProgram('promtool');
-});
+beforeEach(({ skip }) => skip(!hasPromtool));
 
 type Series = readonly [name: string, values: string];
 const up: Series = ['up', '1x60'];
@@ -74,18 +63,6 @@ const seriesOf = (job: string, series: readonly Series[]) =>
     return { series: `${metric}{namespace="team",job="${job}",pod="${job}-0"${bucket}}`, values };
   });
 
-/** Runs promtool on a file of tests. @throws with promtool's output */
-async function testRules(file: object): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), 'xerv-rules-'));
-  try {
-    await writeFile(join(folder, 'test.yaml'), stringify(file));
-    const { stdout } = await run(promtool.path, ['test', 'rules', join(folder, 'test.yaml')]);
-    expect(stdout).toContain('SUCCESS');
-  } finally {
-    await rm(folder, { recursive: true });
-  }
-}
-
 /** The rules of two releases in one namespace, and whether each alert fires for the first. */
 test('every alert fires, stays quiet, handles missing data, and names its release', async () => {
   const values = {
@@ -93,43 +70,35 @@ test('every alert fires, stays quiet, handles missing data, and names its releas
     replicaCount: 3,
     monitoring: { alerts: { enabled: true } },
   };
-  const folder = await mkdtemp(join(tmpdir(), 'xerv-rules-'));
-  try {
-    for (const release of ['xerv', 'xerv-two']) {
-      const rule = (await render(values, { release })).get('PrometheusRule');
-      await writeFile(join(folder, `${release}.yaml`), stringify(rule.spec));
-    }
-    await run(promtool.path, ['check', 'rules', join(folder, 'xerv.yaml')]);
-    const evaluate = (series: object[], name: string, firing: readonly string[]) => ({
-      interval: '1m',
-      input_series: series,
-      promql_expr_test: [
-        {
-          expr: `count by (namespace, job) (ALERTS{alertname="${name}",alertstate="firing"})`,
-          eval_time: '40m',
-          exp_samples: firing.map((job) => ({
-            labels: `{namespace="team",job="${job}"}`,
-            value: 1,
-          })),
-        },
-      ],
-    });
-    const tests = alertNames.flatMap((name) => {
-      const { fires, quiet } = cases[name];
-      const isDown = name === 'XervInstanceDown';
-      return [
-        evaluate([...seriesOf('xerv', fires), ...seriesOf('xerv-two', quiet)], name, ['xerv']),
-        evaluate([...seriesOf('xerv', quiet), ...seriesOf('xerv-two', quiet)], name, []),
-        evaluate([], name, isDown ? ['xerv', 'xerv-two'] : []),
-      ];
-    });
-    const file = { rule_files: ['xerv.yaml', 'xerv-two.yaml'], evaluation_interval: '1m', tests };
-    await writeFile(join(folder, 'test.yaml'), stringify(file));
-    const { stdout } = await run(promtool.path, ['test', 'rules', join(folder, 'test.yaml')]);
-    expect(stdout).toContain('SUCCESS');
-  } finally {
-    await rm(folder, { recursive: true });
-  }
+  const rules = await Promise.all(
+    ['xerv', 'xerv-two'].map(
+      async (release) => (await render(values, { release })).get('PrometheusRule').spec,
+    ),
+  );
+  const evaluate = (series: object[], name: string, firing: readonly string[]) => ({
+    interval: '1m',
+    input_series: series,
+    promql_expr_test: [
+      {
+        expr: `count by (namespace, job) (ALERTS{alertname="${name}",alertstate="firing"})`,
+        eval_time: '40m',
+        exp_samples: firing.map((job) => ({
+          labels: `{namespace="team",job="${job}"}`,
+          value: 1,
+        })),
+      },
+    ],
+  });
+  const tests = alertNames.flatMap((name) => {
+    const { fires, quiet } = cases[name];
+    const isDown = name === 'XervInstanceDown';
+    return [
+      evaluate([...seriesOf('xerv', fires), ...seriesOf('xerv-two', quiet)], name, ['xerv']),
+      evaluate([...seriesOf('xerv', quiet), ...seriesOf('xerv-two', quiet)], name, []),
+      evaluate([], name, isDown ? ['xerv', 'xerv-two'] : []),
+    ];
+  });
+  await expectRuleTests(rules, tests);
 });
 
 test('a canary’s instance does not hide missing ones', async () => {
@@ -155,8 +124,9 @@ test('a canary’s instance does not hide missing ones', async () => {
       labels: [`up{namespace="team",job="xerv"${canary}}`],
     },
   ];
-  await testRules({
-    tests: cases.map(({ input_series, labels }) => ({
+  await expectRuleTests(
+    [],
+    cases.map(({ input_series, labels }) => ({
       interval: '1m',
       input_series,
       promql_expr_test: [
@@ -170,7 +140,7 @@ test('a canary’s instance does not hide missing ones', async () => {
         },
       ],
     })),
-  });
+  );
 });
 
 test('no raft alerts without raft', async () => {

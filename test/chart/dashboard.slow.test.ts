@@ -6,12 +6,13 @@ import { type RenderOptions, render } from '../support/render.ts';
 const variable = z.object({
   name: z.string(),
   type: z.string(),
-  current: z.optional(z.looseObject({})),
+  query: z.unknown(),
 });
 const panel = z.object({
   title: z.string(),
   datasource: z.optional(z.object({ type: z.string(), uid: z.string() })),
-  targets: z.array(z.object({ expr: z.string() })),
+  type: z.enum(['row', 'text', 'stat', 'timeseries']),
+  targets: z._default(z.array(z.object({ expr: z.string() })), []),
 });
 const dashboard = z.object({
   uid: z.string().check(z.maxLength(40)),
@@ -19,32 +20,37 @@ const dashboard = z.object({
   panels: z.array(panel),
 });
 
-async function provisioned(dashboards: object = {}, options: RenderOptions = {}) {
-  const values = { monitoring: { dashboards: { enabled: true, ...dashboards } } };
+async function provisioned(dashboards: object = {}, options: RenderOptions = {}, metrics = {}) {
+  const values = { metrics, monitoring: { dashboards: { enabled: true, ...dashboards } } };
   const { objects } = await render(values, options);
   const map = objects.find(({ kind, data }) => kind === 'ConfigMap' && data);
   const [[file = '', text = ''] = []] = Object.entries(map?.data ?? {});
   return { metadata: map?.metadata, file, ...z.parse(dashboard, JSON.parse(text)) };
 }
 
-test('data source, namespace and release are variables', async () => {
+test('the first row and the variables need no metric of XERV’s own', async () => {
   const { templating, panels } = await provisioned();
-  expect(templating.list).toMatchObject([
-    { name: 'datasource', type: 'datasource' },
-    { name: 'namespace', type: 'query', current: { value: 'team' } },
-    { name: 'job', type: 'query', current: { value: 'xerv' } },
-    { name: 'pod', type: 'query' },
-  ]);
-  expect(panels.length).toBeGreaterThan(9);
-  for (const { title, datasource, targets } of panels) {
-    expect([title, datasource?.uid]).toEqual([title, expect.stringMatching(/^\$\{datasource\}$/)]);
-    // Every series selector filters by the chosen namespace and release.
-    for (const { expr } of targets)
-      expect(
-        expr
-          .match(/\{[^}]*\}/g)
-          ?.every((each) => /namespace="\$namespace", job="\$job"/.test(each)),
-      ).toBe(true);
+  const first = panels.slice(
+    1,
+    panels.findLastIndex(({ type }) => type === 'row'),
+  );
+  expect(first.map(({ title }) => title)).toEqual(['Ready pods', 'Restarts', 'CPU', 'Memory']);
+  expect(JSON.stringify([first, templating])).not.toMatch(/xerv_|\bup\b/);
+  for (const { expr } of first.flatMap(({ targets }) => targets))
+    expect(expr).toContain('and on (pod) kube_pod_owner{namespace="team",');
+});
+
+test.each([
+  [{}, 'job="xerv",namespace="team"'],
+  [{ app: 'a "b"' }, String.raw`app="a \"b\""`],
+])('with the matchers %o, XERV’s panels read the series %s', async (matchers, selector) => {
+  const { panels } = await provisioned({}, {}, { matchers });
+  const own = panels.slice(panels.findIndex(({ type }) => type === 'text') + 1);
+  expect(own).toHaveLength(12);
+  for (const { title, datasource, targets } of own) {
+    expect(datasource?.uid, title).toMatch(/^\$\{datasource\}$/);
+    const selectors = targets.flatMap(({ expr }) => expr.match(/\{[^}]*\}/g));
+    expect(new Set(selectors), title).toEqual(new Set([`{${selector}, pod=~"$pod"}`]));
   }
 });
 

@@ -94,7 +94,7 @@ test('the collector’s address gets a scheme, and extraEnv wins', async () => {
 test('NOTES warn of a port where XERV does not answer', async () => {
   const values = { metrics: { serviceMonitor: { enabled: true } } };
   expect(await renderNotes(values)).toContain(
-    'WARNING: XERV 0.1.0 does not answer on port 9090, and XervInstanceDown would fire permanently: set metrics.onApiPort to true.',
+    'WARNING: XERV 0.1.0 does not answer on port 9090, so every scrape fails: set metrics.onApiPort to true.',
   );
 });
 

@@ -16,6 +16,7 @@ are missing until their first event.
 {{- $arena := printf "sum by (namespace, job, instance, pod) (xerv_arena_size_bytes{%s})" $s -}}
 {{- $slow := printf "histogram_quantile(0.95, sum by (namespace, job, le) (rate(xerv_trace_duration_seconds_bucket{%s}[%s])))" $s $window -}}
 {{- $stuck := printf "%s (xerv_pending_traces{%s}) > 0 unless (%s > 0 or %s > 0 or %s > 0)" $by $s $completed $failed $nodes -}}
+{{- $down := regexReplaceAll `\n *` (include "xerv.alerts.down" .) " " -}}
 {{- include "xerv.alert" (list . "XervHighErrorRate" $errors "errorRateThreshold" 0.05 "errorRateDuration" "warning" "{{ $value | humanizePercentage }} of workflow runs fail") }}
 {{- include "xerv.alert" (list . "XervCriticalErrorRate" $errors "criticalErrorRateThreshold" 0.2 "criticalErrorRateDuration" "critical" "{{ $value | humanizePercentage }} of workflow runs fail") }}
 {{- include "xerv.alert" (list . "XervQueueDepthHigh" $queue "queueDepthWarning" 100 "queueDepthDuration" "warning" "{{ $value }} workflow runs wait in the dispatch queue") }}
@@ -29,16 +30,7 @@ are missing until their first event.
 {{- include "xerv.alert" (list . "XervArenaStorageCritical" $arena "arenaSizeCritical" 4294967296 "arenaSizeCriticalDuration" "critical" "the arena of {{ $labels.pod }} holds {{ $value | humanize1024 }}B") }}
 {{- include "xerv.alert" (list . "XervSlowTraceExecution" $slow "slowTraceThreshold" 30 "slowTraceDuration" "warning" "5 of 100 workflow runs take longer than {{ $value | humanizeDuration }}") }}
 {{- include "xerv.alert" (list . "XervNoTracesProcessed" $stuck "" 0 "noTracesProcessedDuration" "critical" "{{ $value }} workflow runs wait, and none makes progress") }}
-{{- include "xerv.alert" (list . "XervInstanceDown" (include "xerv.alerts.down" .) "" 0 "instanceDownDuration" "critical" "an instance does not answer, or none is scraped") }}
-{{- end -}}
-
-{{/*
-If KEDA may scale to zero, having no instance is not a fault. Instances of the canary do not count.
-*/}}
-{{- define "xerv.alerts.down" -}}
-{{- $s := include "xerv.metrics.selector" . -}}
-{{- $stable := include "xerv.linkerd.isSplit" . | empty | ternary $s (printf "%s,xerv_io_track=\"\"" $s) -}}
-up{ {{- $s -}} } == 0{{ if gt (include "xerv.minReplicas" . | int) 0 }} or absent(up{ {{- $stable -}} }){{ end -}}
+{{- include "xerv.alert" (list . "XervInstanceDown" $down "" 0 "instanceDownDuration" "critical" "{{ with $labels.pod }}pod {{ . }} is not ready or does not answer{{ else }}an instance does not answer, or none is ready{{ end }}") }}
 {{- end -}}
 
 {{/* (list $ name expression threshold-key default duration-key severity summary) */}}

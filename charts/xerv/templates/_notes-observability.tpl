@@ -9,7 +9,7 @@ metrics.enabled is false, so no monitors or alerts are created.
 {{- end }}
 {{- else }}
 {{- if and (or $alerts $service $pod) (not $metrics.onApiPort) (eq (include "xerv.bareTag" (.Values.image).tag | default .Chart.AppVersion) "0.1.0") }}
-XERV 0.1.0 does not answer on port {{ include "xerv.metrics.port" . }}, and XervInstanceDown would fire permanently: set metrics.onApiPort to true. Some of its images answer no scrape on any port.
+XERV 0.1.0 does not answer on port {{ include "xerv.metrics.port" . }}, so every scrape fails: set metrics.onApiPort to true. Some of its images answer no scrape on any port.
 {{- end }}
 {{- if and $service $pod }}
 metrics.serviceMonitor and metrics.podMonitor collect everything twice: turn one of them off.

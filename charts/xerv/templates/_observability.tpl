@@ -80,7 +80,17 @@ prometheus.io/path: {{ include "xerv.metrics.path" . | quote }}
 {{/* files/dashboard.json, adapted to this release. A uid has at most 40 characters. */}}
 {{- define "xerv.dashboard" -}}
 {{- $uid := printf "xerv-%s" (printf "%s/%s" .Release.Namespace (include "xerv.fullname" .) | sha256sum | trunc 16) -}}
-{{- include "xerv.script" (list . "dashboard.json") | replace "RELEASE_UID" $uid | replace "RELEASE_NAMESPACE" .Release.Namespace | replace "RELEASE_JOB" (include "xerv.fullname" .) | trim -}}
+{{- $json := include "xerv.script" (list . "dashboard.json") -}}
+{{- range $placeholder, $text := dict
+  "RELEASE_UID" $uid
+  "RELEASE_NAMESPACE" .Release.Namespace
+  "RELEASE_JOB" (include "xerv.fullname" .)
+  "RELEASE_PODS" (include "xerv.kubeState.pods" .)
+  "RELEASE_READY_REPLICAS" (include "xerv.kubeState.readyReplicas" .)
+  "RELEASE_SERIES" (include "xerv.metrics.selector" .) -}}
+{{- $json = replace $placeholder (toJson $text | trimPrefix `"` | trimSuffix `"`) $json -}}
+{{- end -}}
+{{- trim $json -}}
 {{- end -}}
 
 {{- define "xerv.requirements.observability" -}}

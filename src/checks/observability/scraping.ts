@@ -9,6 +9,11 @@ const isRead = ({ values }: Pick<CheckInput, 'values'>) =>
   values.metrics.enabled &&
   (operatorKinds(values).length > 0 || scalersOnMetrics(values).length > 0);
 
+const failedScrapes =
+  'A monitor whose scrapes fail raises kube-prometheus-stack’s TargetDown. Without kube-state-metrics, it raises XervInstanceDown, too.';
+const fromKubernetes =
+  'Use the dashboard’s first row and XervInstanceDown: they read kube-state-metrics and the kubelet.';
+
 /** Whether scraping XERV returns metrics, and each of them once. */
 export const scrapingChecks: readonly Check[] = [
   {
@@ -45,7 +50,7 @@ export const scrapingChecks: readonly Check[] = [
     id: 'XV-606',
     category: 'observability',
     title: 'Metrics are scraped on a port that answers',
-    why: `${xervFeatures.metricsPort.missing} Nothing answers on metrics.port: the target is down, and XervInstanceDown fires permanently.`,
+    why: `${xervFeatures.metricsPort.missing} Nothing answers on metrics.port. ${failedScrapes}`,
     fix: 'Set metrics.onApiPort to true.',
     reads: 'image.tag, metrics.onApiPort, monitors and alerts',
     applies: isRead,
@@ -67,15 +72,20 @@ export const scrapingChecks: readonly Check[] = [
     id: 'XV-607',
     category: 'observability',
     title: 'XERV serves metrics',
-    why: 'XERV 0.1.0 has no metrics yet. Alerts other than XervInstanceDown stay silent, and autoscalers that read them see 0. With some images every scrape fails, so XervInstanceDown fires permanently.',
-    fix: 'Watch CPU, memory and the pods’ readiness until XERV has metrics.',
+    why: `XERV 0.1.0 has no metrics yet. Alerts other than XervInstanceDown stay silent, and autoscalers that read them see 0. With some images every scrape fails. ${failedScrapes}`,
+    fix: fromKubernetes,
     reads: 'image.tag, monitors, alerts, the triggers of autoscalers',
     applies: isRead,
-    run: ({ values: { image } }) =>
-      hasFeature('metrics', image)
+    run: ({ values }) =>
+      hasFeature('metrics', values.image)
         ? pass('It does.')
-        : warn(describeMissing('metrics', image), {
-            remedies: [{ text: 'Watch CPU, memory and the pods’ readiness until it has some.' }],
+        : warn(describeMissing('metrics', values.image), {
+            remedies: [
+              { text: fromKubernetes },
+              ...(monitorsOf(values).length > 0
+                ? [{ text: 'If failed scrapes raise TargetDown, turn the monitor off.' }]
+                : []),
+            ],
           }),
   },
   {

@@ -207,7 +207,7 @@ export const kedaSettings = {
             }),
           ),
           [],
-          'Schedules, each with the number of replicas to run.',
+          'Windows in which XERV runs, each with its number of replicas. Outside them, minReplicaCount and the other triggers decide.',
           [
             {
               timezone: 'Europe/Berlin',

@@ -129,7 +129,7 @@ export const metrics = {
         scalar,
       ),
       {},
-      "Labels by which alerts and scaling find this release's series. Empty: namespace, and job as the monitors below set it.",
+      "Labels by which alerts, the dashboard and scaling find this release's series. Empty: namespace, and job as the monitors below set it.",
       { namespace: 'xerv', app_kubernetes_io_instance: 'xerv' },
     ),
     serviceMonitor: section('ServiceMonitor for the Prometheus Operator.', {

@@ -36,9 +36,14 @@ const alerts = section(
     ),
     annotations: value(stringMap, {}, 'Annotations for the PrometheusRule.'),
     namespace: value(optionalName, '', "Namespace of the object. Empty: the release's."),
-    ruleLabels: value(stringMap, {}, 'More labels for each alert, for example to route it.', {
-      team: 'platform',
-    }),
+    ruleLabels: value(
+      stringMap,
+      {},
+      "More labels for the chart's alerts, for example to route them. extraRules do not get them.",
+      {
+        team: 'platform',
+      },
+    ),
     disabled: value(z.array(z.enum(alertNames)), [], 'Alerts to leave out.', [
       'XervSlowTraceExecution',
     ]),

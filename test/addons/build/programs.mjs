@@ -52,6 +52,12 @@ export const PROGRAMS = {
     module: 'github.com/prometheus-operator/prometheus-operator',
     files: ['example/prometheus-operator-crd'],
   },
+  'kube-state-metrics': {
+    package: 'k8s.io/kube-state-metrics/v2',
+    build: 'kube-state-metrics',
+    module: 'k8s.io/kube-state-metrics/v2',
+    isUnoptimized: true,
+  },
   'vpa-admission-controller': {
     package: 'k8s.io/autoscaler/vertical-pod-autoscaler/pkg/admission-controller',
     build: 'main',
@@ -74,6 +80,6 @@ export const PROGRAMS = {
 
 /**
  * @typedef {'pilot-discovery' | 'istioctl' | 'keda-operator' | 'keda-webhooks'
- *   | 'prometheus-operator' | 'vpa-admission-controller' | 'source-controller'
+ *   | 'prometheus-operator' | 'kube-state-metrics' | 'vpa-admission-controller' | 'source-controller'
  *   | 'kustomize-controller' | 'helm-controller' | 'argocd'} ProgramName
  */

@@ -47,6 +47,8 @@ export async function startNode(
     ...['--container-runtime-endpoint', `unix://${socket}`, '--cgroup-root', `/${run}/${name}`],
     ...['--root-dir', join(directory, name), '--cert-dir', join(directory, name)],
     ...['--hostname-override', name, '--node-ip', address, '--address', address],
+    // Without the socket, cAdvisor's metrics name no pod and no container.
+    ...['--containerd', socket],
     // Every minute, the kubelet removes all but the newest of a container's dead runs. A run that
     // has yet to start counts as dead, so a slow restart would lose the last exit code and log.
     '--minimum-container-ttl-duration=2m',

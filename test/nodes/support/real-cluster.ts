@@ -116,7 +116,7 @@ async function start(
 
 /**
  * The same tools, but they reach the cluster: nothing else enters its network.
- * Their folder also gets `curl` and `node-in-network`.
+ * Their folder also gets `curl`, `node-in-network`, and `in-network`, which runs any program.
  */
 async function toolsInNetwork(tools: Tools, { directory, inNetwork }: Namespaces): Promise<Tools> {
   const wrap = async ([name, path]: readonly [string, string]) => {
@@ -126,6 +126,7 @@ async function toolsInNetwork(tools: Tools, { directory, inNetwork }: Namespaces
   };
   await wrap(['curl', "/usr/bin/curl --noproxy '*'"]);
   await wrap(['node-in-network', process.execPath]);
+  await wrap(['in-network', 'env']);
   const wrapped = Object.entries(tools).map(wrap);
   return Object.fromEntries(await Promise.all(wrapped)) as Tools;
 }

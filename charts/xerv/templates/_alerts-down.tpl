@@ -1,0 +1,69 @@
+{{/*
+The expression of XervInstanceDown. Some images of XERV fail every scrape, so a failed scrape alone
+counts only where Kubernetes' view of the pods is missing.
+*/}}
+{{- define "xerv.alerts.down" -}}
+{{- $unready := include "xerv.alerts.down.unreadyPods" . -}}
+{{- if include "xerv.alerts.down.needsPod" . -}}
+{{- $unready = printf "%s or max by (namespace) (%s) == 0" $unready (include "xerv.kubeState.readyReplicas" .) -}}
+{{- end -}}
+{{- /* Routes and silences find a release by the labels of its own series. */ -}}
+{{- $labels := merge (dict) ((.Values.metrics).matchers | default dict) (dict "job" (include "xerv.fullname" .)) -}}
+{{- range $label, $text := omit $labels "namespace" "pod" -}}
+{{- $unready = printf `label_replace(%s, %q, %q, "", "")` $unready $label (include "xerv.string" $text | replace "$" "$$") -}}
+{{- end -}}
+{{ $unready }}
+or ({{ include "xerv.alerts.down.hangingPods" . }})
+or ({{ include "xerv.alerts.down.withoutKubeState" . }})
+{{- end -}}
+
+{{/* Empty if the release may run without a pod. */}}
+{{- define "xerv.alerts.down.needsPod" -}}
+{{- $mayIdle := and (eq (include "xerv.scaler" .) "keda") (include "xerv.keda.reachesZero" .) -}}
+{{- if and (gt (include "xerv.minReplicas" . | int) 0) (not $mayIdle) }}true{{ end -}}
+{{- end -}}
+
+{{/*
+Pods that should be ready by now. A pod without a node has no Ready condition, so its phase counts.
+*/}}
+{{- define "xerv.alerts.down.unreadyPods" -}}
+{{- $namespace := .Release.Namespace | quote -}}
+max by (namespace, pod) (
+  {{ include "xerv.kubeState.pods" . }}
+  and on (pod) (
+    kube_pod_status_ready{namespace={{ $namespace }},condition="true"} == 0
+    or kube_pod_status_phase{namespace={{ $namespace }},phase="Pending"} == 1
+  )
+  and on (pod) (
+    time() - kube_pod_created{namespace={{ $namespace }}} >= 600
+    or kube_pod_container_status_restarts_total{namespace={{ $namespace }}} > 0
+    or kube_pod_init_container_status_restarts_total{namespace={{ $namespace }}} > 0
+  )
+  unless on (pod) kube_pod_deletion_timestamp{namespace={{ $namespace }}}
+  unless on (pod) kube_pod_status_phase{namespace={{ $namespace }},phase=~"Failed|Succeeded"} == 1
+)
+{{- end -}}
+
+{{/* Ready pods that have stopped answering the scrape. */}}
+{{- define "xerv.alerts.down.hangingPods" -}}
+{{- $namespace := .Release.Namespace | quote -}}
+{{- $up := printf "up{%s}" (include "xerv.metrics.selector" .) -}}
+{{ $up }} == 0 and max_over_time({{ $up }}[1d]) == 1
+  unless on (pod) kube_pod_status_ready{namespace={{ $namespace }},condition="true"} == 0
+  unless on (pod) kube_pod_deletion_timestamp{namespace={{ $namespace }}}
+{{- end -}}
+
+{{/*
+Failed or missing scrapes, unless kube-state-metrics reports the workload. If it reports no workload
+at all, it gets ten minutes to come back: its restart must not page anybody. A canary's scrape does
+not make up for a missing one.
+*/}}
+{{- define "xerv.alerts.down.withoutKubeState" -}}
+{{- $own := include "xerv.metrics.selector" . -}}
+{{- $stable := include "xerv.linkerd.isSplit" . | empty | ternary $own (printf `%s,xerv_io_track=""` $own) -}}
+{{- $workload := include "xerv.kubeState.readyReplicas" . -}}
+{{- $anyWorkload := splitList "{" $workload | first -}}
+(up{ {{- $own -}} } == 0{{ if include "xerv.alerts.down.needsPod" . }} or absent(up{ {{- $stable -}} }){{ end }})
+  unless on () {{ $workload }}
+  unless on () (max_over_time({{ $workload }}[10m]) unless on () {{ $anyWorkload }})
+{{- end -}}

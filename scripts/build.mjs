@@ -38,6 +38,9 @@ const { metafile, outputFiles } = await build({
   },
   // LICENCES.txt contains them.
   legalComments: 'none',
+  // The maps point into the clone, so package.json keeps them out of the package.
+  sourcemap: true,
+  sourcesContent: false,
   metafile: true,
   logLevel: 'warning',
 });

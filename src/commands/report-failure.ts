@@ -1,3 +1,4 @@
+import { version } from '../../package.json';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { repositoryUrl } from '../base/repository.ts';
@@ -64,7 +65,7 @@ export function reportFailure(
     [
       `${isBug}; ${state}`,
       stack,
-      `node ${process.versions.node}, ${process.platform} ${process.arch}`,
+      `create-xerv-deploy ${version}, node ${process.versions.node}, ${process.platform} ${process.arch}`,
       `Please report it with these lines: ${repositoryUrl}/issues`,
       flags.isOn('debug')
         ? 'Add the log of --debug: it holds no password.'

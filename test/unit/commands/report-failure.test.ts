@@ -54,6 +54,7 @@ describe('after a signal', () => {
     const { code, said, outcome } = tell(new TypeError('x is undefined'), 143);
     expect(code).toBe(exitCodes.bug);
     expect(said).toContain('may or may not have been changed');
+    expect(said).toMatch(/^create-xerv-deploy \d+\.\d+\.\d+, node /m);
     expect(outcome).toMatchObject({ outcome: 'failed' });
   });
 });

@@ -38,6 +38,8 @@ test('the package holds the program, the presets and the chart, and needs no oth
   );
   const others = paths.filter((path) => !/^(presets|dist)\//.test(path));
   expect(others).toHaveLength(5);
+  expect(await readdir(dist)).toContain('main.js.map');
+  expect(paths.filter((path) => path.endsWith('.map'))).toEqual([]);
   expect(size).toBeLessThan(1_500_000);
   const { dependencies = {} } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));
   expect(dependencies).toEqual({});

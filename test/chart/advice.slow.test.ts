@@ -109,7 +109,10 @@ test('the situations reach every check that offers a change of the values', asyn
   const found = await Promise.all(changes.map(({ values, ...world }) => judge(world, values)));
   for (const { finding } of offersOf(found.flat())) reached.add(finding.check);
   const offering = findOfferingChecks();
-  expect(offering.filter((id) => !reached.has(id))).toEqual([]);
+  expect(
+    offering.filter((id) => !reached.has(id)),
+    'For each of these checks, add values that it objects to, as a row of `changes` in test/chart/support/advice/changes.ts.',
+  ).toEqual([]);
   expect(offering).toEqual(expect.arrayContaining([...reached]));
 });
 

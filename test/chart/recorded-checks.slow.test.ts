@@ -1,6 +1,7 @@
 // @module-tag slow
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { transform } from 'esbuild';
 import { describe, expect, test } from 'vitest';
 import { catalogue } from '../../src/checks/catalogue.ts';
 import { applyChanges } from '../../src/checks/fixes.ts';
@@ -153,10 +154,28 @@ test('XV-801 is unknown if it cannot read where a volume is', async () => {
   ]);
 });
 
+/** The ids that a file's code names. */
+async function checkIdsIn(source: string): Promise<readonly string[]> {
+  if (!source.includes('XV-')) return [];
+  // Only when it minifies does esbuild drop every comment.
+  const options = { loader: 'ts', minifyWhitespace: true, legalComments: 'none' } as const;
+  return (await transform(source, options)).code.match(/XV-\d+/g) ?? [];
+}
+
+test('a comment does not count as the test of a check', async () => {
+  const source = "/** XV-1 */ run([\n// XV-2\n'http://a', 'XV-3', /* XV-4 */]); // XV-5";
+  expect(await checkIdsIn(source)).toEqual(['XV-3']);
+});
+
 test('every check has a test', async () => {
   const folder = join(import.meta.dirname, '..');
   const files = (await readdir(folder, { recursive: true })).filter((name) => /\.ts$/.test(name));
-  const texts = await Promise.all(files.map((name) => readFile(join(folder, name), 'utf8')));
-  const tested = new Set(texts.join().match(/XV-\d+/g));
-  expect(catalogue.map(({ id }) => id).filter((id) => !tested.has(id))).toEqual([]);
+  const ids = await Promise.all(
+    files.map(async (name) => checkIdsIn(await readFile(join(folder, name), 'utf8'))),
+  );
+  const tested = new Set(ids.flat());
+  expect(
+    catalogue.map(({ id }) => id).filter((id) => !tested.has(id)),
+    'Give each of these checks rows in a table for `judgeTable`, in test/unit/checks/CATEGORY/.',
+  ).toEqual([]);
 });

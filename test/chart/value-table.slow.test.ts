@@ -17,6 +17,8 @@ import { leaves, setNode, type Tree, type TreeNode } from '../../src/values/tree
 import { chart, type KubernetesObject, render } from '../support/render.ts';
 
 const kinds = ['Pod', 'Deployment', 'StatefulSet', 'Service', 'Ingress'];
+const table = 'src/cluster/objects/value-table.ts';
+const here = 'test/chart/value-table.slow.test.ts';
 const pathOf = (name: string) => parsePath(name) ?? [];
 const schema = describeValues().flatMap(({ values }) => leavesOf(values));
 
@@ -85,6 +87,7 @@ const marked = schema.reduce<Tree>(
   {},
 );
 
+/** The values that need a real setting instead of a mark, such as a switch that shows only when off. */
 const situation = (changes: Readonly<Record<string, TreeNode>>): Tree =>
   Object.entries({
     'autoscaling.enabled': false,
@@ -171,7 +174,7 @@ describe('with every value marked', () => {
       ({ name, answer = [], sources }) =>
         `${name} holds ${sources.map(printPath)}, but leads to "${printPath(answer)}"`,
     );
-    expect([...new Set(lines)]).toEqual([]);
+    expect([...new Set(lines)], `Give each of these fields a row in ${table}.`).toEqual([]);
   });
 
   test('the chart confirms each value of the table, except the switches below', () => {
@@ -183,20 +186,24 @@ describe('with every value marked', () => {
     const unconfirmed = tableValues.filter(
       (value) => !confirmed.some((one) => one.startsWith(`${value.replace('.*', '')}.`)),
     );
-    expect(unconfirmed.sort()).toEqual(Object.keys(switches).sort());
+    const advice = `A value that leaves no mark, such as a boolean, needs an entry in \`switches\` in ${here}. For any other, correct the template or its row in ${table}.`;
+    expect(unconfirmed.sort(), advice).toEqual(Object.keys(switches).sort());
   });
 
   test('reachesPod knows each value whose mark is in a pod', () => {
     const inPods = fields.flatMap(({ isOfPod, sources }) => (isOfPod ? sources : []));
     expect(inPods.length).toBeGreaterThan(100);
-    expect(inPods.filter((path) => !reachesPod(path)).map(printPath)).toEqual([]);
+    expect(
+      inPods.filter((path) => !reachesPod(path)).map(printPath),
+      `Add these values to \`podRows\` or \`containerRows\` in ${table}.`,
+    ).toEqual([]);
     expect(['ingress.hosts', 'service.type', 'tests.image'].map(pathOf).some(reachesPod)).toBe(
       false,
     );
   });
 });
 
-/** The values that leave no mark, each with another setting and the situation in which to try it. */
+/** The values that leave no mark, each with a setting that changes its field, and an index into `situations`. */
 const switches: Readonly<Record<string, readonly [TreeNode, number]>> = {
   'dispatch.backend': ['memory', 0],
   'dispatch.redis.bundled.enabled': [false, 0],
@@ -222,8 +229,14 @@ test.concurrent.each(Object.entries(switches))(
           .map(({ node }) => node),
       );
     const before = await contents(values);
-    expect(before).not.toEqual([]);
-    expect(await contents(setNode(values, pathOf(name), other))).not.toEqual(before);
+    expect(
+      before,
+      `The chart renders no field for ${name}. In \`situation\` in ${here}, give it the setting that renders one.`,
+    ).not.toEqual([]);
+    expect(
+      await contents(setNode(values, pathOf(name), other)),
+      `In \`switches\` in ${here}, give ${name} a setting that changes its field.`,
+    ).not.toEqual(before);
   },
 );
 
@@ -244,7 +257,10 @@ test('a switch without a row changes no pod, Service or Ingress', async () => {
   expect(others.length).toBeGreaterThan(10);
   for (const values of situations.slice(0, 3)) {
     const off = others.reduce((tree, path) => setNode(tree, path, false), values);
-    expect(await objectsFor(off)).toEqual(await objectsFor(values));
+    expect(
+      await objectsFor(off),
+      `A boolean changes this field. Give it a row in ${table}.`,
+    ).toEqual(await objectsFor(values));
   }
 });
 

@@ -38,25 +38,24 @@ function replaceBlock(readme, name, text) {
 
 /** @param {DescribedGroup} group */
 function parameterTable({ title, values }) {
-  const rows = leaves(values).map(
-    ({ path, description, fallback }) =>
-      `| \`${path}\` | ${cell(description)} | \`${cell(shown(fallback))}\` |`,
-  );
   return [
     `### ${title}`,
     '',
     '| Parameter | Description | Default |',
     '| --- | --- | --- |',
-    ...rows,
+    ...values.flatMap(rowsOf),
   ].join('\n');
 }
 
 /**
- * @param {readonly DescribedValue[]} values
- * @returns {readonly DescribedValue[]}
+ * A section gets a row, too, because its description names the subject of its values.
+ * @param {DescribedValue} value
+ * @returns {readonly string[]}
  */
-function leaves(values) {
-  return values.flatMap((value) => (value.children ? leaves(value.children) : [value]));
+function rowsOf({ path, description, fallback, children }) {
+  return children
+    ? [`| **${path}** | ${cell(description)} | |`, ...children.flatMap(rowsOf)]
+    : [`| \`${path}\` | ${cell(description)} | \`${cell(shown(fallback))}\` |`];
 }
 
 /** @param {unknown} fallback */

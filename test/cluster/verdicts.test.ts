@@ -1,3 +1,11 @@
+// A verdict is wrong if we fail or refuse a change that Kubernetes or helm then completes within three
+// minutes, or if we report success too early. So is a rollback that we let through, and that fails with
+// fewer ready pods. Only a rollout that got the warning of XV-802 and stood still for 120 seconds is exempt.
+//
+// `ROLLOUTS` says how many rollouts to draw, `ROLLOUTS_SEED` is the first seed, and `ROLLOUTS_AT_ONCE` run
+// side by side. `ROLLOUTS_LOG` names a file that gets a line of JSON for each, with its ruling and our output.
+// To repeat seed 7: ROLLOUTS=1 ROLLOUTS_SEED=7 npm test -- test/cluster/verdicts.test.ts -t seed
+
 import { appendFile } from 'node:fs/promises';
 import { afterAll, beforeAll, type TestContext, test } from 'vitest';
 import { describeCluster, type SharedCluster } from '../support/cluster.ts';

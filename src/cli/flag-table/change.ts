@@ -7,7 +7,7 @@ export const changeFlags = [
     short: 'y',
     kind: 'boolean',
     group: 'apply',
-    help: 'ask nothing; does not cover deleting data, changing the backend or exposing the API without a key',
+    help: 'ask nothing; does not cover deleting data, changing the backend or exposing the API with no protection at all',
   },
   {
     name: 'confirm',

@@ -3,7 +3,13 @@ import { printPath } from '../values/path.ts';
 import { setFlag } from '../values/set-flag.ts';
 import { dropsByNull, type Finding, needsReuse, type Remedy, type ValueChange } from './types.ts';
 
-/** A fix as lines: what to do, and indented below it the commands and flags for it. */
+/**
+ * A fix as lines: what to do, and indented below it the commands and flags for it.
+ *
+ * Two marks fit the flags to a running release. With `dropsByNull`, a removal prints as
+ * `--set KEY=null`, because the value is in no file to take it out of. With `needsReuse`, a fix that
+ * sets a value also prints `--reuse-values`. A removal alone does not.
+ */
 export function describeRemedy(
   { text, command, flags, changes = [], [needsReuse]: reuses, [dropsByNull]: byNull }: Remedy,
   emphasise = (line: string) => line,

@@ -8,8 +8,8 @@ import { shownPath } from '../files/shown-path.ts';
 import type { Draft } from '../plan/draft.ts';
 import type { ValuesInput } from '../plan/input/values-input.ts';
 import { noticeText } from '../plan/notice.ts';
-import { isStream } from '../plan/values-file/edit-files.ts';
 import { comparedReleaseOf } from '../plan/values-file/edits.ts';
+import { isStream } from '../plan/values-file/given-files.ts';
 import {
   describeHeldPasswords,
   describeUnwritten,

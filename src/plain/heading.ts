@@ -17,7 +17,7 @@ interface HeadingOptions {
  *
  * ```
  * XERV plan: release xerv in namespace xerv on playground (https://127.0.0.1:6443)
- * As upgrade would: the given values on top of what runs (revision 3).
+ * As upgrade would: the given values on top of the live ones (revision 3).
  * ```
  */
 export function formatHeading(

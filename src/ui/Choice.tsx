@@ -130,7 +130,12 @@ export function Choice(props: ChoiceProps) {
   );
 }
 
-/** Holds the state of a list, which the keys and the updates of a live screen change. */
+/**
+ * Holds the state of a list, which the keys and the updates of a live screen change.
+ *
+ * Draw with a state's value, such as `index`, but handle keys with its twin, such as `newestIndex()`.
+ * ↓ and Enter can both arrive before React draws again, and Enter must see the row that ↓ chose.
+ */
 function useChoice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
   const [screen, newestScreen, setScreen] = useLiveState(initialScreen);
   const { selected, advise, offersReview } = screen;

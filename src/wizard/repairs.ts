@@ -10,6 +10,7 @@ export interface Repair {
   readonly value: string;
   readonly label: string;
   readonly hint?: string;
+  /** Set if the repair is newer than users' piped answers. Line mode lists it last, so their numbers stay. */
   readonly isNewer?: true;
   readonly isFor: (diagnosis: Diagnosis, isScripted: boolean) => boolean;
   /** @returns undefined if the user goes back */

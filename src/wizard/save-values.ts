@@ -8,8 +8,8 @@ import { describeMissing, findMissingSecrets, type Unapplied } from '../plan/mis
 import { type Notice, warningsIn } from '../plan/notice.ts';
 import type { DraftPlan } from '../plan/plan.ts';
 import { describeCopy } from '../plan/values-file/describe-copy.ts';
-import { isStream } from '../plan/values-file/edit-files.ts';
 import { headerFor } from '../plan/values-file/file-text.ts';
+import { isStream } from '../plan/values-file/given-files.ts';
 import { listPaths } from '../plan/values-file/list-paths.ts';
 import { describeSuspected, findNewPasswords } from '../plan/values-file/passwords.ts';
 import { namedPath } from '../plan/values-file/values-path.ts';

@@ -5,7 +5,7 @@ import type { Problem } from '../base/errors.ts';
 import type { CommandContext } from '../command-context.ts';
 import { type ReadOptions, readTextFile } from '../files/read-text.ts';
 import { shownPath } from '../files/shown-path.ts';
-import { isStream } from '../plan/values-file/edit-files.ts';
+import { isStream } from '../plan/values-file/given-files.ts';
 import { namedPath } from '../plan/values-file/values-path.ts';
 import { readOwnFile } from '../plan/values-file/written-file.ts';
 import { parseValuesFile } from '../values/file/values-file.ts';

@@ -29,13 +29,13 @@ export function offerAnotherBackend(
 
   const { command, flags } = target.typed?.() ?? {};
   const typed = (name: string) => flags?.get(name) ?? [];
-  const chosenBy = kindOf(['dispatch', 'backend']) ?? 'live';
+  const chosenBy = kindOf(['dispatch', 'backend']) ?? 'nobody';
   const presets = layers.flatMap(({ origin }) => (origin.kind === 'preset' ? origin.name : []));
   const set = [...typed('set'), `dispatch.backend=${server}`];
   const byFlag =
     chosenBy === 'set' ? { set } : ({ backend: [server] } satisfies ByQuestion<unknown>);
   // On a release, the backend's preset would also replace settings such as the resources.
-  const isAddition = !live && kindOf(request) === 'preset' && chosenBy === 'live';
+  const isAddition = !live && kindOf(request) === 'preset' && chosenBy === 'nobody';
   const changes = {
     // The backend's preset goes first, so that the user's presets override it.
     ...(isAddition ? { preset: [server, ...presets] } : byFlag),

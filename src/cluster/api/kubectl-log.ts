@@ -13,7 +13,18 @@ const statusLine =
 /** kubectl connects once it has the credentials. */
 const endOfLogin = /\] "?(?:HTTP Trace|Response|Connection error)/;
 
-/** Collects what kubectl writes to stderr with {@link logAnswers}. */
+/**
+ * Collects what kubectl writes to stderr with {@link logAnswers}. Each line goes into one of three lists:
+ *
+ * ```text
+ * Open this URL to log in: …                                 login
+ * I0102 …] "Response" verb="GET" url="…" status="403 …"      entries[0], which ends the login
+ * I0102 …] "Response Body" body=<                            entries[1], which opens a value
+ *     {"kind":"Status", …}                                   entries[1]
+ *  >                                                         entries[1], which closes it
+ * Error from server (Forbidden): …                           error
+ * ```
+ */
 export function createKubectlLog(onLoginLine: (line: string) => void) {
   const login: string[] = [];
   const entries: string[][] = [];

@@ -90,7 +90,7 @@ interface InstallHint {
 
 /**
  * Package managers, preferred ones first. Sources: https://helm.sh/docs/intro/install/ and
- * https://kubernetes.io/docs/tasks/tools/. Debian's and Fedora's own repositories lack both programs.
+ * https://kubernetes.io/docs/tasks/tools/. apt is left out: Debian has no helm, and only an old kubectl.
  */
 const installHints: readonly InstallHint[] = [
   {

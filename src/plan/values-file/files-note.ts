@@ -20,9 +20,9 @@ import { areEqual, getNode, hasNode, type Path, type Tree } from '../../values/t
 import type { Draft } from '../draft.ts';
 import type { ValuesInput } from '../input/values-input.ts';
 import { findInherited } from '../values/inherited-values.ts';
-import { isStream } from './edit-files.ts';
 import { findGivenOwnFile } from './edits.ts';
 import { describeForgotten, findLacking, isSameFile } from './forgotten-files.ts';
+import { isStream } from './given-files.ts';
 import { describeLeftBehind, type NotedChange } from './left-behind.ts';
 import { describeMerge, type FileMerge } from './merged-files.ts';
 import { differOnlyInImage } from './user-files.ts';

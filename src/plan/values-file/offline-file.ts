@@ -3,8 +3,8 @@ import { shownPath } from '../../files/shown-path.ts';
 import type { PlannedFile } from '../../release/types.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
 import type { ValuesInput } from '../input/values-input.ts';
-import { includesFile } from './edit-files.ts';
 import { fileText } from './file-text.ts';
+import { includesFile } from './given-files.ts';
 import { findNewPasswords } from './passwords.ts';
 import { readWritten, type WrittenFile } from './written-file.ts';
 

@@ -4,9 +4,9 @@ import type { Draft } from '../draft.ts';
 import type { PlanRequest } from '../input/request.ts';
 import { skipArguments } from '../input/skips.ts';
 import { describeCopy } from './describe-copy.ts';
-import { findCompleteFiles } from './edit-files.ts';
 import { comparedReleaseOf, describeUndone } from './edits.ts';
 import { compareUserFiles, type FilesReport } from './files-note.ts';
+import { findCompleteFiles } from './given-files.ts';
 import type { UpdatePolicy } from './rewrite.ts';
 import {
   type FileOptions,

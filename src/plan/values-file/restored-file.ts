@@ -1,5 +1,5 @@
 import type { PlannedFile } from '../../release/types.ts';
-import { isStream } from './edit-files.ts';
+import { isStream } from './given-files.ts';
 import type { PlannedValuesFile } from './values-file.ts';
 
 /**

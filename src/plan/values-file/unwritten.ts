@@ -11,7 +11,7 @@ import { extractSecrets } from '../../values/secrets.ts';
 import { areEqual, getNode, type Tree } from '../../values/tree.ts';
 import { removeUnknownNulls } from '../../values/validate.ts';
 import type { ValuesInput } from '../input/values-input.ts';
-import { includesFile, isStream } from './edit-files.ts';
+import { includesFile, isStream } from './given-files.ts';
 import { listPaths } from './list-paths.ts';
 import {
   describeHeldPasswords,

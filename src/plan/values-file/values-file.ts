@@ -14,9 +14,9 @@ import { overlap } from '../../values/path.ts';
 import { findPlaceholders } from '../../values/template-file.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
 import type { Notice } from '../notice.ts';
-import { includesFile, isStream } from './edit-files.ts';
 import { compareFile, describeEdits, editsLeft, type LiveValues } from './edits.ts';
 import { describePasswordComments, fileText, headerFor } from './file-text.ts';
+import { includesFile, isStream } from './given-files.ts';
 import { listPaths } from './list-paths.ts';
 import { describeHeldPasswords, describeSuspected, findNewPasswords } from './passwords.ts';
 import {

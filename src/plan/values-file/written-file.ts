@@ -5,7 +5,7 @@ import { shownPath } from '../../files/shown-path.ts';
 import type { ValuesDocument } from '../../values/file/document.ts';
 import { type FileTarget, parseChecksums, parseHeader } from '../../values/file/header.ts';
 import { parseValuesFile } from '../../values/file/values-file.ts';
-import { isStream } from './edit-files.ts';
+import { isStream } from './given-files.ts';
 import { choosePath, describeOtherOwner, type FileOwner } from './values-path.ts';
 
 /** The content of the path to which a values file is written. */

@@ -8,7 +8,7 @@ import { writeValuesFile } from '../../../../src/apply/steps/write-values.ts';
 import { parseInvocation } from '../../../../src/cli/parse.ts';
 import type { CommandContext } from '../../../../src/command-context.ts';
 import { createCleanup } from '../../../../src/files/cleanup.ts';
-import { findCompleteFiles } from '../../../../src/plan/values-file/edit-files.ts';
+import { findCompleteFiles } from '../../../../src/plan/values-file/given-files.ts';
 import { findKeptValues, planKeptValues } from '../../../../src/plan/values-file/kept-values.ts';
 import { planValuesFile } from '../../../../src/plan/values-file/values-file.ts';
 import { readWritten } from '../../../../src/plan/values-file/written-file.ts';

@@ -91,8 +91,17 @@ async function* failAfterWait(attempt: Attempt, { why, problem, isUnknown }: Con
   return yield* concludeFailed(deps.writes.any(), {
     message: `The ${change.action} stopped after a wait for the cluster: ${why}.`,
     state: [deps.writes.describe(), ...describeSecrets(secrets), ...statefulSets].join(' '),
-    problems: [{ ...problem, next: advise('See the state', ownCommand(change.target, 'status')) }],
-    next: [adviseFinish(attempt)],
+    problems: [
+      {
+        ...problem,
+        next: advise(
+          'See the state before you run this again',
+          ownCommand(change.target, 'status'),
+        ),
+      },
+    ],
+    // The typed command may have --yes, and would then overwrite the other change unseen.
+    next: isUnknown ? [adviseFinish(attempt)] : [],
   });
 }
 

@@ -54,6 +54,8 @@ export interface ClusterAccess {
 }
 
 export interface DeleteOptions {
+  /** Runs before each try once the change has waited for the server. Its failure stops the deletion. */
+  readonly checkAfterWait?: (api: ReadApi, signal?: AbortSignal) => Promise<ApiResult<void>>;
   /** Fails with `conflict` if the live object has another uid. */
   readonly uid?: string;
   /** Fails with `conflict` if the live object has changed. */

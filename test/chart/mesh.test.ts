@@ -22,7 +22,9 @@ test.concurrent.each(backends)('off by default (%s)', async (_, values) => {
     render({ ...values, serviceMesh: { ...settings, provider: 'istio' } }),
   ]);
   expect(off.text).toBe(plain.text);
-  expect(plain.text).not.toMatch(/istio|linkerd|canary/);
+  // The test pod stops a proxy that the namespace may inject.
+  const released = plain.objects.filter(({ kind }) => kind !== 'Pod');
+  expect(JSON.stringify(released)).not.toMatch(/istio|linkerd|canary/);
 });
 
 test.concurrent('a mesh without a provider is refused', async () => {

@@ -25,10 +25,16 @@ export async function finishRecords(
   return releases.change(newest, { status: 'deployed', expected: newest });
 }
 
-/** Deletes the objects that the review has shown as removed, if they still exist. It fails only on a hiccup. */
-export async function finishRemovals(attempt: Attempt): Promise<ApiResult<unknown>> {
+/**
+ * Deletes the objects that the review has shown as removed, if they still exist. It fails only on a hiccup.
+ * @param deployed the objects of helm's new record. With `lookup`, helm may render more than the review did.
+ */
+export async function finishRemovals(
+  attempt: Attempt,
+  deployed: readonly ManifestObject[],
+): Promise<ApiResult<unknown>> {
   const { recorded, manifest } = attempt.change;
-  const wanted = new Set(manifest.objects.map(keyOf));
+  const wanted = new Set([...manifest.objects, ...deployed].map(keyOf));
   const removed = recorded.filter(
     (object) => !wanted.has(keyOf(object)) && object.kind !== 'PersistentVolumeClaim',
   );

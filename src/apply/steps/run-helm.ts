@@ -69,7 +69,8 @@ export async function applyWithHelm(
     return { kind: 'helm-failed', failure: result.failure };
   }
   await recordSuccess(attempt, run, result.value);
-  if (!isLast) return undefined;
+  // A record that stays pending would lock out our own next run.
+  if (!isLast) return confirmHelm(attempt, history);
 
   await recordValuesAsApplied(attempt);
   progress.isHelmUnconfirmed = !history || (await confirmHelm(attempt, history)) !== undefined;
@@ -102,7 +103,7 @@ export async function confirmHelm(
     const failure = { kind: 'other', message, detail: recorded.failure.message, next: '' } as const;
     return { kind: 'helm-failed', failure };
   }
-  const removed = await finishRemovals(attempt);
+  const removed = await finishRemovals(attempt, read.value.newest.manifest.objects);
   return removed.ok
     ? undefined
     : stepFailure(attempt, removed.failure, 'delete the objects that helm has left');

@@ -75,11 +75,13 @@ export async function watchTrial(
 async function readContext({ deps, change, signal }: Attempt, pod: Pod): Promise<CauseContext> {
   const { target } = change;
   const now = deps.now();
+  // These reads only add details. If they waited, every round could take a minute.
+  const { watchApi: api = deps.api } = deps;
   const events =
     describePod(pod, true, now).state === 'failing'
-      ? await readEvents(deps.api, target.namespace, pod.metadata.uid ?? '', signal)
+      ? await readEvents(api, target.namespace, pod.metadata.uid ?? '', signal)
       : [];
-  const architectures = await readArchitectures(deps.api, [pod], signal);
+  const architectures = await readArchitectures(api, [pod], signal);
   return {
     target,
     now,

@@ -8,7 +8,8 @@ import {
   persistentVolumeClaim,
   pod,
 } from '../../cluster/objects/objects.ts';
-import type { ApiFailure, ApiResult } from '../../cluster/types.ts';
+import type { ApiFailure, ApiResult, ReadApi } from '../../cluster/types.ts';
+import { findWorkloads } from '../../release/record/live-workloads.ts';
 import { claimsOfPod } from '../../release/rollout/pod-state.ts';
 import type { Target } from '../../release/target.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
@@ -57,7 +58,10 @@ async function deleteClaim(
   const { api, sleep } = deps;
   const path = `${paths.claims(target.namespace)}/${claim.name}`;
   const readClaim = () => optional(api.get(path, persistentVolumeClaim));
-  const response = await api.delete(path, { uid: claim.uid });
+  const response = await api.delete(path, {
+    uid: claim.uid,
+    checkAfterWait: (reader, limit) => checkStillRemoved(reader, target, limit),
+  });
   if (!response.ok) {
     // The request may have worked although its answer was lost.
     const wasDeleted = mayHaveHappened(response.failure) && isGone(await readClaim(), claim);
@@ -74,6 +78,19 @@ async function deleteClaim(
     return { claim, fate: 'unknown', problem: unreadable(claim, target, read.failure.message) };
   const pods = await podsUsing(api, target, claim);
   return { claim, fate: 'there', problem: notDeletedProblem(claim, target, pods) };
+}
+
+/** A new install takes over the same PVCs, so their uids do not reveal it. */
+async function checkStillRemoved(
+  api: ReadApi,
+  target: Target,
+  signal?: AbortSignal,
+): Promise<ApiResult<void>> {
+  const read = await findWorkloads(api, target, signal);
+  if (!read.ok) return read;
+  if (read.value.length === 0) return { ok: true, value: undefined };
+  const message = `Release ${target.release} was installed again in the meantime.`;
+  return { ok: false, failure: { kind: 'invalid', message } };
 }
 
 function gone(claim: DeletedClaim): Deletion {

@@ -83,7 +83,10 @@ export function patientApi(api: Api, patience: Patience): Api {
     delete: (path, options, signal) =>
       write(
         signal,
-        (limit) => api.delete(path, options, limit),
+        async (limit) => {
+          const checked = patience.hiccups > 0 && (await options?.checkAfterWait?.(api, limit));
+          return checked && !checked.ok ? checked : api.delete(path, options, limit);
+        },
         () => findDeleted(patient, path, options),
       ),
   };

@@ -10,12 +10,14 @@ import { knownServices } from './known-services.ts';
  * The Services that look like this server, as `host:port`: those of the namespace first, then those with
  * its name or the labels of a common chart. They are only offers, so what cannot be read is left out.
  * @param missing Services that an address names in vain; either their name or their namespace may be right
+ * @param withSentinel whether to offer a Service that also leads to Sentinel, and so to replicas
  */
 export async function findServerHosts(
   cluster: ClusterReader,
   server: ServerName,
   namespace: string,
   missing: readonly ServiceAddress[] = [],
+  withSentinel = false,
 ): Promise<readonly string[]> {
   const named = (name: string) => `/api/v1/services?fieldSelector=metadata.name%3D${name}`;
   const lists = [
@@ -33,6 +35,7 @@ export async function findServerHosts(
   const found = [
     ...answers
       .flatMap((answer) => (answer.ok ? answer.value : []))
+      .filter(({ spec }) => withSentinel || spec.ports.every(({ port }) => port !== sentinelPort))
       .flatMap((one) => asServer(one, server)),
     ...labelled.filter(({ kind }) => kind === server),
   ];
@@ -43,7 +46,6 @@ function asServer({ metadata: { name, namespace, labels }, spec }: Service, serv
   // A bundled server belongs to its release, and goes away with it.
   const isBundled = labels['helm.sh/chart']?.startsWith('xerv-');
   if (isBundled || /-(headless|replicas?|metrics|sentinel)$/.test(name)) return [];
-  if (spec.ports.some(({ port }) => port === sentinelPort)) return [];
   const usual = defaultPort(server);
   const port =
     spec.ports.find((one) => one.port === usual || one.name === server)?.port ??

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod/mini';
 import type { Problem } from '../../base/errors.ts';
 import { fieldManager } from '../../cluster/objects/field-managers.ts';
@@ -12,6 +13,7 @@ import { readLiveObjects } from './read-live.ts';
 
 /**
  * Finds what somebody changed with kubectl since the review.
+ * @param objects the recorded ones, then the wanted ones
  * @param removed see `Step.precondition`
  */
 export async function findChangeSinceReview(
@@ -37,8 +39,12 @@ export async function findChangeSinceReview(
     const [known = [], writes = []] = [before, current].map(({ object }) =>
       foreignWrites(object, isScaled),
     );
-    if (removed && writes.every((write) => known.includes(write))) return [];
+    const mayBeOurs = removed && writes.every((write) => known.includes(write));
+    // Whoever only removes a field leaves no trace of the write. But we remove none that we still want.
+    const wanted = objects.findLast((object) => keyOf(object) === key) as Tree;
+    const lacking = compareObjects(wanted, current.object).filter(({ kind }) => kind === 'removed');
     return compareObjects(before.object, current.object)
+      .filter((change) => !mayBeOurs || lacking.some((one) => isDeepStrictEqual(one, change)))
       .filter(({ path }) => /^(spec|data)\b/.test(path) && !(isScaled && path === 'spec.replicas'))
       .map(({ path }) => `${key}: ${path}`);
   });

@@ -76,7 +76,8 @@ export async function withLeftObjects(
   goal: StoredRelease,
   signal: AbortSignal,
 ): Promise<StoredRelease> {
-  if (goal === newest) return newest;
+  // Only helm can change a record outside the cluster.
+  if (goal === newest || releases.isOutside) return newest;
   const base = await readRollbackBase(releases, newest, goal.manifest, signal);
   if (!base.ok)
     throw refuse(describeApiFailure(base.failure, { doing: 'read helm’s record', access }));

@@ -46,7 +46,10 @@ export async function askServer(
   await refreshFacts(state, ['knownServices']);
 
   for (;;) {
-    const hosts = cluster ? await findServerHosts(cluster.reads, server, choices.namespace) : [];
+    // Piped answers count a Service with Sentinel among the options.
+    const hosts = cluster
+      ? await findServerHosts(cluster.reads, server, choices.namespace, [], isScripted(state))
+      : [];
     const reply = await ui.choose({
       title,
       lines: unsaved ? [{ text: describeUnsavedUrl(server, unsaved) }] : [],

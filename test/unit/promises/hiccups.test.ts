@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Stored } from '../../support/memory/api.ts';
-import { editRecord, recordsOf } from '../../support/memory/helm.ts';
+import { addRevision, editRecord, recordsOf } from '../../support/memory/helm.ts';
 import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
 import { postPipeline, upgradeAsColleague } from '../../support/memory/others.ts';
 
@@ -122,6 +122,28 @@ describe('after consent, requests wait', () => {
     expect(text).toContain(says);
     expect(text).not.toContain('continues without');
   });
+
+  test('but a trial does not wait for events', async () => {
+    const { api, run, waited } = await openLab(raft);
+    api.refuse(/^GET events$/, 429);
+    expect((await run(`upgrade ${unpullable} --yes`)).text).toContain('The trial failed');
+    expect(waited()).toBeLessThan(60);
+  });
+
+  test.each([false, true])(
+    'and the data stays only if XERV is back by then: %s',
+    async (isBack) => {
+      const lab = await openLab(`${raft} --require-api-key`);
+      let record: Stored = {};
+      editRecord(lab.api, 1, (stored) => (record = stored));
+      const meanwhile = () => isBack && addRevision(lab.api, record);
+      goAway(lab, /^DELETE persistentvolumeclaims\/data/, { meanwhile });
+      const { code, text } = await lab.run('uninstall --delete-data --confirm=xerv');
+      expect(code, text).toBe(isBack ? 4 : 0);
+      expect(lab.api.names('PersistentVolumeClaim')).toHaveLength(isBack ? 3 : 0);
+      expect(lab.api.names('Secret').includes('xerv-api-key')).toBe(isBack);
+    },
+  );
 });
 
 describe('a write without an answer', () => {
@@ -206,12 +228,15 @@ describe('helm runs again', () => {
       metadata: { managedFields: [{ manager: 'kubectl-edit', fieldsV1: { 'f:spec': {} } }] },
       spec: { minReadySeconds: 99 },
     });
+  const removeField = ({ api }: Lab) =>
+    api.patch('StatefulSet', 'xerv', { spec: { minReadySeconds: null } });
   const revise = ({ api }: Lab) => upgradeAsColleague(api);
   const post = ({ api }: Lab) => postPipeline(api, 'xerv-1', 'late');
 
   test.each([
     { what: 'a revision', line: upgrade, act: revise },
     { what: 'an edit', line: upgrade, act: editByHand },
+    { what: 'an edit that removes a field', line: upgrade, act: removeField },
     { what: 'a pipeline', line: upgrade, act: post },
     { what: 'a revision', line: 'uninstall --yes', act: revise },
     { what: 'a pipeline', line: 'uninstall --yes', act: post },
@@ -220,6 +245,7 @@ describe('helm runs again', () => {
     goAway(lab, /^helm /, { meanwhile: () => act(lab) });
     const { code, text, writes } = await lab.run(line);
     expect(code, text).toBe(4);
+    expect(text).not.toMatch(/upgrade .*--yes/);
     expect(text).toContain('in the meantime');
     expect(helmRuns(writes)).toHaveLength(1);
   });
@@ -246,6 +272,28 @@ describe('what a successful helm has left undone', () => {
     afterHelm(lab, () => editRecord(lab.api, 1, ({ info }) => (info.status = 'pending-install')));
     expect(await lab.run('install --yes')).toMatchObject({ code: 0 });
     expect(statuses(lab)).toEqual(['deployed']);
+  });
+
+  test('so does the record of the first of two runs', async () => {
+    const lab = await openLab('install --backend raft --replicas 1');
+    let beforeSecondRun: string[] = [];
+    afterHelm(lab, () => {
+      editRecord(lab.api, 2, ({ info }) => (info.status = 'pending-upgrade'));
+      lab.api.before(/^helm /, () => (beforeSecondRun = statuses(lab)));
+    });
+    expect(await lab.run(`${upgrade} --replicas 3`)).toMatchObject({ code: 0 });
+    expect(beforeSecondRun).toEqual(['superseded', 'deployed']);
+  });
+
+  test('an object stays if helm has rendered it after all, as with lookup', async () => {
+    const lab = await openLab(addObject.replace('upgrade', 'install'));
+    const object = lab.api.find('ConfigMap', 'added') ?? {};
+    afterHelm(lab, () => {
+      lab.api.put(object);
+      editRecord(lab.api, 2, (record) => (record.manifest += `\n---\n${JSON.stringify(added)}`));
+    });
+    expect(await lab.run('upgrade --set-json extraObjects=[] --yes')).toMatchObject({ code: 0 });
+    expect(lab.api.names('ConfigMap')).toContain('added');
   });
 
   test.each([

@@ -111,7 +111,7 @@ test('the situations reach every check that offers a change of the values', asyn
   const offering = findOfferingChecks();
   expect(
     offering.filter((id) => !reached.has(id)),
-    'For each of these checks, add values that it objects to, as a row of `changes` in test/chart/support/advice/changes.ts.',
+    'For each of these checks, add values that it objects to, as a row of `further` in test/chart/support/advice/changes.ts.',
   ).toEqual([]);
   expect(offering).toEqual(expect.arrayContaining([...reached]));
 });

@@ -22,8 +22,8 @@ async function install({ run, kubectl, namespace }: Workplace, release: string, 
     alerts: { enabled: true, instanceDownDuration: '10s' },
     dashboards: { enabled: true },
   };
-  const { get } = await render({ monitoring }, { release, namespace });
-  const [dashboard = ''] = Object.values(get('ConfigMap', `${release}-dashboard`).data ?? {});
+  const chart = await render({ monitoring }, { release, namespace });
+  const [dashboard = ''] = Object.values(chart.get('ConfigMap', `${release}-dashboard`).data ?? {});
   const panels: { targets: { expr: string }[] }[] = JSON.parse(dashboard).panels.slice(1, 5);
   return {
     pod: metadata.name,
@@ -31,7 +31,7 @@ async function install({ run, kubectl, namespace }: Workplace, release: string, 
       targets: [`${status.podIP}:8080`],
       labels: { namespace, job: release, pod: metadata.name },
     },
-    groups: (get('PrometheusRule').spec as { groups: unknown[] }).groups,
+    groups: (chart.get('PrometheusRule').spec as { groups: unknown[] }).groups,
     queries: panels
       .flatMap(({ targets }) => targets)
       .map(({ expr }) => expr.replaceAll('$pod', '.*').replaceAll('$__rate_interval', '2m')),

@@ -15,8 +15,13 @@ const count = wholeNumber('HICCUPS', 2);
 const seed = wholeNumber('HICCUPS_SEED', 1);
 const log = process.env.HICCUPS_LOG;
 
+/** Many of our own reads come before consent, where nothing waits out an outage. */
+function waysOf(request: string): Way[] {
+  if (!isRead(request)) return ['outage', 'lost', 'refused'];
+  return request.startsWith('helm') ? ['cut', 'outage'] : ['cut'];
+}
+
 function drawDisturbances(requests: readonly string[]): Disturbance[] {
-  const waysOf = (at: string): Way[] => (isRead(at) ? ['cut'] : ['outage', 'lost', 'refused']);
   const all = requests.toSorted().flatMap((at) => waysOf(at).map((way) => ({ way, at })));
   const length = Math.min(count, all.length);
   const subsets = fc.shuffledSubarray(all, { minLength: length, maxLength: length });

@@ -138,6 +138,10 @@ const rules: readonly FailureRule[] = [
  */
 export function classifyHelmError(stderr: string, context: HelmContext): HelmFailure {
   const detail = errorPart(stderr);
+  // helm calls an object invalid if it cannot download the schema for it.
+  const lacksSchema = detail.includes('failed to download openapi') && tellsOfHiccup(detail);
+  if (lacksSchema) return lostServer(detail);
+
   const refusal = readRefusal(detail);
   if (refusal) {
     return {

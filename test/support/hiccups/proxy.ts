@@ -73,7 +73,7 @@ export async function startProxy(
     cutAll();
   }
 
-  /** Notes each write, and the first read of each path in the namespace. */
+  /** Notes each write, and the first read of each path. */
   function wayFor(request: IncomingMessage | Http2ServerRequest): Way | undefined {
     const name = nameOf(request, namespace);
     if (!name) return undefined;
@@ -154,14 +154,15 @@ export const isRead = (request: string): boolean => request.includes(' GET ');
 /** A cut connection raises errors on both of its ends. */
 const ignore = () => {};
 
-/** Names a request the same in every run. It leaves out dry runs, and requests outside the namespace. */
+/** Names a request the same in every run. It leaves out dry runs, and our own requests outside the namespace. */
 function nameOf(
   { method, url = '', headers }: IncomingMessage | Http2ServerRequest,
   namespace: string,
 ): string | undefined {
-  const [, path] = url.replace(/\?.*/, '').split(`/namespaces/${namespace}/`);
-  if (!path || url.includes('dryRun=')) return undefined;
   const sender = /^helm/i.test(headers['user-agent'] ?? '') ? 'helm' : 'we';
+  const [outside, inside] = url.replace(/\?.*/, '').split(`/namespaces/${namespace}/`);
+  const path = sender === 'helm' ? (inside ?? outside) : inside;
+  if (!path || url.includes('dryRun=')) return undefined;
   const stable = path.replace(/^(pods|replicasets|controllerrevisions)\/[^/]+/, '$1/NAME');
   return `${sender} ${method} ${stable}`;
 }

@@ -93,6 +93,8 @@ describe('what counts as a hiccup', () => {
     ['create: failed to create: etcdserver: request timed out', true],
     [`Patch "https://a/services/xerv-webhook": ${refusedText}`, true],
     [`failed calling webhook "a": Post "https://b": ${refusedText}`, false],
+    [`error validating data: failed to download openapi: Get "https://a/openapi/v2": EOF`, true],
+    ['Deployment.apps "a" is invalid: Invalid value: "https://b <<EOF"', false],
     ['Operation cannot be fulfilled on resourcequotas "a"', false],
     ['parse error at (xerv/templates/a.yaml:1): unexpected EOF', false],
   ])('helm says: %s', (message, expected) => {

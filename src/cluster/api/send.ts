@@ -3,6 +3,7 @@ import { shareSignal } from '../../base/share-signal.ts';
 import { isHiccup, tellsOfCut } from '../hiccups/recognise.ts';
 import type { ApiFailure } from '../types.ts';
 import { toApiFailure } from './api-failure.ts';
+import { originalMessage } from './api-result.ts';
 import { paths } from './paths.ts';
 import { isReview } from './permissions.ts';
 import { quickPauses } from './retry.ts';
@@ -24,6 +25,9 @@ const cancelled: Sent = {
   failure: { kind: 'cancelled', message: 'the request was cancelled' },
 };
 
+/** An API server that has just started denies every request until it has loaded its roles. */
+const startUpMilliseconds = 5000;
+
 /**
  * Returns a function that sends a request, and repeats it while a retry is safe and fits in the time
  * limit. It marks the failures that are hiccups.
@@ -35,6 +39,15 @@ export function createSender(
   quitting?: AbortSignal,
 ): (request: UntimedRequest) => Promise<Sent> {
   let hasAnswered = false;
+  /** When the server first answered after the last hiccup. Undefined until it does. */
+  let backSince: number | undefined = -Infinity;
+  const mayBeStarting = () => clock.now() < (backSince ?? Infinity) + startUpMilliseconds;
+
+  function noteAnswer(answer: ApiAnswer | undefined): void {
+    if (!answer || answer.status >= 500) return;
+    hasAnswered = true;
+    backSince ??= clock.now();
+  }
 
   async function markHiccup(request: UntimedRequest, failure: ApiFailure): Promise<ApiFailure> {
     const serverAnswers = async () => {
@@ -46,10 +59,11 @@ export function createSender(
       return result.answered && result.answer.status < 500;
     };
     const isMarked = hasAnswered && (await isHiccup(request, failure, serverAnswers));
+    if (isMarked) backSince = undefined;
     return isMarked ? { ...failure, isHiccup: true } : failure;
   }
 
-  return async (request) => {
+  async function send(request: UntimedRequest): Promise<Sent> {
     const { signal } = request;
     shareSignal(signal);
     const deadline = Date.now() + timeoutMilliseconds;
@@ -57,7 +71,7 @@ export function createSender(
       const left = attempt === 0 ? timeoutMilliseconds : Math.max(deadline - Date.now(), 1);
       const result = await transport.send({ ...request, timeoutMilliseconds: left });
       const answer = result.answered ? result.answer : undefined;
-      hasAnswered ||= answer !== undefined && answer.status < 500;
+      noteAnswer(answer);
       if (answer && answer.status >= 200 && answer.status < 300) return { ok: true, answer };
 
       const unmarked = result.answered ? toApiFailure(result.answer) : result.failure;
@@ -69,8 +83,23 @@ export function createSender(
       await clock.sleep(pause, signal);
       if (signal?.aborted) return cancelled;
     }
+  }
+
+  return async (request) => {
+    let sent = await send(request);
+    // A denied request has done nothing, so even a write is safe to repeat.
+    while (isDeniedByRoles(sent) && mayBeStarting() && !quitting?.aborted) {
+      await clock.sleep(startUpMilliseconds / 10, request.signal);
+      sent = request.signal?.aborted ? cancelled : await send(request);
+    }
+    return sent;
   };
 }
+
+const isDeniedByRoles = (sent: Sent): boolean =>
+  !sent.ok &&
+  sent.failure.status === 403 &&
+  /User ".*" cannot /.test(originalMessage(sent.failure));
 
 const isDryRun = (path: string) => /[?&]dryRun=All/.test(path);
 

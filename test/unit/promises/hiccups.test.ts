@@ -88,6 +88,24 @@ describe('after consent, requests wait', () => {
     expect(text).toContain('The cluster answers again.');
   });
 
+  test.each([
+    { seconds: 3, code: 0 },
+    { seconds: Infinity, code: 4 },
+  ])(
+    'for a restarted server that denies them for $seconds s: exit code $code',
+    async ({ seconds, code }) => {
+      const { api, run, waited } = await openLab(raft);
+      api.onRequest = (request) => {
+        if (!request.startsWith('helm')) return undefined;
+        const back = waited() + 8;
+        api.onRequest = () => (waited() < back ? 'cut' : waited() < back + seconds && 403);
+        return 'cut';
+      };
+      expect(await run(upgrade)).toMatchObject({ code });
+      expect(waited()).toBeLessThan(40);
+    },
+  );
+
   test('for a busy server, too', async () => {
     const { api, run, waited } = await openLab('install --require-api-key');
     api.onRequest = (request) => request === 'PATCH secrets/xerv-api-key' && waited() < 20 && 429;

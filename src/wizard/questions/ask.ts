@@ -97,8 +97,9 @@ async function askFixedReplicas(state: WizardState): Promise<WizardState | undef
   const { session } = state.cluster ?? {};
   const read = session && (await findWorkloads(session.api, session.target, state.context.signal));
   const live = liveValuesOf(state);
-  const running = read?.ok ? workloadOf(read.value).replicas : live && replicaRange(live).min;
-  return askDecision(withAnswers(state, { replicas: String(running || 1) }), decision);
+  const running = read?.ok ? workloadOf(read.value).replicas : undefined;
+  const replicas = running ?? (live && replicaRange(live).min);
+  return askDecision(withAnswers(state, { replicas: String(replicas || 1) }), decision);
 }
 
 /** Whether the user has changed the decision. */

@@ -63,7 +63,7 @@ test('Replicas follows an autoscaler that this change adds or removes', async ()
   const added = await screenAfter(install, ['Replicas'], '--autoscaling hpa');
   expect(added.title).toBe('What is the minimum number of replicas?');
   const removed = await screenAfter(scaled, ['Autoscaling', 'No', 'enter', 'e', 'Replicas']);
-  expect(removed.title).toBe('How many replicas?');
+  expect(removed).toMatchObject({ title: 'How many replicas?', cursor: '2' });
 });
 
 test('a tick that turns metrics on leaves the unticked items off', async () => {

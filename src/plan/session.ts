@@ -36,8 +36,6 @@ export interface Session extends ReleaseReader {
   readonly target: Target;
   readonly timeoutSeconds: number | undefined;
   readonly helmVersion: HelmVersion;
-  /** How many revisions helm keeps. */
-  readonly historyLimit: number;
   /** Opens the cluster for one change. Its requests wait for the API server; those of the session never do. */
   readonly withConsent: (consent: Consent) => ReleaseWriter;
   /** The access for steps that write nothing, and so need no consent. A write through it throws. */
@@ -107,13 +105,13 @@ export async function openSession(
     };
     const writerFor = (writes: Writes, patience?: Patience): ReleaseWriter => ({
       ...guardWrites(connection, helmDependencies, writes, patience),
+      historyLimit: historyLimitOf(helmEnv),
       contextNamespace: otherNamespace(context, target, resolved.namespace),
     });
     const withoutConsent = writerFor(forbiddenWrites);
     return {
       ...withoutConsent,
       helmVersion: usableVersion(version),
-      historyLimit: historyLimitOf(helmEnv),
       timeoutSeconds,
       target,
       withConsent: () => writerFor(context.writes, new Patience({ ...clock, signal })),

@@ -63,6 +63,8 @@ export interface ReleaseWriter extends ReleaseReader {
   readonly writes: Writes;
   /** Makes `api`, `releases` and `runInPod` wait for the API server. Without consent, nothing waits. */
   readonly patience?: Patience;
+  /** How many revisions the user lets helm keep. */
+  readonly historyLimit?: number;
   /** The API for a watch, which has its own patience. The default is `api`. */
   readonly watchApi?: ReadApi;
   /** Shorter ones let a test see a failure sooner. */

@@ -25,6 +25,16 @@ export async function finishRecords(
   return releases.change(newest, { status: 'deployed', expected: newest });
 }
 
+/** Applies the history's limit, which a rollback has raised so that its goal outlasts a failed attempt. */
+export async function pruneAfterRollback(
+  { deps: { releases, historyLimit = Infinity }, change }: Attempt,
+  { newest, revisions }: ReleaseHistory,
+): Promise<void> {
+  if (change.action !== 'rollback' || revisions.length <= historyLimit) return;
+  const wayBack = change.workingRevision ?? change.live.revision;
+  await releases.forget(newest, Math.min(revisions[historyLimit - 1]?.revision ?? 0, wayBack));
+}
+
 /**
  * Deletes the objects that the review has shown as removed, if they still exist. It fails only on a hiccup.
  * @param deployed the objects of helm's new record. With `lookup`, helm may render more than the review did.

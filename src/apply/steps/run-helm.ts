@@ -6,7 +6,7 @@ import type { InstallChange, RollbackChange } from '../../release/types.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
 import { helmJson } from '../../values/yaml.ts';
 import { findConflictAfterWait } from '../find-conflict.ts';
-import { finishRecords, finishRemovals } from '../helm/finish.ts';
+import { finishRecords, finishRemovals, pruneAfterRollback } from '../helm/finish.ts';
 import { type HelmAttempts, recoverChange } from '../helm/recover.ts';
 import { whileServerAnswers } from '../helm/watch-server.ts';
 import { dropStaleNote } from './note-change.ts';
@@ -74,6 +74,7 @@ export async function applyWithHelm(
 
   await recordValuesAsApplied(attempt);
   progress.isHelmUnconfirmed = !history || (await confirmHelm(attempt, history)) !== undefined;
+  if (history && !progress.isHelmUnconfirmed) await pruneAfterRollback(attempt, history);
   return undefined;
 }
 

@@ -1,7 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
+import type { StoredRelease } from '../../../src/cluster/helm/storage/types.ts';
+import { withLeftObjects } from '../../../src/plan/rollback/rollback-revision.ts';
 import * as typedName from '../../../src/plan/typed-name.ts';
+import type { ReleaseReader } from '../../../src/release/types.ts';
 import type { MemoryApi } from '../../support/memory/api.ts';
 import { editRecord, loseRecord, recordsOf } from '../../support/memory/helm.ts';
 import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
@@ -87,6 +90,19 @@ test('helm is told to keep the last revision that ran', async () => {
   const { api, run } = await openLab('install', bad, `${bad}.1`);
   await run(`${bad}.2 --history-max 1 --yes`);
   expect(recordsOf(api).at(-1)?.keptRevisions).toBeGreaterThanOrEqual(3);
+});
+
+test('a rollback then applies the history’s limit, but keeps the way back', async () => {
+  const { api, run } = await openLab('install', 'upgrade --log-level debug');
+  expect(await run('rollback --history-max 1 --yes')).toMatchObject({ code: 0 });
+  expect(recordsOf(api).map(({ metadata }) => metadata.labels.version)).toEqual(['2', '3']);
+});
+
+test('a failed rollback in a record outside the cluster needs no repair', async () => {
+  const failed = { status: 'failed', description: 'Rollback to 1', revision: 3 } as StoredRelease;
+  const reader = { releases: { isOutside: true } } as ReleaseReader;
+  const { signal } = new AbortController();
+  expect(await withLeftObjects(reader, failed, { ...failed, revision: 1 }, signal)).toBe(failed);
 });
 
 describe('--rollback-on-failure', () => {

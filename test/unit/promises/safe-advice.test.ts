@@ -79,24 +79,37 @@ describe('another autoscaler', () => {
   });
 });
 
+const withSentinel = {
+  ...serviceObject('xerv', 'cache', 6379),
+  spec: { ports: [{ port: 6379 }, { port: 26379 }] },
+};
+
 test.each([
   ['--redis-url redis+sentinel://cache:26379/main', true],
   ['--set dispatch.redis.url=redis+sentinel://cache:26379/main', true],
   ['--redis-url redis://10.0.0.9:26379', true],
   ['--redis-url redis://cache', true],
   ['--redis-url redis://primary', false],
-])('%s is told that XERV needs the primary: %s', async (flag, isTold) => {
+])('for %s, the program says that XERV needs the primary: %s', async (flag, isTold) => {
   const { api, run } = await openLab();
   api.put(serviceObject('xerv', 'primary', 6379));
-  api.put({
-    ...serviceObject('xerv', 'cache', 6379),
-    spec: { ports: [{ port: 6379 }, { port: 26379 }] },
-  });
+  api.put(withSentinel);
   const { text } = await run(`install --backend redis ${flag} --dry-run`);
   expect(text.includes('always leads to the primary'), text).toBe(isTold);
 });
 
-test('a schedule with zero replicas is told what a window means', async () => {
+test.each([
+  ['', false],
+  ['--plain', true],
+])('the wizard "%s" offers a Service with Sentinel: %s', async (flag, isOffered) => {
+  const { api, wizard } = await openLab();
+  api.put(withSentinel);
+  const { last } = await wizard(['Custom', 'Redis'], `--context lab -n xerv ${flag}`);
+  expect(last?.title).toBe('Where is Redis?');
+  expect(JSON.stringify(last?.options).includes('cache.xerv.svc')).toBe(isOffered);
+});
+
+test('the refusal of a schedule with zero replicas explains its window', async () => {
   const cron = [{ timezone: 'UTC', start: '@daily', end: '@weekly', desiredReplicas: 0 }];
   const { run } = await openLab();
   const { text } = await run(

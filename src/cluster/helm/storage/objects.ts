@@ -71,11 +71,11 @@ export function createObjectStorage(api: Api, kind: RecordKind): ReleaseStorage 
     },
 
     change: (wanted, change, { backup } = {}) => rewriteRecord(store, wanted, change, backup),
-    async forget({ namespace, name }) {
+    async forget({ namespace, name }, firstKept = Infinity) {
       const listed = await listRevisions(store, namespace, name, undefined);
       if (!listed.ok) return listed;
       // The newest last: if this is interrupted, the values are still there.
-      for (const revision of listed.value.toReversed()) {
+      for (const revision of listed.value.filter((one) => one.revision < firstKept).toReversed()) {
         const { uid } = revision;
         const deleted = await api.delete(pathOf(kind, revision), uid ? { uid } : {});
         if (!deleted.ok && deleted.failure.kind !== 'not-found') return deleted;

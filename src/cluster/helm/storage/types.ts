@@ -131,8 +131,14 @@ export interface ReleaseStorage {
     change: RecordChange,
     options?: { readonly backup?: string },
   ): Promise<ApiResult<void>>;
-  /** Deletes helm's records of a release, and none of its objects. */
-  forget(release: Pick<Release, 'namespace' | 'name'>): Promise<ApiResult<void>>;
+  /**
+   * Deletes helm's records of a release, and none of its objects.
+   * @param firstKept the oldest revision to keep. By default, none stays.
+   */
+  forget(
+    release: Pick<Release, 'namespace' | 'name'>,
+    firstKept?: number,
+  ): Promise<ApiResult<void>>;
   /**
    * Notes how the rollout of a revision ended. helm's status does not say so: it is `deployed` as soon
    * as the objects are applied. Does nothing if helm stores releases outside the cluster.

@@ -743,7 +743,8 @@ serviceMesh:
     ambient:
       # Add the pods to the mesh without a sidecar (label istio.io/dataplane-mode), whatever
       # injection says. DestinationRule and VirtualService then need a waypoint, which the label
-      # istio.io/use-waypoint in service.labels chooses.
+      # istio.io/use-waypoint in service.labels chooses. A waypoint hides the callers from
+      # networkPolicy and authorizationPolicy.
       enabled: false
     # How callers in the mesh connect to XERV.
     destinationRule:

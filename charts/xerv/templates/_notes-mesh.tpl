@@ -16,7 +16,7 @@ Behind the proxy all clients of a pod share one address, and XERV may answer mor
 {{- $istio := .Values.serviceMesh.istio | default dict -}}
 {{- $peers := $istio.peerAuthentication | default dict -}}
 {{- if ($istio.ambient).enabled }}
-Ambient: DestinationRule and VirtualService apply only with a waypoint (label istio.io/use-waypoint in service.labels).
+Ambient: DestinationRule and VirtualService apply only with a waypoint (label istio.io/use-waypoint in service.labels). A waypoint hides the callers from networkPolicy and authorizationPolicy.
 {{- end }}
 {{- if and $peers.enabled (eq ($peers.mtls | default "STRICT") "STRICT") }}
 STRICT: callers outside the mesh are refused{{ with include "xerv.notes.ways" . }}, including those that use {{ . }}, unless they come through a mesh gateway{{ end }}.

@@ -79,7 +79,7 @@ export const istioSettings = section('Used with provider istio.', {
     enabled: value(
       z.boolean(),
       false,
-      'Add the pods to the mesh without a sidecar (label istio.io/dataplane-mode), whatever injection says. DestinationRule and VirtualService then need a waypoint, which the label istio.io/use-waypoint in service.labels chooses.',
+      'Add the pods to the mesh without a sidecar (label istio.io/dataplane-mode), whatever injection says. DestinationRule and VirtualService then need a waypoint, which the label istio.io/use-waypoint in service.labels chooses. A waypoint hides the callers from networkPolicy and authorizationPolicy.',
     ),
   }),
   destinationRule: section('How callers in the mesh connect to XERV.', {

@@ -158,7 +158,7 @@ test.each([
       change: { action: 'install', target, chart: {}, values: {} },
       progress: { ...newProgress(), createdNamespace },
     } as unknown as Attempt;
-    await applyWithHelm(attempt);
+    await applyWithHelm(attempt, { isLast: true });
     expect(calls).toEqual(expected);
     expect(attempt.progress.createdRevision).toEqual({ revision: 1 });
   },

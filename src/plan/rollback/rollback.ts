@@ -8,6 +8,7 @@ import { backupGuide } from '../../base/repository.ts';
 import { isNewer } from '../../base/versions.ts';
 import { catalogue } from '../../checks/catalogue.ts';
 import { chartVersionCheck } from '../../checks/cluster/versions.ts';
+import { rollbackQuotaCheck } from '../../checks/pods/rollback-quota.ts';
 import { keptVolumesOf } from '../../checks/release/kept-volumes.ts';
 import type { Check, Finding } from '../../checks/types.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
@@ -59,14 +60,17 @@ import { readRollbackRevision, withLeftObjects } from './rollback-revision.ts';
 /**
  * A rollback is urgent, and its revision ran before. So only those checks run that find what stops helm or
  * that need consent. XV-209 runs, too, because the Raft members' volumes may have become stale since.
- * `checkServerDowngrade` replaces XV-904.
+ * `checkServerDowngrade` replaces XV-904, and `rollbackQuotaCheck` replaces XV-802.
  */
-const rollbackChecks: readonly Check[] = catalogue.filter(
-  (check) =>
-    check.stopsHelm ||
-    check.id === 'XV-209' ||
-    (check.needsTypedName && check !== chartVersionCheck),
-);
+const rollbackChecks: readonly Check[] = [
+  ...catalogue.filter(
+    (check) =>
+      check.stopsHelm ||
+      check.id === 'XV-209' ||
+      (check.needsTypedName && check !== chartVersionCheck),
+  ),
+  rollbackQuotaCheck,
+];
 
 interface RollbackRequest {
   /** What happens to manual changes that the rollback would revert. Without a choice, they stop it. */

@@ -29,13 +29,14 @@ export async function judge(release: Release, { change, replicas }: Rollout): Pr
       ? rule('completed', `It took ${release.secondsSinceChange()} s.`)
       : rule('wrong', 'We reported success before Kubernetes had completed it.');
 
+  const still = release.stillSeconds();
+  const mayStall = hasQuotaWarning(verdict) && change !== 'rollback to refused pods';
+  if (result === 'failed' && mayStall && still >= stallSeconds)
+    return rule('exempt', `We warned, and it stood still for ${still} s.`);
+
   const { now, before } = release.readyPods();
   if (result === 'failed' && change.includes('rollback') && now < Math.min(before, replicas))
     return rule('wrong', `We let a rollback through that left ${now} of ${before} ready pods.`);
-
-  const still = release.stillSeconds();
-  if (result === 'failed' && hasQuotaWarning(verdict) && still >= stallSeconds)
-    return rule('exempt', `We warned, and it stood still for ${still} s.`);
 
   const ours =
     result === 'failed'

@@ -98,6 +98,27 @@ test('a rollback then applies the history’s limit, but keeps the way back', as
   expect(recordsOf(api).map(({ metadata }) => metadata.labels.version)).toEqual(['2', '3']);
 });
 
+test.each([
+  [7, true],
+  [8, false],
+])(
+  'a rollback of five replicas beside Redis, in a quota of %i pods, warns of a stall: %s',
+  async (limit, warns) => {
+    const { api, run } = await openLab(
+      'install --replicas 5 --backend redis --redis-bundled',
+      good,
+    );
+    const hard = { pods: `${limit}` };
+    const status = { hard, used: { pods: '6' } };
+    api.put({ kind: 'ResourceQuota', metadata: { name: 'team' }, spec: { hard }, status });
+
+    const { code, stdout } = await run('rollback --yes --output json');
+
+    expect(code).toBe(0);
+    expect(stdout.includes('"level":"warning","message":"XV-802: ')).toBe(warns);
+  },
+);
+
 test('a failed rollback in a record outside the cluster needs no repair', async () => {
   const failed = { status: 'failed', description: 'Rollback to 1', revision: 3 } as StoredRelease;
   const reader = { releases: { isOutside: true } } as ReleaseReader;

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { catalogue } from '../../../../src/checks/catalogue.ts';
+import { rollbackQuotaCheck } from '../../../../src/checks/pods/rollback-quota.ts';
 import { runChecks } from '../../../../src/checks/run.ts';
 import type { CheckId } from '../../../../src/checks/types.ts';
 import { createApi } from '../../../../src/cluster/api/api.ts';
@@ -122,7 +123,9 @@ async function statusOf(id: CheckId, way: WayBack, isRollback: boolean): Promise
   };
   const input = { ...checkInput({ objects, live: {} }), isRollback };
   const findings = await runChecks(
-    catalogue.filter((check) => check.id === id),
+    (isRollback && id === 'XV-802' ? [rollbackQuotaCheck] : catalogue).filter(
+      (check) => check.id === id,
+    ),
     input,
     clusterOf({ facts }),
   );
@@ -171,6 +174,15 @@ test.each<[WayBack, string]>([
   [{ pods: 'new', strategy: recreate, extra: 'CronJob' }, 'fail'],
 ])('a quota that refuses the pods of the rollback %j gives %s', async (way, status) => {
   expect(await statusOf('XV-104', way, true)).toBe(status);
+});
+
+test.each<[WayBack, boolean]>([
+  [{ pods: 'new new new new new', replicas: 5, quota: 6 }, true],
+  [{ pods: 'new new new new new', replicas: 5, quota: 7 }, false],
+  [{ pods: 'new new', replicas: 2, strategy: recreate }, false],
+  [{ pods: 'old old old old broken broken', replicas: 5 }, false],
+])('XV-802 warns that the rollback %j may stall: %s', async (way, warns) => {
+  expect(await statusOf('XV-802', way, true)).toBe(warns ? 'warn' : '');
 });
 
 test.each<[WayBack, string]>([

@@ -8,7 +8,7 @@ import type { ClusterReader } from '../../facts/reads.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { cmd } from '../../shell/command.ts';
 import { fail, orElse, pass, unread, warn } from '../results.ts';
-import { amountForPods, shortagesOf } from '../shared/quotas.ts';
+import { podShortages } from '../shared/quotas.ts';
 import { newClaims } from '../storage/claims.ts';
 import { volumeShortages } from '../storage/volume-quota.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
@@ -97,7 +97,7 @@ async function hasQuotaFor(
     .flatMap((first) => memberClaims(main.name, 0, members).map((name) => ({ ...first, name })))
     .filter(({ name }) => !existing.some((one) => one.name === name));
   return (
-    shortagesOf(found, (resource, quota) => amountForPods(resource, quota, pods)).length === 0 &&
+    podShortages(found, pods).length === 0 &&
     volumeShortages(found, volumes, undefined).length === 0
   );
 }

@@ -2,11 +2,10 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { templatePodOf } from '../../facts/reads/change.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
 import type { PodSpec } from '../../facts/scheduling/pods.ts';
-import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import type { DryRunResult } from '../cluster/refusals.ts';
-import { amountForPods, asGroups, type Quota, shortagesOf } from '../shared/quotas.ts';
-import { workloadsWithDefaults } from '../shared/workloads.ts';
+import { asGroups, podShortages, type Quota } from '../shared/quotas.ts';
+import { workloadsWithKnownDefaults } from '../shared/workloads.ts';
 import { rolloutsOf } from './rollouts.ts';
 
 /**
@@ -22,10 +21,7 @@ export async function findPassingRefusals(
   if (refusals.length === 0 || !input.live) return [];
   const changes = await rolloutsOf(input, cluster);
   // Unknown defaults must not turn the result into "unknown": the refusal itself is known.
-  const workloads = await workloadsWithDefaults(input.objects, {
-    ...cluster,
-    ifKnown: cluster.hint,
-  });
+  const workloads = await workloadsWithKnownDefaults(input.objects, cluster);
 
   return refusals.filter(({ object, message }) => {
     const workload = workloads.find(({ name }) => object === templatePodOf(name));
@@ -37,7 +33,7 @@ export async function findPassingRefusals(
 
     const { cleared = [], others = [] } = change.pods ?? {};
     const fits = (count: number, freed: readonly PodSpec[]) =>
-      hasRoom(quotas, { ...workload, replicas: count }, freed);
+      podShortages(quotas, [{ ...workload, replicas: count }], asGroups(freed)).length === 0;
     // If each new pod starts first, the last one runs beside an old pod.
     const fitsInTheEnd = fits(replicas, [
       ...cleared,
@@ -52,17 +48,6 @@ export async function findPassingRefusals(
     return !addsReplicas && !startsFirst(replicas) && fitsAlone(message) && mayFinish;
   });
 }
-
-const hasRoom = (
-  quotas: readonly Quota[],
-  wanted: ScheduledWorkload,
-  freed: readonly PodSpec[],
-): boolean =>
-  shortagesOf(
-    quotas,
-    (resource, quota) => amountForPods(resource, quota, [wanted]),
-    (resource, quota) => amountForPods(resource, quota, asGroups(freed)) ?? 0,
-  ).length === 0;
 
 /**
  * Whether the quota has room for the pod once the old one is gone.

@@ -7,7 +7,7 @@ import type { ClusterReader } from '../../facts/reads.ts';
 import { schedulingSpec } from '../../facts/scheduling/pods.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { fail, pass } from '../results.ts';
-import { amountForPods, type Quota, shortagesOf, shortageText } from '../shared/quotas.ts';
+import { podShortages, type Quota, shortageText } from '../shared/quotas.ts';
 import { workloadsWithDefaults } from '../shared/workloads.ts';
 import type { CheckResult } from '../types.ts';
 import { describeUnsetResources, findUnsetResources, judgeSurge, raiseQuota } from './pod-quota.ts';
@@ -93,9 +93,5 @@ async function readPods({ object, pods }: Restarting, cluster: ClusterReader): P
 
 function shortWith(found: readonly Quota[], { next, running }: PodSizes, extra: number): string[] {
   const wanted = [{ ...next, replicas: next.replicas + extra }];
-  return shortagesOf(
-    found,
-    (resource, quota) => amountForPods(resource, quota, wanted),
-    (resource, quota) => amountForPods(resource, quota, running) ?? 0,
-  ).map(shortageText);
+  return podShortages(found, wanted, running).map(shortageText);
 }

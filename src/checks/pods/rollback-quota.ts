@@ -1,7 +1,7 @@
 import { quotas } from '../../facts/reads/quotas.ts';
 import { warn } from '../results.ts';
-import { amountForPods, asGroups, shortagesOf, shortageText } from '../shared/quotas.ts';
-import { workloadsWithDefaults } from '../shared/workloads.ts';
+import { asGroups, podShortages, shortageText } from '../shared/quotas.ts';
+import { workloadsWithKnownDefaults } from '../shared/workloads.ts';
 import type { Check } from '../types.ts';
 import { podQuotaCheck } from './pod-quota.ts';
 import { rolloutsOf, steadyReplicas } from './rollouts.ts';
@@ -16,7 +16,7 @@ export const rollbackQuotaCheck: Check = {
     const found = (await cluster.hint(quotas)) ?? [];
     if (found.length === 0) return [];
     const [workloads, rollouts] = await Promise.all([
-      workloadsWithDefaults(input.objects, { ...cluster, ifKnown: cluster.hint }),
+      workloadsWithKnownDefaults(input.objects, cluster),
       rolloutsOf(input, cluster),
     ]);
 
@@ -26,11 +26,7 @@ export const rollbackQuotaCheck: Check = {
       const steady = steadyReplicas(workload, rollouts);
       const peak = { ...workload, replicas: steady + workload.surge(steady) };
       const running = asGroups([...pods.cleared, ...pods.others]);
-      return shortagesOf(
-        found,
-        (resource, quota) => amountForPods(resource, quota, [peak]),
-        (resource, quota) => amountForPods(resource, quota, running) ?? 0,
-      );
+      return podShortages(found, [peak], running);
     });
     if (shortages.length === 0) return [];
 

@@ -48,6 +48,18 @@ export function shortagesOf(
   );
 }
 
+/** Finds the quotas without room for the `wanted` pods, once the `freed` ones have stopped. */
+export const podShortages = (
+  quotas: readonly Quota[],
+  wanted: readonly PodGroup[],
+  freed: readonly PodGroup[] = [],
+): readonly Shortage[] =>
+  shortagesOf(
+    quotas,
+    (resource, quota) => amountForPods(resource, quota, wanted),
+    (resource, quota) => amountForPods(resource, quota, freed) ?? 0,
+  );
+
 /** Such as `ResourceQuota team: services: 2 needed, 1 left`. */
 export const shortageText = ({ quota, resource, wanted, left }: Shortage): string =>
   `ResourceQuota ${quota}: ${resource}: ${amountText(resource, wanted)} needed, ${amountText(resource, Math.max(0, left))} left`;

@@ -43,6 +43,13 @@ export async function workloadsWithDefaults(
   return workloads.map((workload) => withDefaults(workload, ranges));
 }
 
+/** Like {@link workloadsWithDefaults}, but defaults that cannot be read do not make the check unknown. */
+export const workloadsWithKnownDefaults = (
+  objects: CheckInput['objects'],
+  cluster: ClusterReader,
+): Promise<readonly ScheduledWorkload[]> =>
+  workloadsWithDefaults(objects, { ...cluster, ifKnown: cluster.hint });
+
 /** Source: https://kubernetes.io/docs/concepts/policy/limit-range/ */
 export function withDefaults(
   workload: ScheduledWorkload,

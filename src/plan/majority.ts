@@ -3,11 +3,11 @@ import type { MemberEffect, Step } from '../apply/steps/step.ts';
 import { joinWithAnd } from '../base/text.ts';
 import { advise, ownCommand } from '../cli/own-command.ts';
 import type { Pod, Workload } from '../cluster/objects/objects.ts';
+import { statefulSetUnavailable } from '../cluster/objects/rolling-update.ts';
 import { ordinalOfPod } from '../release/pods/running-pods.ts';
 import type { LostMajority } from '../release/preview.ts';
 import { isPodReady } from '../release/rollout/snapshot.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
-import { maxUnavailable } from './compare/disruption.ts';
 
 /** The Raft members before a change. */
 export interface Members {
@@ -99,7 +99,7 @@ function* rollOut(
   // Kubernetes 1.35.0 to 1.35.3 and from 1.37. The controller then counts unready pods against it.
   if (spec.updateStrategy?.rollingUpdate?.maxUnavailable === undefined)
     return yield* replace(members, order, outdated);
-  const room = maxUnavailable(spec, 'updateStrategy', wanted.length, 1);
+  const room = statefulSetUnavailable(spec, wanted.length);
   const spare = Math.max(0, room - wanted.filter((member) => !members.get(member)).length);
   const firstBatch = order
     .filter((member) => outdated.includes(member) && members.get(member))

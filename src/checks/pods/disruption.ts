@@ -3,6 +3,7 @@ import { counted } from '../../base/text.ts';
 import { xervFeatures } from '../../base/xerv-features.ts';
 import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import { objectMetadata } from '../../cluster/objects/parts.ts';
+import { inPods } from '../../cluster/objects/rolling-update.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { selector } from '../../facts/reads/common-schemas.ts';
 import { labelSelector, selects } from '../../facts/reads/selectors.ts';
@@ -24,9 +25,7 @@ const leaveToChart: Remedy = {
 
 /** Converts a budget to a number of pods. Kubernetes rounds percentages up. */
 function podsOf(share: Budget['minAvailable'], replicas: number): number | undefined {
-  if (share === '') return undefined;
-  const percent = /^(\d+)%$/.exec(String(share))?.[1];
-  return percent === undefined ? Number(share) : Math.ceil((Number(percent) / 100) * replicas);
+  return share === '' ? undefined : Math.ceil(inPods(share, replicas));
 }
 
 /** How many pods may be evicted at once; undefined if the user set no budget. */

@@ -1,10 +1,9 @@
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
-import type { Workload } from '../../cluster/objects/objects.ts';
 import { textAt } from '../../cluster/objects/rendered.ts';
+import { deploymentLimits } from '../../cluster/objects/rolling-update.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { rollouts } from '../../facts/reads/change.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
-import { getNode } from '../../values/tree.ts';
 
 /** Whether the change is known to stop a ready pod of XERV, even if no new pod ever starts. */
 export async function stopsReadyPod(
@@ -22,19 +21,6 @@ export async function stopsReadyPod(
     if (!changes?.[`${kind}/${name}`]?.restarts) return false;
     if (kind === 'StatefulSet')
       return textAt(next.object, 'spec', 'updateStrategy', 'type') !== 'OnDelete';
-    return ready > replicas - mostUnavailable(next.object, replicas);
+    return ready > replicas - deploymentLimits(next.object.spec, replicas).unavailable;
   });
-}
-
-/** How many pods a Deployment may lack during a rollout. Kubernetes rounds a percentage down. */
-function mostUnavailable(deployment: Workload, replicas: number): number {
-  const strategy = getNode(deployment, ['spec', 'strategy']);
-  if (textAt(strategy, 'type') === 'Recreate') return replicas;
-  const read = (key: string) => String(getNode(strategy, ['rollingUpdate', key]) ?? '25%');
-  const amount = Number.parseInt(read('maxUnavailable'), 10);
-  const most = read('maxUnavailable').endsWith('%')
-    ? Math.floor((replicas * amount) / 100)
-    : amount;
-  // Without a surge, the rollout could never start otherwise.
-  return Number.parseInt(read('maxSurge'), 10) === 0 ? Math.max(most, 1) : most;
 }

@@ -1,5 +1,7 @@
 import { hasFeature } from '../../base/xerv-features.ts';
-import { listAt, mapAt, textAt } from '../../cluster/objects/rendered.ts';
+import { workloadsOf } from '../../cluster/objects/manifest.ts';
+import { listAt, textAt } from '../../cluster/objects/rendered.ts';
+import { deploymentLimits } from '../../cluster/objects/rolling-update.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
 import { server } from '../../facts/reads/server.ts';
@@ -100,10 +102,8 @@ export const storageChecks: readonly Check[] = [
     run: ({ given, objects, values }) => {
       const type = getNode(given, ['updateStrategy', 'type']);
       const mode = values.persistence.accessMode;
-      const input = objects.find(({ kind }) => kind === 'Deployment');
-      const rendered = mapAt(input, 'spec', 'strategy');
-      const surge = getNode(rendered, ['rollingUpdate', 'maxSurge']);
-      if (textAt(rendered, 'type') !== 'RollingUpdate' || surge === 0 || surge === '0%')
+      const deployment = workloadsOf(objects).find(({ kind }) => kind === 'Deployment');
+      if (!deployment || deploymentLimits(deployment.object.spec, 1).surge === 0)
         return pass('The old pod is stopped first.');
       if (mode === 'ReadWriteMany') return pass('Several pods may use the volume.');
       return warn('updateStrategy RollingUpdate cannot hand over a single-writer volume.', {

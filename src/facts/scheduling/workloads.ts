@@ -6,8 +6,8 @@ import {
   type ManifestWorkload,
   type WorkloadKind,
 } from '../../cluster/objects/manifest.ts';
-import type { Workload } from '../../cluster/objects/objects.ts';
 import { optionalNumber, text } from '../../cluster/objects/parts.ts';
+import { deploymentLimits } from '../../cluster/objects/rolling-update.ts';
 import { claimName } from '../../cluster/objects/stateful-set-claims.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { type Labels, type PodSpec, schedulingSpec } from './pods.ts';
@@ -77,8 +77,9 @@ function toScheduled(
     server: bundledServerOf({ metadata }),
     replicas,
     maxReplicas: Math.max(replicas, scaled?.maxReplicas ?? scaled?.maxReplicaCount ?? 0),
-    startsFirst: (count) => kind === 'Deployment' && startsFirst(spec.strategy, count),
-    surge: (count) => (kind === 'Deployment' ? surge(spec.strategy, count) : 0),
+    startsFirst: (count) =>
+      kind === 'Deployment' && count > 0 && deploymentLimits(spec, count).unavailable === 0,
+    surge: (count) => (kind === 'Deployment' ? deploymentLimits(spec, count).surge : 0),
     selector: spec.selector?.matchLabels ?? {},
     labels: template?.metadata.labels ?? {},
     annotations: template?.metadata.annotations ?? {},
@@ -88,25 +89,4 @@ function toScheduled(
       ...(volumeClaimTemplates ?? []).map((one) => claimName(one.metadata.name, name, ordinal)),
     ],
   };
-}
-
-/**
- * Source:
- * https://kubernetes.io/docs/concepts/workloads/controllers/deployment/#rolling-update-deployment
- */
-function startsFirst(strategy: Workload['spec']['strategy'], replicas: number): boolean {
-  const unavailable = Math.floor(inPods(strategy?.rollingUpdate?.maxUnavailable, replicas));
-  return surge(strategy, replicas) > 0 && unavailable === 0;
-}
-
-function surge(strategy: Workload['spec']['strategy'], replicas: number): number {
-  if (strategy?.type === 'Recreate') return 0;
-  return Math.min(replicas, Math.ceil(inPods(strategy?.rollingUpdate?.maxSurge, replicas)));
-}
-
-/** Reads maxSurge or maxUnavailable, without rounding. */
-function inPods(setting: number | string | null | undefined, replicas: number): number {
-  const written = String(setting ?? '25%');
-  const amount = Number.parseFloat(written);
-  return written.endsWith('%') ? (amount * replicas) / 100 : amount;
 }

@@ -3,6 +3,7 @@ import { servers } from '../../base/backends.ts';
 import { counted } from '../../base/text.ts';
 import { keyOf } from '../../cluster/objects/manifest.ts';
 import { type Workload, workload } from '../../cluster/objects/objects.ts';
+import { deploymentLimits, statefulSetUnavailable } from '../../cluster/objects/rolling-update.ts';
 import { changesPods, type Disruption, type PlannedObject } from '../../release/preview.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
@@ -174,7 +175,7 @@ export function describeRolling(
         'no pod restarts on its own (OnDelete): each takes the change when deleted',
       );
     const touched = Math.max(count - partitionOf({ spec }), 0);
-    const atOnce = maxUnavailable(spec, 'updateStrategy', spec.replicas ?? count, 1);
+    const atOnce = statefulSetUnavailable(spec, spec.replicas ?? count);
     return restart(
       touched,
       atOnce,
@@ -188,35 +189,12 @@ export function describeRolling(
   if (spec.strategy?.type === 'Recreate')
     return restart(count, count, `${podsWithVerb(count, 'restart')}: XERV is down meanwhile`);
 
-  const down = Math.min(count, unavailablePods(spec, spec.replicas ?? count));
+  const down = Math.min(count, deploymentLimits(spec, spec.replicas ?? count).unavailable);
   return restart(
     count,
     down,
     `${qualifier}${podsWithVerb(count, 'restart')}${down === 0 ? ': a new pod starts first' : inTurns(count, down)}`,
   );
-}
-
-/** Counts the pods that a Deployment stops before their successors are ready. */
-export function unavailablePods(spec: Workload['spec'], replicas: number): number {
-  if (spec.strategy?.type === 'Recreate') return replicas;
-  const surge = getNode(spec, ['strategy', 'rollingUpdate', 'maxSurge']);
-  // Without room for an extra pod, Kubernetes stops one pod even if none may be unavailable.
-  const minimum = surge === 0 || surge === '0%' ? 1 : 0;
-  return Math.max(minimum, maxUnavailable(spec, 'strategy', replicas, 0.25));
-}
-
-/** Reads maxUnavailable. Like Kubernetes, it rounds a percentage of the replicas down. */
-export function maxUnavailable(
-  spec: Workload['spec'],
-  strategy: 'strategy' | 'updateStrategy',
-  replicas: number,
-  fallback: number,
-): number {
-  const value = getNode(spec, [strategy, 'rollingUpdate', 'maxUnavailable']);
-  const share = typeof value === 'string' ? Number.parseFloat(value) / 100 : fallback;
-  if (typeof value === 'number') return value;
-  if (value === undefined && fallback >= 1) return fallback;
-  return Math.floor(share * replicas);
 }
 
 const pods = (count: number) => counted(count, 'pod');

@@ -4,6 +4,7 @@ import { describeTrial } from '../../apply/trial/trial.ts';
 import { placementOf, type Trial } from '../../apply/trial/trial-pod.ts';
 import { allWorkloadsOf, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { type Pod, pod as podSchema } from '../../cluster/objects/objects.ts';
+import { deploymentLimits } from '../../cluster/objects/rolling-update.ts';
 import { sourceOfPod } from '../../release/pipelines/own.ts';
 import { ordinalOfPod } from '../../release/pods/running-pods.ts';
 import type { PlannedObject } from '../../release/preview.ts';
@@ -12,7 +13,7 @@ import { isPodReady } from '../../release/rollout/snapshot.ts';
 import type { InstallChange, RollbackChange } from '../../release/types.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { getNode, isList } from '../../values/tree.ts';
-import { asWorkload, unavailablePods } from './disruption.ts';
+import { asWorkload } from './disruption.ts';
 import { findSelectedLabels } from './selected-labels.ts';
 import type { WorkloadChange } from './stopping-pods.ts';
 
@@ -177,7 +178,7 @@ function stopsFirst(change: WorkloadChange): ExposedPod[] {
   if (object.startsWith('StatefulSet/'))
     return exposed(outdated.toSorted((a, b) => ordinalOfPod(b) - ordinalOfPod(a)));
   const deployment = asWorkload(after)?.spec;
-  return deployment && unavailablePods(deployment, deployment.replicas ?? 1) > 0
+  return deployment && deploymentLimits(deployment, deployment.replicas ?? 1).unavailable > 0
     ? exposed(outdated)
     : [];
 }

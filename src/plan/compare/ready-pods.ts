@@ -1,6 +1,7 @@
 import type { Pod } from '../../cluster/objects/objects.ts';
+import { deploymentLimits } from '../../cluster/objects/rolling-update.ts';
 import { isPodReady } from '../../release/rollout/snapshot.ts';
-import { asWorkload, unavailablePods } from './disruption.ts';
+import { asWorkload } from './disruption.ts';
 import type { WorkloadChange } from './stopping-pods.ts';
 
 /** Whether it is known that no ready pod depends on a new pod of this workload to replace it. */
@@ -32,7 +33,7 @@ export function findClearedPods({ after, outdated, upToDate }: WorkloadChange): 
   const spec = asWorkload(after)?.spec;
   if (!spec || after?.kind !== 'Deployment') return [];
   const replicas = spec.replicas ?? 1;
-  const kept = replicas - unavailablePods(spec, replicas);
+  const kept = replicas - deploymentLimits(spec, replicas).unavailable;
   const spare = outdated.length + upToDate.filter(isPodReady).length - kept;
   return outdated.filter((pod) => !isPodReady(pod)).slice(0, Math.max(0, spare));
 }

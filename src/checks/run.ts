@@ -3,7 +3,7 @@ import { type ClusterReader, type Read, ReadError } from '../facts/reads.ts';
 import { onCluster } from '../shell/cluster-commands.ts';
 import { type Command, cmd, inTurn, unpack } from '../shell/command.ts';
 import { unknown, unread } from './results.ts';
-import type { Check, CheckResult, Finding, Remedy } from './types.ts';
+import { type Check, type CheckResult, crashed, type Finding, type Remedy } from './types.ts';
 
 /** Runs the applicable checks in parallel. They share their reads. */
 export async function runChecks(
@@ -58,7 +58,7 @@ function withNamespace(
 
 /**
  * A failed read makes a check unknown. So does an exception: a bug of ours must neither stop an
- * install nor look like a pass.
+ * install nor look like a pass. If the check can demand the typed name, its crash demands it, too.
  */
 export async function runCheck(
   check: Check,
@@ -86,7 +86,7 @@ export async function runCheck(
   } catch (error) {
     if (error instanceof ReadError) return [unread(error)];
     const words = error instanceof Error ? error.message : String(error);
-    return [unknown(`The check itself crashed: ${words}.`)];
+    return [unknown(`The check itself crashed: ${words}.`, { [crashed]: true })];
   }
 }
 

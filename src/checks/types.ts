@@ -30,6 +30,7 @@ export interface ValueChange {
 export const standaloneText = Symbol('standaloneText');
 export const subjects = Symbol('subjects');
 export const withoutTypedName = Symbol('withoutTypedName');
+export const crashed = Symbol('crashed');
 export const unnumbered = Symbol('unnumbered');
 export const needsReuse = Symbol('needsReuse');
 export const dropsByNull = Symbol('dropsByNull');
@@ -80,6 +81,8 @@ export interface CheckResult {
   readonly [subjects]?: readonly string[];
   /** Set if a yes is enough for this result, although its check has `needsTypedName`. */
   readonly [withoutTypedName]?: true;
+  /** Set if the result is unknown because of a bug in the check, not because of a failed read. */
+  readonly [crashed]?: true;
   /** True if an earlier release did not warn here. Piped answers get no entry for the fix, which would shift their numbers. */
   readonly [unnumbered]?: boolean;
 }
@@ -102,8 +105,8 @@ export interface Check {
   /** Set if it finds what stops helm, so that it also runs before a rollback. */
   readonly stopsHelm?: true;
   /**
-   * Set if continuing despite a finding requires typing the release's name, not only a yes. With
-   * `changing`, only if the plan creates, changes or deletes an object of these kinds, so that
+   * Set if continuing despite a warning, a failure or a crash requires typing the release's name.
+   * With `changing`, only if the plan creates, changes or deletes an object of these kinds, so that
    * later upgrades do not ask again for what the user already accepted.
    */
   readonly needsTypedName?: 'always' | { readonly changing: readonly string[] };

@@ -1,6 +1,6 @@
 import { catalogue } from '../checks/catalogue.ts';
 import { looksLikeProduction } from '../checks/shared/production.ts';
-import { type Finding, withoutTypedName } from '../checks/types.ts';
+import { crashed, type Finding, withoutTypedName } from '../checks/types.ts';
 import type { PlannedObject, Preview } from '../release/preview.ts';
 import type { Target } from '../release/target.ts';
 
@@ -69,7 +69,7 @@ export function typedNameFor(
         ({ pipeline }) => `This loses pipeline ${pipeline}, which cannot be saved.`,
       ),
     ),
-    ...findings.filter((finding) => needsTypedName(finding, objects)).map(({ message }) => message),
+    ...findings.filter((finding) => needsTypedName(finding, objects)).map(describeDanger),
   ];
   if (!isProduction && dangers.length === 0) return undefined;
   const why = [...(isProduction ? ['This looks like production.'] : []), ...dangers].join(' ');
@@ -79,11 +79,15 @@ export function typedNameFor(
     : { word: release, what: "the release's name", why, yesIsEnough };
 }
 
+const describeDanger = ({ check, message, [crashed]: hasCrashed }: Finding): string =>
+  hasCrashed ? `Check ${check} crashed, so it cannot rule out a dangerous change.` : message;
+
+/** A check that crashed may have missed its danger. A failed read is ordinary, and demands nothing. */
 export function needsTypedName(
-  { check, status, [withoutTypedName]: isExempt }: Finding,
+  { check, status, [crashed]: hasCrashed, [withoutTypedName]: isExempt }: Finding,
   objects: readonly PlannedObject[],
 ): boolean {
-  if (status !== 'warn' && status !== 'fail') return false;
+  if (status !== 'warn' && status !== 'fail' && !hasCrashed) return false;
   if (isExempt) return false;
   const wanted = catalogue.find(({ id }) => id === check)?.needsTypedName;
   if (!wanted) return false;

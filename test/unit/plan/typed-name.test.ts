@@ -1,9 +1,12 @@
 import { expect, test } from 'vitest';
 import { catalogue } from '../../../src/checks/catalogue.ts';
-import type { CheckId, Finding, Status } from '../../../src/checks/types.ts';
+import { runChecks } from '../../../src/checks/run.ts';
+import type { Check, CheckId, Finding, Status } from '../../../src/checks/types.ts';
+import { ingressClasses } from '../../../src/facts/reads/ingress-classes.ts';
 import { typedNameFor, uninstallEffects } from '../../../src/plan/typed-name.ts';
 import type { PlannedObject } from '../../../src/release/preview.ts';
 import type { Target } from '../../../src/release/target.ts';
+import { checkInput, clusterOf } from '../../support/check-input.ts';
 
 const target: Target = {
   context: 'kind-dev',
@@ -96,6 +99,34 @@ test('one typed name covers all reasons', () => {
 test('the checks that require a typed name', () => {
   const typed = catalogue.filter((check) => check.needsTypedName).map(({ id }) => id);
   expect(typed.sort()).toEqual(['XV-206', 'XV-701', 'XV-901', 'XV-904', 'XV-906']);
+});
+
+/** Runs every check of the catalogue with another body, and returns those that demand the name. */
+async function demandsOf(run: Check['run']) {
+  const checks = catalogue.map((check) => ({ ...check, applies: () => true, run }));
+  const cluster = clusterOf({ unknown: ['ingressClasses'] });
+  const findings = await runChecks(checks, checkInput({}), cluster);
+  expect(new Set(findings.map(({ status }) => status))).toEqual(new Set(['unknown']));
+  return findings.flatMap((one) => typedNameFor([one], target, opening)?.why ?? []);
+}
+
+test('a check that can demand the name demands it when it crashes', async () => {
+  const demands = await demandsOf(() => {
+    throw new Error('oops');
+  });
+  expect(demands).toEqual(
+    catalogue
+      .filter((check) => check.needsTypedName)
+      .map(({ id }) => `Check ${id} crashed, so it cannot rule out a dangerous change.`),
+  );
+});
+
+test('a failed read demands no name', async () => {
+  const demands = await demandsOf(async (_, cluster) => {
+    await cluster.read(ingressClasses);
+    return [];
+  });
+  expect(demands).toEqual([]);
 });
 
 test.each([

@@ -41,7 +41,14 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
   ]);
 
   if (replacement) return yield* concludeReplaced(attempt, replacement);
-  const problems = objectProblems(states, target);
+  // A PVC that is being deleted still serves its pod, and an undo would only endanger it.
+  const terminating = states.filter(
+    ({ object, state }) => object.kind === 'PersistentVolumeClaim' && state === 'deleting',
+  );
+  const problems = objectProblems(
+    states.filter((state) => !terminating.includes(state)),
+    target,
+  );
   if (problems.length > 0)
     return yield* concludeFailed(deps.writes.any(), {
       message: `The ${change.action} is done, but not all of it is in the cluster.`,
@@ -49,6 +56,9 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
       problems,
       next: [`See the state: ${ownCommand(target, 'status')}`],
     });
+
+  for (const { message, next } of objectProblems(terminating, target))
+    yield notice(`${message} ${next}`, 'warning');
 
   const record = writableRecord(attempt);
   if (record) await deps.releases.noteInputs(record, outdated.digests);

@@ -102,7 +102,11 @@ async function findOutdatedStep(
   steps: readonly Step[],
   removed?: readonly string[],
 ): Promise<Conflict | undefined> {
-  for (const precondition of new Set(steps.flatMap((step) => step.precondition ?? []))) {
+  const preconditions = new Set([
+    ...steps.flatMap((step) => step.precondition ?? []),
+    ...steps.flatMap((step) => step.claimsPrecondition ?? []),
+  ]);
+  for (const precondition of preconditions) {
     const conflict = await checkPrecondition(deps, (reader) => precondition(reader, removed));
     if (conflict) return conflict;
   }

@@ -58,6 +58,7 @@ import { verticalScalingChecks } from './scaling/vertical-scaling.ts';
 import { leftDataCheck } from './storage/left-data.ts';
 import { storageChecks } from './storage/storage.ts';
 import { storageClassCheck } from './storage/storage-classes.ts';
+import { terminatingClaimsCheck } from './storage/terminating-claims.ts';
 import { unitChecks } from './storage/units.ts';
 import { volumeQuotaChecks } from './storage/volume-quota.ts';
 import { volumeSizeChecks } from './storage/volume-size.ts';
@@ -77,6 +78,7 @@ export const catalogue: readonly Check[] = [
   apiKeySecretCheck,
   storageClassCheck,
   leftDataCheck,
+  terminatingClaimsCheck,
   servedHostsCheck,
   servedPathsCheck,
   ...cloudChecks,

@@ -1,4 +1,4 @@
-import { ownClaims, type UninstallPlan } from '../apply/uninstall/uninstall-plan.ts';
+import { doomedClaims, ownClaims, type UninstallPlan } from '../apply/uninstall/uninstall-plan.ts';
 import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
@@ -76,8 +76,12 @@ async function chooseData(
     return 'keep';
   const own = ownClaims(plan);
   const volumes = own.length === 1 ? 'the volume' : `the ${own.length} volumes`;
+  const keep =
+    doomedClaims(plan).length > 0
+      ? 'Keep the data, except that of PVCs which are already being deleted'
+      : 'Keep the data (a later install uses it again)';
   return ask.choose('What should happen to the data?', [
-    { value: 'keep', name: 'Keep the data (a later install uses it again)' },
+    { value: 'keep', name: keep },
     { value: 'delete', name: `Delete ${volumes}; this cannot be undone` },
   ]);
 }

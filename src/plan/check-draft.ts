@@ -23,6 +23,8 @@ import {
 } from '../facts/reads.ts';
 import type { ReleaseName } from '../release/target.ts';
 import type { Change, Chart } from '../release/types.ts';
+import { readReleaseClaims } from '../release/volumes/claims.ts';
+import { findTerminating } from '../release/volumes/terminating.ts';
 import type { Tree } from '../values/tree.ts';
 import { findManualChanges } from './compare/find-manual-changes.ts';
 import { findRollouts } from './compare/rollouts.ts';
@@ -87,7 +89,14 @@ export async function checkDraft(
     manifest && dryRun ? prepareDryRun(draft, objects, serverSide, signal) : undefined;
   const cluster = openClusterReader(
     { api, subject: readScopeOf(input), signal },
-    { ...releaseReaders(draft, action, objects, signal), ...lazyDryRun?.readers },
+    {
+      ...releaseReaders(draft, action, objects, signal),
+      ...lazyDryRun?.readers,
+      terminatingClaims: async () =>
+        findTerminating(
+          unwrap(await readReleaseClaims(api, session.target, draft.current.running, signal)),
+        ),
+    },
   );
 
   const results = await runChecks(checks ?? checksFor(draft.chart), input, cluster);

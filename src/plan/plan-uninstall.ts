@@ -1,8 +1,9 @@
 import { findDamage, unservedProblems } from '../apply/repair.ts';
 import { reservationsOf } from '../apply/reserve-secrets.ts';
 import { listOurSecrets } from '../apply/secrets.ts';
-import { ownClaims, type UninstallPlan } from '../apply/uninstall/uninstall-plan.ts';
+import { doomedClaims, ownClaims, type UninstallPlan } from '../apply/uninstall/uninstall-plan.ts';
 import { uninstallPermissionProblems } from '../checks/cluster/permissions.ts';
+import { terminatingNotices } from '../checks/shared/terminating-claims.ts';
 import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
 import { noticeGaps } from '../cluster/hiccups/complete-reads.ts';
 import { stayingBehind } from '../cluster/objects/current-objects.ts';
@@ -145,6 +146,7 @@ async function readPlan(
     pods: pods ?? [],
     trialPods: trialPods.map(({ metadata }) => metadata.name),
     warnings: [
+      ...terminatingNotices(doomedClaims({ ...emptyPlan, claims: knownClaims }), target),
       ...(state.owner ? describeReturn(state.owner, target) : []),
       ...(release ? warningsOf(release) : []),
       ...(release || state.workloads.ok ? [] : [mayStillRun]),

@@ -31,6 +31,7 @@ import { chooseOnFailure, type OnFailure } from './rollback/on-failure.ts';
 import type { Session } from './session.ts';
 import { completePreview } from './summary/preview.ts';
 import { type Review, writeReview } from './summary/review.ts';
+import { withTerminatingFindings } from './terminating-claims.ts';
 import { makeDraftWithManualChanges } from './values/manual-changes.ts';
 import { findNoEffect } from './values/no-effect.ts';
 import { planFiles } from './values-file/plan-files.ts';
@@ -97,16 +98,18 @@ export async function makePlan(
     mayBeElsewhere ? describeOtherInstalls(api, target, signal) : [],
   ]);
   throwIfProblems(exitCodes.usage, [...report.problems, ...files.problems]);
-  const findings = skipFindings(report.findings, request.skips);
+  const checked = skipFindings(report.findings, request.skips);
 
   // Compare with the live objects, and choose the steps.
-  const withoutSteps = toInstallChange(context, draft, { ...report, findings }, files);
+  const toChange = (findings: readonly Finding[]) =>
+    toInstallChange(context, draft, { ...report, findings }, files);
+  const drafted = toChange(checked);
   const valueChanges = diffTrees(((live ?? draft.copy)?.values ?? {}) as Tree, draft.values);
   const [compared, noEffect, revisions] = await Promise.all([
     compareWithLive(
       { ...session, api },
       {
-        change: withoutSteps,
+        change: drafted,
         dryRuns: report.dryRuns,
         serverSide: report.serverSide,
         changesValues: valueChanges.length > 0,
@@ -114,14 +117,16 @@ export async function makePlan(
       },
       signal,
     ),
-    request.findsNoEffect ? findNoEffect(context, draft, withoutSteps.manifest.objects) : [],
+    request.findsNoEffect ? findNoEffect(context, draft, drafted.manifest.objects) : [],
     live && state.history && readRevisions(session, state.history, signal),
   ]);
   signal.throwIfAborted();
   const { steps } = compared;
   throwIfProblems(exitCodes.notReady, ownedProblems(draft, steps));
+  const findings = withTerminatingFindings(checked, skipFindings(compared.findings, request.skips));
 
-  // Summarise.
+  // Summarise. helm's record names every skipped check, also the one that needed the steps.
+  const withoutSteps = toChange(findings);
   const planned = { request, draft, report, findings, files, withoutSteps, compared, revisions };
   const preview = completePreview(planned);
   const review = await writeReview(context, { ...planned, valueChanges, otherInstalls });

@@ -18,6 +18,7 @@ import { readSnapshot, releaseShape } from '../release/rollout/read-snapshot.ts'
 import { isCurrentPod, type WorkloadSnapshot } from '../release/rollout/snapshot.ts';
 import { findOutdated } from '../release/start-inputs/outdated.ts';
 import type { Target } from '../release/target.ts';
+import { readReleaseClaims } from '../release/volumes/claims.ts';
 import { kubectlCommand } from '../shell/cluster-commands.ts';
 import type { Tree } from '../values/tree.ts';
 import { watchStep } from './choose-rollout-steps.ts';
@@ -31,6 +32,7 @@ import { notInstalledProblem } from './record-problems.ts';
 import { checkRestart } from './restart-checks.ts';
 import { describeRestart, restartStep } from './restart-step.ts';
 import type { Session } from './session.ts';
+import { planTerminatingClaims } from './terminating-claims.ts';
 import { describeRegenerated, planGeneratedSecrets } from './values/generated-secrets.ts';
 
 /**
@@ -98,6 +100,17 @@ export async function makeRestartPlan(
     ...after,
   ];
 
+  const terminating = planTerminatingClaims({
+    target,
+    running: manifest.objects,
+    claims: await refuseGaps(session, (access) =>
+      readReleaseClaims(access.api, target, manifest.objects, signal),
+    ),
+    pods: workloads.flatMap(({ pods, leftovers = [] }) => [...pods, ...leftovers]),
+    steps,
+    data: [],
+  });
+
   const raft = restarting.find(({ kind }) => kind === 'StatefulSet');
   const lostMajority = raft && findLostMajority(target, raft, steps);
   return {
@@ -107,12 +120,12 @@ export async function makeRestartPlan(
       live,
       // A restart changes no object, and finds its pods by the record.
       recorded: manifest.objects,
-      steps,
+      steps: terminating.steps,
       atRisk,
       timeoutSeconds,
       notes: { editedPipeline: pipelines.edited },
     },
-    findings,
+    findings: [...findings, ...skipFindings(terminating.findings, skips)],
     review: {
       choices: [{ label: 'Revision', text: `${live.revision} stays as it is` }],
       notices: [
@@ -125,7 +138,7 @@ export async function makeRestartPlan(
       action,
       target,
       objects: [],
-      data: [],
+      data: terminating.data,
       ...(atRisk && { forgotten: atRisk }),
       ...(lostMajority && { lostMajority }),
       disruption: restarting.map(describeRestart),

@@ -1,5 +1,7 @@
+import { doomedClaims, type UninstallPlan } from '../apply/uninstall/uninstall-plan.ts';
 import { catalogue } from '../checks/catalogue.ts';
 import { looksLikeProduction } from '../checks/shared/production.ts';
+import { describeRisk, nameTerminating } from '../checks/shared/terminating-claims.ts';
 import { crashed, type Finding, withoutTypedName } from '../checks/types.ts';
 import type { PlannedObject, Preview } from '../release/preview.ts';
 import type { Target } from '../release/target.ts';
@@ -26,13 +28,18 @@ export interface PlannedEffects {
   readonly opensApi?: Preview['opensApi'] | undefined;
   readonly action?: Preview['action'];
   readonly staysBehind?: Preview['staysBehind'];
+  /** Further reasons for the typed name, one sentence each. */
+  readonly dangers?: readonly string[];
 }
 
 /** Returns the effects of an uninstall that decide how the user confirms it. */
 export function uninstallEffects(
-  { atRisk }: { readonly atRisk: Preview['forgotten'] | undefined },
+  plan: Pick<UninstallPlan, 'atRisk' | 'release' | 'claims' | 'namespaceEnds'>,
   deletesData: boolean,
 ): PlannedEffects {
+  const { atRisk, release } = plan;
+  // Without a release, no pod stops.
+  const doomed = release ? doomedClaims(plan) : [];
   // If XERV withholds the definitions, every uninstall would need the typed name.
   // So those pipelines only cause a warning.
   const unsaved = atRisk?.unsaved.filter(({ isWithheld }) => !isWithheld) ?? [];
@@ -40,6 +47,7 @@ export function uninstallEffects(
     data: [{ fate: deletesData ? 'deleted' : 'kept' }],
     objects: [],
     forgotten: atRisk && { ...atRisk, unsaved },
+    dangers: doomed.length > 0 ? [`${nameTerminating(doomed)}. ${describeRisk(doomed)}`] : [],
   };
 }
 
@@ -63,6 +71,7 @@ export function typedNameFor(
   const isProduction = looksLikeProduction([context, server, namespace]);
   const dangers = [
     ...(data.some(({ fate }) => fate === 'deleted') ? ['This deletes data.'] : []),
+    ...(effects.dangers ?? []),
     ...(opensApi ? ['This turns off the API key of an API with an outside address.'] : []),
     ...new Set(
       forgotten?.unsaved.map(

@@ -1,5 +1,6 @@
-import { ownClaims, type UninstallPlan } from '../apply/uninstall/uninstall-plan.ts';
+import { doomedClaims, ownClaims, type UninstallPlan } from '../apply/uninstall/uninstall-plan.ts';
 import { counted } from '../base/text.ts';
+import { isRetained } from '../checks/shared/terminating-claims.ts';
 import { adviceForKeys } from '../cli/own-command.ts';
 import { workloadsOf } from '../cluster/objects/manifest.ts';
 import { apiKeySourceOf } from '../cluster/objects/xerv-workloads.ts';
@@ -55,13 +56,21 @@ export function uninstallLines(plan: UninstallPlan, deletesData: boolean): reado
   const isErased = ({ volume }: ReleaseClaim) =>
     volume.kind === 'known' && volume.reclaimPolicy === 'Delete';
   const fateOf = (claim: ReleaseClaim) => (deleted.includes(claim) ? claim.onDelete : claim.onKeep);
-  const erased = deleted.filter(isErased);
+  const lost = doomedClaims(plan).flatMap((claim) => (isRetained(claim) ? [] : claim.name));
+  const erased = claims.filter(
+    (claim) => lost.includes(claim.name) || (deleted.includes(claim) && isErased(claim)),
+  );
   const notErased = claims.filter((claim) => !erased.includes(claim));
   const fates = new Set(notErased.map(fateOf));
 
   return [
     ...(erased.length > 0
-      ? [{ label: 'Deletes', text: `all data: ${describeVolumes(erased)}` }]
+      ? [
+          {
+            label: 'Deletes',
+            text: `${deletesData ? 'all data:' : 'the data of'} ${describeVolumes(erased)}`,
+          },
+        ]
       : []),
     ...(removed.length > 0 ? [{ label: 'Removes', text: removed.join(', ') }] : []),
     ...labelled(

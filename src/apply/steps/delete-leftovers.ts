@@ -26,6 +26,7 @@ export function deleteLeftovers(pods: readonly Pod[]): Step[] {
           : `delete the old pods ${listed}, which have ended`,
       why: 'otherwise Kubernetes may wait ten minutes before it starts the new pod',
       writes: true,
+      deletesEnded: names,
       run: (attempt) => deletePods(attempt, pods),
     },
   ];

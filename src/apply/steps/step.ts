@@ -159,6 +159,10 @@ export interface Step extends Omit<PlanStep, 'step'> {
     deps: ReleaseWriter,
     removed?: readonly string[],
   ) => Promise<Problem | undefined>;
+  /** A second precondition: nobody has deleted a PVC of the pods that stop. */
+  readonly claimsPrecondition?: Step['precondition'];
+  /** The names of the ended pods that it deletes. They are not among `stops`, which are running pods. */
+  readonly deletesEnded?: readonly string[];
   readonly run: (
     attempt: Attempt,
   ) => AsyncGenerator<ReleaseEvent, StepResult> | Promise<StepResult>;

@@ -17,8 +17,8 @@ import type { ReleaseWriter } from '../../release/types.ts';
 import { checkPrecondition, concludeConflict, findConflict } from '../find-conflict.ts';
 import { whileServerAnswers } from '../helm/watch-server.ts';
 import type { Conflict } from '../steps/step.ts';
-import { finishCommand, type UninstallChoices } from './messages.ts';
-import type { UninstallPlan } from './uninstall-plan.ts';
+import { describeUndeleted, finishCommand, type UninstallChoices } from './messages.ts';
+import { doomedClaims, type UninstallPlan } from './uninstall-plan.ts';
 
 /** How long Kubernetes may take to delete the objects, in milliseconds. */
 const deletionTimeoutMilliseconds = 10_000;
@@ -133,13 +133,13 @@ export async function* uninstallWithHelm(
 
   if (failure.kind === 'cancelled')
     return yield* concludeCancelled({
-      message: 'Cancelled while helm was removing the release; no PVC was deleted.',
+      message: `Cancelled while helm was removing the release${doomedClaims(plan).length > 0 ? `. ${describeUndeleted(plan)}` : '; no PVC was deleted.'}`,
       state,
       next,
     });
   return yield* concludeFailed(deps.writes.any(), {
     message: `helm could not remove the release: ${failure.message}`,
-    state: `${state} No PVC was deleted.`,
+    state: `${state} ${describeUndeleted(plan)}`,
     problems: [{ message: failure.message, why: failure.detail, next: failure.next }],
     next,
   });

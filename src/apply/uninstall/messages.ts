@@ -3,17 +3,19 @@ import { environmentVariable } from '../../base/environment-variable.ts';
 import type { QuestionId } from '../../base/question-id.ts';
 import { counted } from '../../base/text.ts';
 import { eraseVolumes, freeVolumes } from '../../checks/shared/released-volumes.ts';
+import { isRetained } from '../../checks/shared/terminating-claims.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import type { PlannedFile } from '../../release/types.ts';
 import { namespaceEnding } from '../../release/volumes/claims.ts';
 import { answersToMount } from '../../release/volumes/kept-data.ts';
+import { isTerminating } from '../../release/volumes/terminating.ts';
 import { kubectlCommand, onCluster } from '../../shell/cluster-commands.ts';
 import { pipelineSecretPath } from '../../values/pipeline.ts';
 import { connectionPaths } from '../../values/secrets.ts';
 import { getNode } from '../../values/tree.ts';
 import type { Deletion } from './delete-claims.ts';
-import { ownClaims, type UninstallPlan } from './uninstall-plan.ts';
+import { doomedClaims, ownClaims, type UninstallPlan } from './uninstall-plan.ts';
 
 /** The values that fit the kept data. */
 export interface KeptValues {
@@ -45,9 +47,24 @@ export interface UninstallChoices extends KeptValues {
   readonly timeoutSeconds?: number;
 }
 
+/** Says what becomes of the PVCs that someone had deleted before the uninstall. */
+export function describeDoomed(plan: UninstallPlan): string[] {
+  return doomedClaims(plan).map((claim) => {
+    const { name, volume, reclaimPolicy } = claim;
+    const loss = reclaimPolicy ? 'with its data' : 'with its data unless its volume is retained';
+    const data = isRetained(claim) ? `but PersistentVolume ${volume} keeps the data` : loss;
+    return `PVC ${name} was already being deleted. It goes with its last pod, ${data}.`;
+  });
+}
+
+/** Describes the data as long as the uninstall has deleted no PVC. */
+export function describeUndeleted(plan: UninstallPlan): string {
+  return describeDoomed(plan).join(' ') || 'No PVC was deleted.';
+}
+
 /** Describes the PVCs after an interrupted uninstall. */
-export function describeDeletions(deletions: readonly Deletion[]): string {
-  if (deletions.length === 0) return 'No PVC was deleted.';
+export function describeDeletions(plan: UninstallPlan, deletions: readonly Deletion[]): string {
+  if (deletions.length === 0) return describeUndeleted(plan);
   const remaining = deletions.filter(({ fate }) => fate !== 'gone');
   return remaining.length === 0
     ? 'All of its PVCs are deleted.'
@@ -65,12 +82,11 @@ export function describeRemainingClaims(remaining: readonly Deletion[]): string 
 }
 
 /** Returns the headline of a successful uninstall. */
-export function describeRemoval(
-  { release, target }: UninstallPlan,
-  { deleteData }: UninstallChoices,
-): string {
+export function describeRemoval(plan: UninstallPlan, { deleteData }: UninstallChoices): string {
+  const { release, target } = plan;
   if (release) return `XERV is removed: release ${target.release} in namespace ${target.namespace}`;
-  const leftovers = deleteData ? 'its leftovers are removed too' : 'its data is kept';
+  const kept = doomedClaims(plan).length > 0 ? 'not all of its data is kept' : 'its data is kept';
+  const leftovers = deleteData ? 'its leftovers are removed too' : kept;
   return `Release ${target.release} was already gone from namespace ${target.namespace}; ${leftovers}`;
 }
 
@@ -80,19 +96,17 @@ export function finishCommand({ target }: UninstallPlan, { deleteData }: Uninsta
 }
 
 /** Describes the data while pods still run. */
-export function stateWhilePodsRun(
-  { namespaceEnds, target }: UninstallPlan,
-  { deleteData }: UninstallChoices,
-): string {
-  if (namespaceEnds) return namespaceEnding(target, []);
+export function stateWhilePodsRun(plan: UninstallPlan, { deleteData }: UninstallChoices): string {
+  if (plan.namespaceEnds) return namespaceEnding(plan.target, []);
+  if (doomedClaims(plan).length > 0) return describeUndeleted(plan);
   return deleteData
     ? 'All data is still there: a PVC is deleted only after its pods have stopped.'
     : 'All data is still there.';
 }
 
-/** Sorts the release's PVCs into those with data and those without a volume. */
+/** Sorts the release's PVCs that can be kept into those with data and those without a volume. */
 export function keptClaims(plan: Pick<UninstallPlan, 'claims'>) {
-  const claims = ownClaims(plan);
+  const claims = ownClaims(plan).filter((claim) => !isTerminating(claim));
   const names = (isEmpty: boolean) =>
     claims.filter(({ volume }) => (volume.kind === 'none') === isEmpty).map(({ name }) => name);
   return { withData: names(false), empty: names(true) };
@@ -112,7 +126,10 @@ export function finalState(
   const volumes = isBrief ? counted(withData.length, 'volume') : withData.join(', ');
   const retained = deleteData ? retainedVolumes(plan).map(({ name }) => name) : [];
   const deleted = isBrief && deleteData ? ownClaims(plan).length : 0;
+  // With the data deleted, the other sentences cover the release's own PVCs.
+  const others = deleteData ? plan.claims.filter(({ owner }) => owner === 'user') : plan.claims;
   return [
+    ...describeDoomed({ ...plan, claims: others }),
     ...(deleted > 0 ? [`Deleted ${counted(deleted, 'PVC')}.`] : []),
     ...(retained.length > 0
       ? [`The data is still in PersistentVolume ${retained.join(', ')}.`]
@@ -135,7 +152,9 @@ export function nextSteps(
 ): string[] {
   if (choices.deleteData) return retainedSteps(plan);
   const { withData, empty } = keptClaims(plan.namespaceEnds ? { claims: [] } : plan);
+  const retained = doomedClaims(plan).flatMap((claim) => (isRetained(claim) ? claim.volume : []));
   return [
+    ...(retained.length > 0 ? [describeFreeing(plan, retained)] : []),
     ...(empty.length > 0
       ? [
           `Before you install with another StorageClass, delete the PVCs without data: ${kubectlCommand(plan.target, 'delete', 'pvc', ...empty)}`,
@@ -197,9 +216,12 @@ function retainedSteps(plan: UninstallPlan): string[] {
     ...(manual.length > 0
       ? [`To erase the data, delete the files of ${manual.join(', ')} on the storage itself.`]
       : []),
-    `A Released volume takes no new PVC. To let the next install use it, with any data still on it: ${onCluster(plan.target, freeVolumes(volumeNames))}`,
+    describeFreeing(plan, volumeNames),
   ];
 }
+
+const describeFreeing = ({ target }: UninstallPlan, volumes: readonly string[]): string =>
+  `A Released volume takes no new PVC. To let the next install use it, with any data still on it: ${onCluster(target, freeVolumes(volumes))}`;
 
 /** Whether the uninstall deletes the Secret with the release's pipeline. */
 export function removesPipeline({ release, secrets }: UninstallPlan): boolean {
@@ -241,7 +263,7 @@ export function* reportKept(
 ): Generator<ReleaseEvent, void> {
   for (const object of leaves)
     yield { type: 'kept', object, why: 'the chart tells helm to leave it' };
-  for (const { name, size, owner, onKeep } of claims)
+  for (const { name, size, owner, onKeep } of claims.filter((claim) => !isTerminating(claim)))
     if (!deleteData || owner === 'user')
       yield {
         type: 'kept',

@@ -1,11 +1,13 @@
 import type { Problem } from '../../base/errors.ts';
+import { isRetained, terminatingProblems } from '../../checks/shared/terminating-claims.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import { checkPermissions } from '../../cluster/api/permissions.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import type { ReleaseReader, ReleaseWriter } from '../../release/types.ts';
+import { readReleaseClaims } from '../../release/volumes/claims.ts';
 import { keepOnUninstall, keepWithStatefulSet } from '../keep-claims.ts';
 import type { UninstallChoices } from './messages.ts';
-import { ownClaims, type UninstallPlan } from './uninstall-plan.ts';
+import { doomedClaims, ownClaims, type UninstallPlan } from './uninstall-plan.ts';
 
 /**
  * Checks the permission to delete PVCs before anything is removed.
@@ -25,6 +27,25 @@ export async function missingDeletePermission(
     message: `You have no permission to delete PVCs in namespace ${namespace}.`,
     next: 'Uninstall with --keep-data, or ask a cluster admin to grant it.',
   };
+}
+
+/** Finds the PVCs that the review has listed as kept, but that would now go with the pods. */
+export async function findNewlyDeleted(
+  { api }: Pick<ReleaseReader, 'api'>,
+  plan: UninstallPlan,
+  deleteData: boolean,
+): Promise<Problem | undefined> {
+  const { target, release, manifest } = plan;
+  if (!release || plan.claims.length === 0) return undefined;
+  const read = await readReleaseClaims(api, target, manifest);
+  const claims = (read.ok ? read.value : []).filter(({ owner }) => !deleteData || owner === 'user');
+  const reviewed = doomedClaims(plan);
+  const deleted = doomedClaims({ ...plan, claims }).filter((claim) => {
+    const before = reviewed.find(({ name }) => name === claim.name);
+    return !before || (isRetained(before) && !isRetained(claim));
+  });
+  const [problem] = terminatingProblems(deleted, target);
+  return problem && { ...problem, next: `${problem.next}\nOr uninstall again, with a new review.` };
 }
 
 /**

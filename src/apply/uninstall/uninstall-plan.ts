@@ -1,4 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
+import type { TerminatingClaim } from '../../checks/shared/terminating-claims.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import type { Release } from '../../cluster/types.ts';
@@ -7,6 +8,7 @@ import type { SavedPipeline } from '../../release/pipelines/stash.ts';
 import type { AtRiskPipelines } from '../../release/preview.ts';
 import type { Target } from '../../release/target.ts';
 import type { ReleaseClaim } from '../../release/volumes/claims.ts';
+import { findTerminating } from '../../release/volumes/terminating.ts';
 
 /** What an uninstall will do. The user confirms exactly this. */
 export interface UninstallPlan {
@@ -47,4 +49,15 @@ export interface UninstallPlan {
 /** Returns the PVCs that belong to the release, which `--delete-data` deletes. */
 export function ownClaims({ claims }: Pick<UninstallPlan, 'claims'>): ReleaseClaim[] {
   return claims.filter(({ owner }) => owner !== 'user');
+}
+
+/**
+ * Returns the PVCs that go with the pods whatever the user chooses, because someone has deleted them.
+ * If the whole namespace is being deleted, the uninstall says that instead.
+ */
+export function doomedClaims({
+  claims,
+  namespaceEnds,
+}: Pick<UninstallPlan, 'claims' | 'namespaceEnds'>): TerminatingClaim[] {
+  return namespaceEnds ? [] : findTerminating(claims);
 }

@@ -35,7 +35,7 @@ import {
   stateWhilePodsRun,
   type UninstallChoices,
 } from './messages.ts';
-import { missingDeletePermission, protectClaims } from './protect.ts';
+import { findNewlyDeleted, missingDeletePermission, protectClaims } from './protect.ts';
 import { type SavedFiles, savePipelines } from './save-pipelines.ts';
 import { saveValues } from './save-values.ts';
 import { ownClaims, type UninstallPlan } from './uninstall-plan.ts';
@@ -172,6 +172,7 @@ async function* prepare(
 ): AsyncGenerator<ReleaseEvent, SavedFiles> {
   const problem =
     (deleteData ? await missingDeletePermission(deps, plan) : undefined) ??
+    (await findNewlyDeleted(deps, plan, deleteData)) ??
     (await findNewPipeline(deps, plan, plan.atRisk));
   return problem || deleteData
     ? { files: [], problem }
@@ -192,7 +193,7 @@ async function* concludeCancelledUninstall(
       read.ok
         ? describeState(read.value, plan.target)
         : `Could not read the release's state: ${read.failure.message}`,
-      ...(ownClaims(plan).length > 0 ? [describeDeletions(deletions)] : []),
+      ...(ownClaims(plan).length > 0 ? [describeDeletions(plan, deletions)] : []),
     ].join(' '),
     problems: deletions.flatMap(({ problem }) => problem ?? []),
     next: [finishCommand(plan, choices)],

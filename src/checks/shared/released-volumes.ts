@@ -164,3 +164,7 @@ export const freeVolumes = (names: readonly string[]): Command =>
 /** Builds the command that has a provisioner delete the Released volumes that it has made. */
 export const eraseVolumes = (names: readonly string[]): Command =>
   cmd`kubectl patch pv ${names} -p ${'spec: {persistentVolumeReclaimPolicy: Delete}'}`;
+
+/** Builds the command that lets volumes outlive their PVCs. */
+export const retainVolumes = (names: readonly string[]): Command =>
+  cmd`kubectl patch pv ${names} -p ${'spec: {persistentVolumeReclaimPolicy: Retain}'}`;

@@ -1,5 +1,6 @@
 import * as z from 'zod/mini';
 import type { Problem } from '../../base/errors.ts';
+import { deletedClaimGuide } from '../../base/repository.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { paths } from '../api/paths.ts';
 import type { ReadApi } from '../types.ts';
@@ -29,6 +30,7 @@ const finalizerOwners: readonly (readonly [RegExp, string])[] = [
 
 /** Never force these: Kubernetes removes their finalizers when that is safe for the data. */
 const isStorage = /^persistentvolume/;
+const isClaim = /^persistentvolumeclaim/;
 /** Finalizers of Kubernetes itself, which need no add-on. */
 const isBuiltIn = /^(?:foregroundDeletion|orphan|kubernetes(?:\.io\/.*)?)$/;
 
@@ -44,12 +46,15 @@ export function describeHeld(held: HeldObject, target: CommandTarget): Problem {
     ...['patch', resource, name, '--type=merge', '-p', patch],
   );
   const mayForce = !isStorage.test(resource) && !finalizers.some((one) => isBuiltIn.test(one));
+  const otherwise = isClaim.test(resource)
+    ? `Once no pod mounts it, its data is lost, unless its volume has the reclaim policy Retain. ${deletedClaimGuide}`
+    : 'Wait until it is gone.';
   return {
     message: `${resource} ${name} is being deleted, but is still there.`,
     why: `It waits for ${owner} (finalizer ${list}).`,
     next: mayForce
       ? `If it no longer runs in this cluster, remove the finalizer. Anything it would have cleaned up stays:\n${command}`
-      : 'Wait until it is gone.',
+      : otherwise,
   };
 }
 

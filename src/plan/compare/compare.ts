@@ -1,5 +1,6 @@
 import { isStalledByLeftovers } from '../../apply/steps/delete-leftovers.ts';
 import { type Step, shownSteps } from '../../apply/steps/step.ts';
+import type { Finding } from '../../checks/types.ts';
 import { refuseGaps } from '../../cluster/hiccups/complete-reads.ts';
 import { stayingBehind } from '../../cluster/objects/current-objects.ts';
 import {
@@ -14,6 +15,7 @@ import { chooseSteps } from '../choose-steps.ts';
 import { findLostMajority } from '../majority.ts';
 import type { PipelinePlan } from '../pipelines.ts';
 import type { StepsInput } from '../steps-input.ts';
+import { planTerminatingClaims } from '../terminating-claims.ts';
 import { planData } from './data.ts';
 import { asWorkload } from './disruption.ts';
 import { type CompareAccess, type Effects, findEffects } from './effects.ts';
@@ -27,6 +29,8 @@ import { findChangeSinceReview } from './unchanged-since.ts';
 export interface Comparison {
   readonly preview: Preview;
   readonly steps: readonly Step[];
+  /** The results of the check that needs the steps, XV-312. */
+  readonly findings: readonly Finding[];
   readonly liveObjects: ReadonlyMap<string, LiveObject>;
   readonly pipelines: PipelinePlan;
   readonly restarts: PasswordRestarts['restarts'];
@@ -49,12 +53,23 @@ export async function compareWithLive(
   };
   const isFirstInstall = input.change.running.length === 0;
   const { cluster, effects } = await (isFirstInstall ? read(access) : refuseGaps(access, read));
-  const steps = chooseSteps(toStepsInput(input, cluster, effects));
+  const chosen = chooseSteps(toStepsInput(input, cluster, effects));
+  const preview = toPreview(input, cluster, effects, chosen);
+  const { findings, data, steps } = planTerminatingClaims({
+    target: input.change.target,
+    running: input.change.running,
+    claims: cluster.claims,
+    pods: cluster.workloads.flatMap(({ pods = [], leftovers }) => [...pods, ...leftovers]),
+    hasUnknownPods: effects.hasUnknownPods,
+    steps: chosen,
+    data: preview.data,
+  });
 
   const { pipelines, untried, apiKey, password } = effects;
   return {
-    preview: toPreview(input, cluster, effects, steps),
+    preview: { ...preview, data },
     steps,
+    findings,
     liveObjects: cluster.objects.live,
     pipelines,
     restarts: password.restarts,
@@ -120,7 +135,7 @@ function toPreview(
     wanted,
     running,
     workloads,
-    claims,
+    claims: claims.ok ? claims.value : undefined,
     claimsToKeep,
     addsMembersFirst: addsMembersFirst(steps),
   });

@@ -1,3 +1,4 @@
+import { isRetained, type TerminatingClaim } from '../../checks/shared/terminating-claims.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { PlannedData } from '../../release/preview.ts';
 import {
@@ -71,8 +72,41 @@ export function planData(input: DataInput): PlannedData[] {
       : [{ claim, size, fate: 'created', message: 'new and empty' }];
   });
 
-  const order: readonly PlannedData['fate'][] = ['deleted', 'kept', 'used', 'untouched', 'created'];
-  return [...existing, ...created].sort((a, b) => order.indexOf(a.fate) - order.indexOf(b.fate));
+  return [...existing, ...created].sort(byFate);
+}
+
+const order: readonly PlannedData['fate'][] = ['deleted', 'kept', 'used', 'untouched', 'created'];
+const byFate = (a: PlannedData, b: PlannedData): number =>
+  order.indexOf(a.fate) - order.indexOf(b.fate);
+
+/**
+ * Corrects the fate of the PVCs that are being deleted.
+ * @param stopping those of them whose pods the change may stop
+ */
+export function withTerminating(
+  data: readonly PlannedData[],
+  terminating: readonly TerminatingClaim[],
+  stopping: readonly TerminatingClaim[],
+): PlannedData[] {
+  const corrected = terminating.map((entry): PlannedData => {
+    const { name: claim, size, volume } = entry;
+    const end = isRetained(entry)
+      ? `volume ${volume} then keeps the data, but XERV no longer finds it`
+      : 'the data is then lost';
+    if (stopping.includes(entry)) {
+      const message = `is being deleted, and this change may stop its pod; ${end}`;
+      return { claim, size, fate: isRetained(entry) ? 'kept' : 'deleted', message };
+    }
+    const fate = data.find((planned) => planned.claim === claim)?.fate ?? 'used';
+    return {
+      claim,
+      size,
+      fate,
+      message: `is being deleted, and goes when no pod mounts it; ${end}`,
+    };
+  });
+  const others = data.filter(({ claim }) => !terminating.some(({ name }) => name === claim));
+  return [...corrected, ...others].sort(byFate);
 }
 
 /** Returns the retention policy that decides on a PVC which the change no longer uses. */

@@ -84,10 +84,10 @@ export async function findEffects(
 
 function findSmallClaims(
   manifest: readonly ManifestObject[],
-  { claims = [] }: ClusterState,
+  { claims }: ClusterState,
 ): Effects['smallClaims'] {
   const sizes = new Map(templateClaims(manifest));
-  return claims.flatMap(({ name, size }) => {
+  return (claims.ok ? claims.value : []).flatMap(({ name, size }) => {
     const wanted = sizes.get(name);
     return wanted !== undefined && isSmaller(size, wanted) ? [{ name, wanted }] : [];
   });

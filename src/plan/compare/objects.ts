@@ -57,6 +57,12 @@ function planRemoval(object: ManifestObject, input: ObjectsInput): PlannedObject
 
   const { name } = object.metadata;
   const isClaim = object.kind === 'PersistentVolumeClaim';
+  if (
+    isClaim &&
+    live?.state === 'present' &&
+    getNode(live.object, ['metadata', 'deletionTimestamp'])
+  )
+    return [{ ...keep, because: 'someone has deleted it; it goes when no pod mounts it' }];
   const use = isClaim && claimsInUse(input.wanted).has(name) ? 'stays in use' : 'no longer used';
   if (isClaim && input.claimsToKeep.includes(name))
     return [{ ...keep, because: `${use}; kept with its data` }];

@@ -2,7 +2,7 @@ import { listOurSecrets } from '../../apply/secrets.ts';
 import { replicasBefore } from '../../apply/steps/hand-over-replicas.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
-import type { ReadApi } from '../../cluster/types.ts';
+import type { ApiResult, ReadApi } from '../../cluster/types.ts';
 import { listEndedTrialPods } from '../../release/pods/trial-pods.ts';
 import type { InstallChange, RollbackChange } from '../../release/types.ts';
 import { type ReleaseClaim, readReleaseClaims } from '../../release/volumes/claims.ts';
@@ -24,8 +24,7 @@ export interface CompareInput {
 export interface ClusterState {
   readonly objects: ObjectsInput;
   readonly workloads: readonly WorkloadChange[];
-  /** Undefined if the PVCs cannot be read. */
-  readonly claims: readonly ReleaseClaim[] | undefined;
+  readonly claims: ApiResult<readonly ReleaseClaim[]>;
   /** The Secrets that we have created for the release. */
   readonly ownSecrets: readonly string[];
   readonly endedTrials: readonly Pod[];
@@ -50,7 +49,7 @@ export async function readCluster(
   return {
     objects,
     workloads,
-    claims: claims.ok ? claims.value : undefined,
+    claims,
     ownSecrets: secrets.ok ? secrets.value.map(({ name }) => name) : [],
     endedTrials,
   };

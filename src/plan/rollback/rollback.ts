@@ -45,6 +45,7 @@ import type { Session } from '../session.ts';
 import { describeChange } from '../summary/change.ts';
 import { findEarlierWarnings } from '../summary/earlier-warnings.ts';
 import type { Review } from '../summary/review.ts';
+import { withTerminatingFindings } from '../terminating-claims.ts';
 import { planGeneratedSecrets } from '../values/generated-secrets.ts';
 import { otherValues } from '../values/other-values.ts';
 import { describeCopy } from '../values-file/describe-copy.ts';
@@ -180,7 +181,7 @@ export async function makeRollbackPlan(
   throwIfProblems(exitCodes.notReady, ownedProblems(draft, compared.steps));
 
   const findings = [
-    ...skipFindings(report.findings, skips),
+    ...skipFindings(withTerminatingFindings(report.findings, compared.findings), skips),
     ...(usesLiveData(history, compared) ? checkServerDowngrade(versionOf(live), { objects }) : []),
   ];
   const planned = { draft, goal, history, rollback, compared, findings, written, leftBehind };

@@ -59,6 +59,8 @@ export function mayBeEarlier(finding: Finding, { objects, steps }: Preview): boo
   if (status !== 'warn' || category === 'release' || needsTypedName(finding, objects)) return false;
   // This check compares with the running members, so it always describes the change.
   if (check === 'XV-209') return false;
+  // Someone may have deleted the PVC long after the last change, so this warning is always news.
+  if (check === 'XV-312') return false;
   const movesPods =
     steps.some(({ stops = [] }) => stops.length > 0) ||
     objects.some(({ changes }) => changes.some(({ path }) => path === 'spec.replicas'));

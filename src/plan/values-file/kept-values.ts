@@ -1,6 +1,7 @@
 import { dirname, join } from 'node:path';
 import { type KeptValues, keptClaims, removesPipeline } from '../../apply/uninstall/messages.ts';
-import type { UninstallPlan } from '../../apply/uninstall/uninstall-plan.ts';
+import { doomedClaims, type UninstallPlan } from '../../apply/uninstall/uninstall-plan.ts';
+import { isRetained } from '../../checks/shared/terminating-claims.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { shownPath } from '../../files/shown-path.ts';
@@ -34,7 +35,8 @@ export async function planKeptValues(
   userFiles: readonly string[] = [],
 ): Promise<KeptValues> {
   const { target, release } = plan;
-  if (plan.namespaceEnds || keptClaims(plan).withData.length === 0)
+  const keepsData = keptClaims(plan).withData.length > 0 || doomedClaims(plan).some(isRetained);
+  if (plan.namespaceEnds || !keepsData)
     return { pipelineFile: await findPipelineFile(context, plan) };
   if (!release) return findKeptValues(context, target);
 

@@ -57,6 +57,12 @@ export function nameObject(
   return `${kind} ${metadata.name}${where}`;
 }
 
+/** Whether the object is one of these PVCs. */
+export const isOneOfClaims = (
+  { object: { kind, metadata } }: ObjectState,
+  claims: readonly { readonly name: string }[],
+): boolean => kind === 'PersistentVolumeClaim' && claims.some(({ name }) => name === metadata.name);
+
 /** Explains what blocks the deletion of an object. */
 function describeDeleting(state: ObjectState, target: CommandTarget): Problem {
   const { object, namespace, finalizers } = state;

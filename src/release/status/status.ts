@@ -1,5 +1,10 @@
 import { bundledChartVersion } from '../../base/bundled-chart.ts';
 import { isNewer } from '../../base/versions.ts';
+import {
+  type TerminatingClaim,
+  terminatingNotices,
+  terminatingProblems,
+} from '../../checks/shared/terminating-claims.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { findNamespaceHolders } from '../../cluster/objects/ending-namespace.ts';
 import { backendOf } from '../../cluster/objects/manifest.ts';
@@ -36,13 +41,19 @@ import type { Target } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
 import { sizeNotices } from '../volumes/claim-sizes.ts';
 import { namespaceEnding, readReleaseClaims } from '../volumes/claims.ts';
+import { findTerminating } from '../volumes/terminating.ts';
 import { versionIn } from '../xerv-version.ts';
 import { describeAutoscalerFault } from './autoscaler-faults.ts';
 import { findShortfall } from './autoscaler-minimum.ts';
 import { callersOf, liveObjectsOf, readSurroundings } from './callers.ts';
 import { handOverNotice } from './hand-over-notice.ts';
 import { type Health, judgeHealth } from './health.ts';
-import { type ObjectState, objectProblems, readObjectStates } from './object-states.ts';
+import {
+  isOneOfClaims,
+  type ObjectState,
+  objectProblems,
+  readObjectStates,
+} from './object-states.ts';
 import { readAddresses } from './read-addresses.ts';
 import { describeRecentEnds } from './recent-ends.ts';
 import type { ReleaseStatus } from './release-status.ts';
@@ -188,11 +199,12 @@ async function readRecordedRelease(
   const failing = { values: newest.values as Tree, ran };
   const possibleCauses = findPossibleCauses(snapshot, { target, now, failing });
   const podHealth = judgeHealth(newest, progress, possibleCauses, now);
-  const { health, latest, problems } = judgeRelease(target, state, {
+  const { health, latest, problems, notices } = judgeRelease(target, state, {
     podHealth: podHealth.health,
     snapshot,
     states,
     revisions,
+    terminating: findTerminating(known.ledger),
   });
 
   const callers = callersOf(
@@ -223,6 +235,7 @@ async function readRecordedRelease(
     problems,
     notices: [
       ...known.notices,
+      ...notices,
       ...recoveryNotices(revisions, target, now),
       ...latest.notices,
       ...describeRecentEnds(snapshot, target, now),
@@ -269,15 +282,30 @@ interface Observations {
   readonly snapshot: Snapshot;
   readonly states: readonly ObjectState[];
   readonly revisions: Revisions;
+  readonly terminating: readonly TerminatingClaim[];
 }
 
 /** Judges the whole release: its pods, its other objects, its namespace and its latest revision. */
 function judgeRelease(
   target: Target,
   { namespace, history }: RecordedState,
-  { podHealth, snapshot, states, revisions }: Observations,
+  { podHealth, snapshot, states, revisions, terminating }: Observations,
 ) {
-  const faults = [...objectProblems(states, target), ...stoppedServerProblems(snapshot, target)];
+  const inManifest = terminating.filter((claim) =>
+    states.some((state) => isOneOfClaims(state, [claim])),
+  );
+  const faults = [
+    ...terminatingProblems(inManifest, target),
+    ...objectProblems(
+      states.filter((state) => !isOneOfClaims(state, inManifest)),
+      target,
+    ),
+    ...stoppedServerProblems(snapshot, target),
+  ];
+  const notices = terminatingNotices(
+    terminating.filter((claim) => !inManifest.includes(claim)),
+    target,
+  );
   const unfinishedChanges = unfinishedProblems(
     history.newest,
     target,
@@ -288,7 +316,7 @@ function judgeRelease(
   let health = podHealth;
   if (namespace === 'terminating' || latest.isFailing || faults.length > 0) health = 'failing';
   else if (health === 'healthy' && unfinishedChanges.length > 0) health = 'progressing';
-  return { health, latest, problems: [...faults, ...unfinishedChanges] };
+  return { health, latest, notices, problems: [...faults, ...unfinishedChanges] };
 }
 
 function describeNewerChart({ chartName, chartVersion }: Release): string[] {

@@ -1,4 +1,5 @@
 import { compareNames } from '../../base/text.ts';
+import { retainVolumes } from '../../checks/shared/released-volumes.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import {
@@ -18,9 +19,10 @@ import {
   pod,
 } from '../../cluster/objects/objects.ts';
 import { ordinalOf } from '../../cluster/objects/stateful-set-claims.ts';
-import { isOfXervChart } from '../../cluster/objects/xerv-workloads.ts';
+import { isOfXervChart, releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
 import type { ApiResult, ReadApi } from '../../cluster/types.ts';
-import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
+import { type CommandTarget, onCluster } from '../../shell/cluster-commands.ts';
+import { bundledServerOf } from '../../values/bundled-server.ts';
 import { isLeftover } from '../pods/leftovers.ts';
 import { claimsOfPod } from '../rollout/pod-state.ts';
 import { describeClaim } from '../rollout/rollout-state.ts';
@@ -81,7 +83,7 @@ export interface ReleaseClaimsInput {
  */
 export function findReleaseClaims(input: ReleaseClaimsInput): ReleaseClaim[] {
   const entries = input.claims.flatMap((claim): ReleaseClaim[] => {
-    const owner = ownerOfClaim(claim, input);
+    const owner = ownerOfClaim(claim, input) ?? ownerOfTerminating(claim, input);
     return owner ? [toEntry(claim, owner, input)] : [];
   });
   return entries.sort((one, other) => compareNames(one.name, other.name));
@@ -129,6 +131,22 @@ function ownerOfClaim(
   return undefined;
 }
 
+/** A PVC that is being deleted goes with the pod that mounts it, even if no manifest names it. */
+function ownerOfTerminating(
+  { metadata }: PersistentVolumeClaim,
+  { release, manifest, pods = [] }: ReleaseClaimsInput,
+): Pick<ReleaseClaim, 'owner' | 'origin'> | undefined {
+  if (!metadata.deletionTimestamp) return undefined;
+  const labels = Object.entries(identityLabels(release, manifest));
+  const isOwn = (pod: Pod) =>
+    bundledServerOf(pod)
+      ? pod.metadata.labels[releaseLabel] === release
+      : labels.every(([key, value]) => pod.metadata.labels[key] === value);
+  return pods.some((pod) => isOwn(pod) && claimsOfPod(pod).includes(metadata.name))
+    ? { owner: 'user', origin: 'made by someone else, used by a pod' }
+    : undefined;
+}
+
 function toEntry(
   claim: PersistentVolumeClaim,
   { owner, origin }: Pick<ReleaseClaim, 'owner' | 'origin'>,
@@ -137,6 +155,7 @@ function toEntry(
   const { name, uid = '', ownerReferences } = claim.metadata;
   const stored = claimsOf(manifest ?? []).find(({ metadata }) => metadata.name === name);
   const volume = volumeFate(claim, volumes);
+  const terminating = claim.metadata.deletionTimestamp && `already being ${describeFate(volume)}`;
   return {
     ...describeClaim(claim),
     uid,
@@ -149,8 +168,8 @@ function toEntry(
     deletedByHelm:
       owner === 'chart' && stored !== undefined && !isKeptByHelm(stored.metadata.annotations),
     deletedWithStatefulSet: ownerReferences.some(({ kind }) => kind === 'StatefulSet'),
-    onKeep: owner === 'user' ? 'not part of the release' : describeKept(volume),
-    onDelete: owner === 'user' ? 'not part of the release' : describeFate(volume),
+    onKeep: terminating || (owner === 'user' ? 'not part of the release' : describeKept(volume)),
+    onDelete: terminating || (owner === 'user' ? 'not part of the release' : describeFate(volume)),
   };
 }
 
@@ -258,14 +277,11 @@ export function namespaceEnding(
   const erased = claims.flatMap(({ volume }) =>
     volume.kind === 'known' && volume.reclaimPolicy === 'Delete' ? [volume.name] : [],
   );
-  // YAML, because shells disagree about the quotes of JSON.
-  const patch = 'spec: {persistentVolumeReclaimPolicy: Retain}';
-  const anywhere = { ...target, namespace: '' };
   return [
     `Namespace ${target.namespace} is being deleted, and with it every PVC in it.`,
     ...(erased.length > 0
       ? [
-          `To keep the volumes and their data, run this now: ${kubectlCommand(anywhere, 'patch', 'pv', ...erased, '-p', patch)}`,
+          `To keep the volumes and their data, run this now: ${onCluster(target, retainVolumes(erased))}`,
         ]
       : []),
   ].join(' ');

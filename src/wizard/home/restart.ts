@@ -33,7 +33,7 @@ export async function restartFlow(state: WizardState): Promise<Ending | Failure 
 
   const failed = plan.findings.filter(({ status }) => status === 'fail');
   const actions = actionsFor(failed);
-  const typed = typedNameFor([], session.target, plan.preview);
+  const typed = typedNameFor(plan.findings, session.target, plan.preview);
   const reply = await ui.review({
     title,
     lines: reviewScreen(plan),

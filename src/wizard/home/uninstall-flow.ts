@@ -2,6 +2,7 @@ import { ownClaims, type UninstallPlan } from '../../apply/uninstall/uninstall-p
 import { counted } from '../../base/text.ts';
 import { defaultRelease } from '../../cli/flag-table/target.ts';
 import { typedNameFor } from '../../plan/typed-name.ts';
+import { isTerminating } from '../../release/volumes/terminating.ts';
 import { confirmUninstall } from '../../review/confirm-uninstall.ts';
 import { consentGiven } from '../../review/consent.ts';
 import { problemLines } from '../connect.ts';
@@ -54,14 +55,22 @@ async function chooseData(
 ): Promise<'keep' | 'delete' | undefined> {
   const claims = ownClaims(plan);
   const volumes = counted(claims.length, 'volume');
+  const kept = claims.filter((claim) => !isTerminating(claim)).length;
+  const keep =
+    kept === claims.length
+      ? { label: `Keep ${volumes}`, hint: 'A later install uses the data again.' }
+      : {
+          label: `Keep ${kept} of ${volumes}`,
+          hint: 'A PVC that is being deleted goes with its pod.',
+        };
   const reply = await ui.choose({
     title: 'What should happen to the data?',
-    lines: claims.map(({ name, size, storageClass }) => ({
+    lines: claims.map(({ name, size, storageClass, phase }) => ({
       label: name,
-      text: `${size} ${storageClass}`,
+      text: `${size} ${storageClass}${isTerminating({ phase }) ? ', being deleted' : ''}`,
     })),
     options: [
-      { value: 'keep', label: `Keep ${volumes}`, hint: 'A later install uses the data again.' },
+      { value: 'keep', ...keep },
       { value: 'delete', label: `Delete ${volumes}`, hint: 'This cannot be undone.' },
     ],
   });

@@ -89,7 +89,7 @@ export function memoryHelm(api: MemoryApi, real: () => Promise<Helm>): Helm {
       value: { version: '4.2.0', major: 4, minor: 2, tooOld: false },
     }),
     upgradeInstall: async (options) => {
-      const { release: name, namespace, values, keptRevisions } = options;
+      const { release: name, namespace, values, keptRevisions, description } = options;
       const rendered = await template(options);
       if (!rendered.ok) return rendered;
       const record = {
@@ -98,6 +98,7 @@ export function memoryHelm(api: MemoryApi, real: () => Promise<Helm>): Helm {
         config: parse(values),
         manifest: rendered.value,
         keptRevisions,
+        description,
       };
       return change(
         `helm upgrade ${name}`,
@@ -153,7 +154,7 @@ export function addRevision(api: MemoryApi, record: Stored): void {
   const previous = recordsOf(api, name).length;
   if (previous > 0)
     editRecord(api, previous, ({ info }) => Object.assign(info, { status: 'superseded' }), name);
-  putRecord(api, record, 'deployed');
+  putRecord(api, record, 'deployed', record.description);
 }
 
 function putRecord(

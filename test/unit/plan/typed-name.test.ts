@@ -98,7 +98,7 @@ test('one typed name covers all reasons', () => {
 
 test('the checks that require a typed name', () => {
   const typed = catalogue.filter((check) => check.needsTypedName).map(({ id }) => id);
-  expect(typed.sort()).toEqual(['XV-206', 'XV-701', 'XV-901', 'XV-904', 'XV-906']);
+  expect(typed.sort()).toEqual(['XV-206', 'XV-312', 'XV-701', 'XV-901', 'XV-904', 'XV-906']);
 });
 
 /** Runs every check of the catalogue with another body, and returns those that demand the name. */
@@ -134,7 +134,13 @@ test.each([
   { pipeline: 'is withheld by XERV', isWithheld: true, why: undefined },
 ])('an uninstall whose pipeline $pipeline', ({ isWithheld, why }) => {
   const atRisk = { unsaved: [{ pipeline: 'orders', isWithheld }] } as never;
-  expect(typedNameFor([], target, uninstallEffects({ atRisk }, false))?.why).toEqual(why);
+  expect(
+    typedNameFor(
+      [],
+      target,
+      uninstallEffects({ atRisk, release: undefined, claims: [], namespaceEnds: false }, false),
+    )?.why,
+  ).toEqual(why);
 });
 
 const { changes: ofLabels } = object('', 'metadata.labels.a');

@@ -232,7 +232,7 @@ describe('--rollback-on-failure', () => {
       after: [],
       line: install,
       arrange: () => {
-        const effects = typedName.uninstallEffects({ atRisk: undefined }, true);
+        const effects = { data: [{ fate: 'deleted' as const }], objects: [] };
         vi.spyOn(typedName, 'uninstallEffects').mockReturnValue(effects);
       },
       result: 'skipped',

@@ -74,10 +74,12 @@ test('finds what a namespace waits for from its controller’s message', async (
   ]);
 });
 
-test.each(['persistentvolumeclaims', 'persistentvolume', 'persistentvolumeclaim'])(
-  'never suggests removing the finalizer of a %s',
-  (resource) => {
-    const object = { resource, name: 'data', namespace: 'team', finalizers: ['example.com/a'] };
-    expect(describeHeld(object, target).next).toBe('Wait until it is gone.');
-  },
-);
+test.each([
+  ['persistentvolumeclaims', /^Once no pod mounts it, its data is lost/],
+  ['persistentvolume', /^Wait until it is gone\.$/],
+  ['persistentvolumeclaim', /^Once no pod mounts it, its data is lost/],
+])('never suggests removing the finalizer of a %s', (resource, advice) => {
+  const object = { resource, name: 'data', namespace: 'team', finalizers: ['example.com/a'] };
+  expect(describeHeld(object, target).next).toMatch(advice);
+  expect(printed(describeHeld(object, target).next)).not.toContain('kubectl');
+});

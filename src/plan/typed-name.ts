@@ -26,6 +26,7 @@ export interface PlannedEffects {
   readonly objects: Preview['objects'];
   readonly forgotten?: Preview['forgotten'] | undefined;
   readonly opensApi?: Preview['opensApi'] | undefined;
+  readonly opens?: Preview['opens'];
   readonly action?: Preview['action'];
   readonly staysBehind?: Preview['staysBehind'];
   /** Further reasons for the typed name, one sentence each. */
@@ -54,7 +55,8 @@ export function uninstallEffects(
 /**
  * Returns the word to type, or undefined if "y" is enough. The word is the context's name if the
  * cluster looks like production, or else the release's name if data would be deleted, an exposed API
- * loses its key, or a check demands it (`needsTypedName`). Every command and the wizard use this rule.
+ * loses its key, a protected address opens, or a check demands it (`needsTypedName`).
+ * Every command and the wizard use this rule.
  * @param preview undefined for a change that does not come from values
  */
 export function typedNameFor(
@@ -62,7 +64,7 @@ export function typedNameFor(
   { context, server, namespace, release }: Target,
   effects: PlannedEffects = { data: [], objects: [] },
 ): TypedName | undefined {
-  const { data, forgotten, opensApi, action, staysBehind = [] } = effects;
+  const { data, forgotten, opensApi, opens = [], action, staysBehind = [] } = effects;
   // With a record, helm would remove what a take-over leaves behind. So that needs the same consent.
   const dropped = staysBehind.map(
     (object): PlannedObject => ({ object, action: 'removed', changes: [] }),
@@ -72,7 +74,7 @@ export function typedNameFor(
   const dangers = [
     ...(data.some(({ fate }) => fate === 'deleted') ? ['This deletes data.'] : []),
     ...(effects.dangers ?? []),
-    ...(opensApi ? ['This turns off the API key of an API with an outside address.'] : []),
+    ...(opensApi ? ['This turns off the API key of an API with an outside address.'] : opens),
     ...new Set(
       forgotten?.unsaved.map(
         ({ pipeline }) => `This loses pipeline ${pipeline}, which cannot be saved.`,

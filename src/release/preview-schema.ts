@@ -20,6 +20,8 @@ export const planOutput = z.strictObject({
   lostMajority: z.optional(lostMajority),
   /** Set if an API with an outside address stops asking for its key. */
   opensApi: z.optional(z.literal(true)),
+  /** Says which outside addresses the change opens, of an API whose protection was known or unverified. */
+  opens: z.optional(z.array(text)),
   /** Says which ready pods stop without a trial of their new image or pipeline, and why. */
   untried: z.optional(z.array(text)),
   /** Set if values go, and the change lacks a values file of the last deploy. */

@@ -137,6 +137,8 @@ export interface Preview {
   readonly lostMajority?: LostMajority;
   /** Set if an API with an outside address stops asking for its key. */
   readonly opensApi?: true;
+  /** Says which outside addresses the change opens, of an API whose protection was known or unverified. */
+  readonly opens?: readonly string[];
   /** Says which ready pods stop without a trial of their new image or pipeline, and why. */
   readonly untried?: readonly string[];
   /** Set if values go, and the change lacks a values file of the last deploy. */

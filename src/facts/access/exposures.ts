@@ -13,7 +13,7 @@ export interface Exposure {
   /** As text, such as `Service xerv of type LoadBalancer`. */
   readonly text: string;
   readonly object: ManifestObject;
-  /** Set if only `externalIPs` expose a Service. Scripts rely on that to fail no check and need no typed name. */
+  /** Set if only `externalIPs` expose a Service. Scripts rely on no check failing or demanding the typed name for that. */
   readonly onlyWarns?: true;
 }
 

@@ -23,25 +23,59 @@ export function judgeIngress(
   controller: string | undefined,
   services: readonly ManifestObject[],
 ): Guard[] {
-  const keys = Object.entries(settingsOf(ingress, ''))
-    .filter(([key, value]) => restrictions.test(key) && value !== 'none')
-    .filter(([, value]) => judgeAllowList(splitRanges(value))[0]?.level !== 'open')
-    .map(([key]) => key);
-  const serving = controllers.find(({ name }) => name.test(controller ?? ''));
+  const keys = restrictionsOf(ingress);
+  const serving = findController(controller);
   if (!serving)
     return keys.map((key) =>
       unverified(`it has ${key}, but whether its controller obeys that is unknown`),
     );
 
+  const ignored = keys.filter((key) => isForOther(key, serving));
+  return [
+    ...(ignored.length > 0
+      ? [open(`its controller ${controller} ignores ${ignored.join(' and ')}`)]
+      : []),
+    ...judgeOwnAnnotations(ingress, serving, services),
+  ];
+}
+
+/**
+ * Lists the annotations for a login or an allow-list that only another controller reads.
+ * @returns undefined if the controller is unknown
+ */
+export function ignoredBy(
+  controller: string | undefined,
+  ingress: ManifestObject,
+): string[] | undefined {
+  const serving = findController(controller);
+  return serving && restrictionsOf(ingress).filter((key) => isForOther(key, serving));
+}
+
+const findController = (controller = ''): Controller | undefined =>
+  controllers.find(({ name }) => name.test(controller));
+
+const isForOther = (key: string, serving: Controller): boolean =>
+  controllers.some((other) => other !== serving && key.startsWith(other.prefix));
+
+/** Lists the annotations that may restrict callers. */
+export const restrictionsOf = (ingress: ManifestObject): string[] =>
+  Object.entries(settingsOf(ingress, ''))
+    .filter(([key, value]) => restrictions.test(key) && value !== 'none')
+    .filter(([, value]) => judgeAllowList(splitRanges(value))[0]?.level !== 'open')
+    .map(([key]) => key);
+
+function judgeOwnAnnotations(
+  ingress: ManifestObject,
+  serving: Controller,
+  services: readonly ManifestObject[],
+): Guard[] {
   const settings = settingsOf(ingress, serving.prefix);
   const addresses = judgeAddresses(serving, settings);
   const guards = [...judgeLogin(serving, ingress, addresses[0]), ...addresses];
   if (guards.length === 0)
-    return keys.map((key) =>
-      controllers.some((other) => other !== serving && key.startsWith(other.prefix))
-        ? open(`its controller ${controller} ignores ${key}`)
-        : unverified(`it has ${key}, which does not show whether callers must log in`),
-    );
+    return restrictionsOf(ingress)
+      .filter((key) => !isForOther(key, serving))
+      .map((key) => unverified(`it has ${key}, which does not show whether callers must log in`));
 
   const [override] = [
     ...Object.keys(settings).filter((key) => overrides.test(key) && settings[key] !== 'false'),

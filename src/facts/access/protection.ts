@@ -7,7 +7,7 @@ import { findClass, type IngressClasses, ingressClassOf } from '../reads/ingress
 import { type Exposure, externalIpsOf, findExposures } from './exposures.ts';
 import { findForeignExposures } from './foreign-routes.ts';
 import { type Guard, judgeAllowList, open, splitRanges, strongest, unverified } from './guard.ts';
-import { judgeIngress } from './ingress-guards.ts';
+import { ignoredBy, judgeIngress } from './ingress-guards.ts';
 import { isBehindIstio, judgeIstio, type RunningPod } from './istio-guards.ts';
 
 /** What protects the API. It is read from the objects, because values can promise what no object does. */
@@ -102,6 +102,12 @@ function judgeExposure(
   const services = objects.filter((one) => one.kind === 'Service');
   return judgeIngress(object, servingController(object, surroundings), services);
 }
+
+/** Lists the logins and allow-lists of an Ingress that its controller ignores; undefined if that is unknown. */
+export const findIgnoredAnnotations = (
+  ingress: ManifestObject,
+  surroundings: Surroundings,
+): string[] | undefined => ignoredBy(servingController(ingress, surroundings), ingress);
 
 function servingController(
   ingress: ManifestObject,

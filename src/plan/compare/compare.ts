@@ -34,7 +34,7 @@ export interface Comparison {
   readonly liveObjects: ReadonlyMap<string, LiveObject>;
   readonly pipelines: PipelinePlan;
   readonly restarts: PasswordRestarts['restarts'];
-  /** Notices about untried images, new passwords and the API key. */
+  /** Notices about untried images, new passwords and access to the API. */
   readonly notices: readonly string[];
 }
 
@@ -65,7 +65,7 @@ export async function compareWithLive(
     data: preview.data,
   });
 
-  const { pipelines, untried, apiKey, password } = effects;
+  const { pipelines, untried, apiKey, outside, password } = effects;
   return {
     preview: { ...preview, data },
     steps,
@@ -73,7 +73,7 @@ export async function compareWithLive(
     liveObjects: cluster.objects.live,
     pipelines,
     restarts: password.restarts,
-    notices: [...untried, ...apiKey.notices, ...password.notices],
+    notices: [...untried, ...apiKey.notices, ...outside.notices, ...password.notices],
   };
 }
 
@@ -122,7 +122,7 @@ function toStepsInput(
 function toPreview(
   { change }: CompareInput,
   { workloads, claims }: ClusterState,
-  { objects, disruption, pipelines, apiKey, untried }: Effects,
+  { objects, disruption, pipelines, apiKey, outside, untried }: Effects,
   steps: readonly Step[],
 ): Preview {
   const { action, target, running, claimsToKeep } = change;
@@ -145,6 +145,7 @@ function toPreview(
     target,
     ...(lostMajority && { lostMajority }),
     ...(apiKey.opensApi && { opensApi: true }),
+    ...(outside.opens.length > 0 && { opens: outside.opens }),
     ...(untried.length > 0 && { untried }),
     ...(staysBehind.length > 0 && { staysBehind }),
     objects,

@@ -11,6 +11,7 @@ import { isSmaller } from '../../values/quantity.ts';
 import { type PipelinePlan, planPipelines } from '../pipelines.ts';
 import { describeRestart } from '../restart-step.ts';
 import type { StepsInput } from '../steps-input.ts';
+import { type AccessChange, compareAccess } from './access.ts';
 import { type ApiKeyChange, compareApiKey } from './api-key.ts';
 import { estimateDisruption } from './disruption.ts';
 import { describeMissedTrials, findTrials } from './find-trial.ts';
@@ -31,6 +32,7 @@ export interface Effects
     Pick<StepsInput, 'objects' | 'runsHelm' | 'smallClaims' | 'superseded'> {
   readonly password: PasswordRestarts;
   readonly apiKey: ApiKeyChange;
+  readonly outside: AccessChange;
   readonly pipelines: PipelinePlan;
 }
 
@@ -69,9 +71,10 @@ export async function findEffects(
       .filter((pod) => !bundledServerOf(pod)),
     stopping: pods.hasUnknownPods ? undefined : pods.stoppingPods,
   };
-  const [pipelines, trials] = await Promise.all([
+  const [pipelines, trials, outside] = await Promise.all([
     planPipelines(access, change, xervPods, signal),
     planTrials(api, change.target, runsHelm ? findTrials(change, workloads, objects) : [], signal),
+    compareAccess(api, change, cluster, signal),
   ]);
   const untried = [...trials.untried, ...describeMissedTrials(change, workloads, objects)];
 
@@ -79,7 +82,7 @@ export async function findEffects(
   const superseded = runsHelm
     ? await findSupersededSecrets(releases, change, ownSecrets, historyLimit)
     : [];
-  return { ...causes, ...pods, ...trials, untried, pipelines, apiKey, superseded };
+  return { ...causes, ...pods, ...trials, untried, pipelines, apiKey, outside, superseded };
 }
 
 function findSmallClaims(

@@ -385,7 +385,7 @@ test('only check and the review that sets an allow-list warn about it', async ()
   expect((await run('upgrade --known-addresses 198.51.100.0/24 --yes')).text).toMatch(warning);
 });
 
-test('external IPs are an outside address that needs no typed name', async () => {
+test('external IPs are an outside address', async () => {
   const { run } = await openLab();
   const { text } = await run(
     'install --set service.externalIPs={192.0.2.10} --require-api-key --yes',
@@ -393,7 +393,8 @@ test('external IPs are an outside address that needs no typed name', async () =>
   expect(text).toMatch(/From outside +http:\/\/192\.0\.2\.10:8080/);
   expect(text).not.toContain('inside the cluster');
 
-  const opened = await run('upgrade --no-require-api-key --yes');
+  expect(await run('upgrade --no-require-api-key --yes')).toMatchObject({ code: 2, writes: [] });
+  const opened = await run('upgrade --no-require-api-key --confirm=xerv');
   expect([opened.code, levelsIn(opened.text)], opened.text).toEqual([0, ['open']]);
 });
 

@@ -1,0 +1,116 @@
+import * as z from 'zod/mini';
+import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { anyObject } from '../../cluster/objects/objects.ts';
+import type { ReadApi } from '../../cluster/types.ts';
+import { restrictionsOf } from '../../facts/access/ingress-guards.ts';
+import { withLeftRoutes } from '../../facts/access/left-routes.ts';
+import {
+  allRequireApiKey,
+  findIgnoredAnnotations,
+  hasApiKey,
+  judgeProtection,
+  noProtection,
+  type Protection,
+  podTemplatesOf,
+  type Surroundings,
+} from '../../facts/access/protection.ts';
+import { ingressClassOf } from '../../facts/reads/ingress-classes.ts';
+import { readSurroundings } from '../../release/status/callers.ts';
+import type { Tree } from '../../values/tree.ts';
+import { dropRemoved } from '../dry-run/helm-3-merge.ts';
+import { type ObjectsInput, objectAfter } from './objects.ts';
+import type { ClusterState, CompareInput } from './read-cluster.ts';
+
+export interface AccessChange {
+  /** One sentence for each outside address that the change opens. */
+  readonly opens: readonly string[];
+  /** Notices about annotations that stop working, although their address does not open. */
+  readonly notices: readonly string[];
+}
+
+/**
+ * Compares the protection of the outside addresses before and after a change. It judges the live
+ * objects and their dry runs, because a protection that someone added by hand may stay or go.
+ */
+export async function compareAccess(
+  api: ReadApi,
+  change: CompareInput['change'],
+  { objects, workloads }: ClusterState,
+  signal?: AbortSignal,
+): Promise<AccessChange> {
+  if (change.running.length === 0) return { opens: [], notices: [] };
+
+  const before = change.running.map((object) => {
+    const live = objects.live.get(keyOf(object));
+    return live?.state === 'present' ? asStored(object, live.object) : object;
+  });
+  const wanted = objects.wanted.map((one) => afterChange(one, objects));
+  const after = withLeftRoutes(change, wanted);
+  const surroundings = await readSurroundings(api, after, change, signal);
+
+  const pods = workloads.flatMap(({ pods = [] }) => pods.map(({ spec }) => spec));
+  const hadKey = allRequireApiKey([...podTemplatesOf(before), ...pods]);
+  const former = judgeProtection(before, surroundings);
+  const open = hasApiKey(after) ? [] : judgeProtection(after, surroundings).filter(isOpen);
+
+  return {
+    opens: open.filter((address) => wasProtected(address, former, hadKey)).map(describeOpening),
+    // For an open address, XV-701 names the annotations.
+    notices: after
+      .filter((object) => !open.some(({ exposure }) => exposure.object === object))
+      .flatMap((object) => describeLostAnnotations(object, before, surroundings)),
+  };
+}
+
+const asStored = (object: ManifestObject, stored: Tree | undefined): ManifestObject => ({
+  ...object,
+  ...z.safeParse(anyObject, stored).data,
+});
+
+/** A setting that the values drop counts as gone, even if the dry run keeps it for another owner. */
+function afterChange(wanted: ManifestObject, objects: ObjectsInput): ManifestObject {
+  const stored = objectAfter(keyOf(wanted), objects);
+  const recorded = objects.recorded.find((one) => keyOf(one) === keyOf(wanted)) ?? {};
+  return asStored(wanted, stored && dropRemoved(stored, recorded as Tree, wanted as Tree));
+}
+
+const isOpen = ({ level }: Protection): boolean => level === 'open';
+
+/**
+ * A new address counts as protected before if all former ones were: it replaces or bypasses them.
+ * XV-701 alone judges a release's first address.
+ */
+function wasProtected(
+  { exposure }: Protection,
+  former: readonly Protection[],
+  hadKey: boolean,
+): boolean {
+  const same = former.filter((one) => keyOf(one.exposure.object) === keyOf(exposure.object));
+  const compared = same.length > 0 ? same : former;
+  return compared.length > 0 && (hadKey || !compared.some(isOpen));
+}
+
+const describeOpening = ({ exposure, text }: Protection): string =>
+  `This opens the API at ${exposure.text}${text === noProtection ? '' : `: ${text}`}.`;
+
+function describeLostAnnotations(
+  object: ManifestObject,
+  before: readonly ManifestObject[],
+  surroundings: Surroundings,
+): string[] {
+  const former = before.find((one) => keyOf(one) === keyOf(object));
+  if (object.kind !== 'Ingress' || !former) return [];
+
+  const ignoredBefore = findIgnoredAnnotations(former, surroundings) ?? [];
+  const ignored = findIgnoredAnnotations(object, surroundings);
+  const lost = (ignored ?? restrictionsOf(object))
+    .filter((key) => key in former.metadata.annotations && !ignoredBefore.includes(key))
+    .join(' and ');
+  if (!lost) return [];
+
+  const controller = `The new controller of Ingress ${object.metadata.name}`;
+  if (ignored) return [`${controller} ignores ${lost}.`];
+  return ingressClassOf(object) === ingressClassOf(former)
+    ? []
+    : [`${controller} is unknown, and may ignore ${lost}.`];
+}

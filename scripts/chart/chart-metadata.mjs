@@ -26,14 +26,19 @@ export function withChartMetadata(chartYaml, { version, oldestKubernetes }, icon
 
 /**
  * Finds the changelog's newest entries about the chart, presets or companions, as single lines of
- * plain text.
+ * plain text. A release that leaves the chart alone keeps the entries of the release before it.
  *
  * @param {string} changelog
  * @returns {readonly string[]}
  */
 export function chartChanges(changelog) {
-  const newest = changelog.split(/^## /m)[1] ?? '';
-  return newest
+  const releases = changelog.split(/^## /m).slice(1);
+  return releases.map(chartEntries).find((entries) => entries.length > 0) ?? [];
+}
+
+/** @param {string} release one section of the changelog */
+function chartEntries(release) {
+  return release
     .split(/^- /m)
     .slice(1)
     .map((entry) => entry.split(/\n(?=\S)/)[0] ?? '')

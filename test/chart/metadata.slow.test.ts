@@ -62,6 +62,7 @@ describe('what Artifact Hub shows', () => {
     expect(
       chartChanges('# C\n\n## 2\n\n- The chart `a`\n  is *b*.\n- A flag.\n\n## 1\n\n- Chart.'),
     ).toEqual(['The chart a is b.']);
+    expect(chartChanges('# C\n\n## 2\n\n- A flag.\n\n## 1\n\n- Chart.')).toEqual(['Chart.']);
   });
 
   test('license, links, sources and maintainers', () => {

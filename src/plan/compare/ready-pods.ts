@@ -25,15 +25,23 @@ function mayReplaceReadyPod(change: WorkloadChange): boolean {
 }
 
 /**
- * Finds the unready pods of earlier revisions that a Deployment removes before any new pod is ready.
- * It keeps `replicas` minus `maxUnavailable` pods, and unready new ones do not count for that.
+ * Finds the pods of earlier revisions that a Deployment removes before any new pod is ready: the ready
+ * ones that fewer replicas leave over, then the unready ones. It keeps `replicas` minus `maxUnavailable`
+ * pods, and unready new ones do not count for that.
  * Source: Kubernetes, pkg/controller/deployment/rolling.go, reconcileOldReplicaSets.
  */
-export function findClearedPods({ after, outdated, upToDate }: WorkloadChange): Pod[] {
+export function findClearedPods({ before, after, outdated, upToDate }: WorkloadChange): Pod[] {
   const spec = asWorkload(after)?.spec;
   if (!spec || after?.kind !== 'Deployment') return [];
   const replicas = spec.replicas ?? 1;
   const kept = replicas - deploymentLimits(spec, replicas).unavailable;
-  const spare = outdated.length + upToDate.filter(isPodReady).length - kept;
-  return outdated.filter((pod) => !isPodReady(pod)).slice(0, Math.max(0, spare));
+  const readyNew = upToDate.filter(isPodReady).length;
+  const spare = outdated.length + readyNew - kept;
+  const ready = outdated.filter(isPodReady);
+  const fewer = (asWorkload(before)?.spec.replicas ?? replicas) - replicas;
+  const surplus = Math.min(fewer, ready.length + readyNew - replicas);
+  return [
+    ...ready.slice(0, Math.max(0, surplus)),
+    ...outdated.filter((pod) => !isPodReady(pod)).slice(0, Math.max(0, spare)),
+  ];
 }

@@ -41,6 +41,8 @@ import { limitRangeChecks } from './pods/limit-ranges.ts';
 import { lowPortChecks } from './pods/low-ports.ts';
 import { podQuotaCheck } from './pods/pod-quota.ts';
 import { podSecurityChecks } from './pods/pod-security.ts';
+import { judgeRestartQuota } from './pods/restart-quota.ts';
+import { judgeRollbackQuota } from './pods/rollback-quota.ts';
 import { verticalMaximumChecks } from './pods/vertical-maximum.ts';
 import { ignoredValuesCheck } from './release/ignored-values.ts';
 import { immutableFieldCheck } from './release/immutable-fields.ts';
@@ -63,6 +65,16 @@ import { unitChecks } from './storage/units.ts';
 import { volumeQuotaChecks } from './storage/volume-quota.ts';
 import { volumeSizeChecks } from './storage/volume-size.ts';
 import type { Check } from './types.ts';
+
+/** A rollback and a restart each count the quota in their own way. */
+const quotaCheck: Check = {
+  ...blameProxySize(podQuotaCheck),
+  nextPod: {
+    run: (input, cluster) =>
+      input.isRollback ? judgeRollbackQuota(input, cluster) : judgeRestartQuota(input, cluster),
+    isFinal: true,
+  },
+};
 
 /** Every check, in the order of their ids. The wrappers are for a mesh that the values do not select. */
 export const catalogue: readonly Check[] = [
@@ -125,7 +137,7 @@ export const catalogue: readonly Check[] = [
   ...versionChecks,
   ...lowPortChecks,
   ...imageChecks,
-  blameProxySize(podQuotaCheck),
+  quotaCheck,
   ...limitRangeChecks.map(blameProxySize),
   ...verticalMaximumChecks,
   ...volumeQuotaChecks,

@@ -6,6 +6,7 @@ const checks = {
   podSecurity: 'XV-103',
   objectQuota: 'XV-104',
   webhooks: 'XV-107',
+  references: 'XV-202',
   sharedQueue: 'XV-210',
   storageClass: 'XV-301',
   volumeGrowth: 'XV-307',
@@ -59,6 +60,10 @@ const explanations: readonly Explanation[] = [
   {
     cause: { check: checks.webhooks },
     symptoms: [{ check: checks.dryRun, quotes: /failed calling webhook/ }],
+  },
+  {
+    cause: { check: checks.references, about: ['ServiceAccount'] },
+    symptoms: [{ check: checks.dryRun, quotes: /serviceaccount "[^"]+" not found/ }],
   },
   {
     cause: { check: checks.storageClass, about: ['emptyClaims'] },

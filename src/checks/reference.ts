@@ -1,3 +1,4 @@
+import { joinWithAnd } from '../base/text.ts';
 import { catalogue } from './catalogue.ts';
 import { type Check, categories } from './types.ts';
 
@@ -24,6 +25,9 @@ export function checksPage(): string {
     '',
     'A check passes, warns, fails, or reports that it could not tell (unknown). A failure stops an',
     'install and an upgrade with exit code 3, unless you skip the check: `--skip-check ID=REASON`.',
+    '',
+    `${joinWithAnd(catalogue.filter(({ nextPod }) => nextPod).map(({ id }) => id))} tell whether the next pod can start.`,
+    'They also run [before a rollback or restart](operations.md#whether-the-next-pod-can-start).',
     '',
     'The checks count what the release itself creates, `extraObjects` included. If a controller may create',
     'a missing object for the release, such as the Secret of an ExternalSecret, they only warn.',

@@ -104,6 +104,8 @@ export interface Check {
   readonly anyChart?: true;
   /** Set if it finds what stops helm, so that it also runs before a rollback. */
   readonly stopsHelm?: true;
+  /** Set if it tells whether the next pod can start, so that it also runs before a rollback or restart. */
+  readonly nextPod?: NextPodRules;
   /**
    * Set if continuing despite a warning, a failure or a crash requires typing the release's name.
    * With `changing`, only if the plan creates, changes or deletes an object of these kinds, so that
@@ -113,6 +115,15 @@ export interface Check {
   /** Whether the check applies to these values. */
   readonly applies: (input: CheckInput) => boolean;
   readonly run: (input: CheckInput, cluster: ClusterReader) => CheckResults | Promise<CheckResults>;
+}
+
+/**
+ * How a check judges the pods of a rollback or restart. Those come from a template, not from values, and
+ * no estimate may refuse them. Without its own `applies` or `run`, the check works as for an upgrade.
+ */
+interface NextPodRules extends Partial<Pick<Check, 'applies' | 'run'>> {
+  /** Set if a failure stops the change even where no ready pod would stop. */
+  readonly isFinal?: true;
 }
 
 export interface Finding extends CheckResult {

@@ -1,9 +1,13 @@
 import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
-import type { CommandContext } from '../command-context.ts';
+import { byCause } from '../checks/causes.ts';
+import { describeRemedy } from '../checks/describe-remedy.ts';
+import { typedCommand } from '../cli/own-command.ts';
+import { type CommandContext, wantsJson } from '../command-context.ts';
 import { findingProblems } from '../plan/finding-problems.ts';
 import { readSkips } from '../plan/input/skips.ts';
+import type { Plan } from '../plan/plan.ts';
 import { makeRestartPlan } from '../plan/restart.ts';
 import { openSession } from '../plan/session.ts';
 import { confirmAndApply } from '../review/confirm-and-apply.ts';
@@ -16,9 +20,23 @@ export async function restart(context: CommandContext): Promise<ExitCode> {
   const session = await openSession(context, problems);
   try {
     const plan = await makeRestartPlan(context, session, skips);
-    throwIfProblems(exitCodes.notReady, findingProblems(plan.findings));
+    throwIfProblems(exitCodes.notReady, refusalsOf(context, plan));
     return await confirmAndApply(context, plan);
   } finally {
     await session.close();
   }
+}
+
+/** Ends the failures with the command that skips them all, also those that another one explains. */
+function refusalsOf(context: CommandContext, { findings, session }: Plan): Problem[] {
+  const problems = findingProblems(wantsJson(context) ? findings : byCause(findings));
+  const last = problems.pop();
+  if (!last) return [];
+  const failed = new Set(
+    findings.filter(({ status }) => status === 'fail').map(({ check }) => check),
+  );
+  const skips = [...context.flags.list('skip-check'), ...[...failed].map((id) => `${id}=REASON`)];
+  const command = typedCommand(session.target, { 'skip-check': skips }, 'restart');
+  const skip = describeRemedy({ text: 'Or restart anyway:', command });
+  return [...problems, { ...last, next: [last.next ?? [], skip].flat().join('\n') }];
 }

@@ -38,6 +38,8 @@ export interface CheckInput {
   /** Undefined if it is unknown whether the release exists. A rollback is an upgrade, too. */
   readonly action: 'install' | 'upgrade' | undefined;
   readonly isRollback?: boolean;
+  /** Set if `objects` are only the live workloads, so that nothing creates what their pods lack. */
+  readonly isRestart?: boolean;
   /** Complete: a default that the user removed with null is present here. */
   readonly values: Values;
   /** As the templates see them: values removed with null are missing. */
@@ -72,3 +74,9 @@ export interface CheckInput {
   /** The Secrets that we create before helm runs. */
   readonly plannedSecrets?: readonly PlannedSecret[];
 }
+
+/** Whether the command can change values, so that advice may name them. */
+export const takesValues = ({
+  isRollback,
+  isRestart,
+}: Pick<CheckInput, 'isRollback' | 'isRestart'>): boolean => !isRollback && !isRestart;

@@ -41,6 +41,7 @@ import { isOverriddenByFlag } from './values/manual-values.ts';
 /** The results of the checks for a draft, and the cluster that they have read. */
 export interface CheckReport {
   readonly findings: readonly Finding[];
+  readonly input: CheckInput;
   readonly cluster: ClusterReader;
   /** The rendered draft. If the chart refuses the values, it is undefined and `problems` say why. */
   readonly manifest: Manifest | undefined;
@@ -104,6 +105,7 @@ export async function checkDraft(
   const findings = results.map((finding) => withInherited(finding, inherited, draft.values));
   return {
     findings: live && isReuseImplied(context.invocation) ? findings.map(withReuse) : findings,
+    input,
     cluster,
     manifest,
     problems,

@@ -3,28 +3,20 @@ import { describeRemedy } from '../checks/describe-remedy.ts';
 import type { Finding, Remedy } from '../checks/types.ts';
 
 const skipFlag = '--skip-check';
-const skipsCheck = ({ flags = '' }: Remedy): boolean => flags.startsWith(skipFlag);
+export const skipsCheck = ({ flags = '' }: Remedy): boolean => flags.startsWith(skipFlag);
 
-/**
- * Turns failed checks into problems that stop a change.
- * @param takesValues whether the command has flags for the values that fix them
- */
-export function findingProblems(findings: readonly Finding[], takesValues = true): Problem[] {
+/** Turns failed checks into problems that stop a change. */
+export function findingProblems(findings: readonly Finding[]): Problem[] {
   return findings
     .filter(({ status }) => status === 'fail')
-    .map(({ check, message, evidence = [], remedies = [] }) => {
-      const usable = remedies.filter(
-        (remedy) => takesValues || !(remedy.changes || remedy.flags) || skipsCheck(remedy),
-      );
-      return {
-        message,
-        where: check,
-        ...(evidence.length > 0 ? { why: evidence.join('\n') } : {}),
-        ...(usable.length > 0
-          ? { next: usable.flatMap((remedy) => describeRemedy(remedy)).join('\n') }
-          : {}),
-      };
-    });
+    .map(({ check, message, evidence = [], remedies = [] }) => ({
+      message,
+      where: check,
+      ...(evidence.length > 0 ? { why: evidence.join('\n') } : {}),
+      ...(remedies.length > 0
+        ? { next: remedies.flatMap((remedy) => describeRemedy(remedy)).join('\n') }
+        : {}),
+    }));
 }
 
 /** Ends the problems of failed checks with the way to skip one, where that helps. */

@@ -8,6 +8,7 @@ import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
 import { ownCommand } from '../cli/own-command.ts';
+import { shareReads } from '../cluster/api/share-reads.ts';
 import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
 import { refuseGaps } from '../cluster/hiccups/complete-reads.ts';
 import type { CommandContext } from '../command-context.ts';
@@ -24,21 +25,23 @@ import type { Tree } from '../values/tree.ts';
 import { watchStep } from './choose-rollout-steps.ts';
 import { secretSteps } from './choose-steps.ts';
 import { type Skips, skipFindings } from './input/skips.ts';
+import { readLiveInput } from './live-input.ts';
 import { readLiveState } from './live-state.ts';
 import { findLostMajority } from './majority.ts';
+import { checkNextPods } from './next-pod.ts';
 import { planPipelines } from './pipelines.ts';
 import type { Plan } from './plan.ts';
 import { notInstalledProblem } from './record-problems.ts';
-import { checkRestart } from './restart-checks.ts';
 import { describeRestart, restartStep } from './restart-step.ts';
 import type { Session } from './session.ts';
 import { planTerminatingClaims } from './terminating-claims.ts';
 import { describeRegenerated, planGeneratedSecrets } from './values/generated-secrets.ts';
+import { withUpgradeFixes } from './without-values.ts';
 
 /**
  * Plans a restart of the pods as they are: it makes no revision, and keeps manual changes. Writes nothing.
  * A failed check is in `findings`, not thrown.
- * @throws DeployError (3) if new pods cannot start
+ * @throws DeployError (3) if there are no pods that a restart would replace
  */
 export async function makeRestartPlan(
   { signal }: CommandContext,
@@ -61,9 +64,6 @@ export async function makeRestartPlan(
       ? [{ message: 'XERV is scaled to zero: there is no pod to restart.' }]
       : []),
     ...restarting.flatMap((workload) => workloadProblems(workload, target)),
-    ...[...outdated.missing]
-      .filter(([, name]) => !secrets.some((secret) => secret.name === name))
-      .map(([message]) => ({ message })),
   ]);
 
   const pods = restarting.flatMap((workload) => workload.pods);
@@ -74,7 +74,10 @@ export async function makeRestartPlan(
     planPipelines(access, change, { stopping: pods, running }, signal),
   );
 
-  const findings = skipFindings(await checkRestart(session, restarting, signal), skips);
+  const judged = { target, record: live, workloads: restarting, secrets };
+  const { input, cluster } = await readLiveInput(shareReads(api), judged, signal);
+  const results = await checkNextPods(input, cluster);
+  const findings = skipFindings(results, skips).map((one) => withUpgradeFixes(one, target));
   signal.throwIfAborted();
 
   const { atRisk } = pipelines;

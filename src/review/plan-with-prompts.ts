@@ -29,8 +29,7 @@ export async function planWithPrompts(
   const choiceFromPrompt = await askAboutManualChanges(context, plan.findings);
   if (choiceFromPrompt) plan = await makePlan(choiceFromPrompt);
   const findings = wantsJson(context) ? plan.findings : byCause(plan.findings);
-  const problems = findingProblems(findings, plan.change.action !== 'rollback');
-  throwIfProblems(exitCodes.notReady, withSkipHint(problems, findings));
+  throwIfProblems(exitCodes.notReady, withSkipHint(findingProblems(findings), findings));
   return plan;
 }
 

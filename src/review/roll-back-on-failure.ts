@@ -208,7 +208,7 @@ async function prepareRollback(
   );
 
   if (!rollback.change.steps.some(isFinalHelm)) return nothingChanged;
-  throwIfProblems(exitCodes.notReady, findingProblems(rollback.findings, false));
+  throwIfProblems(exitCodes.notReady, findingProblems(rollback.findings));
   const typed = typedNameFor(rollback.findings, plan.change.target, rollback.preview);
   if (typed?.yesIsEnough === false) return needsConsent('rollback', typed, plan);
 

@@ -16,6 +16,7 @@ export const apiKeySecretCheck: Check = {
   fix: 'Put a longer key into the Secret, or let the installer generate one with --api-key-secret "".',
   reads: 'the API key in its Secret; it is never shown or saved',
   stopsHelm: true,
+  nextPod: {},
   applies: ({ effective, target }) => apiKeySecretIn(effective, target.release) !== undefined,
   run: async (input, cluster) => {
     const { effective, target, plannedSecrets = [] } = input;

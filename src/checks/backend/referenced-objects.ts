@@ -3,11 +3,13 @@ import { serverOf, servers } from '../../base/backends.ts';
 import { environmentVariable } from '../../base/environment-variable.ts';
 import type { Problem } from '../../base/errors.ts';
 import type { QuestionId } from '../../base/question-id.ts';
+import { advise, ownCommand } from '../../cli/own-command.ts';
 import { paths } from '../../cluster/api/paths.ts';
-import { type ManifestWorkload, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { mapOf } from '../../cluster/objects/parts.ts';
 import type { ApiFailure, ReadApi } from '../../cluster/types.ts';
-import type { CheckInput } from '../../facts/check-input.ts';
+import { type CheckInput, takesValues } from '../../facts/check-input.ts';
+import { isInRelease } from '../../facts/own-objects.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { pipelineSecretPath } from '../../values/pipeline.ts';
 import { backendOfSecret, connectionPaths, isOwnSecretName } from '../../values/secrets.ts';
@@ -15,28 +17,41 @@ import { getNode } from '../../values/tree.ts';
 import { orPass, report } from '../results.ts';
 import { awaited, skipIfLater } from '../shared/coming-later.ts';
 import { awaitedFromStore } from '../shared/secrets-store.ts';
-import type { Check, CheckResult } from '../types.ts';
+import { type Check, type CheckResult, subjects } from '../types.ts';
+import { type NeededObject, neededForRestart, neededObjects } from './needed-objects.ts';
 import { adviseUrlSecret } from './url-secret.ts';
 
 /** Keeps only the keys, not the data. */
 const dataHolder = z.object({ data: mapOf(z.unknown()), binaryData: mapOf(z.unknown()) });
 
-const collections = { Secret: paths.secrets, ConfigMap: paths.configMaps } as const;
+const collections = {
+  Secret: paths.secrets,
+  ConfigMap: paths.configMaps,
+  ServiceAccount: paths.serviceAccounts,
+  PersistentVolumeClaim: paths.claims,
+} as const;
+
+type ReferenceInput = Pick<
+  CheckInput,
+  | 'target'
+  | 'objects'
+  | 'effective'
+  | 'namespaceState'
+  | 'plannedSecrets'
+  | 'record'
+  | 'isRollback'
+  | 'isRestart'
+>;
 
 /**
  * Reports Secrets and ConfigMaps that the pods need but that are missing, lack a key or cannot be
  * read. Leaves out those that the manifest contains or that we are about to create.
  */
 export async function referenceProblems(
-  {
-    target,
-    objects,
-    effective,
-    namespaceState,
-    plannedSecrets = [],
-  }: Pick<CheckInput, 'target' | 'objects' | 'effective' | 'namespaceState' | 'plannedSecrets'>,
+  input: ReferenceInput,
   api: ReadApi,
 ): Promise<CheckResult[]> {
+  const { target, objects, effective, namespaceState, plannedSecrets = [] } = input;
   const { namespace } = target;
   const server = serverOf(getNode(effective, ['dispatch', 'backend']));
   const serverSecret = server && getNode(effective, connectionPaths(server).existingSecret);
@@ -44,9 +59,9 @@ export async function referenceProblems(
     ...plannedSecrets.map(({ name }) => `Secret ${name}`),
     ...objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`),
   ]);
-  const needed = neededObjects(workloadsOf(objects)).filter(
-    ({ kind, name }) => !own.has(`${kind} ${name}`),
-  );
+  const needed = (
+    input.isRestart ? neededForRestart(objects) : neededObjects(workloadsOf(objects))
+  ).filter(({ kind, name }) => !own.has(`${kind} ${name}`));
 
   const problems = await Promise.all(
     needed.map(async (one): Promise<CheckResult[]> => {
@@ -54,6 +69,7 @@ export async function referenceProblems(
         one.kind === 'Secret' && one.name === getNode(effective, pipelineSecretPath);
       const gone = (problem: Problem) =>
         awaited({ objects, target }, one) ??
+        (takesValues(input) ? undefined : describeDeleted(one, input, isPipeline)) ??
         (isPipeline
           ? report('fail', { ...problem, next: missingPipelineAdvice })
           : report('fail', problem, [skipIfLater('XV-202')]));
@@ -87,7 +103,10 @@ export async function referenceProblems(
             (await fromStore(key)) ??
             report('fail', {
               ...missingKey(one, namespace, key, presentKeys),
-              ...(server && isOfServer
+              ...(!takesValues(input) && {
+                next: adviseRestoring(one, input, 'Add the key again'),
+              }),
+              ...(server && isOfServer && takesValues(input)
                 ? await adviseUrlSecret(api, target, server, { name: one.name, key })
                 : {}),
             }),
@@ -96,6 +115,35 @@ export async function referenceProblems(
     }),
   );
   return problems.flat();
+}
+
+/** For a rollback or restart, which cannot name another object. */
+function describeDeleted(
+  one: NeededObject,
+  input: ReferenceInput,
+  isPipeline: boolean,
+): CheckResult {
+  const { kind, name } = one;
+  const { target } = input;
+  const urlAdvice = missingUrlAdvice(name);
+  let next = adviseRestoring(one, input, 'Create it again');
+  if (urlAdvice) next = `${urlAdvice} Only an upgrade does that: ${ownCommand(target, 'upgrade')}`;
+  if (isPipeline)
+    next = `It held the pipeline. Store that again: ${ownCommand(target, 'upgrade', '--pipeline', 'FILE')}`;
+  const message = `${kind} ${name} does not exist in namespace ${target.namespace}, but new pods need it.`;
+  return { ...report('fail', { message, next }), [subjects]: [kind] };
+}
+
+/** An upgrade restores only the release's own objects. */
+function adviseRestoring(
+  { kind, name }: NeededObject,
+  { isRestart, record, target }: ReferenceInput,
+  step: string,
+): string {
+  const objects = (isRestart && record?.manifest.objects) || [];
+  return isInRelease({ objects, target }, { kind, name })
+    ? advise(`It belongs to the release. ${step}`, ownCommand(target, 'upgrade'))
+    : `${step}.`;
 }
 
 const missingPipelineAdvice =
@@ -151,72 +199,6 @@ function missingKey(
   };
 }
 
-/** A Secret or ConfigMap that pods need, and the keys that they use. */
-interface NeededObject {
-  readonly kind: 'Secret' | 'ConfigMap';
-  readonly name: string;
-  readonly keys: ReadonlySet<string>;
-}
-
-/** The common shape of all references to Secrets and ConfigMaps. */
-interface Reference {
-  readonly name?: string | null | undefined;
-  readonly optional?: boolean | null | undefined;
-  readonly items?: readonly { readonly key: string }[] | undefined;
-}
-
-/**
- * Finds the Secrets and ConfigMaps without which containers do not start, from variables and
- * volumes. Leaves out optional ones and pull secrets, which a pod may lack.
- */
-export function neededObjects(workloads: readonly ManifestWorkload[]): readonly NeededObject[] {
-  const objects = new Map<string, NeededObject>();
-  for (const { kind, reference, key } of workloads.flatMap(usesOf)) {
-    if (!reference?.name || reference.optional) continue;
-    const { name, items = [] } = reference;
-    const id = `${kind} ${name}`;
-    const keys = new Set(objects.get(id)?.keys);
-    if (key !== undefined) keys.add(key);
-    for (const item of items) keys.add(item.key);
-    objects.set(id, { kind, name, keys });
-  }
-  return [...objects.values()];
-}
-
-/** A place in a pod that may refer to a Secret or ConfigMap. */
-interface Use {
-  readonly kind: NeededObject['kind'];
-  readonly reference: Reference | undefined;
-  /** The key that a variable reads. */
-  readonly key?: string | undefined;
-}
-
-/** Lists where a workload's variables and volumes may refer to a Secret or ConfigMap. */
-function usesOf({ object }: ManifestWorkload): Use[] {
-  const spec = object.spec.template?.spec;
-  const either = (secret: Reference | undefined, configMap: Reference | undefined): Use[] => [
-    { kind: 'Secret', reference: secret },
-    { kind: 'ConfigMap', reference: configMap },
-  ];
-
-  const containers = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])];
-  const variables = containers.flatMap(({ env, envFrom }) => [
-    ...env.flatMap(({ valueFrom }): Use[] => {
-      const { secretKeyRef, configMapKeyRef } = valueFrom ?? {};
-      return [
-        { kind: 'Secret', reference: secretKeyRef, key: secretKeyRef?.key },
-        { kind: 'ConfigMap', reference: configMapKeyRef, key: configMapKeyRef?.key },
-      ];
-    }),
-    ...envFrom.flatMap(({ secretRef, configMapRef }) => either(secretRef, configMapRef)),
-  ]);
-  const volumes = (spec?.volumes ?? []).flatMap(({ secret, configMap, projected }) => [
-    ...either(secret && { ...secret, name: secret.secretName }, configMap),
-    ...(projected?.sources ?? []).flatMap((source) => either(source.secret, source.configMap)),
-  ]);
-  return [...variables, ...volumes];
-}
-
 export const referenceCheck: Check = {
   id: 'XV-202',
   category: 'backend',
@@ -224,9 +206,10 @@ export const referenceCheck: Check = {
   why: 'A container whose Secret, ConfigMap or key is missing does not start. If an object of the release may create it, such as an ExternalSecret or a Certificate in extraObjects, the check only warns. It also only warns if a pod mounts a Secrets Store volume whose SecretProviderClass names the Secret, or cannot be read.',
   fix: 'Create the missing object or key in the release’s namespace, or name one that exists.',
   reads:
-    'names and keys of the Secrets and ConfigMaps that the rendered pods refer to; if a Secret is missing, the SecretProviderClasses that they mount',
+    'names and keys of the Secrets and ConfigMaps that the rendered pods refer to; if a Secret is missing, the SecretProviderClasses that they mount; in a restart, also their ServiceAccount and PVCs',
   anyChart: true,
   stopsHelm: true,
+  nextPod: {},
   applies: () => true,
   run: async (input, cluster) => {
     const found = await cluster.ask('the Secrets and ConfigMaps', (api) =>

@@ -1,6 +1,6 @@
 import { explainRefusal } from '../../cluster/failures/refusal.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import type { CheckInput } from '../../facts/check-input.ts';
+import { type CheckInput, takesValues } from '../../facts/check-input.ts';
 import { dryRun } from '../../facts/reads/change.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
 import { currentWorkload } from '../../facts/reads/workload.ts';
@@ -56,9 +56,11 @@ export const apiServerChecks: readonly Check[] = [
     title: 'The API server accepts every object',
     why: 'Only the API server knows its webhooks, policies, limits and unknown fields. helm would hit them one object at a time, with half of the release already created.',
     fix: 'Correct the value that the result names. If a policy or webhook refuses it, ask its owner.',
-    reads: 'the API server’s answer to each rendered object, sent as a dry run',
+    reads:
+      'the API server’s answer to each rendered object and to a pod of each template, sent as a dry run; in a restart, only to the pods',
     anyChart: true,
     stopsHelm: true,
+    nextPod: {},
     applies: () => true,
     run: async (input, cluster) =>
       judgeDryRun(await cluster.read(dryRun), input, cluster, (answers) =>
@@ -106,6 +108,8 @@ async function checkDryRun(
   const { target } = input;
   const isReportedElsewhere = async ({ object, reason }: DryRunResult): Promise<boolean> => {
     if (reportedElsewhere.has(reason)) return true;
+    // A restart runs none of the other checks.
+    if (input.isRestart) return false;
     const found = (checksForReason[reason] ?? []).map(async (check) =>
       (await runCheck(check, input, cluster)).some(
         ({ status, [subjects]: objects }) =>
@@ -125,11 +129,13 @@ async function checkDryRun(
     isReported && !isPodResult(one) ? [one] : [],
   );
 
-  // It does not matter whether this user may create pods: their controller creates them.
+  // This user need not be allowed to create pods: their controller creates them. But a restart sends nothing else.
   const unclear = results.filter(
     (one) =>
       one.outcome === 'unknown' &&
-      (!isPodResult(one) || ['policy', 'admission', 'too-early'].includes(one.reason)),
+      (input.isRestart ||
+        !isPodResult(one) ||
+        ['policy', 'admission', 'too-early'].includes(one.reason)),
   );
   const warned = results.flatMap(({ object, warnings }) =>
     warnings.filter((text) => !podSecurity.test(text)).map((text) => `${object}: ${text}`),
@@ -195,6 +201,7 @@ const unknownReasons: Readonly<Record<string, string>> = {
   'too-early': 'it depends on another object of the release, which a dry run does not apply',
   'no-dry-run': 'it goes through a webhook that does not support dry runs',
   timeout: 'the API server did not answer in time',
+  forbidden: 'you may not create pods, so it was not tried',
 };
 
 /** New Secrets that are not in the chart: helm's next release record, and ours for URLs with a password. */
@@ -226,7 +233,14 @@ function judgeQuota(
       `The quota of namespace ${namespace} is too small, or requires resources to be set.`,
       {
         evidence: refused.map(({ object, message }) => `${object}: ${message}`),
-        remedies: [{ text: explainRefusal({ reason: 'quota', names: [] }).next }],
+        remedies: [
+          {
+            text: explainRefusal(
+              { reason: 'quota', names: [] },
+              { takesValues: takesValues(input) },
+            ).next,
+          },
+        ],
       },
     );
 

@@ -11,7 +11,7 @@ import {
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { ownerOf, toolOfManager, whereToEdit } from '../../cluster/objects/object-owner.ts';
 import { describeDoubt } from '../../cluster/objects/owner.ts';
-import type { CheckInput } from '../../facts/check-input.ts';
+import { type CheckInput, takesValues } from '../../facts/check-input.ts';
 import type { dryRun } from '../../facts/reads/change.ts';
 import type { currentWorkload } from '../../facts/reads/workload.ts';
 import type { ValueOf } from '../../facts/reads.ts';
@@ -32,6 +32,10 @@ type LiveWorkload = ValueOf<typeof currentWorkload> | undefined;
 export const podSecurity = /would violate PodSecurity/;
 
 export const isPodResult = ({ object }: DryRunResult) => object.startsWith('Pod/');
+
+/** Whether every policy and webhook has accepted the object. The API server asks the quota last. */
+export const passedAdmission = ({ outcome, reason }: DryRunResult): boolean =>
+  outcome === 'accepted' || reason === 'quota';
 
 export const countOf = ({ length }: readonly DryRunResult[]) => counted(length, 'object');
 
@@ -72,7 +76,11 @@ export function describeRefusal(
     reason: reason as RefusalReason,
     names: [],
   };
-  const { message: why, next: text, ...more } = explainRefusal(refusal, input.target);
+  const {
+    message: why,
+    next: text,
+    ...more
+  } = explainRefusal(refusal, { ...input.target, takesValues: takesValues(input) });
   const groups = input.objects
     .filter(({ kind, metadata }) => `${kind}/${metadata.name}` === object)
     .map(({ apiVersion }) => groupOf(apiVersion));

@@ -3,14 +3,17 @@ import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { pluralOf } from '../../cluster/objects/rendered.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { matchesRule, webhooks } from '../../facts/reads/webhooks.ts';
-import type { ValueOf } from '../../facts/reads.ts';
+import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import { cmd, inTurn } from '../../shell/command.ts';
 import { getNode } from '../../values/tree.ts';
+import { unlessAdmitted } from '../pods/admitted-pods.ts';
 import { judgePredictions } from '../pods/way-back.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
 import type { Check, CheckResult } from '../types.ts';
 
 type Webhook = ValueOf<typeof webhooks>[number];
+
+const noneBlocks = 'No webhook blocks the release.';
 
 /** Admission webhooks that must answer before the API server accepts our objects. */
 export const webhookChecks: readonly Check[] = [
@@ -24,25 +27,31 @@ export const webhookChecks: readonly Check[] = [
       'mutating and validating webhook configurations that match the rendered objects, and the endpoints of their Services',
     anyChart: true,
     applies: () => true,
-    run: async (input, cluster) => {
-      const { objects, target } = input;
-      const required = (await cluster.read(webhooks)).filter(
-        (webhook) =>
-          webhook.failurePolicy === 'Fail' &&
-          webhook.matchesNamespace !== false &&
-          appliesTo(webhook, objects),
-      );
-      const results = required.flatMap((webhook) => judgeWebhook(webhook, target.namespace));
-      if (results.length === 0) return pass('No webhook blocks the release.');
-
-      // helm does not create the workloads' pods, so a webhook for those alone cannot stop it.
-      const stopsHelm = required.some(
-        (webhook) => webhook.reachable === false && isCalledFor(webhook, objects.map(resourceOf)),
-      );
-      return stopsHelm ? results : judgePredictions(results, input, cluster);
-    },
+    run: checkWebhooks,
+    nextPod: { run: unlessAdmitted(checkWebhooks, noneBlocks) },
   },
 ];
+
+async function checkWebhooks(
+  input: CheckInput,
+  cluster: ClusterReader,
+): Promise<CheckResult | readonly CheckResult[]> {
+  const { objects, target } = input;
+  const required = (await cluster.read(webhooks)).filter(
+    (webhook) =>
+      webhook.failurePolicy === 'Fail' &&
+      webhook.matchesNamespace !== false &&
+      appliesTo(webhook, objects),
+  );
+  const results = required.flatMap((webhook) => judgeWebhook(webhook, target.namespace));
+  if (results.length === 0) return pass(noneBlocks);
+
+  // helm does not create the workloads' pods, so a webhook for those alone cannot stop it.
+  const stopsHelm = required.some(
+    (webhook) => webhook.reachable === false && isCalledFor(webhook, objects.map(resourceOf)),
+  );
+  return stopsHelm ? results : judgePredictions(results, input, cluster);
+}
 
 function judgeWebhook(webhook: Webhook, namespace: string): CheckResult[] {
   const { configuration, name, mutating, service, reachable, caBundle, matchesNamespace } = webhook;

@@ -15,6 +15,17 @@ interface Injection {
   readonly revision: Istio['revisions'][number] | undefined;
 }
 
+/** The revision that the pods ask for, and where that is set. It is empty for the default one. */
+export interface PodRevision {
+  readonly revision: string;
+  readonly source: string;
+}
+
+export function revisionInValues(values: Values): PodRevision {
+  const { revision } = values.serviceMesh.istio.injection;
+  return { revision, source: `serviceMesh.istio.injection.revision: ${revision || 'not set'}` };
+}
+
 /**
  * Finds the control plane that would inject the sidecar. Labels of the namespace take precedence
  * over those of the pods, and istio-injection over istio.io/rev.
@@ -24,6 +35,7 @@ export function injectionOf(
   values: Values,
   labels: Readonly<Record<string, string>>,
   istio: Istio,
+  ofPods = revisionInValues(values),
 ): Injection {
   const find = (name: string) => {
     const revision = istio.tags[name] ?? name;
@@ -40,13 +52,8 @@ export function injectionOf(
       revision: wanted === undefined ? undefined : find(wanted),
     };
   }
-  const { revision } = values.serviceMesh.istio.injection;
-  return {
-    source: `serviceMesh.istio.injection.revision: ${revision || 'not set'}`,
-    byNamespace: false,
-    wanted: revision || 'default',
-    revision: find(revision || 'default'),
-  };
+  const wanted = ofPods.revision || 'default';
+  return { source: ofPods.source, byNamespace: false, wanted, revision: find(wanted) };
 }
 
 /** All revisions, and all tags with their revision. */

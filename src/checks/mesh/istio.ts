@@ -3,12 +3,18 @@ import { apis } from '../../facts/reads/apis.ts';
 import { istio } from '../../facts/reads/istio.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
 import { webhooks } from '../../facts/reads/webhooks.ts';
-import { awaitAll, type ValueOf } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader, type ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { describeAbsent, fail, orElse, pass, skip, unknown, warn } from '../results.ts';
 import { controllerText, describeUpgrade, inspectCommand, restore } from '../shared/add-ons.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
-import { injectionOf, revisionsText } from './istio-injector.ts';
+import {
+  injectionOf,
+  type PodRevision,
+  revisionInValues,
+  revisionsText,
+} from './istio-injector.ts';
+import { type MeshedWorkload, nextProxyRules } from './next-proxy.ts';
 import { isAmbient, isIstioInjected, providerOf, withoutMesh } from './selected-mesh.ts';
 
 type Istio = ValueOf<typeof istio>;
@@ -50,20 +56,49 @@ export const istioChecks: readonly Check[] = [
     why: 'Labels choose which control plane injects the sidecar, those of the namespace first. A label that disables injection, or names a missing revision, silently means no sidecar; callers in the mesh, which speak TLS to the pods, then get 503.',
     fix: 'Name an installed revision with --istio-revision, or correct the namespace’s injection labels.',
     reads:
-      'labels istio-injection and istio.io/rev of the namespace; serviceMesh.istio.injection.revision; revisions and tags of Istio',
+      'labels istio-injection and istio.io/rev of the namespace; serviceMesh.istio.injection.revision; revisions and tags of Istio; in a rollback or restart, the pods’ labels instead of the values',
     applies: ({ values }) => isIstioInjected(values),
-    run: async (input, cluster) => {
-      const [found, { labels }, seen] = await awaitAll([
-        cluster.read(istio),
-        cluster.read(namespace),
-        cluster.hint(webhooks),
-      ]);
-      return isIstioInstalled(found)
-        ? judgeInjection(input, found, labels, seen !== undefined)
-        : notInstalled;
-    },
+    run: async (input, cluster) =>
+      (await checkInjection(input, cluster, revisionInValues(input.values))) ?? notInstalled,
+    nextPod: nextProxyRules('istio-proxy', checkTemplateInjection),
   },
 ];
+
+/** Returns undefined if Istio is not installed. */
+async function checkInjection(
+  input: CheckInput,
+  cluster: ClusterReader,
+  ofPods: PodRevision,
+): Promise<CheckResult | undefined> {
+  const [found, { labels }, seen] = await awaitAll([
+    cluster.read(istio),
+    cluster.read(namespace),
+    cluster.hint(webhooks),
+  ]);
+  return isIstioInstalled(found)
+    ? judgeInjection(input, found, labels, ofPods, seen !== undefined)
+    : undefined;
+}
+
+async function checkTemplateInjection(
+  input: CheckInput,
+  cluster: ClusterReader,
+  { workload, isInjected }: MeshedWorkload,
+): Promise<CheckResult> {
+  // istiod is its own injector, so it has just answered.
+  if (isInjected) return pass('Istio adds the sidecar.');
+  const revision = workload.labels['istio.io/rev'] ?? '';
+  const source = `label istio.io/rev of the pods: ${revision || 'not set'}`;
+  // A restart's objects are only the workloads, but the DestinationRule tells what callers expect.
+  const objects = (input.isRestart && input.record?.manifest.objects) || input.objects;
+  return (
+    (await checkInjection({ ...input, objects }, cluster, { revision, source })) ??
+    fail('Istio is not running, so new pods get no sidecar.', {
+      evidence: ['no Deployment with the label app=istiod in any namespace'],
+      remedies: [restore('Istio'), withoutMesh],
+    })
+  );
+}
 
 function judgeIstio(
   { values, objects }: CheckInput,
@@ -122,11 +157,12 @@ function judgeInjection(
   { values, target: { namespace }, objects }: CheckInput,
   istio: Istio,
   labels: Readonly<Record<string, string>>,
+  ofPods: PodRevision,
   /** Whether the tags of revisions could be read: webhooks have them. */
   canSeeTags: boolean,
 ): CheckResult {
-  const { source, wanted, revision, byNamespace } = injectionOf(values, labels, istio);
-  const own = values.serviceMesh.istio.injection.revision;
+  const { source, wanted, revision, byNamespace } = injectionOf(values, labels, istio, ofPods);
+  const own = ofPods.revision;
   const evidence = [source, `revisions of Istio: ${revisionsText(istio)}`];
   const [usable] = istio.revisions;
 
@@ -180,7 +216,7 @@ function judgeInjection(
     });
   if (byNamespace && own && (istio.tags[own] ?? own) !== revision.revision)
     return warn(`Revision ${revision.revision} adds the sidecar, not ${own}.`, {
-      evidence: [...evidence, `serviceMesh.istio.injection.revision: ${own}`],
+      evidence: [...evidence, ofPods.source],
       remedies: [
         {
           text: 'Leave it to the namespace.',

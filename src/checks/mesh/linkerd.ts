@@ -3,13 +3,14 @@ import { findExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { apis } from '../../facts/reads/apis.ts';
 import { inboundPolicyAnnotation, linkerd } from '../../facts/reads/linkerd.ts';
-import { awaitAll, type ValueOf } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader, type ValueOf } from '../../facts/reads.ts';
 import { chain, cmd, inTurn } from '../../shell/command.ts';
 import { getNode } from '../../values/tree.ts';
 import { describeAbsent, fail, pass, skip, warn } from '../results.ts';
 import { controllerText, inspectCommand, restore } from '../shared/add-ons.ts';
 import { hasGatewayApi, installGatewayApi } from '../shared/gateway-api.ts';
 import { type Check, type CheckResult, type Remedy, unnumbered } from '../types.ts';
+import { nextProxyRules } from './next-proxy.ts';
 import { isLinkerdInjected, providerOf, withoutMesh } from './selected-mesh.ts';
 
 type Linkerd = ValueOf<typeof linkerd>;
@@ -54,8 +55,8 @@ export const linkerdChecks: readonly Check[] = [
     fix: 'Install Linkerd or get its control plane running, or use --mesh none.',
     reads: 'the Linkerd CRDs; its Deployments in every namespace',
     applies: ({ values }) => providerOf(values) === 'linkerd',
-    run: async (_, cluster) =>
-      judgeLinkerd(...(await awaitAll([cluster.read(linkerd), cluster.hint(apis)]))),
+    run: checkLinkerd,
+    nextPod: nextProxyRules('linkerd-proxy', checkLinkerd),
   },
   {
     id: 'XV-521',
@@ -101,6 +102,10 @@ export const linkerdChecks: readonly Check[] = [
     },
   },
 ];
+
+async function checkLinkerd(_: CheckInput, cluster: ClusterReader) {
+  return judgeLinkerd(...(await awaitAll([cluster.read(linkerd), cluster.hint(apis)])));
+}
 
 function judgeLinkerd(
   { served, controllers }: Linkerd,

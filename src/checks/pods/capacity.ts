@@ -2,24 +2,18 @@ import { capitalise } from '../../base/text.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { limitRanges } from '../../facts/reads/limit-ranges.ts';
 import { awaitAll } from '../../facts/reads.ts';
-import {
-  type PlaceOptions,
-  repellingPods,
-  requestOf,
-  type Unplaced,
-  volumeConflict,
-} from '../../facts/scheduling/place.ts';
-import { nodeResources } from '../../facts/scheduling/pods.ts';
+import { afterPreemption, type Unplaced } from '../../facts/scheduling/place.ts';
 import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
-import { amountText } from '../shared/amounts.ts';
 import { describeLostVolume, lostVolumeRemedies } from '../shared/lost-volumes.ts';
 import { explainTaints, explainWithoutWorkers, isControlPlane } from '../shared/taints.ts';
 import { hasPods, scaleTo, workloadsIn } from '../shared/workloads.ts';
 import type { Check, CheckResult } from '../types.ts';
 import { capacityFixes } from './capacity-fixes.ts';
 import { type LimitRanges, leavesRanges } from './limit-ranges.ts';
+import { judgeNextNodes } from './next-node.ts';
 import { findGrowth } from './node-growth.ts';
+import { evidenceOf, requestText } from './placement-evidence.ts';
 import { stopFirst } from './rollouts.ts';
 import { findRoom, type Nodes, type Room, tryPlacing, tryUpdate } from './room.ts';
 
@@ -29,10 +23,10 @@ export const capacityChecks: readonly Check[] = [
     id: 'XV-801',
     category: 'pods',
     title: 'The nodes have room for the pods',
-    why: 'The scheduler places a pod by what it requests, not by what it uses. A replica that fits on no node stays Pending, and the install waits for it until it times out.',
+    why: 'The scheduler places a pod by what it requests, not by what it uses. A replica that fits on no node stays Pending, and the install waits for it until it times out. A rollback or restart stops only if no node would take the pod even when empty.',
     fix: 'Run fewer or smaller replicas, let them share nodes, tolerate the nodes’ taints, or add nodes.',
     reads:
-      'the rendered pods, with mesh sidecars, and how many an autoscaler may want; the nodes with labels, taints and free capacity; required anti-affinity; zones and nodes of existing volumes, and those of the StorageClass of new ones; in an upgrade, whether pods are replaced; what may add nodes',
+      'the rendered pods, with mesh sidecars, and how many an autoscaler may want; the nodes with labels, taints and free capacity; required anti-affinity; zones and nodes of existing volumes, and those of the StorageClass of new ones; in an upgrade, whether pods are replaced; what may add nodes; the pods’ PriorityClass',
     applies: ({ objects }) => hasPods(objects),
     run: async (input, cluster) => {
       const [room, workloads, ranges = []] = await awaitAll([
@@ -40,12 +34,13 @@ export const capacityChecks: readonly Check[] = [
         workloadsIn(input.objects, cluster),
         cluster.hint(limitRanges),
       ]);
-      const results = [checkPlacement(input, workloads, room, ranges)].flat();
+      const results = checkWithPreemption(input, workloads, room, ranges);
       const lost = judgeLostVolumes(input, workloads, room);
       return lost.length > 0
         ? [...lost, ...results.filter(({ status }) => status !== 'pass')]
         : results;
     },
+    nextPod: { run: judgeNextNodes },
   },
 ];
 
@@ -69,6 +64,23 @@ function judgeLostVolumes(
     const remedies = lostVolumeRemedies(volume, target.namespace, pod);
     return [(action === 'upgrade' ? warn : fail)(message, { remedies })];
   });
+}
+
+/** Pods that fit only by evicting others do start, so they get a warning. */
+function checkWithPreemption(
+  input: CheckInput,
+  workloads: readonly ScheduledWorkload[],
+  room: Room,
+  ranges: LimitRanges,
+): readonly CheckResult[] {
+  const results = [checkPlacement(input, workloads, room, ranges)].flat();
+  const failure = results.find(({ status }) => status === 'fail');
+  if (!failure || !room.nodes.seen.some(({ preemptible }) => preemptible)) return results;
+  const emptier = { ...room, nodes: { ...room.nodes, seen: room.nodes.seen.map(afterPreemption) } };
+  const after = [checkPlacement(input, workloads, emptier, ranges)].flat();
+  if (after.some(({ status }) => status === 'fail')) return results;
+  const message = 'The nodes are full, so Kubernetes evicts pods of a lower priority to make room.';
+  return [{ ...failure, status: 'warn', message }];
 }
 
 function checkPlacement(
@@ -212,37 +224,4 @@ function judgeMaxReplicas(
       remedies: [...scaleTo(values, placed), { text: 'Or add nodes that the pods can use.' }],
     },
   );
-}
-
-function evidenceOf(
-  { workload, placed, reasons }: Unplaced,
-  { nodes: { seen, total }, volumes }: Room,
-  ownPods: PlaceOptions['ownPods'] = 'leave',
-): readonly string[] {
-  const why = reasons.map(([reason, count]) => `${count} ${reason}`).join(', ');
-  const isBound = reasons.some(([reason]) => reason === volumeConflict);
-  const bound = [...volumes].flatMap(([claim, { zones, hosts }]) =>
-    [...zones, ...hosts].length > 0
-      ? [`volume of PVC ${claim}: can only be used in ${[...zones, ...hosts].join(' or ')}`]
-      : [],
-  );
-  const repelling = seen
-    .flatMap((node) => repellingPods(node, ownPods))
-    .map(({ pod, key }) => `pod ${pod}: must not share a ${key} with these pods`);
-  return [
-    `replica ${placed + 1} of ${workload.replicas} of ${workload.name} (${requestText(workload)}): 0/${total} nodes are available: ${why}`,
-    ...(isBound ? bound.slice(0, 3) : []),
-    ...repelling.slice(0, 3),
-  ];
-}
-
-/** Such as `500m CPU and 1Gi of memory`, including injected proxies. */
-function requestText(workload: ScheduledWorkload): string {
-  const [cpu, memory, disk] = nodeResources.map((one) => amountText(one, requestOf(workload, one)));
-  const proxies = workload.pod.containers.filter(({ name }) => name.endsWith('-proxy'));
-  return [
-    `${cpu} CPU and ${memory} of memory`,
-    ...(requestOf(workload, 'ephemeral-storage') > 0 ? [` and ${disk} of scratch space`] : []),
-    ...(proxies.length > 0 ? [` with ${proxies.map(({ name }) => name).join(' and ')}`] : []),
-  ].join('');
 }

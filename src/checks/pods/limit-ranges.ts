@@ -5,7 +5,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { limitRanges } from '../../facts/reads/limit-ranges.ts';
 import { awaitAll, type ClusterReader, type ValueOf } from '../../facts/reads.ts';
 import { type Amounts, amountsOf, sumOf } from '../../facts/scheduling/pods.ts';
-import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
+import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import { getNode } from '../../values/tree.ts';
 import { fail, orElse, pass, warn } from '../results.ts';
@@ -24,9 +24,12 @@ import {
 import { storageClassPath } from '../storage/claims.ts';
 import { isWithin, possibleSizes } from '../storage/possible-volumes.ts';
 import type { Check, CheckResult, Remedy, ValueChange } from '../types.ts';
+import { unlessAdmitted } from './admitted-pods.ts';
 import { testContainer, testContainerOf, testResources } from './test-pod.ts';
 
 export type LimitRanges = ValueOf<typeof limitRanges>;
+
+const areWithin = 'The pods are within them.';
 
 /** LimitRanges: bounds for pods and PVCs. */
 export const limitRangeChecks: readonly Check[] = [
@@ -48,8 +51,25 @@ export const limitRangeChecks: readonly Check[] = [
       const claims = await findForbiddenClaims(input, ranges, cluster);
       return checkLimitRanges(input, workloads, ranges, claims);
     },
+    nextPod: { run: unlessAdmitted(checkOwnContainers, areWithin) },
   },
 ];
+
+/** Leaves out a mesh's proxy, whose resources are an estimate, and with it the minimum for a whole pod. */
+async function checkOwnContainers(
+  { objects }: CheckInput,
+  cluster: ClusterReader,
+): Promise<CheckResult> {
+  const ranges = await cluster.read(limitRanges);
+  const breaches = scheduledWorkloads(objects)
+    .flatMap((workload) => breachesOf(withDefaults(workload, ranges), ranges))
+    .filter(({ container, bound }) => container !== undefined || bound === 'max');
+  if (breaches.length === 0) return pass(areWithin);
+  return fail('A LimitRange in the namespace refuses the pods.', {
+    evidence: [...new Set(breaches.map((one) => describe(one)))],
+    remedies: [{ text: 'Ask the namespace’s owner to change the LimitRange.' }],
+  });
+}
 
 function checkLimitRanges(
   input: CheckInput,
@@ -60,7 +80,7 @@ function checkLimitRanges(
   const breaches = workloads.flatMap((one) => breachesOf(one, ranges));
   const test = judgeTestPod(input, workloads, ranges);
   if (breaches.length + claims.length === 0)
-    return test.evidence.length > 0 ? warnOfTestPod(test) : pass('The pods are within them.');
+    return test.evidence.length > 0 ? warnOfTestPod(test) : pass(areWithin);
 
   // A canary has the resources of the main workload.
   const settable = workloads.filter(({ server }, index) => index === 0 || server);

@@ -1,13 +1,18 @@
 import { listAt, mapAt, textAt } from '../../cluster/objects/rendered.ts';
 import { authContainer } from '../../cluster/objects/xerv-workloads.ts';
-import type { CheckInput } from '../../facts/check-input.ts';
+import { type CheckInput, takesValues } from '../../facts/check-input.ts';
 import { dryRun } from '../../facts/reads/change.ts';
 import { server } from '../../facts/reads/server.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
-import { type DryRunResult, isPodResult, podSecurity } from '../cluster/refusals.ts';
-import { fail, pass, unknown, warn } from '../results.ts';
+import {
+  type DryRunResult,
+  isPodResult,
+  passedAdmission,
+  podSecurity,
+} from '../cluster/refusals.ts';
+import { fail, pass, skip, unknown, warn } from '../results.ts';
 import { hasPods } from '../shared/workloads.ts';
-import type { Check, CheckResult, ValueChange } from '../types.ts';
+import type { Check, CheckResult, Remedy, ValueChange } from '../types.ts';
 import { judgeDryRun } from './way-back.ts';
 
 /** Pod Security, and the user IDs that OpenShift allows. */
@@ -21,6 +26,7 @@ export const podSecurityChecks: readonly Check[] = [
     reads:
       'the API server’s answer to a pod of each template; warnings for the workload; the namespace’s labels',
     anyChart: true,
+    nextPod: {},
     applies: () => true,
     run: async (input, cluster) =>
       judgeDryRun(await cluster.read(dryRun, 'what Pod Security says'), input, cluster, (answers) =>
@@ -59,27 +65,28 @@ export const podSecurityChecks: readonly Check[] = [
 /** The chart's defaults for these values meet the restricted level; the user's may not. */
 const securityPaths = [['podSecurityContext'], ['securityContext']] as const;
 
+function podSecurityFix(input: CheckInput): Remedy {
+  if (!takesValues(input))
+    return {
+      text: 'Ask the namespace’s owner for another level, or upgrade with values that meet this one.',
+    };
+  const changes = securityPaths.flatMap((path): ValueChange[] =>
+    Object.hasOwn(input.given, path[0]) ? [{ path, value: undefined }] : [],
+  );
+  return changes.length > 0
+    ? { text: 'Use the chart’s own security contexts, which meet the restricted level.', changes }
+    : { text: 'Change what the message names, or ask the namespace’s owner for another level.' };
+}
+
 function judgePodSecurity(
   results: readonly DryRunResult[],
   input: CheckInput,
 ): readonly CheckResult[] {
   const pods = results.filter(isPodResult);
   const refused = results.filter(({ reason }) => reason === 'pod-security');
-  const changes = securityPaths.flatMap((path): ValueChange[] =>
-    Object.hasOwn(input.given, path[0]) ? [{ path, value: undefined }] : [],
-  );
   const details = (evidence: readonly string[]) => ({
     evidence: [...new Set(evidence)],
-    remedies: [
-      changes.length > 0
-        ? {
-            text: 'Use the chart’s own security contexts, which meet the restricted level.',
-            changes,
-          }
-        : {
-            text: 'Change what the message names, or ask the namespace’s owner for another level.',
-          },
-    ],
+    remedies: [podSecurityFix(input)],
   });
 
   if (refused.length > 0)
@@ -103,8 +110,10 @@ function judgePodSecurity(
       ),
     ];
   }
-  const unclear = pods.filter(({ outcome }) => outcome !== 'accepted');
   // Something else refused the pod first; other checks report it.
+  const unclear = pods.filter((pod) => !passedAdmission(pod));
+  if (unclear.length > 0 && input.isRestart)
+    return [skip('No pod got as far as Pod Security (XV-102).')];
   if (unclear.length > 0)
     return unclear.map(({ object, message }) =>
       unknown(`Could not find out what Pod Security says of ${object}.`, { evidence: [message] }),

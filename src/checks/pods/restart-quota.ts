@@ -1,23 +1,14 @@
-import * as z from 'zod/mini';
-import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import type { Pod } from '../../cluster/objects/objects.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import { limitRanges } from '../../facts/reads/limit-ranges.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
-import { schedulingSpec } from '../../facts/scheduling/pods.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { fail, pass } from '../results.ts';
 import { podShortages, type Quota, shortageText } from '../shared/quotas.ts';
 import { workloadsWithDefaults } from '../shared/workloads.ts';
 import type { CheckResult } from '../types.ts';
 import { describeUnsetResources, findUnsetResources, judgeSurge, raiseQuota } from './pod-quota.ts';
-import { needsOneMore, stopFirst, surgePods } from './rollouts.ts';
-
-/** A live workload that restarts, with the pods that it has now. */
-export interface Restarting {
-  readonly object: ManifestObject;
-  readonly pods: readonly Pod[];
-}
+import { needsOneMore, rolloutsOf, stopFirst, surgePods } from './rollouts.ts';
 
 /**
  * XV-802 for a restart. It fails only for what is certain, so it counts the live pods instead of
@@ -25,13 +16,13 @@ export interface Restarting {
  * @throws ReadError
  */
 export async function judgeRestartQuota(
-  restarting: readonly Restarting[],
+  input: CheckInput,
   cluster: ClusterReader,
 ): Promise<CheckResult> {
   const found = await cluster.read(quotas);
   if (found.length === 0) return pass('The namespace has no quota.');
 
-  const workloads = (await Promise.all(restarting.map((one) => readPods(one, cluster)))).flat();
+  const workloads = await readPods(input, cluster);
   const unset = findUnsetResources(
     found,
     workloads.map(({ next }) => next),
@@ -49,7 +40,7 @@ export async function judgeRestartQuota(
       remedies: [{ text: 'Ask the namespace’s owner to raise the quota.' }],
     });
 
-  const [main] = scheduledWorkloads(restarting.map(({ object }) => object));
+  const main = workloads[0]?.next;
   const blocked = workloads
     .filter(({ next }) => needsOneMore(next, {}))
     .flatMap((one) => shortWith(found, one, 1));
@@ -70,25 +61,24 @@ interface PodSizes {
   readonly running: readonly ScheduledWorkload[];
 }
 
-async function readPods({ object, pods }: Restarting, cluster: ClusterReader): Promise<PodSizes[]> {
-  const [own] = scheduledWorkloads([object]);
-  const [estimated] = await workloadsWithDefaults([object], cluster);
-  if (!own || !estimated) return [];
-  const running = pods
-    .filter(({ status }) => status.phase !== 'Failed' && status.phase !== 'Succeeded')
-    .flatMap(({ spec }) => z.safeParse(schedulingSpec, spec).data ?? []);
-  const containers = estimated.pod.containers.flatMap((container) =>
-    own.pod.containers.some(({ name }) => name === container.name)
-      ? container
-      : // A mesh's proxy counts as it runs.
-        (running[0]?.containers.find(({ name }) => name === container.name) ?? []),
-  );
-  return [
-    {
+async function readPods(input: CheckInput, cluster: ClusterReader): Promise<PodSizes[]> {
+  const [estimates, rollouts] = await Promise.all([
+    workloadsWithDefaults(input.objects, cluster),
+    rolloutsOf(input, cluster),
+  ]);
+  return scheduledWorkloads(input.objects).map((own, index) => {
+    const running = rollouts[`${own.kind}/${own.name}`]?.pods?.others ?? [];
+    const containers = (estimates[index] ?? own).pod.containers.flatMap((container) =>
+      own.pod.containers.some(({ name }) => name === container.name)
+        ? container
+        : // A mesh's proxy counts as it runs.
+          (running[0]?.containers.find(({ name }) => name === container.name) ?? []),
+    );
+    return {
       next: { ...own, pod: { ...own.pod, containers } },
       running: running.map((pod) => ({ ...own, replicas: 1, pod })),
-    },
-  ];
+    };
+  });
 }
 
 function shortWith(found: readonly Quota[], { next, running }: PodSizes, extra: number): string[] {

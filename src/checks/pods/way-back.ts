@@ -1,10 +1,11 @@
 import { keyOf } from '../../cluster/objects/manifest.ts';
-import type { CheckInput } from '../../facts/check-input.ts';
+import { type CheckInput, takesValues } from '../../facts/check-input.ts';
 import { isTemplatePod, templatePodOf } from '../../facts/reads/change.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { type DryRunResult, isPodResult } from '../cluster/refusals.ts';
-import type { CheckResult } from '../types.ts';
+import { hasPods } from '../shared/workloads.ts';
+import type { Check, CheckResult } from '../types.ts';
 import { type Rollouts, rolloutsOf } from './rollouts.ts';
 
 /** Whether an upgrade only goes back to pods that still run, and keeps them running. */
@@ -60,7 +61,7 @@ export async function judgeDryRun(
   const results = [await judge(answers)].flat();
   if (!results.some(isFailure) || !answers.some(isPodResult)) return results;
   const changes = await rolloutsOf(input, cluster);
-  if (!input.isRollback && !returnsToRunningPods(input, changes)) return results;
+  if (takesValues(input) && !returnsToRunningPods(input, changes)) return results;
 
   const atStake = input.objects
     .filter((one) => rollingKinds.includes(one.kind) && !changes[keyOf(one)]?.keepsReadyPods)
@@ -71,5 +72,21 @@ export async function judgeDryRun(
   const others = [await judge(blocking)].flat();
   return others.some(isFailure) ? others : results.map(asPrediction);
 }
+
+/**
+ * For a rollback or restart: the check fails only for a workload whose new pods replace a ready one.
+ * Elsewhere there is nothing to lose, and the change may be the only way back.
+ */
+export const onlyForReadyPods =
+  (run: Check['run']): Check['run'] =>
+  async (input, cluster) => {
+    const results = [await run(input, cluster)].flat();
+    if (!results.some(isFailure)) return results;
+    const changes = await rolloutsOf(input, cluster);
+    const objects = input.objects.filter((one) => !changes[keyOf(one)]?.keepsReadyPods);
+    if (objects.length === input.objects.length) return results;
+    const others = hasPods(objects) ? [await run({ ...input, objects }, cluster)].flat() : [];
+    return others.some(isFailure) ? others : results.map(asPrediction);
+  };
 
 const isFailure = ({ status }: CheckResult): boolean => status === 'fail';

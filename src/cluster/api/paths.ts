@@ -12,6 +12,7 @@ export const paths = {
   claims: within('api/v1', 'persistentvolumeclaims'),
   secrets: within('api/v1', 'secrets'),
   configMaps: within('api/v1', 'configmaps'),
+  serviceAccounts: within('api/v1', 'serviceaccounts'),
   services: within('api/v1', 'services'),
   quotas: within('api/v1', 'resourcequotas'),
   limitRanges: within('api/v1', 'limitranges'),
@@ -23,6 +24,8 @@ export const paths = {
   autoscalers: within('apis/autoscaling/v2', 'horizontalpodautoscalers'),
   secretProviderClasses: within('apis/secrets-store.csi.x-k8s.io/v1', 'secretproviderclasses'),
   nodes: '/api/v1/nodes',
+  priorityClass: (name: string) =>
+    `/apis/scheduling.k8s.io/v1/priorityclasses/${encodeURIComponent(name)}`,
   apiService: (name: string) =>
     `/apis/apiregistration.k8s.io/v1/apiservices/${encodeURIComponent(name)}`,
   volumes: '/api/v1/persistentvolumes',

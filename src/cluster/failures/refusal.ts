@@ -6,6 +6,8 @@ import { originalMessage } from '../api/api-result.ts';
 /** The release that the refused change belongs to, if known. */
 interface ReleaseContext {
   readonly namespace?: string;
+  /** False for a rollback or restart. */
+  readonly takesValues?: boolean;
 }
 
 interface Rule {
@@ -15,6 +17,8 @@ interface Rule {
   readonly message: (names: readonly string[], context: ReleaseContext) => string;
   /** What to do next. */
   readonly next: string;
+  /** Replaces `next` and `command` for a command that takes no values. */
+  readonly withoutValues?: string;
   /** A command that shows more; it lacks the flags that choose the cluster. */
   readonly command?: (names: readonly string[], context: ReleaseContext) => Command;
 }
@@ -22,6 +26,8 @@ interface Rule {
 const inNamespace = ({ namespace }: ReleaseContext) => (namespace ? ['-n', namespace] : []);
 const quotaMessage = (quota = '') => `Quota${quota && ` ${quota}`} has too little room.`;
 const changeOrAsk = 'Change what the message names, or ask a cluster admin for an exemption.';
+const askForExemption = 'Ask a cluster admin for an exemption.';
+const otherRevision = 'Choose another revision, or upgrade with corrected values.';
 
 /**
  * Why the API server refuses a request, and what to do about it. If two patterns match at the same
@@ -42,6 +48,7 @@ const refusals = {
     message: ([webhook]) =>
       `${webhook ? `The admission webhook ${webhook}` : 'An admission plugin'} refused the request.`,
     next: changeOrAsk,
+    withoutValues: askForExemption,
   },
   'webhook-down': {
     pattern: /failed calling webhook "([^"]+)"/,
@@ -83,33 +90,40 @@ const refusals = {
         ? `Quota ${quota} requires requests or limits that the pods do not set.`
         : quotaMessage(quota),
     next: 'Ask for less (resources, storage.size, replicaCount), set the requests and limits that the quota requires, or have it raised.',
+    withoutValues:
+      'Ask the namespace’s owner to raise the quota, or to fill in what it requires with a LimitRange.',
     command: (_, context) => cmd`kubectl ${inNamespace(context)} describe resourcequota`,
   },
   'pod-security': {
     pattern: /is forbidden: violates PodSecurity "([^"]+)"/,
     message: ([level]) => `The namespace enforces Pod Security ${level}, which the pods violate.`,
     next: 'Change the values that the message names (podSecurityContext, securityContext, extraVolumes), or use another namespace.',
+    withoutValues: 'Ask the namespace’s owner for another level.',
   },
   policy: {
     pattern: /is forbidden: ValidatingAdmissionPolicy '([^']+)'/,
     message: ([policy]) => `The cluster policy ${policy} refused the request.`,
     next: changeOrAsk,
+    withoutValues: askForExemption,
   },
   'limit-range': {
     pattern: /is forbidden: \[?(?:(?:max|min)imum \S+ usage per|\S+ max limit to request ratio)/,
     message: () => 'The resources violate a LimitRange of the namespace.',
     next: 'Set resources (or storage.size) within its limits, or ask the namespace’s owner to change it.',
+    withoutValues: 'Ask the namespace’s owner to change the LimitRange.',
   },
   'class-missing': {
     pattern: /no (PriorityClass) with name (\S+) was found|(RuntimeClass) "([^"]+)" not found/,
     message: ([kind, name]) => `There is no ${kind} ${name}.`,
     next: 'Choose one that exists; this lists them:',
+    withoutValues: 'Ask a cluster admin to create it again.',
     command: ([kind = '']) => cmd`kubectl get ${kind.toLowerCase()}`,
   },
   'account-missing': {
     pattern: /serviceaccount "([^"]+)" not found/,
     message: ([name]) => `There is no service account ${name}.`,
     next: 'Create it, or let the chart do so (serviceAccount.create: true).',
+    withoutValues: 'Create it again.',
   },
   'namespace-terminating': {
     pattern: /(?:in namespace (\S+) )?because it is being terminated/,
@@ -126,6 +140,7 @@ const refusals = {
     pattern: /strict decoding error|field not declared in schema/,
     message: () => 'The cluster does not know one of the fields.',
     next: 'Correct or remove the value behind it, or install a version of the add-on or of Kubernetes that has the field.',
+    withoutValues: otherRevision,
   },
   taken: {
     pattern: /(?:\w+ "[^"]*" is invalid: .*)?provided (port|IP) is already allocated/s,
@@ -148,6 +163,7 @@ const refusals = {
     pattern: /(\w+)[\w.-]* "([^"]*)" is invalid: |error validating data: /,
     message: ([kind, name]) => `A field${kind ? ` of ${kind} ${name}` : ''} is invalid.`,
     next: 'Correct the value behind the field that is named above.',
+    withoutValues: otherRevision,
   },
   conflict: {
     pattern: /(?:applying object (\S+) .*?)?Apply failed with \d+ conflicts?/s,
@@ -168,6 +184,7 @@ const refusals = {
     message: ([kind, version]) =>
       `The cluster does not know ${kind ? `${kind} (${version})` : 'this kind of object'}.`,
     next: 'Install the add-on that provides it, or turn off what needs it in the values.',
+    withoutValues: 'Install the add-on that provides it, or choose another revision.',
   },
   'namespace-missing': {
     pattern: /namespaces "([^"]+)" not found/,
@@ -211,13 +228,14 @@ export function refusalOf(failure: ApiFailure): Refusal | undefined {
 }
 
 /** Explains to the user why the API server refused: what happened, what to do next, and a command for it. */
-export function explainRefusal({ reason, names }: Refusal, context: ReleaseContext = {}) {
-  const { message, next, command }: Rule = refusals[reason];
-  return {
-    message: redact(message(names, context)),
-    next,
-    ...(command && { command: command(names, context) }),
-  };
+export function explainRefusal(
+  { reason, names }: Refusal,
+  context: ReleaseContext = {},
+): { message: string; next: string; command?: Command } {
+  const { message: describe, next, command, withoutValues }: Rule = refusals[reason];
+  const message = redact(describe(names, context));
+  if (context.takesValues === false && withoutValues) return { message, next: withoutValues };
+  return { message, next, ...(command && { command: command(names, context) }) };
 }
 
 interface FieldConflict {

@@ -55,7 +55,8 @@ export function parseManifest(text: string): ManifestObject[] {
   return objects;
 }
 
-function toObjects(data: unknown): ManifestObject[] {
+/** Returns the object, the items of a `List`, or nothing for other data. */
+export function toObjects(data: unknown): ManifestObject[] {
   if (typeof data !== 'object' || data === null) return [];
   if ('items' in data && Array.isArray(data.items) && 'kind' in data)
     if (String(data.kind).endsWith('List')) return data.items.flatMap(toObjects);

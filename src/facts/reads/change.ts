@@ -39,6 +39,8 @@ export const dryRun = defineRead({
       elsewhere: z.boolean(),
       /** Set if the object does not exist yet in its own namespace. */
       isNew: z.optional(z.literal(true)),
+      /** An accepted pod, with what admission has added: proxies, defaults and tolerations. */
+      admitted: z.optional(z.custom<PodSpec>()),
     }),
   ),
   withRelease: (results, input) =>
@@ -65,7 +67,7 @@ export const rollouts = defineRead({
       /** Its pods. After a failed update, they may exceed the replicas. */
       pods: z.optional(
         z.strictObject({
-          /** The unready pods that Kubernetes removes first. */
+          /** The unready and surplus pods that Kubernetes removes first. */
           cleared: z.array(z.custom<PodSpec>()),
           others: z.array(z.custom<PodSpec>()),
         }),

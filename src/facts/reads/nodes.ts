@@ -53,12 +53,17 @@ export const nodes = defineRead({
     // Awaited later: the pods of the nodes need not wait for them.
     const existing = subject.pvcNames.length > 0 ? cluster.ifKnown(claims) : undefined;
     const findingSource = findNodeSource(api);
-    const [ownPods, namespace, firstPage] = await Promise.all([
+    const [ownPods, priority, namespace, firstPage] = await Promise.all([
       findOwnPods(context),
+      findPreemptingPriority(context),
       readNamespaceMetadata(api, subject.namespace),
       readNodePage(api, nodeObject),
     ]);
-    const our = { ...subject, namespaceLabels: namespace.ok ? namespace.value.labels : {} };
+    const our = {
+      ...subject,
+      priority,
+      namespaceLabels: namespace.ok ? namespace.value.labels : {},
+    };
     const isCandidate = (node: NodeFact) =>
       node.ready && !node.unschedulable && subject.workloads.some(({ pod }) => mayRunOn(node, pod));
 
@@ -161,8 +166,21 @@ async function findOwnPods({ api, subject }: ReadContext) {
   return byNode;
 }
 
+const priorityClass = z.object({ value: z.number(), preemptionPolicy: z.optional(z.string()) });
+
+/** The priority of XERV's pods, if they name a PriorityClass that lets them evict others. */
+async function findPreemptingPriority({ api, subject }: ReadContext): Promise<number | undefined> {
+  const name = subject.workloads[0]?.pod.priorityClassName;
+  const found = name ? await api.get(paths.priorityClass(name), priorityClass) : undefined;
+  return found?.ok && found.value.preemptionPolicy !== 'Never' ? found.value.value : undefined;
+}
+
 /** Adds the free room to a node. Returns it unchanged if the user may not list its pods. */
-async function withRoom(api: ReadApi, node: NodeFact, our: ReadScope & OurPods): Promise<NodeFact> {
+async function withRoom(
+  api: ReadApi,
+  node: NodeFact,
+  our: ReadScope & OurPods & { readonly priority: number | undefined },
+): Promise<NodeFact> {
   const fields = `spec.nodeName=${node.name},${notEnded}`;
   // With resourceVersion=0 the API server answers from its cache.
   const query = `?fieldSelector=${encodeURIComponent(fields)}&resourceVersion=0`;
@@ -178,6 +196,8 @@ async function withRoom(api: ReadApi, node: NodeFact, our: ReadScope & OurPods):
     (bundledServerOf({ metadata }) &&
       metadata.labels['app.kubernetes.io/instance'] === our.release);
   const ownRepelling = found.value.flatMap((pod) => repelledByOwn(pod, our));
+  const { priority = -Infinity } = our;
+  const outranked = found.value.filter((pod) => pod.spec.priority < priority && !isOwn(pod));
 
   return {
     ...node,
@@ -192,6 +212,7 @@ async function withRoom(api: ReadApi, node: NodeFact, our: ReadScope & OurPods):
         ({ metadata }) => metadata.namespace === our.namespace && isOwn({ metadata }),
       ),
     ),
+    ...(outranked.length > 0 ? { preemptible: roomOf(outranked) } : {}),
     ...(repelling.length > 0 ? { repelling } : {}),
     ...(ownRepelling.length > 0 ? { ownRepelling } : {}),
   };

@@ -38,6 +38,8 @@ export const nodeFact = z.strictObject({
   ownPods: z.array(z.string()),
   /** What these pods request; null if we did not read them. */
   ownRoom: z.nullable(room),
+  /** What pods of a lower priority request. Set if XERV's PriorityClass lets it evict them. */
+  preemptible: z.optional(room),
   /** Pods of others, because of required anti-affinity on either side. */
   repelling,
   /** Running pods of our release, because of their own required anti-affinity. */
@@ -45,6 +47,13 @@ export const nodeFact = z.strictObject({
 });
 export type NodeFact = z.infer<typeof nodeFact>;
 export type Taint = NodeFact['taints'][number];
+
+/** A pod that tolerates this taint may run on a cordoned node. */
+export const cordonTaint: Taint = {
+  key: 'node.kubernetes.io/unschedulable',
+  value: '',
+  effect: 'NoSchedule',
+};
 
 type NodeIdentity = Pick<NodeFact, 'name' | 'labels' | 'taints'>;
 

@@ -1,6 +1,12 @@
 import { selects } from '../reads/selectors.ts';
 import { zoneKey } from '../reads/topology-terms.ts';
-import { hasRequiredLabels, type NodeFact, type NodeResources, untolerated } from './nodes.ts';
+import {
+  cordonTaint,
+  hasRequiredLabels,
+  type NodeFact,
+  type NodeResources,
+  untolerated,
+} from './nodes.ts';
 import { nodeResources, type PodTerm, sumOf } from './pods.ts';
 import type { ScheduledWorkload } from './workloads.ts';
 
@@ -102,7 +108,8 @@ function reasonsAgainst(
   { workload, volumes, blockedLabels, states }: PodToPlace,
 ): readonly string[] {
   const { pod } = workload;
-  if (node.unschedulable) return ['node(s) were unschedulable'];
+  if (node.unschedulable && untolerated({ taints: [cordonTaint] }, pod))
+    return ['node(s) were unschedulable'];
   const taint = untolerated(node, pod);
   if (taint) return [`node(s) had untolerated taint {${taint.key}: ${taint.value}}`];
   if (!node.ready) return ['node(s) were not ready'];
@@ -165,6 +172,10 @@ const inSameDomain = (
 const holdsAny = ({ pods }: NodeState, { labelSelector }: PodTerm): boolean =>
   labelSelector !== null &&
   [...pods].some(([{ labels }, count]) => count > 0 && selects(labelSelector, labels));
+
+/** The node after the scheduler has evicted every pod of a lower priority. */
+export const afterPreemption = (node: NodeFact): NodeFact =>
+  node.free && node.preemptible ? { ...node, free: add(node.free, node.preemptible) } : node;
 
 function add(one: NodeResources, other: NodeResources): NodeResources {
   return {

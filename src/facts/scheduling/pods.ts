@@ -59,6 +59,8 @@ export interface PodSpec {
   readonly tolerations: readonly Toleration[];
   readonly antiAffinity: readonly PodTerm[];
   readonly priorityClassName: string;
+  /** The API server sets it on pods. It is 0 in a template. */
+  readonly priority: number;
   readonly runtimeClassName: string;
   /** Required rules that `placePods` does not simulate. */
   readonly otherRules: readonly string[];
@@ -125,6 +127,7 @@ const rawPodSpec = z.object({
   ),
   topologySpreadConstraints: listOf(z.object({ topologyKey: text, whenUnsatisfiable: text })),
   priorityClassName: text,
+  priority: z.nullish(z.number()),
   runtimeClassName: optionalText,
   schedulerName: text,
   volumes: listOf(z.object({ persistentVolumeClaim: z.optional(z.object({ claimName: text })) })),
@@ -150,6 +153,7 @@ function readPodSpec(spec: RawPodSpec): PodSpec {
     tolerations: spec.tolerations,
     antiAffinity: affinity?.podAntiAffinity?.[required] ?? [],
     priorityClassName: spec.priorityClassName,
+    priority: spec.priority ?? 0,
     runtimeClassName: spec.runtimeClassName ?? '',
     otherRules: otherRulesOf(spec),
   };

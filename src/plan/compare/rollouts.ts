@@ -72,7 +72,10 @@ function effectOnPods(
     cleared: specsOf(cleared),
     others: specsOf(change.pods.filter((pod) => !cleared.includes(pod))),
   };
-  if (renewsSecret) return { restarts: changesTemplate, pods };
+  if (renewsSecret) {
+    const isDown = changes.every((one) => one.pods?.some(isPodReady) === false);
+    return { restarts: changesTemplate, pods, keepsReadyPods: isDown };
+  }
   return {
     restarts: changesTemplate && !hasWantedPods(change),
     pods,
@@ -81,7 +84,7 @@ function effectOnPods(
   };
 }
 
-const specsOf = (pods: readonly Pod[]) =>
+export const specsOf = (pods: readonly Pod[]) =>
   pods.flatMap(({ spec }) => z.safeParse(schedulingSpec, spec).data ?? []);
 
 function replicasOf(live: LiveObject | undefined): number {

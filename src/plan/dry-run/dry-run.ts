@@ -1,3 +1,4 @@
+import * as z from 'zod/mini';
 import { autoscalersForKeda, findReplicaHandOvers } from '../../apply/steps/hand-over-replicas.ts';
 import { originalMessage } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
@@ -13,6 +14,7 @@ import { mayTakeOver, type Taker } from '../../cluster/objects/owner.ts';
 import type { DryRunAnswer, DryRunRequest, ReadApi } from '../../cluster/types.ts';
 import { type dryRun, templatePodOf } from '../../facts/reads/change.ts';
 import type { ValueOf } from '../../facts/reads.ts';
+import { schedulingSpec } from '../../facts/scheduling/pods.ts';
 import type { TargetState } from '../../release/record/target-state.ts';
 import { crdName, readKind } from '../../release/status/read-kind.ts';
 import { redact } from '../../values/redact.ts';
@@ -306,9 +308,10 @@ function withOwnName(
   };
 }
 
-async function dryRunPod(
+/** Sends a pod of the workload's template as a dry run. Returns undefined if the object creates no pods. */
+export async function dryRunPod(
   api: ReadApi,
-  input: Omit<DryRunInput, 'objects'>,
+  input: Pick<DryRunInput, 'namespace' | 'state'>,
   source: ManifestObject,
   /** Names of ServiceAccounts that the release will create. */
   missing: readonly string[],
@@ -329,6 +332,8 @@ async function dryRunPod(
   );
   const dryRun = toResult(templatePodOf(source.metadata.name), undefined, answer, moved);
   const { outcome, message } = dryRun.entry;
+  const admitted = z.safeParse(schedulingSpec, dryRun.stored?.spec).data;
+  if (dryRun.stored && admitted) return { ...dryRun, entry: { ...dryRun.entry, admitted } };
   // The pod was sent with another ServiceAccount than it will have.
   if (pod.hasOtherAccount && outcome === 'refused' && /account/i.test(message))
     return { ...dryRun, entry: { ...dryRun.entry, outcome: 'unknown' } };

@@ -8,7 +8,6 @@ import { backupGuide } from '../../base/repository.ts';
 import { isNewer } from '../../base/versions.ts';
 import { catalogue } from '../../checks/catalogue.ts';
 import { chartVersionCheck } from '../../checks/cluster/versions.ts';
-import { rollbackQuotaCheck } from '../../checks/pods/rollback-quota.ts';
 import { keptVolumesOf } from '../../checks/release/kept-volumes.ts';
 import type { Check, Finding } from '../../checks/types.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
@@ -38,6 +37,7 @@ import type { Draft } from '../draft.ts';
 import { reviewDescription } from '../input/description.ts';
 import { type Skips, skipFindings } from '../input/skips.ts';
 import { type LiveState, readLiveState } from '../live-state.ts';
+import { checkNextPods } from '../next-pod.ts';
 import { ownedProblems } from '../owned-release.ts';
 import type { Plan } from '../plan.ts';
 import { notInstalledProblem } from '../record-problems.ts';
@@ -54,24 +54,24 @@ import { changeWithoutFiles } from '../values-file/files-note.ts';
 import { restoreValuesFile } from '../values-file/restored-file.ts';
 import { type PlannedValuesFile, planValuesFile } from '../values-file/values-file.ts';
 import { wantsNoFile } from '../values-file/values-path.ts';
+import { withoutValueFixes } from '../without-values.ts';
 import { describeFormerPassword } from './former-password.ts';
 import { keepInRevision } from './kept-revision.ts';
 import { readRollbackRevision, withLeftObjects } from './rollback-revision.ts';
 
 /**
- * A rollback is urgent, and its revision ran before. So only those checks run that find what stops helm or
- * that need consent. XV-209 runs, too, because the Raft members' volumes may have become stale since.
- * `checkServerDowngrade` replaces XV-904, and `rollbackQuotaCheck` replaces XV-802.
+ * A rollback is urgent, and its revision ran before. So beside `checkNextPods`, only those checks run that
+ * find what stops helm or that need consent. XV-209 runs, too, because the Raft members' volumes may have
+ * become stale since. `checkServerDowngrade` replaces XV-904.
  */
-const rollbackChecks: readonly Check[] = [
-  ...catalogue.filter(
+const rollbackChecks: readonly Check[] = catalogue
+  .filter(({ nextPod }) => !nextPod)
+  .filter(
     (check) =>
       check.stopsHelm ||
       check.id === 'XV-209' ||
       (check.needsTypedName && check !== chartVersionCheck),
-  ),
-  rollbackQuotaCheck,
-];
+  );
 
 interface RollbackRequest {
   /** What happens to manual changes that the rollback would revert. Without a choice, they stop it. */
@@ -127,6 +127,7 @@ export async function makeRollbackPlan(
     checks: rollbackChecks,
     revision: goal,
   });
+  const results = [...(await checkNextPods(report.input, report.cluster)), ...report.findings];
 
   const written = await planRollbackFile(context, draft, live, request);
   // After a failed change, the user's files are as far ahead or behind as they were before it.
@@ -181,7 +182,9 @@ export async function makeRollbackPlan(
   throwIfProblems(exitCodes.notReady, ownedProblems(draft, compared.steps));
 
   const findings = [
-    ...skipFindings(withTerminatingFindings(report.findings, compared.findings), skips),
+    ...skipFindings(withTerminatingFindings(results, compared.findings), skips).map(
+      withoutValueFixes,
+    ),
     ...(usesLiveData(history, compared) ? checkServerDowngrade(versionOf(live), { objects }) : []),
   ];
   const planned = { draft, goal, history, rollback, compared, findings, written, leftBehind };

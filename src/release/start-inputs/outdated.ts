@@ -19,8 +19,6 @@ export interface Outdated {
   readonly movingTags: readonly string[];
   /** The workloads whose pods differ. */
   readonly affected: readonly WorkloadSnapshot[];
-  /** What new pods would wait for: from each sentence to the name of its object. */
-  readonly missing: ReadonlyMap<string, string>;
   readonly digests: InputDigests;
 }
 
@@ -69,7 +67,6 @@ export async function findOutdated(
     notices: lines.length > 0 ? [lines.join('\n')] : [],
     movingTags: workloads.flatMap((one) => describeMovingTags(one, target)),
     affected,
-    missing: new Map(missing.flatMap((one) => describeInput(one).map((text) => [text, one.name]))),
     digests: digestsOf(inputs),
   };
 }

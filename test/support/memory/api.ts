@@ -40,6 +40,8 @@ export class MemoryApi implements Transport {
   onRequest: (request: string) => unknown = () => {};
   /** Sees the input of each `kubectl exec`, and can cut its connection. */
   cutsExec: (input: string | undefined) => boolean = () => false;
+  /** Sees a new pod as admission does, also in a dry run. It may change the pod, or return why it is forbidden. */
+  admit: (pod: Stored) => string | undefined = () => undefined;
   /** Completes an object that a request creates, as a controller would. */
   onCreate: (object: Stored) => void = () => {};
   /** Reacts to an object that a request has changed or deleted, as a controller would. */
@@ -153,7 +155,9 @@ export class MemoryApi implements Transport {
       .filter(({ metadata }) => !namespace || metadata.namespace === namespace);
     if (method === 'GET' && !name) {
       const terms = searchParams.get('labelSelector')?.split(/,(?![^(]*\))/) ?? [];
-      return [200, { items: items.filter((item) => terms.every((term) => selects(term, item))) }];
+      const [, node] = /spec\.nodeName=([^,]+)/.exec(searchParams.get('fieldSelector') ?? '') ?? [];
+      const onNode = items.filter(({ spec }) => !node || spec.nodeName === node);
+      return [200, { items: onNode.filter((item) => terms.every((term) => selects(term, item))) }];
     }
     const found = items.find(({ metadata }) => metadata.name === (name ?? body.metadata.name));
     const isApply = contentType !== undefined;
@@ -170,6 +174,8 @@ export class MemoryApi implements Transport {
       isApply && body.kind !== 'PersistentVolumeClaim'
         ? { ...found, ...body, metadata: merge(found?.metadata, body.metadata) }
         : merge(found, body);
+    const denial = method === 'POST' && plural === 'pods' && this.admit(changed);
+    if (denial) return failure(403, `pods "xerv-" is forbidden: ${denial}`);
     if (searchParams.has('dryRun') || body.dryRun) return [200, changed];
     this.writes.push(request);
     if (method === 'POST') this.onCreate(changed);

@@ -3,6 +3,7 @@ import { describeRemedy } from '../../../src/checks/describe-remedy.ts';
 import type { CheckId, Finding } from '../../../src/checks/types.ts';
 import type { ManifestObject } from '../../../src/cluster/objects/manifest.ts';
 import { findingProblems } from '../../../src/plan/finding-problems.ts';
+import { withoutValueFixes } from '../../../src/plan/without-values.ts';
 import type { Tree } from '../../../src/values/tree.ts';
 import { hpaValues } from '../../support/check-facts.ts';
 import { type CheckSituation, runCheck, statusesOf } from '../../support/check-input.ts';
@@ -170,6 +171,8 @@ test.each<[CheckId, CheckSituation]>([
     const checkResult = (await runCheck(check, situation)).find(({ status }) => status === 'fail');
     const flag = `--skip-check ${check}=later`;
     expect(checkResult?.remedies?.flatMap((one) => describeRemedy(one))).toContain(`  ${flag}`);
-    expect(findingProblems([{ ...checkResult, check } as Finding], false)[0]?.next).toContain(flag);
+    expect(
+      findingProblems([withoutValueFixes({ ...checkResult, check } as Finding)])[0]?.next,
+    ).toContain(flag);
   },
 );

@@ -2,13 +2,14 @@ import { expect, test } from 'vitest';
 import { skipIfLater } from '../../../src/checks/shared/coming-later.ts';
 import type { Finding } from '../../../src/checks/types.ts';
 import { findingProblems, withSkipHint } from '../../../src/plan/finding-problems.ts';
+import { withoutValueFixes } from '../../../src/plan/without-values.ts';
 import { printed } from '../../support/printed.ts';
 
 test('a rollback, which takes no values, is not told to set one', () => {
   const remedies = [
     { text: 'Use fewer replicas.', changes: [{ path: ['replicaCount'], value: 3 }] },
     { text: 'Use another image.', flags: '--image REPOSITORY:TAG' },
-    { text: 'Add a node.' },
+    { text: 'Or add a node.' },
   ];
   const finding: Finding = {
     check: 'XV-301',
@@ -20,7 +21,7 @@ test('a rollback, which takes no values, is not told to set one', () => {
   };
   expect(printed(findingProblems([finding])[0]?.next)).toContain('--set replicaCount=3');
   expect(findingProblems([finding])[0]?.next).toContain('image.\n  --image REPOSITORY:TAG');
-  expect(findingProblems([finding], false)[0]?.next).toBe('Add a node.');
+  expect(findingProblems([withoutValueFixes(finding)])[0]?.next).toBe('Add a node.');
 });
 
 test('failed checks end with the way to skip one, unless a fix offers it or skipping would harm', () => {

@@ -1,8 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import {
-  neededObjects,
-  referenceProblems,
-} from '../../../../src/checks/backend/referenced-objects.ts';
+import { neededObjects } from '../../../../src/checks/backend/needed-objects.ts';
+import { referenceProblems } from '../../../../src/checks/backend/referenced-objects.ts';
 import { createApi } from '../../../../src/cluster/api/api.ts';
 import { parseManifest, workloadsOf } from '../../../../src/cluster/objects/manifest.ts';
 import type { PlannedSecret } from '../../../../src/values/secrets.ts';

@@ -2,6 +2,9 @@ import { expect, test } from 'vitest';
 import { judgeRestartQuota } from '../../../../src/checks/pods/restart-quota.ts';
 import type { Pod } from '../../../../src/cluster/objects/objects.ts';
 import { known, savedClusterReader } from '../../../../src/facts/reads.ts';
+import { specsOf } from '../../../../src/plan/compare/rollouts.ts';
+import { hasEnded } from '../../../../src/release/pods/leftovers.ts';
+import { checkInput } from '../../../support/check-input.ts';
 import { half, quota } from '../../../support/limit-situations.ts';
 import {
   makeNamespaceFact,
@@ -34,11 +37,18 @@ test.each<[string, WorkloadOptions, Pod[], hard: string, used: string, string]>(
   ['a quota below its use', half, [one], '512Mi', '1Gi', 'even after the old ones'],
   ['a limit that the pod lacks', { limits: {} }, [one], '9Gi', '0', 'to set resources'],
 ])('XV-802 says $5 before a restart: %s', async (_, workload, pods, hard, used, said) => {
+  const others = specsOf(pods.filter((pod) => !hasEnded(pod)));
   const cluster = savedClusterReader({
+    rollouts: known({
+      'Deployment/xerv': { replicas: 1, restarts: true, pods: { cleared: [], others } },
+    }),
     quotas: known([quota({ 'limits.memory': hard }, { 'limits.memory': used })]),
     limitRanges: known([]),
     namespace: known(makeNamespaceFact()),
   });
-  const result = await judgeRestartQuota([{ object: makeWorkload(workload), pods }], cluster);
+  const result = await judgeRestartQuota(
+    checkInput({ objects: [makeWorkload(workload)], live: {} }),
+    cluster,
+  );
   expect(result.message).toContain(said);
 });

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { catalogue } from '../../../../src/checks/catalogue.ts';
-import { rollbackQuotaCheck } from '../../../../src/checks/pods/rollback-quota.ts';
 import { runChecks } from '../../../../src/checks/run.ts';
 import type { CheckId } from '../../../../src/checks/types.ts';
 import { createApi } from '../../../../src/cluster/api/api.ts';
 import { findRollouts } from '../../../../src/plan/compare/rollouts.ts';
+import { checkNextPods } from '../../../../src/plan/next-pod.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { checkInput, clusterOf } from '../../../support/check-input.ts';
 import { quota } from '../../../support/limit-situations.ts';
@@ -122,14 +122,11 @@ async function statusOf(id: CheckId, way: WayBack, isRollback: boolean): Promise
     },
   };
   const input = { ...checkInput({ objects, live: {} }), isRollback };
-  const findings = await runChecks(
-    (isRollback && id === 'XV-802' ? [rollbackQuotaCheck] : catalogue).filter(
-      (check) => check.id === id,
-    ),
-    input,
-    clusterOf({ facts }),
-  );
-  return findings.map(({ status }) => status).join();
+  const checks = catalogue.filter((check) => check.id === id);
+  const findings = await (isRollback && checks[0]?.nextPod
+    ? checkNextPods(input, clusterOf({ facts }))
+    : runChecks(checks, input, clusterOf({ facts })));
+  return findings.flatMap(({ check, status }) => (check === id ? status : [])).join();
 }
 
 const recreate = { type: 'Recreate' };
@@ -152,6 +149,7 @@ test.each<[WayBack, string]>([
   [{ pods: 'broken', live: { kind: 'StatefulSet' } }, 'warn'],
   [{ pods: 'old broken', hidesPods: true }, 'fail'],
   [{ pods: 'old broken', renewsSecret: true }, 'fail'],
+  [{ pods: 'broken', renewsSecret: true }, 'warn'],
   [{ pods: 'old broken', refusesService: true }, 'fail'],
 ])('a policy that refuses the pods of the rollback %j gives %s', async (way, status) => {
   expect(await statusOf('XV-102', way, true)).toBe(status);
@@ -162,6 +160,9 @@ test.each<[WayBack, string]>([
   [{ pods: 'old new broken', replicas: 2 }, 'pass'],
   [{ pods: 'new new', replicas: 2 }, 'fail'],
   [{ pods: 'new broken', replicas: 2 }, 'fail'],
+  [{ pods: 'new new new new', replicas: 2, live: { replicas: 4 } }, 'pass'],
+  [{ pods: 'new new new new', replicas: 2, live: { replicas: 4 }, quota: 2 }, 'fail'],
+  [{ pods: 'new new new new new broken', replicas: 2, live: { replicas: 6 }, quota: 2 }, 'fail'],
   [{ pods: 'new broken', quota: 1 }, 'fail'],
   [{ pods: 'new new new new', replicas: 4, quota: 4 }, 'pass'],
   [{ pods: 'new new new new', replicas: 4, quota: 2 }, 'fail'],

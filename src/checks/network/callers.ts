@@ -132,6 +132,7 @@ async function judgeAccess(input: CheckInput, cluster: ClusterReader): Promise<C
           { text: 'Or make sure that this route has a login, or admits only known addresses.' },
         ],
         // The change does not make this route, and its protection may be out of sight.
+        // If the change opens it, the plan demands the name.
         [withoutTypedName]: true,
         [unnumbered]: usedToPass(route),
       }),

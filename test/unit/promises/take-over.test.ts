@@ -96,14 +96,6 @@ describe('an Ingress that a take-over leaves behind', () => {
       arrange: (api) => api.patch('Ingress', 'xerv', { spec: { rules: [] } }),
     },
     {
-      when: 'is another release’s',
-      says: 'for it. Ingress xerv leads to the API',
-      arrange: (api) =>
-        api.patch('Ingress', 'xerv', {
-          metadata: { annotations: { 'meta.helm.sh/release-name': 'two' } },
-        }),
-    },
-    {
       when: 'cannot be listed',
       arrange: (api) => api.refuse(/^GET ingresses$/),
       says: 'Could not list Ingress',
@@ -114,6 +106,19 @@ describe('an Ingress that a take-over leaves behind', () => {
     expect(await run(`${turnOff} --yes`)).toMatchObject({
       code: 0,
       text: expect.stringContaining(says),
+    });
+    for (const line of ['status', 'check']) expect(await run(line)).toMatchObject({ code: 0 });
+  });
+
+  test('needs the typed name to be opened, even if it is another release’s', async () => {
+    const { api, run } = await takeOver();
+    api.patch('Ingress', 'xerv', {
+      metadata: { annotations: { 'meta.helm.sh/release-name': 'two' } },
+    });
+    expect(await run(`${turnOff} --yes`)).toMatchObject({ code: 2, writes: [] });
+    expect(await run(`${turnOff} --confirm=xerv`)).toMatchObject({
+      code: 0,
+      text: expect.stringContaining('for it. Ingress xerv leads to the API'),
     });
     for (const line of ['status', 'check']) expect(await run(line)).toMatchObject({ code: 0 });
   });

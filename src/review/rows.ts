@@ -51,12 +51,14 @@ const fates: Readonly<Record<PlannedData['fate'], string>> = {
   deleted: 'DELETED with all data',
 };
 
-/** Returns one text for all volumes of the same size and fate. */
+/** Returns one text for all volumes of the same size and fate. It names the deleted ones. */
 export function describeVolumeFates(data: readonly PlannedData[]): string[] {
   const kinds = new Set(data.map(({ fate, size }) => `of ${size}: ${fates[fate]}`));
   return [...kinds].map((kind) => {
-    const count = data.filter(({ fate, size }) => kind === `of ${size}: ${fates[fate]}`).length;
-    return `${counted(count, 'volume')} ${kind}`;
+    const alike = data.filter(({ fate, size }) => kind === `of ${size}: ${fates[fate]}`);
+    const deleted = alike.flatMap(({ claim, fate }) => (fate === 'deleted' ? claim : []));
+    const names = deleted.length > 0 ? ` (${cut(deleted, maxOnScreen).join(', ')})` : '';
+    return `${counted(alike.length, 'volume')} ${kind}${names}`;
   });
 }
 

@@ -51,7 +51,7 @@ export interface UninstallChoices extends KeptValues {
 export function describeDoomed(plan: UninstallPlan): string[] {
   return doomedClaims(plan).map((claim) => {
     const { name, volume, reclaimPolicy } = claim;
-    const loss = reclaimPolicy ? 'with its data' : 'with its data unless its volume is retained';
+    const loss = `and its data is lost${reclaimPolicy ? '' : ' unless its volume is retained'}`;
     const data = isRetained(claim) ? `but PersistentVolume ${volume} keeps the data` : loss;
     return `PVC ${name} was already being deleted. It goes with its last pod, ${data}.`;
   });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { MemoryApi } from '../../support/memory/api.ts';
+import type { MemoryApi, Stored } from '../../support/memory/api.ts';
 import { openLab, raft } from '../../support/memory/lab.ts';
-import { bindClaim } from '../../support/memory/workloads.ts';
+import { bindClaim, statusOfPod } from '../../support/memory/workloads.ts';
 
 const single = 'install --persistence';
 const debug = 'upgrade --log-level debug';
@@ -43,7 +43,7 @@ describe.each(['restart', 'rollback', 'upgrade --log-level warn'])('%s', (comman
     const { run } = await openDeleted();
     const { code, text, writes } = await run(`${command} ${skip} --yes`);
     expect({ code, writes }).toEqual({ code: 2, writes: [] });
-    expect(text).toContain('DELETED with all data');
+    expect(text).toContain('DELETED with all data (xerv-data)');
     expect(await run(`${command} ${skip} --confirm=xerv`)).toMatchObject({ code: 0 });
   });
 
@@ -196,7 +196,7 @@ describe('uninstall --keep-data', () => {
 
     const { code, text } = await run('uninstall --keep-data --confirm=xerv');
     expect(code).toBe(0);
-    expect(text).toContain('It goes with its last pod, with its data');
+    expect(text).toContain('It goes with its last pod, and its data is lost');
     expect(text).not.toMatch(/data is kept|kept data|used again/);
   });
 
@@ -209,4 +209,28 @@ describe('uninstall --keep-data', () => {
     expect(text).toMatch(/The data is kept in (2 volumes|data-xerv-0, data-xerv-2)/);
     expect(text).toContain('claimRef: {uid: null}');
   });
+});
+
+test('an automatic rollback does not stop a pod whose PVC was deleted meanwhile', async () => {
+  const { api, run } = await openLab(raft);
+  // The trial passes, so that the rollout itself fails.
+  api.onCreate = (object) => {
+    if (object.kind !== 'Pod') return;
+    const containers = object.spec.containers.map(({ name }: Stored) => ({ name, image: 'xerv' }));
+    object.status = statusOfPod({ ...object.spec, containers });
+  };
+  api.before(/^helm upgrade/, () => deleteClaim(api, 'data-xerv-2'));
+  const { code, text, writes } = await run(
+    'upgrade --set image.pullPolicy=Never --rollback-on-failure --yes',
+  );
+  expect(code).toBe(4);
+  expect(text).toContain('XV-312');
+  expect(writes.join()).not.toContain('helm rollback');
+});
+
+test('a plan does not call the PVC kept when the chart drops it', async () => {
+  const { run } = await openDeleted();
+  const { text } = await run('plan --reuse-values --set persistence.enabled=false');
+  expect(text).toContain('someone has deleted it');
+  expect(text).not.toMatch(/marked to be kept|with its data/);
 });

@@ -1,33 +1,39 @@
 import { joinWithAnd } from '../../base/text.ts';
 import { cordonTaint, type NodeFact } from '../../facts/scheduling/nodes.ts';
-import type { Unplaced } from '../../facts/scheduling/place.ts';
+import { eachPodAlone, placePods, type Unplaced } from '../../facts/scheduling/place.ts';
 import { cmd } from '../../shell/command.ts';
 import type { Remedy } from '../types.ts';
+import type { Room } from './room.ts';
 
 /** A drain can cordon hundreds of nodes, and the first few that help are enough. */
 const maxNodes = 10;
 
 /**
- * Names the cordoned nodes, if the pods would fit with them.
+ * Names the cordoned nodes that could run the unplaced workload, if all pods would fit with them.
  * @param place returns the first pod that does not fit on the given nodes
  */
 export function adviseUncordon(
-  nodes: readonly NodeFact[],
+  { workload }: Unplaced,
+  { nodes: { seen }, volumes }: Room,
   place: (nodes: readonly NodeFact[]) => Unplaced | undefined,
 ): Remedy[] {
-  const cordoned = nodes.filter(({ unschedulable }) => unschedulable);
+  const couldRun = (node: NodeFact) =>
+    eachPodAlone(workload).some(
+      (pod) => !placePods([pod], [uncordoned(node)], { volumes, unseenNodes: 'empty' }),
+    );
+  const cordoned = seen.filter((node) => node.unschedulable && couldRun(node));
   const fitsWith = (opened: readonly NodeFact[]) =>
-    !place(nodes.map((node) => (opened.includes(node) ? uncordoned(node) : node)));
+    !place(seen.map((node) => (opened.includes(node) ? uncordoned(node) : node)));
   const opened = [cordoned.slice(0, maxNodes), cordoned].find(
     (some) => some.length > 0 && fitsWith(some),
   );
   if (!opened) return [];
 
   const names = opened.map(({ name }) => name);
-  const [subject, them] = names.length === 1 ? ['Node', 'it'] : ['Nodes', 'them'];
+  const [nodes, are, them] = names.length === 1 ? ['Node', 'is', 'it'] : ['Nodes', 'are', 'them'];
   return [
     {
-      text: `${subject} ${joinWithAnd(names)} ${names.length === 1 ? 'is' : 'are'} cordoned. Once the maintenance is over, uncordon ${them}.`,
+      text: `${nodes} ${joinWithAnd(names)} ${are} cordoned. Once the maintenance is over, uncordon ${them}.`,
       command: cmd`kubectl uncordon ${names}`,
     },
   ];

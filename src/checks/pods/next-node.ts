@@ -1,7 +1,7 @@
 import type { CheckInput } from '../../facts/check-input.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
 import type { NodeFact } from '../../facts/scheduling/nodes.ts';
-import { placePods, type Unplaced } from '../../facts/scheduling/place.ts';
+import { eachPodAlone, placePods, type Unplaced } from '../../facts/scheduling/place.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
 import { explainTaints } from '../shared/taints.ts';
@@ -33,12 +33,12 @@ export async function judgeNextNodes(
     // Only admission knows the tolerations that a RuntimeClass adds.
     const { workload } = homeless;
     const isPodKnown = !workload.pod.runtimeClassName || admitted.includes(workload.pod);
-    return describeHomeless(homeless, room, isPodKnown, adviseUncordon(room.nodes.seen, place));
+    return describeHomeless(homeless, room, isPodKnown, adviseUncordon(homeless, room, place));
   }
   return judgeRoom(input, workloads, room);
 }
 
-/** Tries each pod alone on empty nodes. A StatefulSet's pods differ, because each has its own volumes. */
+/** Tries each pod alone on empty nodes. */
 function findHomelessPod(
   workloads: readonly ScheduledWorkload[],
   nodes: readonly NodeFact[],
@@ -46,8 +46,7 @@ function findHomelessPod(
 ): Unplaced | undefined {
   const empty = nodes.map((node) => ({ ...node, free: null, repelling: [] }));
   for (const workload of workloads)
-    for (let ordinal = 0; ordinal < workload.replicas; ordinal += 1) {
-      const alone = { ...workload, replicas: 1, pvcNames: () => workload.pvcNames(ordinal) };
+    for (const [ordinal, alone] of eachPodAlone(workload).entries()) {
       const unplaced = placePods([alone], empty, { volumes, unseenNodes: 'empty' });
       if (unplaced) return { ...unplaced, workload, placed: ordinal };
     }
@@ -101,6 +100,6 @@ function judgeRoom(
       : pass('The nodes have room for new pods.');
   return warn(`The nodes may lack room for a new pod of ${unplaced.workload.name}.`, {
     evidence: evidenceOf(unplaced, room),
-    remedies: adviseUncordon(seen, place),
+    remedies: adviseUncordon(unplaced, room, place),
   });
 }

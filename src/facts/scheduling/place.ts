@@ -99,6 +99,14 @@ export function placePods(
   return undefined;
 }
 
+/** Each pod as a workload of its own. A StatefulSet's pods differ, because each has its own volumes. */
+export const eachPodAlone = (workload: ScheduledWorkload): ScheduledWorkload[] =>
+  Array.from({ length: workload.replicas }, (_, ordinal) => ({
+    ...workload,
+    replicas: 1,
+    pvcNames: () => workload.pvcNames(ordinal),
+  }));
+
 export const requestOf = ({ pod }: ScheduledWorkload, resource: string): number =>
   sumOf(pod, 'requests', resource);
 

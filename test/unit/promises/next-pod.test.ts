@@ -166,7 +166,10 @@ describe.each(commands)('%s', (command) => {
     });
     await expectReview(lab, command);
     lab.api.patch('Node', 'node-1', cordon);
-    expect(await expectRefusal(lab, command, 'XV-801')).toContain('uncordon node-1');
+    // This node could not take a pod anyway, so its maintenance can continue.
+    const taints = [{ key: 'team', effect: 'NoSchedule' }];
+    lab.api.patch('Node', 'node-0', { spec: { ...cordon.spec, taints } });
+    expect(await expectRefusal(lab, command, 'XV-801')).toContain('Node node-1 is cordoned');
   });
 
   async function openMeshed(flags: string): Promise<Lab> {

@@ -4,7 +4,7 @@ import type { Tree } from '../../../src/values/tree.ts';
 import { eventually } from '../cluster.ts';
 import type { Rollout } from './rollout.ts';
 
-const poolLabel = 'test.xerv.io/pool';
+export const poolLabel = 'test.xerv.io/pool';
 
 /**
  * Gives a namespace its own nodes and quota, so that no other rollout takes or frees its room.
@@ -27,7 +27,13 @@ export async function makeRoom(
   };
 }
 
-async function addNodes(client: Client, pool: string, count: number, cpus: number): Promise<void> {
+/** Adds nodes in up to three zones, with the pool's name in the label `poolLabel`. */
+export async function addNodes(
+  client: Client,
+  pool: string,
+  count: number,
+  cpus: number,
+): Promise<void> {
   const { daemonEndpoints, nodeInfo } = (await client.get('/api/v1/nodes/node-1')).body.status;
   const options = { count, zones: 3, capacity: { ...DEFAULT_NODES.capacity, cpu: String(cpus) } };
   const nodes = makeNodes(options, daemonEndpoints.kubeletEndpoint.Port, nodeInfo.kubeletVersion);
@@ -40,7 +46,8 @@ async function addNodes(client: Client, pool: string, count: number, cpus: numbe
   }
 }
 
-async function addQuota(client: Client, namespace: string, hard: Tree): Promise<void> {
+/** Sets the namespace's quota, and waits until the controller has counted its use. */
+export async function addQuota(client: Client, namespace: string, hard: Tree): Promise<void> {
   const path = `/api/v1/namespaces/${namespace}/resourcequotas/team`;
   await client.apply(path, {
     apiVersion: 'v1',

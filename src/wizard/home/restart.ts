@@ -1,4 +1,5 @@
 import { applyRelease } from '../../apply/apply.ts';
+import { byCause } from '../../checks/causes.ts';
 import { makeRestartPlan } from '../../plan/restart.ts';
 import { typedNameFor } from '../../plan/typed-name.ts';
 import { consentGiven } from '../../review/consent.ts';
@@ -31,7 +32,7 @@ export async function restartFlow(state: WizardState): Promise<Ending | Failure 
     return undefined;
   }
 
-  const failed = plan.findings.filter(({ status }) => status === 'fail');
+  const failed = byCause(plan.findings).filter(({ status }) => status === 'fail');
   const actions = actionsFor(failed);
   const typed = typedNameFor(plan.findings, session.target, plan.preview);
   const reply = await ui.review({

@@ -1,5 +1,6 @@
 import { applyRelease } from '../../apply/apply.ts';
 import { DeployError } from '../../base/errors.ts';
+import { byCause } from '../../checks/causes.ts';
 import { manualChangesCheck } from '../../checks/release/manual-changes.ts';
 import { typedCommand } from '../../cli/own-command.ts';
 import { makeRollbackPlan } from '../../plan/rollback/rollback.ts';
@@ -53,12 +54,14 @@ export async function rollBack(
   }
 
   const { findings, preview } = plan;
-  const failed = findings.filter(({ status }) => status === 'fail');
+  const failed = byCause(findings).filter(({ status }) => status === 'fail');
   const isManual = failed[0]?.check === manualChangesCheck.id;
-  const fixes = isManual ? actionsFor(failed, { choice: manualChanges }) : [];
+  // Skipping a check of the release itself makes helm fail. Piped answers know no key to skip here.
+  const maySkip = failed.every(({ category }) => category !== 'release') && !isScripted(state);
+  const fixes = isManual || maySkip ? actionsFor(failed, { choice: manualChanges }) : [];
   const screen = {
     title,
-    lines: reviewScreen(plan, { hasKey: fixes.length > 0 }),
+    lines: reviewScreen(plan, { hasKey: isManual && fixes.length > 0 }),
     endsWithRisks: true,
     verb,
     refusal: whyNotYet(failed, fixes),
@@ -70,7 +73,7 @@ export async function rollBack(
   );
   if (reply.kind === 'back') return undefined;
   if (reply.kind === 'action')
-    return rollBack((await act(state, reply.id, failed)) ?? state, revision);
+    return rollBack((await act(state, reply.id, failed, false)) ?? state, revision);
 
   const events = applyRelease(session.withConsent(consentGiven), plan.change, context.signal);
   const result = await follow(state, `Rolling back to revision ${revision}`, events);

@@ -262,3 +262,16 @@ test.each([
   expect(result.code, result.text).toBe(code);
   expect(result.text).toContain('XV-801');
 });
+
+test.each(['Restart', 'Roll back'])(
+  '%s in the wizard offers to skip the check that it shows',
+  async (entry) => {
+    const lab = await openLab('install', secondRevision);
+    lab.api.put(limitRange('10Mi'));
+    refusePods('maximum memory usage per Container is 10Mi')(lab.api);
+    const keys = entry === 'Restart' ? [entry] : [entry, 'enter'];
+    const { last } = await lab.wizard(keys, '--context lab');
+    expect(last?.text).toContain('change the LimitRange');
+    expect(last?.refusal).toContain('s to skip XV-803');
+  },
+);

@@ -1,5 +1,6 @@
-// Installs and upgrades the preset production-raft on a far API server, in turn with helm.
+// Installs, upgrades and inspects the preset production-raft on a far API server, in turn with a baseline.
 import { join } from 'node:path';
+import { buildCommit } from '../scripts/build-commit.mjs';
 import { root } from '../scripts/setup.mjs';
 import { compare, runQuietly } from './measure.mjs';
 
@@ -68,4 +69,24 @@ export async function compareUpgrades(setting, times) {
     run: () => runOwn(setting, 'by-us', ['upgrade', ...set()]),
   };
   return compare(byHelm, [byUs], times);
+}
+
+/** The last release whose `status` ran no checks. */
+const withoutChecks = { version: '0.13.0', commit: 'a5dc1f55' };
+
+/** @param {Setting} setting @param {{rounds: number}} times */
+export async function compareStatus(setting, times) {
+  const { program, directory, farEnv, nearEnv } = setting;
+  const source = join(directory, 'earlier');
+  await buildCommit(withoutChecks.commit, source);
+  await runOwn(setting, 'xerv', ownInstall, nearEnv);
+  const statusOf = (/** @type {string} */ name, /** @type {string} */ file) => ({
+    name,
+    run: () => runQuietly(process.execPath, [file, 'status'], farEnv),
+  });
+  const earlier = statusOf(
+    `status of ${withoutChecks.version}`,
+    join(source, 'bin/create-xerv-deploy.js'),
+  );
+  return compare(earlier, [statusOf('`status`, API server 100 ms away', program)], times);
 }

@@ -8,7 +8,7 @@ import { startControlPlane } from '../scripts/control-plane/start.mjs';
 import { runOrThrow } from '../scripts/run.mjs';
 import { root, say, setUp } from '../scripts/setup.mjs';
 import { compareWithApiKey } from './api-key.mjs';
-import { compareInstalls, compareUpgrades } from './changes.mjs';
+import { compareInstalls, compareStatus, compareUpgrades } from './changes.mjs';
 import { addLatency } from './far-server.mjs';
 import { copyRelease, fillCluster } from './large-cluster.mjs';
 import { compare, runQuietly } from './measure.mjs';
@@ -25,6 +25,7 @@ const parts = {
   check: () => onCluster('check', measureCheck),
   install: () => onCluster('install', measureInstall),
   upgrade: () => onCluster('upgrade', measureUpgrade),
+  status: () => onCluster('status', measureStatus),
   slips: measureSlips,
   pauses: measurePauses,
   watch: () => onCluster('watch', measureWatch),
@@ -185,6 +186,11 @@ async function measureInstall(kubeconfigs) {
 /** @param {Kubeconfigs} kubeconfigs */
 async function measureUpgrade(kubeconfigs) {
   addRows(1.7, await compareUpgrades(changesOn(kubeconfigs), times(5)));
+}
+
+/** @param {Kubeconfigs} kubeconfigs */
+async function measureStatus(kubeconfigs) {
+  addRows(1.5, await compareStatus(changesOn(kubeconfigs), times(10)));
 }
 
 async function measureSlips() {

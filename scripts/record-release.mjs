@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
+import { buildCommit } from './build-commit.mjs';
 import { run, runOrThrow } from './run.mjs';
 import { root, say } from './setup.mjs';
 
@@ -21,10 +22,7 @@ const source = await mkdtemp(join(tmpdir(), 'xerv-release-'));
 try {
   say(`Building release ${version}`);
   const hash = await runOrThrow('git', ['rev-parse', '--short', `${commit}^0`], { cwd: root });
-  await runOrThrow('git', ['archive', '-o', join(source, 'source.tar'), commit], { cwd: root });
-  await runOrThrow('tar', ['-xf', 'source.tar'], { cwd: source });
-  // Its `prepare` script builds the program.
-  await runOrThrow('npm', ['ci', '--prefer-offline', '--no-audit'], { cwd: source });
+  await buildCommit(commit, source);
   const release = JSON.stringify({ source, version, commit: hash.trim() });
   const args = ['scripts/test.mjs', '--config', 'test/record-release/vitest.config.mts'];
   // As after a global install: otherwise the release writes its temporary path into its files.

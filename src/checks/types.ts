@@ -106,6 +106,8 @@ export interface Check {
   readonly stopsHelm?: true;
   /** Set if it tells whether the next pod can start, so that it also runs before a rollback or restart. */
   readonly nextPod?: NextPodRules;
+  /** Set if a result may have `closes`, so that `status` runs it, too. */
+  readonly mayClose?: true;
   /**
    * Set if continuing despite a warning, a failure or a crash requires typing the release's name.
    * With `changing`, only if the plan creates, changes or deletes an object of these kinds, so that

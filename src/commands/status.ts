@@ -3,7 +3,9 @@ import { type CommandContext, wantsJson } from '../command-context.ts';
 import { formatLines } from '../plain/line.ts';
 import { probeLines } from '../plain/probe-lines.ts';
 import { formatStatus } from '../plain/status-lines.ts';
+import { checkRunning } from '../plan/check-running.ts';
 import { openSession } from '../plan/session.ts';
+import { withChecks } from '../plan/status-findings.ts';
 import { describeOwnFile } from '../plan/values-file/edits.ts';
 import { warnOfFolderRelease } from '../plan/values-file/values-owner.ts';
 import { probeAddresses } from '../release/probe/probe.ts';
@@ -27,10 +29,12 @@ export async function status(context: CommandContext): Promise<ExitCode> {
   try {
     await warnOfFolderRelease(context, session.target);
     const found = await locateRelease(session, session.target, context.signal);
-    const [seen, edits] = await Promise.all([
+    const [plain, checks, edits] = await Promise.all([
       readStatusOf(session, found, context.signal),
+      checkRunning(session, found, context.signal),
       describeOwnFile(context, { ...session, target: found.target }),
     ]);
+    const seen = withChecks(plain, checks, found);
     const fitAdvice = adviceFor(found);
     const read = { ...seen, notices: [...seen.notices, ...edits.map(fitAdvice)] };
     const probe = context.flags.isOn('probe')

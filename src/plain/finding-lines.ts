@@ -59,7 +59,10 @@ function groupAlike(findings: readonly Finding[]): (readonly [Finding, ...Findin
   return [...groups.values()];
 }
 
-function formatFinding([finding, ...alike]: readonly [Finding, ...Finding[]], palette: Palette) {
+export function formatFinding(
+  [finding, ...alike]: readonly [Finding, ...Finding[]],
+  palette: Palette,
+) {
   const { message, evidence = [], remedies = [] } = finding;
   const others = alike.map(({ check }) => check).join(', ');
   return [

@@ -1,6 +1,7 @@
 import type { Problem } from '../base/errors.ts';
 import type { ReleaseStatus } from '../release/status/release-status.ts';
 import { describeTarget, formatDiagnosis } from './event-lines.ts';
+import { formatFinding } from './finding-lines.ts';
 import { hanging, indented } from './indented.ts';
 import type { Palette } from './palette.ts';
 import { formatProblems } from './problems.ts';
@@ -25,6 +26,7 @@ import { describeAnswer } from './xerv-lines.ts';
  */
 export function formatStatus(status: ReleaseStatus, palette: Palette): string[] {
   const { pods, xerv, claims, ledger, diagnoses, notices, problems, next } = status;
+  const { findings = [], unchecked } = status;
   const width = Math.max(0, ...[...pods, ...claims, ...ledger].map(({ name }) => name.length));
   const claimNames = new Set(claims.map(({ name }) => name));
 
@@ -71,6 +73,8 @@ export function formatStatus(status: ReleaseStatus, palette: Palette): string[] 
         palette,
       ),
     ),
+    ...findings.flatMap((finding) => section(formatFinding([finding], palette))),
+    ...section(unchecked ? indented(unchecked, 2).map(palette.faint) : []),
     ...section(advice.flatMap((text) => indented(text, 2))),
     ...section(next.map((line) => `  ${line}`)),
   ];

@@ -15,11 +15,52 @@ import { readLiveObjects } from './compare/read-live.ts';
 import { specsOf } from './compare/rollouts.ts';
 import { dryRunPod } from './dry-run/dry-run.ts';
 
-/** Running workloads of a release. */
-interface LiveWorkloads {
+/** Objects of a release as they are in the cluster. A missing one is left out. */
+interface LiveObjects {
+  /** The record stands in for an object that cannot be read. */
+  readonly objects: readonly ManifestObject[];
+  /** Set if there is such an object. */
+  readonly unreadWhy: string | undefined;
+}
+
+/** Reads whole objects. A snapshot keeps only some fields, and admission needs all of a template. */
+export async function readAsTheyRun(
+  api: ReadApi,
+  namespace: string,
+  recorded: readonly ManifestObject[],
+  signal: AbortSignal,
+): Promise<LiveObjects> {
+  const live = await readLiveObjects(api, namespace, recorded, signal);
+  return {
+    objects: recorded.flatMap((object) => {
+      const found = live.get(keyOf(object));
+      if (found?.state === 'present') return toObjects({ ...object, ...found.object });
+      return found?.state === 'absent' ? [] : [object];
+    }),
+    unreadWhy: [...live.values()].find((one) => one.state === 'unknown')?.why,
+  };
+}
+
+/** The input of checks that judge objects as they run. */
+export function liveInputOf(
+  target: CommandTarget,
+  record: Release | undefined,
+  objects: readonly ManifestObject[],
+  given = (record?.values ?? {}) as Tree,
+): CheckInput {
+  const effective = coalesce(chartDefaults, given);
+  const values = typedValues(effective);
+  const live = given;
+  return { target, action: 'upgrade', values, effective, given, live, helm: '', objects, record };
+}
+
+/** The workloads that a restart would replace. */
+export interface LiveWorkloads {
   readonly target: CommandTarget;
-  readonly record: Release;
+  readonly record: Release | undefined;
   readonly workloads: readonly RunningWorkload[];
+  /** Holds at least their objects. */
+  readonly live: LiveObjects;
   /** The Secrets that a restart generates first. */
   readonly secrets: readonly PlannedSecret[];
 }
@@ -28,49 +69,31 @@ interface LiveWorkloads {
  * Prepares the checks for a restart of workloads as they run, with their manual changes. Only their pods
  * are sent as a dry run, because a restart changes no other object.
  */
-export async function readLiveInput(
+export function openLiveWorkloads(
   api: ReadApi,
-  { target, record, workloads, secrets }: LiveWorkloads,
+  { target, record, workloads, live, secrets }: LiveWorkloads,
   signal: AbortSignal,
-): Promise<{ readonly input: CheckInput; readonly cluster: ClusterReader }> {
-  const { namespace } = target;
-  const recorded = record.manifest.objects.filter((object) =>
-    workloads.some(({ kind, name }) => keyOf(object) === `${kind}/${name}`),
-  );
-  // A snapshot keeps only some fields, and admission needs the whole template.
-  const live = [...(await readLiveObjects(api, namespace, recorded, signal)).values()];
-  const objects = live.flatMap((one) => (one.state === 'present' ? toObjects(one.object) : []));
-
-  const given = record.values as Tree;
-  const effective = coalesce(chartDefaults, given);
-  const input: CheckInput = {
-    target,
-    action: 'upgrade',
+): { readonly input: CheckInput; readonly cluster: ClusterReader } {
+  const restarts = restartsOf(workloads);
+  const objects = live.objects.filter((object) => keyOf(object) in restarts);
+  const input = {
+    ...liveInputOf(target, record, objects),
     isRestart: true,
-    values: typedValues(effective),
-    effective,
-    given,
-    live: given,
-    helm: '',
-    objects,
-    record,
     plannedSecrets: secrets,
   };
 
+  const place = { namespace: target.namespace, state: 'present' } as const;
   const sendPod = async (object: ManifestObject) =>
-    (await dryRunPod(api, { namespace, state: 'present' }, object, [], signal))?.entry ?? [];
+    (await dryRunPod(api, place, object, [], signal))?.entry ?? [];
   const readers = {
     dryRun: async () => {
-      const unread = live.find((one) => one.state === 'unknown');
-      if (unread) throw new ReadError('failed', unread.why);
+      if (live.unreadWhy !== undefined) throw new ReadError('failed', live.unreadWhy);
       return (await Promise.all(objects.map(sendPod))).flat();
     },
-    rollouts: async () => restartsOf(workloads),
+    rollouts: async () => restarts,
   };
-  return {
-    input,
-    cluster: openClusterReader({ api, subject: readScopeOf(input), signal }, readers),
-  };
+  const cluster = openClusterReader({ api, subject: readScopeOf(input), signal }, readers);
+  return { input, cluster };
 }
 
 function restartsOf(workloads: readonly RunningWorkload[]): Rollouts {

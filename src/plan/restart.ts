@@ -7,10 +7,13 @@ import { deleteEndedTrials } from '../apply/trial/trial.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
+import type { Finding } from '../checks/types.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import { shareReads } from '../cluster/api/share-reads.ts';
 import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
 import { refuseGaps } from '../cluster/hiccups/complete-reads.ts';
+import { isWorkload } from '../cluster/objects/manifest.ts';
+import type { ReadApi } from '../cluster/types.ts';
 import type { CommandContext } from '../command-context.ts';
 import { listEndedTrialPods } from '../release/pods/trial-pods.ts';
 import { isInstalled, releaseStateProblems } from '../release/record/release-state.ts';
@@ -25,7 +28,7 @@ import type { Tree } from '../values/tree.ts';
 import { watchStep } from './choose-rollout-steps.ts';
 import { secretSteps } from './choose-steps.ts';
 import { type Skips, skipFindings } from './input/skips.ts';
-import { readLiveInput } from './live-input.ts';
+import { type LiveWorkloads, openLiveWorkloads, readAsTheyRun } from './live-input.ts';
 import { readLiveState } from './live-state.ts';
 import { findLostMajority } from './majority.ts';
 import { checkNextPods } from './next-pod.ts';
@@ -75,9 +78,7 @@ export async function makeRestartPlan(
   );
 
   const judged = { target, record: live, workloads: restarting, secrets };
-  const { input, cluster } = await readLiveInput(shareReads(api), judged, signal);
-  const results = await checkNextPods(input, cluster);
-  const findings = skipFindings(results, skips).map((one) => withUpgradeFixes(one, target));
+  const findings = skipFindings(await checkRestart(shareReads(api), judged, signal), skips);
   signal.throwIfAborted();
 
   const { atRisk } = pipelines;
@@ -148,6 +149,18 @@ export async function makeRestartPlan(
       steps: shownSteps(steps),
     },
   };
+}
+
+async function checkRestart(
+  api: ReadApi,
+  judged: Omit<LiveWorkloads, 'live'>,
+  signal: AbortSignal,
+): Promise<Finding[]> {
+  const { target, record } = judged;
+  const recorded = record?.manifest.objects.filter(isWorkload) ?? [];
+  const live = await readAsTheyRun(api, target.namespace, recorded, signal);
+  const { input, cluster } = openLiveWorkloads(api, { ...judged, live }, signal);
+  return (await checkNextPods(input, cluster)).map((finding) => withUpgradeFixes(finding, target));
 }
 
 async function readRelease(session: Session, signal: AbortSignal) {

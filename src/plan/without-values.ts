@@ -16,7 +16,7 @@ export const withUpgradeFixes = (finding: Finding, target: CommandTarget): Findi
     if (!needsValues(remedy)) return [remedy];
     const { text, flags, changes = [] } = remedy;
     if (changes.some(({ value }) => value === undefined)) return [];
-    const args = changes.length > 0 ? changes.flatMap(setFlagsOf) : (flags?.split(' ') ?? []);
+    const args = flags?.split(' ') ?? changes.flatMap(setFlagsOf);
     return [{ text, command: ownCommand(target, 'upgrade', ...args) }];
   });
 

@@ -114,7 +114,9 @@ export async function referenceProblems(
       );
     }),
   );
-  return problems.flat();
+  return needed.flatMap(({ kind, name }, index) =>
+    (problems[index] ?? []).map((result) => ({ ...result, [subjects]: [kind, `${kind}/${name}`] })),
+  );
 }
 
 /** For a rollback or restart, which cannot name another object. */
@@ -131,7 +133,7 @@ function describeDeleted(
   if (isPipeline)
     next = `It held the pipeline. Store that again: ${ownCommand(target, 'upgrade', '--pipeline', 'FILE')}`;
   const message = `${kind} ${name} does not exist in namespace ${target.namespace}, but new pods need it.`;
-  return { ...report('fail', { message, next }), [subjects]: [kind] };
+  return report('fail', { message, next });
 }
 
 /** An upgrade restores only the release's own objects. */

@@ -8,8 +8,13 @@ import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
 import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
 import { inSetupOf } from '../shared/add-ons.ts';
-import { effectiveMode, isIstioController, strictRefusals } from '../shared/strict-mtls.ts';
-import { type Check, type CheckResult, type Remedy, unnumbered } from '../types.ts';
+import {
+  effectiveMode,
+  isIstioController,
+  strictMtls,
+  strictRefusals,
+} from '../shared/strict-mtls.ts';
+import { type Check, type CheckResult, type Remedy, subjects, unnumbered } from '../types.ts';
 import { istioPath, withRevision } from './istio-traffic.ts';
 import { isAmbient, isIstioInjected } from './selected-mesh.ts';
 
@@ -117,6 +122,7 @@ export const istioStrictChecks: readonly Check[] = [
     fix: 'Publish the API through an Istio gateway, add the ingress controller to the mesh, or accept plaintext on the API port.',
     reads:
       'serviceMesh.istio.peerAuthentication, and those of the namespace and the mesh; the Service type; Ingress and HTTPRoute, their classes and controllers',
+    mayClose: true,
     applies: (input) => isMeshed(input) && mayBeStrict(input, input.values.server.apiPort),
     run: async ({ values, objects }, cluster) => {
       const port = values.server.apiPort;
@@ -151,6 +157,7 @@ export const istioStrictChecks: readonly Check[] = [
           evidence: [mode, ...plain.map(({ text }) => text)],
           remedies,
           closes,
+          [subjects]: [strictMtls],
         });
       }
       return pass('Nothing outside the mesh leads to XERV.');

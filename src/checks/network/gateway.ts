@@ -41,6 +41,7 @@ export const gatewayChecks: readonly Check[] = [
     fix: 'Install the Gateway API, and set --gateway to a Gateway that accepts routes from this namespace. On GKE, turn on httpRoute.gkeHealthCheck.',
     reads:
       'httpRoute.parentRefs and hostnames; the Gateway API, its Gateways with their listeners and classes; the namespace’s labels; on GKE, its HealthCheckPolicies; on AWS, its TargetGroupConfigurations',
+    mayClose: true,
     applies: ({ values }) => values.httpRoute.enabled,
     run: async (input, cluster) => {
       const { values, target } = input;

@@ -51,6 +51,7 @@ export const ingressChecks: readonly Check[] = [
     fix: 'Name an installed class with --ingress-class, or install an ingress controller. For the class alb, add the annotations that the check names.',
     reads:
       'ingress.className and annotations; the Service’s type and annotations; the IngressClasses and which of them is the default; on GKE, the mesh and the readiness probe',
+    mayClose: true,
     applies: isExposedBy('Ingress'),
     run: async ({ values }, cluster) => {
       const [classes, api] = await awaitAll([cluster.read(ingressClasses), cluster.hint(server)]);

@@ -34,6 +34,7 @@ export const networkChecks: readonly Check[] = [
     why: 'A namespace often denies all traffic that no NetworkPolicy allows. The pods start and stay ready, since the kubelet can always probe them, but reach no server and no other pod, and nobody reaches the API.',
     fix: 'Give XERV a NetworkPolicy of its own: --network-policy --api-clients NAMESPACE.',
     reads: 'the NetworkPolicies of the namespace; networkPolicy.enabled',
+    mayClose: true,
     applies: ({ values, objects }) =>
       !values.networkPolicy.enabled && objects.every(({ kind }) => kind !== 'NetworkPolicy'),
     run: async ({ objects, target }, cluster) => {

@@ -17,6 +17,7 @@ export const servedHostsCheck: Check = {
   fix: 'Give XERV a host or a path of its own.',
   reads:
     'the hosts and paths of all Ingresses and HTTPRoutes, and the Services that they lead to; the IngressClasses',
+  mayClose: true,
   applies: ({ objects }) => objects.some((object) => sitesOf(object).length > 0),
   run: async ({ objects, target }, cluster) => {
     const wanted = objects.flatMap(sitesOf);

@@ -9,10 +9,10 @@ import type { Check } from '../types.ts';
 export const unlessAdmitted =
   (run: Check['run'], message: string): Check['run'] =>
   async (input, cluster) => {
-    const answers = (await cluster.hint(dryRun)) ?? [];
-    return answers.length > 0 && answers.every(passedAdmission)
-      ? pass(message)
-      : run(input, cluster);
+    // A silent webhook can hold the dry run past a time limit, so the prediction starts beside it.
+    const predicted = Promise.resolve(run(input, cluster));
+    const [answers = []] = await Promise.all([cluster.hint(dryRun), predicted.catch(() => {})]);
+    return answers.length > 0 && answers.every(passedAdmission) ? pass(message) : predicted;
   };
 
 /** The next pod of a workload as the API server would store it; undefined unless the dry run accepted it. */

@@ -73,7 +73,7 @@ function checkManualChanges(
 }
 
 /** Such as `Deployment/xerv: replicas is 5; the release has 3 (set with kubectl)`. */
-function describeManualChange({ object, path, by, release, live }: ManualChange): string {
+export function describeManualChange({ object, path, by, release, live }: ManualChange): string {
   const name = path.replace(/^(?:spec\.template\.)?spec\.(?:containers\[xerv\]\.)?/, '');
   const key = path.split('.').at(-1);
   const shared = findSharedArguments(release, live, key);

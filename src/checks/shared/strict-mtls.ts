@@ -16,3 +16,6 @@ export const strictRefusals = {
   Ingress: 'Istio refuses requests from the ingress controller unless it is in the mesh.',
   HTTPRoute: 'Istio refuses requests from the gateway unless it is in the mesh.',
 } satisfies Partial<Record<Exposure['kind'], string>>;
+
+/** The subject of a finding that STRICT mTLS refuses outside callers. */
+export const strictMtls = 'strictMtls';

@@ -66,6 +66,9 @@ export function toObjects(data: unknown): ManifestObject[] {
 
 export type WorkloadKind = 'StatefulSet' | 'Deployment';
 
+export const isWorkload = ({ kind }: ManifestObject): boolean =>
+  kind === 'Deployment' || kind === 'StatefulSet';
+
 /** A workload in a manifest. */
 export interface ManifestWorkload {
   readonly kind: WorkloadKind;

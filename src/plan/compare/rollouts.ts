@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { isWorkload } from '../../cluster/objects/manifest.ts';
 import { type Pod, workload } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { rollouts } from '../../facts/reads/change.ts';
@@ -55,9 +55,6 @@ export async function findRollouts(
       }),
   );
 }
-
-const isWorkload = ({ kind }: ManifestObject): boolean =>
-  kind === 'Deployment' || kind === 'StatefulSet';
 
 function effectOnPods(
   planned: PlannedObject,

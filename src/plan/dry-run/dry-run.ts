@@ -50,6 +50,8 @@ export interface DryRunInput extends Taker {
   readonly recorded: readonly ManifestObject[];
   /** Set if the tool that manages the release is paused, so that it sets no field again. */
   readonly isOwnerPaused?: boolean;
+  /** Set if the caller sends pods of other templates. */
+  readonly leavesOutPods?: true;
 }
 
 /** Namespace for dry runs while the release's own does not exist yet. Every cluster has it. */
@@ -79,7 +81,7 @@ export async function dryRunObjects(
     ...(input.state === 'absent' ? [dryRunNamespace(api, input, signal)] : []),
     ...objects.flatMap((object) => [
       dryRunObject(api, lookups, input, object, signal),
-      dryRunPod(api, input, object, accounts, signal),
+      input.leavesOutPods ? undefined : dryRunPod(api, input, object, accounts, signal),
     ]),
   ]);
   const [results, growth] = await Promise.all([

@@ -14,6 +14,7 @@ const valuesOfFlags: ReadonlyMap<string, string> = new Map(
   Object.entries({
     [questionFlag('image')]: 'image.repository and image.tag',
     [questionFlag('image-pull-secret')]: 'imagePullSecrets',
+    [questionFlag('network-policy')]: 'networkPolicy.enabled=true',
     '--pipeline': 'pipeline.existingSecret',
     [questionFlag('replicas')]: 'replicaCount',
     [questionFlag('require-api-key')]: 'auth.enabled=true',

@@ -19,6 +19,8 @@ export interface Outdated {
   readonly movingTags: readonly string[];
   /** The workloads whose pods differ. */
   readonly affected: readonly WorkloadSnapshot[];
+  /** The deleted objects that the notices name, as `Kind/name`. */
+  readonly missing: readonly string[];
   readonly digests: InputDigests;
 }
 
@@ -67,9 +69,13 @@ export async function findOutdated(
     notices: lines.length > 0 ? [lines.join('\n')] : [],
     movingTags: workloads.flatMap((one) => describeMovingTags(one, target)),
     affected,
+    missing: missingInputs(inputs),
     digests: digestsOf(inputs),
   };
 }
+
+export const missingInputs = (inputs: readonly ComparedInput[]): string[] =>
+  inputs.flatMap(({ kind, name, state }) => (state === 'missing' ? `${kind}/${name}` : []));
 
 export function describeInput({ kind, name, key, state }: ComparedInput): string[] {
   const object = `${kind} ${name}`;

@@ -1,4 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
+import type { Finding } from '../../checks/types.ts';
 import type { Release } from '../../cluster/types.ts';
 import type { ClaimState, Diagnosis } from '../events.ts';
 import type { XervAnswer } from '../pods/ask-xerv.ts';
@@ -9,6 +10,9 @@ import type { Health } from './health.ts';
 import type { OutsideAccess } from './outside-access.ts';
 import type { WorkloadStatus } from './status-pods.ts';
 import type { RevisionStatus } from './status-revision.ts';
+
+/** As a symbol, this field stays out of JSON. */
+export const reported = Symbol('reported');
 
 /** Everything that `status` shows. */
 export interface ReleaseStatus {
@@ -49,6 +53,17 @@ export interface ReleaseStatus {
   readonly problems: readonly Problem[];
   /** Where XERV is, and what to try first; empty unless it runs. */
   readonly next: readonly string[];
+  /** The release's objects that are missing in the cluster, as `Kind/name`. */
+  readonly missing?: readonly string[];
+  /** The warnings of the checks. `withChecks` in `plan/` adds them. */
+  readonly findings?: readonly Finding[];
+  /** Says in one line which checks could not tell. */
+  readonly unchecked?: string | undefined;
+  /**
+   * What the problems and notices already cover, so that no finding repeats it: the subjects of findings,
+   * and fields that someone has changed, such as `Deployment/xerv spec.replicas`.
+   */
+  readonly [reported]?: readonly string[];
 }
 
 export type ReleaseSummary = Pick<

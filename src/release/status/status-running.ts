@@ -1,3 +1,4 @@
+import { strictMtls } from '../../checks/shared/strict-mtls.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { PossibleCause } from '../rollout/causes/possible-cause.ts';
 import { toDiagnoses } from '../rollout/diagnose.ts';
@@ -10,7 +11,7 @@ import { describeMeshRefusals } from './mesh-refusals.ts';
 import { describeAddresses, firstCommands, row } from './next-steps.ts';
 import { outsideAccessOf } from './outside-access.ts';
 import type { readAddresses } from './read-addresses.ts';
-import type { ReleaseStatus } from './release-status.ts';
+import { type ReleaseStatus, reported } from './release-status.ts';
 import { leftoverNotices, podsOf, toWorkloadStatus } from './status-pods.ts';
 import { imagesOf, meshOfPods } from './status-setup.ts';
 
@@ -34,6 +35,7 @@ export function describeRunning(
   const mesh = meshOfPods(snapshot);
   return {
     ...(mesh && { mesh }),
+    [reported]: [...addresses.values()].some(({ meshRefusal }) => meshRefusal) ? [strictMtls] : [],
     callers: callers.protection,
     outside: outsideAccessOf(objects, addresses, snapshot),
     workloads: snapshot.workloads.map(toWorkloadStatus),

@@ -8,7 +8,7 @@ import { findPossibleCauses } from '../rollout/diagnose.ts';
 import { addDetails, looksWrong, readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
 import { rolloutState } from '../rollout/rollout-state.ts';
 import { compareInputs } from '../start-inputs/compare.ts';
-import { describeInput } from '../start-inputs/outdated.ts';
+import { describeInput, missingInputs } from '../start-inputs/outdated.ts';
 import type { ReleaseReader } from '../types.ts';
 import { namespaceEnding, readReleaseClaims } from '../volumes/claims.ts';
 import { versionIn } from '../xerv-version.ts';
@@ -17,7 +17,7 @@ import { callersOf, readSurroundings } from './callers.ts';
 import { judgeHealth } from './health.ts';
 import { readAddresses } from './read-addresses.ts';
 import { describeRecentEnds } from './recent-ends.ts';
-import type { ReleaseStatus } from './release-status.ts';
+import { type ReleaseStatus, reported } from './release-status.ts';
 import { describeRollout, podsOf, runningSpecs, stoppedServerProblems } from './status-pods.ts';
 import { describeRunning } from './status-running.ts';
 
@@ -93,6 +93,7 @@ async function readWithoutRecord(
     summary: `${describeRollout(rollout, judged)}.`,
     xerv,
     outdated,
+    [reported]: [...running[reported], ...missingInputs(inputs)],
     notices: [
       ...describeRecentEnds(snapshot, target, now),
       ...scalingFaults,

@@ -7,7 +7,7 @@ import {
 } from '../../checks/shared/terminating-claims.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { findNamespaceHolders } from '../../cluster/objects/ending-namespace.ts';
-import { backendOf } from '../../cluster/objects/manifest.ts';
+import { backendOf, keyOf } from '../../cluster/objects/manifest.ts';
 import { describeOwner } from '../../cluster/objects/owner.ts';
 import type { Release, ReleaseHistory } from '../../cluster/types.ts';
 import { describeLeftRoute, findLeftRoutes } from '../../facts/access/left-routes.ts';
@@ -56,7 +56,7 @@ import {
 } from './object-states.ts';
 import { readAddresses } from './read-addresses.ts';
 import { describeRecentEnds } from './recent-ends.ts';
-import type { ReleaseStatus } from './release-status.ts';
+import { type ReleaseStatus, reported } from './release-status.ts';
 import {
   describeRollout,
   podsOf,
@@ -231,6 +231,7 @@ async function readRecordedRelease(
     summary: `${latest.summary} ${describeRollout(rollout, podHealth)}.`,
     rollout: latest.rollout,
     outdated: stale,
+    ...describeMissing(states, [...running[reported], ...outdated.missing]),
     xerv,
     problems,
     notices: [
@@ -249,6 +250,12 @@ async function readRecordedRelease(
       ...running.notices,
     ],
   };
+}
+
+/** @param covered what other parts of the status have reported */
+function describeMissing(states: readonly ObjectState[], covered: readonly string[]) {
+  const missing = states.flatMap(({ object, state }) => (state === 'missing' ? keyOf(object) : []));
+  return { ...(missing.length > 0 && { missing }), [reported]: [...covered, ...missing] };
 }
 
 /** The part of the status that is known even if the pods cannot be read. */

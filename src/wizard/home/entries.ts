@@ -1,3 +1,5 @@
+import type { ManualChoice } from '../../facts/check-input.ts';
+import { manualChoicesOf } from '../../plan/status-findings.ts';
 import { isPending } from '../../release/record/release-state.ts';
 import { isApiKeyEnabled } from '../../values/api-key.ts';
 import { switchRelease } from '../choose-release.ts';
@@ -83,7 +85,33 @@ const mergeLabel = 'Merge my files';
 const needsRepair = ({ status }: Situation): boolean =>
   status.health === 'failing' && !status.managedBy;
 
+/** Piped answers count on the numbers of an earlier menu, and a tool would undo these repairs. */
+const mayRepairByName = ({ isScripted, status }: Situation): boolean =>
+  !isScripted && !status.managedBy;
+
+const manualEntry = (choice: ManualChoice, label: string, hint: string): Entry => ({
+  label,
+  hint,
+  isOffered: (situation) =>
+    mayRepairByName(situation) &&
+    manualChoicesOf(situation.status, situation.checked?.checks).includes(choice),
+  blocked: whyNoChange,
+  run: (state) => reviewPlan({ ...state, manualChanges: choice }),
+});
+
+const lacksObjects = (situation: Situation): boolean =>
+  mayRepairByName(situation) && situation.status.missing !== undefined;
+
 const repairEntries: readonly Entry[] = [
+  {
+    label: 'Create missing objects',
+    hint: 'that someone has deleted',
+    isOffered: (situation) => lacksObjects(situation) && !isStopped(situation),
+    blocked: whyNoChange,
+    run: (state) => reviewPlan({ ...state, isRetry: true }),
+  },
+  manualEntry('overwrite', 'Undo manual changes', 'return to the release’s values'),
+  manualEntry('keep', 'Keep manual changes', 'as values of the release'),
   ...repairs.map(
     ({ label, hint = '', isNewer, isFor, ask }): Entry => ({
       label,
@@ -107,7 +135,9 @@ const repairEntries: readonly Entry[] = [
     label: 'Try again',
     hint: 'once you have removed the cause',
     isOffered: (situation) =>
-      needsRepair(situation) && (situation.isScripted || !isStopped(situation)),
+      needsRepair(situation) &&
+      !lacksObjects(situation) &&
+      (situation.isScripted || !isStopped(situation)),
     blocked: whyNoChange,
     run: tryAgain,
   },

@@ -12,12 +12,18 @@ import { isSavedChange, withSaving } from '../sessions/saved-session.ts';
 import { type ConnectedCluster, isScripted, type WizardState, withChoices } from '../state.ts';
 import { contextKey, switchContext } from '../switch-context.ts';
 import { detailsKey, type Followed } from '../ui.ts';
+import { runHomeChecks, withChecked } from './checked.ts';
 import { type Entry, type EntryResult, entries, suggestedRepair } from './entries.ts';
 import { showStatus } from './inspect.ts';
 import { describeDropped, keepDraft } from './keep-draft.ts';
-import { type ConnectedState, type ReleaseOverview, readOverview } from './overview.ts';
+import {
+  type Checked,
+  type ConnectedState,
+  type ReleaseOverview,
+  readOverview,
+} from './overview.ts';
 import { hasMovedOn, noticesOf } from './panel.ts';
-import { discardKey, hasDraft, showHome } from './screen.ts';
+import { discardKey, hasDraft, refreshKey, showHome } from './screen.ts';
 
 /** What one round of the home screen passes to the next. */
 interface Home {
@@ -33,6 +39,8 @@ interface Home {
   readonly selected?: string | undefined;
   /** The overview of the last round, which lets the screen open at once. A change clears it. */
   readonly cachedOverview?: ReleaseOverview | undefined;
+  /** The last answer of the checks. An entry or the refresh key clears it. */
+  readonly checked?: Checked | undefined;
   /** The report of the last change, if it succeeded. */
   readonly news: readonly Line[];
   /** Shown instead of the news if the last entry found nothing to change. */
@@ -69,8 +77,11 @@ async function runRound(home: Home): Promise<Home | ReleaseResult> {
   }
   if (home.unapplied) return withKeptDraft(home, home.unapplied, opening);
   const repair = home.hasFailed ? suggestedRepair(opening) : undefined;
+  const { draws } = state.context.terminal;
   const { reply, shown } = await showHome(state, {
     overview: opening,
+    // A drawn screen adds the answer when it comes. Numbered lines must wait for it.
+    checked: draws ? home.checked : await waitForChecks(state, opening),
     offers: home.offers,
     isStale: home.cachedOverview !== undefined,
     selected: repair ?? home.selected,
@@ -85,7 +96,8 @@ async function runRound(home: Home): Promise<Home | ReleaseResult> {
     cluster: { ...home.cluster, history: overview.history, unrecorded: overview.unrecorded },
     selected: reply.value,
     // Numbered lines cannot refresh themselves, so they read the overview in every round.
-    cachedOverview: state.context.terminal.draws ? overview : undefined,
+    cachedOverview: draws ? overview : undefined,
+    checked: reply.kind === 'action' && reply.id !== refreshKey.id ? shown.checked : undefined,
     hasFailed: false,
     ending: undefined,
   };
@@ -99,6 +111,10 @@ async function runRound(home: Home): Promise<Home | ReleaseResult> {
 
 function lookAtRelease(state: ConnectedState): Promise<ReleaseOverview> {
   return state.ui.busy('Looking at the release', () => readOverview(state, state.context.signal));
+}
+
+function waitForChecks(state: ConnectedState, overview: ReleaseOverview): Promise<Checked> {
+  return runHomeChecks(state, overview, state.context.signal);
 }
 
 /** The refresh key needs no case here, because the next round reads the release again. */
@@ -116,8 +132,13 @@ async function handleKey(
     return withoutDraft(home);
   }
   if (id === detailsKey.id) {
-    const status = { ...overview.status, notices: noticesOf(overview) };
+    const state = { ...home.draft, cluster: home.cluster };
+    const checked =
+      home.checked ??
+      (await state.ui.busy('Checking the release', () => waitForChecks(state, overview)));
+    const status = { ...withChecked(overview, checked).status, notices: noticesOf(overview) };
     await showStatus(home.draft, status, home.upToDateNews ?? home.news);
+    return { ...home, checked };
   }
   return home;
 }

@@ -6,12 +6,14 @@ import type { Unrecorded } from '../../cluster/objects/owner.ts';
 import { releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
 import type { ReleaseHistory } from '../../cluster/types.ts';
 import { withLeftRoutes } from '../../facts/access/left-routes.ts';
+import type { RunningChecks } from '../../plan/check-running.ts';
 import {
   type OwnPipeline,
   pipelineSourceOf,
   readOwnPipeline,
 } from '../../release/pipelines/own.ts';
 import { refreshMilliseconds } from '../../release/pods/find-pods.ts';
+import type { LocatedRelease } from '../../release/record/context-namespace.ts';
 import { wasStopped } from '../../release/record/describe-state.ts';
 import { readRunning } from '../../release/record/read-running.ts';
 import { readTargetState } from '../../release/record/target-state.ts';
@@ -29,11 +31,16 @@ import { findUnmergedFiles, hasUnnamedFile } from './merge-files.ts';
 /** What the home screen knows of the release. */
 export interface ReleaseOverview {
   readonly status: ReleaseStatus;
+  readonly found: LocatedRelease;
+  /** What the checks have said. `withChecked` adds it. */
+  readonly checked?: Checked | undefined;
   readonly history: ReleaseHistory | undefined;
   /** Set if the release has objects but no helm record. */
   readonly unrecorded: Unrecorded | undefined;
   /** The addresses of the API. The address inside the cluster comes first. */
   readonly addresses: readonly string[];
+  /** Whether an outside address, or its certificate, is missing. */
+  readonly lacksAddress: boolean;
   readonly pipeline: OwnPipeline | undefined;
   /** Whether a change of the members or volumes has stopped halfway. */
   readonly isUnfinished: boolean;
@@ -47,6 +54,13 @@ export interface ReleaseOverview {
   readonly lackingValues?: string | undefined;
   /** The notice that uninstalled releases have left data. */
   readonly keptData: string | undefined;
+}
+
+/** The answer of the checks. Its `checks` are undefined if there was nothing to check. */
+export interface Checked {
+  readonly checks: RunningChecks | undefined;
+  /** Set if the release has changed since, so that the answer no longer counts. */
+  readonly isOutdated?: true;
 }
 
 /** Whether Ctrl+C has stopped the last change, so that there is no cause to look for. */
@@ -91,9 +105,11 @@ export async function readOverview(
   const unfinished = history ? unfinishedChange(main?.object, history.newest.revision) : {};
   return {
     status,
+    found,
     history,
     unrecorded,
     addresses: listAddresses(objects, target, { addresses }),
+    lacksAddress: [...addresses.values()].some(({ state }) => state === 'missing'),
     pipeline,
     isUnfinished: Object.keys(unfinished).length > 0,
     edits: await findEdits(state, unfinished),

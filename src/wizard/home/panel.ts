@@ -1,6 +1,8 @@
 import { serverOf, servers } from '../../base/backends.ts';
 import { capitalise, counted } from '../../base/text.ts';
+import { manualChangesCheck } from '../../checks/release/manual-changes.ts';
 import { bytesText } from '../../checks/shared/amounts.ts';
+import type { Finding } from '../../checks/types.ts';
 import { adviceForKeys } from '../../cli/own-command.ts';
 import type { Line, Sign } from '../../plain/line.ts';
 import { formatAge, podSigns } from '../../plain/rollout-lines.ts';
@@ -64,6 +66,7 @@ export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel
   const notes = [
     ...faultsOf(status),
     ...news,
+    ...(status.findings ?? []).map(noteOf),
     ...notices.map((text): Line => ({ text, sign: 'warning' })),
   ]
     // Only the first line of a note is shown. The lines after it are advice, which the details show.
@@ -82,8 +85,26 @@ export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel
   return {
     pods: isFound || status.pods.length > 0 ? podRows(status.pods) : [],
     facts: isFound ? facts : [],
-    notes: notes.length > 0 ? notes : [{ text: 'Nothing needs attention.', tone: 'faint' }],
+    notes: notes.length > 0 ? notes : [lastWord(overview)],
   };
+}
+
+/** The evidence of a manual change names the field, which its message does not. */
+function noteOf({ check, message, evidence = [] }: Finding): Line {
+  const isManual = check === manualChangesCheck.id && evidence.length > 0;
+  const more = evidence.length > 1 ? `, and ${evidence.length - 1} more` : '';
+  return { text: isManual ? `Changed by hand: ${evidence[0]}${more}.` : message, sign: 'warning' };
+}
+
+/** Stands where there is no note. It is calm only if everything was checked, and works. */
+function lastWord({ status, checked, lacksAddress }: ReleaseOverview): Line {
+  if (lacksAddress) return { text: 'An outside address does not work yet.', sign: 'warning' };
+  if (status.health !== 'healthy')
+    return { text: status.summary, sign: healthSigns[status.health] };
+  if (!checked) return { text: 'Checking…', tone: 'faint' };
+  if (checked.isOutdated)
+    return { text: 'The release has changed. Press r to check it.', tone: 'faint' };
+  return { text: status.unchecked ?? 'Nothing needs attention.', tone: 'faint' };
 }
 
 /** The notices of the status, and those that only the wizard has. */

@@ -5,8 +5,10 @@ import { hasChoices } from '../sessions/resume.ts';
 import { isScripted, type WizardState } from '../state.ts';
 import { canSwitchContext, contextKey } from '../switch-context.ts';
 import { type ChoiceScreen, detailsKey, type KeyAction, type Reply } from '../ui.ts';
+import { runHomeChecks, withChecked } from './checked.ts';
 import { firstChoice, menuOptions } from './entries.ts';
 import {
+  type Checked,
   type ConnectedState,
   type ReleaseOverview,
   readOverview,
@@ -15,7 +17,7 @@ import {
 import { describeRelease, hasMovedOn, healthSigns, panelOf } from './panel.ts';
 
 export const discardKey: KeyAction = { id: 'discard', key: 'x', label: 'discard' };
-const refreshKey: KeyAction = { id: 'refresh', key: 'r', label: 'refresh' };
+export const refreshKey: KeyAction = { id: 'refresh', key: 'r', label: 'refresh' };
 
 export const hasDraft = (state: WizardState): boolean =>
   hasChoices(state) || state.choices.resetValues;
@@ -25,6 +27,8 @@ interface Shown {
   readonly overview: ReleaseOverview;
   /** Whether the overview comes from an earlier round and has not been read again yet. */
   readonly isStale: boolean;
+  /** Undefined until the checks have answered. */
+  readonly checked: Checked | undefined;
 }
 
 interface Opening extends Shown {
@@ -52,10 +56,14 @@ export async function showHome(
     isScripted: isScripted(state),
   };
   const selected =
-    opening.selected ?? unfinished?.option.value ?? firstChoice({ ...opening.overview, ...local });
+    opening.selected ??
+    unfinished?.option.value ??
+    firstChoice({ ...withChecked(opening.overview, opening.checked), ...local });
 
   const contextKeys = canSwitchContext(state) ? [contextKey] : [];
-  const screenOf = (overview: ReleaseOverview, news: readonly Line[]): ChoiceScreen => ({
+  const screenOf = ({ overview, checked }: Shown, news: readonly Line[]) =>
+    layOut(withChecked(overview, checked), news);
+  const layOut = (overview: ReleaseOverview, news: readonly Line[]): ChoiceScreen => ({
     title: describeRelease(overview.status),
     sign: healthSigns[overview.status.health],
     panel: panelOf(overview, news),
@@ -63,8 +71,8 @@ export async function showHome(
     actions: [
       ...contextKeys,
       detailsKey,
-      // Only numbered lines need this key, because a drawn screen refreshes itself.
-      ...(context.terminal.draws ? [] : [refreshKey]),
+      // A drawn screen refreshes itself, except for the checks.
+      context.terminal.draws ? { ...refreshKey, label: 'check' } : refreshKey,
       ...(local.hasDraft && !overview.unrecorded ? [discardKey] : []),
     ],
     backLabel: 'quit',
@@ -74,21 +82,24 @@ export async function showHome(
   let shown: Shown = opening;
   const live: ChoiceScreen['live'] = async (show, closed) => {
     const signal = AbortSignal.any([closed, context.signal]);
-    const report = (overview: ReleaseOverview) => {
+    const report = (change: Partial<Shown>) => {
       if (signal.aborted) return;
-      shown = { overview, isStale: false };
-      const isOutdated = hasMovedOn(opening.overview.status, overview.status);
-      show(screenOf(overview, isOutdated ? [] : opening.news));
+      shown = { ...shown, ...change };
+      const isOutdated = hasMovedOn(opening.overview.status, shown.overview.status);
+      show(screenOf(shown, isOutdated ? [] : opening.news));
     };
+    const reportOverview = (overview: ReleaseOverview) => report({ overview, isStale: false });
+    const check = async () =>
+      report({ checked: await runHomeChecks(state, shown.overview, signal) });
     try {
-      if (opening.isStale) report(await readOverview(state, signal));
-      await watchOverview(state, report, signal);
+      if (opening.isStale) reportOverview(await readOverview(state, signal));
+      await Promise.all([opening.checked ?? check(), watchOverview(state, reportOverview, signal)]);
     } catch (error) {
       const text = `This screen no longer updates: ${error}`;
-      show(screenOf(shown.overview, [{ text, sign: 'failed' }]));
+      show(screenOf(shown, [{ text, sign: 'failed' }]));
     }
   };
 
-  const reply = await ui.choose({ ...screenOf(opening.overview, opening.news), live });
+  const reply = await ui.choose({ ...screenOf(opening, opening.news), live });
   return { reply, shown };
 }

@@ -19,6 +19,7 @@ export type Seen = Partial<ChoiceScreen & TextScreen & ReviewScreen> & {
 /**
  * One action for each screen: `enter`, `tab`, `esc`, the letter of a key, the label of an option, or a
  * text. `skip` is Tab in an emptied field, and `space LABEL` ticks or unticks an option.
+ * `wait` lets a live screen update a few times.
  * After the last one, the user presses Ctrl+C.
  */
 export type User = readonly string[] | ((screen: Seen) => string | undefined);
@@ -41,6 +42,7 @@ export function actAs(user: User, cancellation: () => AbortController) {
       throw cancellation().signal.reason;
     }
     if (key === 'esc') return { kind: 'back' };
+    if (key === 'wait') return ask(await afterUpdates(screen));
     const action = actions.find((one) => one.key === key);
     if (action)
       return { kind: 'action', id: action.id, value: ticked?.join() ?? cursor?.value ?? '' };
@@ -77,4 +79,11 @@ export function actAs(user: User, cancellation: () => AbortController) {
     close: async () => {},
   };
   return { ui, screens, pages };
+}
+
+async function afterUpdates({ live }: Partial<ChoiceScreen>): Promise<Partial<ChoiceScreen>> {
+  const closed = new AbortController();
+  const updates: ChoiceScreen[] = [];
+  await live?.((update) => void (updates.push(update) === 4 && closed.abort()), closed.signal);
+  return updates.at(-1) ?? {};
 }

@@ -12,7 +12,7 @@ async function deployTeamFile(text = 'podLabels: {team: a}', flags = '') {
   await write(text);
   expect((await lab.run(`install -f team.yaml --yes ${flags}`)).code).toBe(0);
   const readNotes = async () =>
-    (await lab.wizard([], '--context lab')).last?.panel?.notes.map((note) => note.text);
+    (await lab.wizard(['wait'], '--context lab')).last?.panel?.notes.map((note) => note.text);
   return { ...lab, write, readNotes };
 }
 

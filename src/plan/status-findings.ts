@@ -1,0 +1,109 @@
+import { counted, joinWithAnd } from '../base/text.ts';
+import { describeManualChange, manualChangesCheck } from '../checks/release/manual-changes.ts';
+import { type Finding, type Remedy, subjects } from '../checks/types.ts';
+import { ownCommand } from '../cli/own-command.ts';
+import type { ManualChoice } from '../facts/check-input.ts';
+import type { ManualChange } from '../facts/reads/change.ts';
+import { adviceFor } from '../release/record/advice-under-tool.ts';
+import type { LocatedRelease } from '../release/record/context-namespace.ts';
+import { type ReleaseStatus, reported } from '../release/status/release-status.ts';
+import { coalesce } from '../values/merge.ts';
+import type { Tree } from '../values/tree.ts';
+import type { RunningChecks } from './check-running.ts';
+import { skipsCheck } from './finding-problems.ts';
+import { valuesToKeep } from './values/manual-values.ts';
+import { withUpgradeFixes } from './without-values.ts';
+
+/** Adds what the checks have found and the status has not said yet. All of it warns, and the health stays. */
+export function withChecks(
+  status: ReleaseStatus,
+  checks: RunningChecks | undefined,
+  found: LocatedRelease,
+): ReleaseStatus {
+  if (!checks) return { ...status, findings: [] };
+  const { target } = found;
+  const known = status[reported] ?? [];
+  const nextPod = status.health === 'progressing' ? [] : (checks.nextPod ?? []);
+
+  const fitAdvice = adviceFor(found);
+  const findings = [
+    ...nextPod.filter((one) => one.status === 'fail').map(aboutNextPod),
+    ...checks.paths.filter(({ closes }) => closes),
+    ...describeManualChanges(status, checks),
+  ]
+    .filter((finding) => !finding[subjects]?.some((subject) => known.includes(subject)))
+    .map((finding) => withUpgradeFixes(finding, target))
+    .map(
+      ({ remedies = [], ...finding }): Finding => ({
+        ...finding,
+        status: 'warn',
+        remedies: remedies
+          .filter((remedy) => !skipsCheck(remedy))
+          .map((remedy) => underTool(remedy, fitAdvice)),
+      }),
+    );
+  return { ...status, findings, unchecked: describeUnchecked(checks) };
+}
+
+/** The pods run now, so the finding must say that it is about later ones. */
+const aboutNextPod = (finding: Finding): Finding => ({
+  ...finding,
+  message: `${finding.message} This affects the next pod, not those that run.`,
+});
+
+/** A tool's advice replaces the command with words. */
+function underTool({ command, ...remedy }: Remedy, fitAdvice: (text: string) => string): Remedy {
+  const text = fitAdvice(remedy.text);
+  if (command === undefined) return { ...remedy, text };
+  const fitted = fitAdvice(command);
+  return fitted === command ? { ...remedy, text, command } : { text: `${text}\n${fitted}` };
+}
+
+/** Whether the status reports a manual change as a fault. */
+const isFault = (status: ReleaseStatus, { object, path }: ManualChange): boolean =>
+  (status[reported] ?? []).some((field) => `${object} ${path}.`.startsWith(`${field}.`));
+
+/** What an upgrade can do with the manual changes. It keeps them only if none is a fault, and each has a value. */
+export function manualChoicesOf(
+  status: ReleaseStatus,
+  checks: RunningChecks | undefined,
+): ManualChoice[] {
+  if (!checks?.record || checks.manualChanges.length === 0) return [];
+  const effective = coalesce(checks.record.chartValues as Tree, checks.record.values as Tree);
+  const canKeep = checks.manualChanges.every(
+    (change) =>
+      !isFault(status, change) && Object.keys(valuesToKeep([change], effective)).length > 0,
+  );
+  return canKeep ? ['keep', 'overwrite'] : ['overwrite'];
+}
+
+function describeManualChanges(status: ReleaseStatus, checks: RunningChecks): Finding[] {
+  const changes = checks.manualChanges.filter((change) => !isFault(status, change));
+  if (changes.length === 0) return [];
+  const [fields, them] =
+    changes.length === 1 ? ['A field was', 'it'] : [`${changes.length} fields were`, 'them'];
+  const advice = { keep: `Keep ${them}, as values of the release:`, overwrite: `Or undo ${them}:` };
+  const { id, category, title } = manualChangesCheck;
+  return [
+    {
+      check: id,
+      category,
+      title,
+      status: 'warn',
+      message: `${fields} changed by hand.`,
+      evidence: changes.map(describeManualChange),
+      remedies: manualChoicesOf(status, checks).map((choice) => ({
+        text: advice[choice],
+        command: ownCommand(status.target, 'upgrade', '--manual-changes', choice),
+      })),
+    },
+  ];
+}
+
+function describeUnchecked({ record, unknown, isOutOfTime }: RunningChecks): string | undefined {
+  const ids = [...new Set(unknown.map(({ check }) => check))];
+  const checks = `${counted(ids.length, 'check')} (${joinWithAnd(ids)})`;
+  if (isOutOfTime) return `The cluster did not answer ${checks} in time.`;
+  if (!record) return 'Without helm’s record, only some checks can run.';
+  return unknown[0] && `${checks} could not tell. ${unknown[0].message}`;
+}

@@ -1,0 +1,200 @@
+// `status` and the home screen ask the checks about the release as it runs.
+import { describe, expect, test, vi } from 'vitest';
+import * as timeLimit from '../../../src/base/time-limit.ts';
+import type { MemoryApi } from '../../support/memory/api.ts';
+import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
+
+const exposed = 'install --ingress-host flows.test --require-api-key';
+
+const cordonAll = (api: MemoryApi) => {
+  for (const name of api.names('Node')) api.patch('Node', name, { spec: { unschedulable: true } });
+};
+
+/** Changes a field of `spec` as kubectl does, which then owns it. */
+function editSpec(api: MemoryApi, kind: string, spec: Record<string, unknown>): void {
+  const fields = Object.fromEntries(Object.keys(spec).map((key) => [`f:${key}`, {}]));
+  const managedFields = [
+    { manager: 'kubectl-edit', operation: 'Update', fieldsV1: { 'f:spec': fields } },
+  ];
+  api.patch(kind, 'xerv', { metadata: { managedFields }, spec });
+}
+const changePause = (api: MemoryApi) => editSpec(api, 'Deployment', { minReadySeconds: 7 });
+
+const denyAll = (api: MemoryApi) =>
+  api.put({
+    kind: 'NetworkPolicy',
+    metadata: { name: 'deny' },
+    spec: { podSelector: {}, policyTypes: ['Ingress'] },
+  });
+
+async function readStatus({ run }: Lab) {
+  const { code, stdout, writes } = await run('status -o json');
+  expect(writes).toEqual([]);
+  const status = JSON.parse(stdout);
+  const checks = status.findings.map(({ check }: { check: string }) => check);
+  return { ...status, code, checks };
+}
+
+async function readHome(lab: Lab, keys: readonly string[] = []) {
+  const { last } = await lab.wizard(['wait', ...keys], '--context lab');
+  const notes = last?.panel?.notes.map(({ text }) => text);
+  return { ...last, notes, labels: last?.options?.map(({ label }) => label) };
+}
+
+describe('status', () => {
+  test.each<[string, string, (api: MemoryApi) => unknown, string, string]>([
+    ['cordoned nodes', 'install', cordonAll, 'XV-801', 'uncordon node-0'],
+    ['a manual change', 'install', changePause, 'XV-907', 'upgrade --manual-changes keep'],
+    ['a NetworkPolicy', 'install', denyAll, 'XV-715', 'upgrade --network-policy'],
+    [
+      'a deleted IngressClass',
+      exposed,
+      (api) => api.remove('IngressClass', 'traefik'),
+      'XV-702',
+      'Install an ingress',
+    ],
+  ])('warns of %s, and keeps its exit code', async (_, install, change, check, advice) => {
+    const lab = await openLab(install);
+    expect(await readStatus(lab)).toMatchObject({ code: 0, checks: [] });
+    change(lab.api);
+    expect(await readStatus(lab)).toMatchObject({ code: 0, findings: [{ check, status: 'warn' }] });
+    const { text } = await lab.run('status');
+    expect(text).toContain(advice);
+    expect(text).not.toContain('--skip-check');
+  });
+
+  test('shows no mere warning about the next pod', async () => {
+    const lab = await openLab('install');
+    for (const name of lab.api.names('Node'))
+      lab.api.patch('Node', name, { metadata: { labels: { 'karpenter.sh/nodepool': 'all' } } });
+    cordonAll(lab.api);
+    expect((await readStatus(lab)).checks).toEqual([]);
+  });
+
+  test('says nothing of the next pod during a rollout', async () => {
+    const lab = await openLab(raft);
+    cordonAll(lab.api);
+    lab.api.patch('StatefulSet', 'xerv', { metadata: { generation: 2 } });
+    expect((await readStatus(lab)).checks).toEqual([]);
+  });
+
+  test('judges the class that the Ingress has now', async () => {
+    const lab = await openLab(`${exposed} --ingress-class traefik`);
+    editSpec(lab.api, 'Ingress', { ingressClassName: 'gone' });
+    const { findings } = await readStatus(lab);
+    expect(findings).toMatchObject([{ check: 'XV-702', closes: 'Ingress' }, { check: 'XV-907' }]);
+    // The chart has no value of that field's name, so keeping it would fail.
+    expect(findings[1].remedies).toMatchObject([{ text: 'Undo it:' }]);
+  });
+
+  test('names a missing object once', async () => {
+    const lab = await openLab('install');
+    lab.api.remove('ServiceAccount', 'xerv');
+    expect(await readStatus(lab)).toMatchObject({ checks: [], missing: ['ServiceAccount/xerv'] });
+  });
+
+  test('leaves manual changes to Flux, and sends its advice to Git', async () => {
+    const lab = await openLab('install');
+    changePause(lab.api);
+    denyAll(lab.api);
+    const labels = {
+      'helm.toolkit.fluxcd.io/name': 'xerv',
+      'helm.toolkit.fluxcd.io/namespace': 'xerv',
+    };
+    lab.api.patch('Deployment', 'xerv', { metadata: { labels } });
+    const { findings } = await readStatus(lab);
+    expect(findings).toMatchObject([{ check: 'XV-715' }]);
+    expect(findings[0].remedies).toEqual([
+      { text: expect.stringContaining('in its Git repository') },
+    ]);
+  });
+
+  test.each([
+    [/GET nodes/, 'you do not have permission'],
+    [/GET secrets/, 'Without helm’s record'],
+  ])('says in one line what it could not check without %s', async (refused, line) => {
+    const lab = await openLab('install');
+    expect((await readStatus(lab)).unchecked).toBeUndefined();
+    lab.api.refuse(refused);
+    expect(await readStatus(lab)).toMatchObject({
+      checks: [],
+      unchecked: expect.stringContaining(line),
+    });
+  });
+
+  test('does not wait for a silent webhook', async () => {
+    const lab = await openLab('install');
+    const limit = new AbortController();
+    const { withTimeLimit } = timeLimit;
+    vi.spyOn(timeLimit, 'withTimeLimit').mockImplementation((seconds, signal) =>
+      seconds === 5 ? limit.signal : withTimeLimit(seconds, signal),
+    );
+    lab.api.onRequest = (request) => {
+      if (request !== 'POST pods') return undefined;
+      limit.abort();
+      return 504;
+    };
+    expect(await readStatus(lab)).toMatchObject({
+      code: 0,
+      unchecked: expect.stringContaining('in time'),
+    });
+  });
+});
+
+describe('the home screen', () => {
+  test('paints before the checks, and is calm only after them', async () => {
+    const lab = await openLab('install');
+    const { last } = await lab.wizard([], '--context lab');
+    expect(last?.panel?.notes).toMatchObject([{ text: 'Checking…' }]);
+    expect((await readHome(lab)).notes).toEqual(['Nothing needs attention.']);
+    lab.api.refuse(/GET nodes/);
+    expect((await readHome(lab)).notes).toEqual([expect.stringContaining('XV-801')]);
+  });
+
+  test('checks once while it polls', async () => {
+    const lab = await openLab('install');
+    const requests: string[] = [];
+    lab.api.onRequest = (request) => void requests.push(request);
+    await readHome(lab);
+    expect(requests.filter((request) => request === 'GET pods').length).toBeGreaterThan(4);
+    expect(requests.filter((request) => request === 'POST pods')).toHaveLength(1);
+  });
+
+  test('is not calm beside an address that does not work', async () => {
+    const { notes } = await readHome(await openLab(`${exposed} --ingress-tls-secret flows-tls`));
+    expect(notes).not.toContain('Nothing needs attention.');
+  });
+
+  test.each([
+    ['Keep manual changes', true],
+    ['Undo manual changes', false],
+  ])('offers “%s”, and is calm afterwards', async (entry, kept) => {
+    const lab = await openLab('install');
+    changePause(lab.api);
+    expect((await readHome(lab)).notes).toEqual([
+      expect.stringMatching(/^Changed by hand: .*minReadySeconds is 7/),
+    ]);
+    const { labels } = await readHome(lab, [entry, 'y', 'wait']);
+    expect(labels).not.toContain(entry);
+    expect(lab.api.find('Deployment', 'xerv')?.spec.minReadySeconds === 7).toBe(kept);
+  });
+
+  test('gives piped answers the menu that they were written for', async () => {
+    const lab = await openLab('install');
+    changePause(lab.api);
+    lab.api.remove('Service', 'xerv');
+    const { last } = await lab.wizard([], '--context lab --plain');
+    const labels = last?.options?.map(({ label }) => label);
+    expect([labels?.at(0), labels?.at(-1)]).toEqual(['Upgrade', 'Try again']);
+  });
+
+  test('offers to create missing objects again', async () => {
+    const lab = await openLab('install');
+    lab.api.remove('Service', 'xerv');
+    const { cursor, labels } = await readHome(lab);
+    expect(cursor).toBe('Create missing objects');
+    expect(labels).not.toContain('Try again');
+    await readHome(lab, ['enter', 'y']);
+    expect(lab.api.names('Service')).toContain('xerv');
+  });
+});

@@ -2,13 +2,15 @@ import { counted, joinWithAnd } from '../base/text.ts';
 import { describeManualChange, manualChangesCheck } from '../checks/release/manual-changes.ts';
 import { type Finding, type Remedy, subjects } from '../checks/types.ts';
 import { ownCommand } from '../cli/own-command.ts';
+import { keyOf } from '../cluster/objects/manifest.ts';
 import type { ManualChoice } from '../facts/check-input.ts';
 import type { ManualChange } from '../facts/reads/change.ts';
 import { adviceFor } from '../release/record/advice-under-tool.ts';
 import type { LocatedRelease } from '../release/record/context-namespace.ts';
 import { type ReleaseStatus, reported } from '../release/status/release-status.ts';
+import { kubectlCommand } from '../shell/cluster-commands.ts';
 import { coalesce } from '../values/merge.ts';
-import type { Tree } from '../values/tree.ts';
+import { getNode, type Tree } from '../values/tree.ts';
 import type { RunningChecks } from './check-running.ts';
 import { skipsCheck } from './finding-problems.ts';
 import { valuesToKeep } from './values/manual-values.ts';
@@ -63,12 +65,41 @@ function underTool({ command, ...remedy }: Remedy, fitAdvice: (text: string) => 
 const isFault = (status: ReleaseStatus, { object, path }: ManualChange): boolean =>
   (status[reported] ?? []).some((field) => `${object} ${path}.`.startsWith(`${field}.`));
 
+/** Kubernetes knows a port by its number and protocol. So helm would add a second port of that name, and fail. */
+const isRenumberedPort = ({ object, path }: ManualChange): boolean =>
+  object.startsWith('Service/') && /^spec\.ports\[.+\]\.(?:port|protocol)$/.test(path);
+
+function restorePorts(
+  { target }: ReleaseStatus,
+  { record, manualChanges }: RunningChecks,
+): Remedy[] {
+  const renumbered = manualChanges.filter(isRenumberedPort).map(({ object }) => object);
+  return (record?.manifest.objects ?? [])
+    .filter((object) => renumbered.includes(keyOf(object)))
+    .map((service) => {
+      const patch = JSON.stringify({ spec: { ports: getNode(service, ['spec', 'ports']) } });
+      return {
+        text: 'An upgrade cannot change that port back. Restore the ports of the release:',
+        command: kubectlCommand(
+          target,
+          'patch',
+          'service',
+          service.metadata.name,
+          '--type=merge',
+          '-p',
+          patch,
+        ),
+      };
+    });
+}
+
 /** What an upgrade can do with the manual changes. It keeps them only if none is a fault, and each has a value. */
 export function manualChoicesOf(
   status: ReleaseStatus,
   checks: RunningChecks | undefined,
 ): ManualChoice[] {
   if (!checks?.record || checks.manualChanges.length === 0) return [];
+  if (checks.manualChanges.some(isRenumberedPort)) return [];
   const effective = coalesce(checks.record.chartValues as Tree, checks.record.values as Tree);
   const canKeep = checks.manualChanges.every(
     (change) =>
@@ -83,6 +114,10 @@ function describeManualChanges(status: ReleaseStatus, checks: RunningChecks): Fi
   const [fields, them] =
     changes.length === 1 ? ['A field was', 'it'] : [`${changes.length} fields were`, 'them'];
   const advice = { keep: `Keep ${them}, as values of the release:`, overwrite: `Or undo ${them}:` };
+  const upgrades = manualChoicesOf(status, checks).map((choice) => ({
+    text: advice[choice],
+    command: ownCommand(status.target, 'upgrade', '--manual-changes', choice),
+  }));
   const { id, category, title } = manualChangesCheck;
   return [
     {
@@ -92,10 +127,7 @@ function describeManualChanges(status: ReleaseStatus, checks: RunningChecks): Fi
       status: 'warn',
       message: `${fields} changed by hand.`,
       evidence: changes.map(describeManualChange),
-      remedies: manualChoicesOf(status, checks).map((choice) => ({
-        text: advice[choice],
-        command: ownCommand(status.target, 'upgrade', '--manual-changes', choice),
-      })),
+      remedies: [...restorePorts(status, checks), ...upgrades],
     },
   ];
 }

@@ -14,14 +14,15 @@ export function segmentsOf(path: string): readonly Segment[] {
 }
 
 /** Reads a field of an object. Returns undefined if the object lacks it. */
-export function readField(object: Tree, path: string): TreeNode | undefined {
-  return segmentsOf(path).reduce<TreeNode | undefined>((node, segment) => {
-    if ('key' in segment) return getChild(node, segment.key);
-    if (!isList(node)) return undefined;
-    return node.find(
-      (item) => isTree(item) && identities.some((read) => String(read(item)) === segment.entry),
-    );
-  }, object);
+export const readField = (object: Tree, path: string): TreeNode | undefined =>
+  segmentsOf(path).reduce<TreeNode | undefined>(follow, object);
+
+function follow(node: TreeNode | undefined, segment: Segment): TreeNode | undefined {
+  if ('key' in segment) return getChild(node, segment.key);
+  if (!isList(node)) return undefined;
+  return node.find(
+    (item) => isTree(item) && identities.some((read) => String(read(item)) === segment.entry),
+  );
 }
 
 const fieldSet = z.record(z.string(), z.unknown());
@@ -31,24 +32,32 @@ export function managersOf(object: Tree, path: string): readonly string[] {
   const { data } = z.safeParse(managedObject, object);
   const segments = segmentsOf(path);
   return (data?.metadata.managedFields ?? [])
-    .filter(({ fieldsV1 = {} }) => owns(fieldsV1, segments))
+    .filter(({ fieldsV1 = {} }) => owns(fieldsV1, object, segments))
     .map(({ manager = '' }) => manager);
 }
 
 /** Whether a field set has the path. Its format: https://pkg.go.dev/sigs.k8s.io/structured-merge-diff/v6/fieldpath */
-function owns(fields: unknown, [segment, ...deeper]: readonly Segment[]): boolean {
+function owns(
+  fields: unknown,
+  node: TreeNode | undefined,
+  [segment, ...deeper]: readonly Segment[],
+): boolean {
   const { data = {} } = z.safeParse(fieldSet, fields);
   const names = Object.keys(data);
   // The owner of a whole list or map owns everything in it.
   if (segment === undefined || names.length === 0) return true;
+  const child = follow(node, segment);
   const name =
     'key' in segment
       ? names.find((field) => field === `f:${segment.key}`)
-      : names.find((field) => field.startsWith('k:') && hasValue(field.slice(2), segment.entry));
-  return name !== undefined && owns(data[name], deeper);
+      : names.find((field) => field.startsWith('k:') && hasKeys(child, field.slice(2)));
+  return name !== undefined && owns(data[name], child, deeper);
 }
 
-function hasValue(keys: string, entry: string): boolean {
+/** A path names a list entry by its name, but Kubernetes may know it by other keys: a port by its number and protocol. */
+function hasKeys(entry: TreeNode | undefined, keys: string): boolean {
   const { data = {} } = z.safeParse(fieldSet, JSON.parse(keys));
-  return Object.values(data).some((value) => String(value) === entry);
+  // Kubernetes fills in the default of a key that the entry lacks.
+  const given = Object.entries(data).filter(([key]) => getChild(entry, key) !== undefined);
+  return given.length > 0 && given.every(([key, value]) => getChild(entry, key) === value);
 }

@@ -87,6 +87,44 @@ describe('status', () => {
     expect(findings[1].remedies).toMatchObject([{ text: 'Undo it:' }]);
   });
 
+  /** Changes the API's port as kubectl does. Kubernetes knows that port by its number, not by its name. */
+  function editPort(api: MemoryApi, change: object, manager = 'kubectl-edit'): void {
+    const [port, ...others] = api.find('Service', 'xerv')?.spec.ports ?? [];
+    const changed = { ...port, ...change };
+    const fields = Object.fromEntries(Object.keys(change).map((key) => [`f:${key}`, {}]));
+    const entry = { [`k:{"port":${changed.port},"protocol":"TCP"}`]: fields };
+    const managedFields = [{ manager, fieldsV1: { 'f:spec': { 'f:ports': entry } } }];
+    api.patch('Service', 'xerv', {
+      metadata: { managedFields },
+      spec: { ports: [changed, ...others] },
+    });
+  }
+
+  test.each([
+    [{ targetPort: 81 }, 'upgrade --manual-changes overwrite'],
+    [{ port: 81 }, 'patch service xerv'],
+    [{ nodePort: 30_001 }, 'upgrade --manual-changes keep'],
+  ])(
+    'finds %j in a port of the Service, which an upgrade does not overwrite unasked',
+    async (change, advice) => {
+      const lab = await openLab(
+        'install --require-api-key --set service.type=NodePort,service.nodePort=30000',
+      );
+      editPort(lab.api, change);
+      expect((await lab.run('status')).text).toContain(advice);
+      expect(await lab.run('upgrade --yes')).toMatchObject({
+        code: 3,
+        text: expect.stringContaining('XV-907'),
+      });
+    },
+  );
+
+  test('takes no port that Kubernetes assigned for a manual change', async () => {
+    const lab = await openLab('install --require-api-key --set service.type=NodePort');
+    editPort(lab.api, { nodePort: 30_001 }, 'helm');
+    expect((await readStatus(lab)).checks).toEqual([]);
+  });
+
   test('names a missing object once', async () => {
     const lab = await openLab('install');
     lab.api.remove('ServiceAccount', 'xerv');

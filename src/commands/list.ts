@@ -15,10 +15,12 @@ export async function list(context: CommandContext): Promise<ExitCode> {
   try {
     const { target } = session;
     const namespace = flags.isOn('all-namespaces') ? undefined : flags.text('namespace');
-    const { notices, ...found } = await findReleases(context, session, namespace);
+    const { notices, ...found } = await findReleases(session, namespace, context.signal);
     const only = flags.text('release');
     const isMeant = ({ name }: { readonly name: string }) => only === undefined || name === only;
-    const releases = found.releases.filter(isMeant);
+    const releases = found.releases
+      .filter(isMeant)
+      .map(({ chartVersion: _, managedBy: __, ...row }): ListedRelease => row);
     const keptData = found.keptData.filter(isMeant);
 
     if (wantsJson(context)) {

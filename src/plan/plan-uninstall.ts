@@ -197,7 +197,8 @@ async function withNothingInstalled(
   const problem = nothingInstalled(target, 'uninstall', elsewhere);
   // helm would remove the release in the context's namespace, so --ignore-not-found must not pass over it.
   const isInContextNamespace = elsewhere.some(
-    ({ name, namespace }) => name === target.release && namespace === fallbackNamespace(deps),
+    ({ name, namespace, revision }) =>
+      revision !== null && name === target.release && namespace === fallbackNamespace(deps),
   );
   return { ...plan, ...(!isInContextNamespace && { isAbsent: true }), problems: [problem] };
 }

@@ -48,7 +48,7 @@ export async function recordProblems(
 
 /** Explains why a command finds no release to change: XERV has no record here, or is not here at all. */
 export async function notInstalledProblem(
-  deps: Pick<ReleaseReader, 'releases' | 'contextNamespace'>,
+  deps: Pick<ReleaseReader, 'api' | 'releases' | 'contextNamespace'>,
   target: Target,
   state: TargetState,
   action: 'upgrade' | 'restart' | 'rollback',

@@ -43,7 +43,10 @@ export interface ReleaseReader {
   readonly helm: HelmReader;
   readonly access: ClusterAccess;
   /** helm's records, read through the API. */
-  readonly releases: Pick<ReleaseStorage, 'history' | 'revision' | 'chart' | 'isOutside' | 'list'>;
+  readonly releases: Pick<
+    ReleaseStorage,
+    'history' | 'revision' | 'chart' | 'isOutside' | 'kind' | 'list'
+  >;
   readonly runInPod: RunInPod;
   /** Set if the context's namespace is not the target's. */
   readonly contextNamespace?: ContextNamespace | undefined;

@@ -66,6 +66,7 @@ export function Choice(props: ChoiceProps) {
     <Screen
       title={title}
       sign={screen.sign}
+      banner={screen.banner}
       trail={trail}
       // Lines hold commands: the bar of the whole trail would be copied with them.
       neededRows={lines.length > 0 ? Infinity : screen.options.length + 2}

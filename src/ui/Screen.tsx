@@ -4,7 +4,7 @@ import { counted } from '../base/text.ts';
 import { minScreenSize } from '../cli/terminal.ts';
 import type { Line, Sign } from '../plain/line.ts';
 import { explainWords } from '../wizard/glossary.ts';
-import type { KeyAction, Trail } from '../wizard/ui.ts';
+import type { Banner, KeyAction, Trail } from '../wizard/ui.ts';
 import { Help } from './Help.tsx';
 import { Lines, Mark } from './Lines.tsx';
 import { Look } from './Look.ts';
@@ -21,6 +21,7 @@ interface Row {
 interface ScreenProps {
   readonly title: string;
   readonly sign?: Sign | undefined;
+  readonly banner?: Banner | undefined;
   readonly lines?: readonly Line[] | undefined;
   /** These follow the content, and stay in sight while it scrolls. If too long, they scroll after it. */
   readonly pinned?: readonly Line[] | undefined;
@@ -144,7 +145,7 @@ function Frame(props: FrameProps) {
         <Text wrap="truncate-start">{place}</Text>
       </Box>
       {trail && !wholeTrail && <ShortTrail trail={trail} />}
-      <Box flexShrink={0} marginBottom={1}>
+      <Box flexShrink={0}>
         {props.sign && <Mark sign={props.sign} />}
         {!wholeTrail && (
           <Text bold color="cyan">
@@ -152,6 +153,7 @@ function Frame(props: FrameProps) {
           </Text>
         )}
       </Box>
+      <BannerRow banner={props.banner} />
       <Box
         ref={viewport}
         flexDirection="column"
@@ -200,6 +202,19 @@ function Frame(props: FrameProps) {
             {key}
           </Text>
         ))}
+      </Box>
+    </Box>
+  );
+}
+
+function BannerRow({ banner }: Pick<ScreenProps, 'banner'>) {
+  return (
+    <Box flexShrink={0} height={1} columnGap={1}>
+      <Text color="yellow" wrap="truncate-end">
+        {banner?.text}
+      </Text>
+      <Box flexShrink={0}>
+        <Text color="yellow">{banner?.advice}</Text>
       </Box>
     </Box>
   );
@@ -273,7 +288,9 @@ function describeKeys(
   { offset, last }: Record<'offset' | 'last', number>,
 ): readonly string[] {
   const [down, up] = follow ? ['pgdn', 'pgup'] : ['↓', '↑'];
-  const actionKeys = actions.map(({ key, label }) => `${isTyping ? '^' : ''}${key} ${label}`);
+  const actionKeys = actions
+    .filter(({ isUnlisted }) => !isUnlisted)
+    .map(({ key, label }) => `${isTyping ? '^' : ''}${key} ${label}`);
   return [
     // In the middle, a long fix would spread the keys over three rows.
     ...(actionKeys.some((hint) => hint.length > columns / 2)

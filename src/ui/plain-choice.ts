@@ -71,7 +71,8 @@ function keysOf({ options, listsNumbers }: ChoiceScreen): readonly string[] {
 function printScreen(terminal: Terminal, screen: ChoiceScreen): void {
   const { title, lines = [], trail, options, listsNumbers, footer = [] } = screen;
   const { pods = [], facts = [], notes = [] } = screen.panel ?? {};
-  terminal.open(title, [...pods, ...facts, ...notes, ...lines], trail);
+  const news = screen.banner ? [{ text: `${screen.banner.text} ${screen.banner.advice}` }] : [];
+  terminal.open(title, [...news, ...pods, ...facts, ...notes, ...lines], trail);
   const shown = listsNumbers ? options.filter(({ isField }) => !isField) : options;
   printOptions(terminal, screen, shown);
   terminal.print(footer);

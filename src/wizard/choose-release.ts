@@ -1,14 +1,28 @@
 import { readTextFile } from '../files/read-text.ts';
-import { type FoundReleases, findReleases } from '../plan/find-releases.ts';
+import type { FoundReleases } from '../plan/find-releases.ts';
 import { findFolderReleases } from '../plan/values-file/folder-releases.ts';
 import { describeFileOwner, findOtherRelease } from '../plan/values-file/values-owner.ts';
 import { describeVolumes, type KeptData } from '../release/volumes/kept-data.ts';
 import { parseHeader } from '../values/file/header.ts';
 import { correctName, explainBadName } from '../values/target-names.ts';
-import { connect, problemsOf } from './connect.ts';
+import { connect } from './connect.ts';
 import { folderOptions, type ReleaseOption } from './folder-options.ts';
-import { isScripted, liveOf, targetOf, type WizardState, withChoices } from './state.ts';
-import { type Option, takeOrAsk } from './ui.ts';
+import {
+  likeliestFirst,
+  lookForReleases,
+  optionFor,
+  optionValueOf,
+  releaseOption,
+} from './other-releases.ts';
+import {
+  isScripted,
+  liveOf,
+  targetOf,
+  type WizardState,
+  withChoices,
+  withoutChoices,
+} from './state.ts';
+import { takeOrAsk } from './ui.ts';
 
 /**
  * Asks which release the user means, if the chosen values files belong to another one.
@@ -46,6 +60,7 @@ export async function chooseRelease(
 
 function describeTargetForFile(state: WizardState): string {
   if (liveOf(state)) return 'installed: the file changes its values';
+  if (state.cluster?.isViewOnly) return 'installed';
   return state.cluster?.unrecorded ? 'installed without a helm record' : 'a new release';
 }
 
@@ -61,7 +76,7 @@ export async function offerFolderRelease(
   if (!cluster) return state;
   const releases = await findFolderReleases(context, cluster.session.target);
   if (releases.every(({ isTarget }) => isTarget)) return state;
-  const isInstalled = Boolean(liveOf(state) ?? cluster.unrecorded);
+  const isInstalled = Boolean(liveOf(state) ?? cluster.unrecorded ?? cluster.isViewOnly);
   const options = await ui.busy('Looking for releases', () =>
     folderOptions(context, cluster.session, releases, isInstalled, keptData),
   );
@@ -94,32 +109,40 @@ async function askWhich(
 
 const newRelease = '(new)';
 
+/** Opens the only other release, or else lets the user choose. @returns undefined if the user stays */
+export async function openOtherRelease(
+  state: WizardState,
+  known: FoundReleases | undefined,
+): Promise<WizardState | undefined> {
+  if (!state.cluster) return undefined;
+  const found = known ?? (await lookForReleases(state, state.cluster.session));
+  const [only, ...more] = likeliestFirst(found, state.cluster.session);
+  if (!only || more.length > 0) return switchRelease(state, found);
+  const chosen = withChoices(state, { namespace: only.namespace, release: only.name });
+  return connect(withoutChoices(chosen), 'back');
+}
+
 /**
  * Lets the user go to another release of this cluster, to kept data, or to a new release.
  * @returns the state for that release, with the old session closed, or undefined if the user stays
  */
-export async function switchRelease(state: WizardState): Promise<WizardState | undefined> {
-  const { ui, context, cluster, choices } = state;
+export async function switchRelease(
+  state: WizardState,
+  known?: FoundReleases,
+): Promise<WizardState | undefined> {
+  const { ui, cluster, choices } = state;
   if (!cluster) return undefined;
 
-  const found = await ui.busy('Looking for releases', () =>
-    findReleases(context, cluster.session, undefined).catch((error): FoundReleases => {
-      const notices = problemsOf(error).map(({ message }) => message);
-      return { releases: [], keptData: [], notices };
-    }),
-  );
+  const found = known ?? (await lookForReleases(state, cluster.session));
   const currentValue = `${choices.namespace}/${choices.release}`;
   const options = [
-    ...found.releases.map((release) =>
-      optionFor(
-        release,
-        `${release.backend ?? 'unknown backend'}, ${release.ready} of ${release.wanted} ready`,
-      ),
-    ),
+    ...found.releases.map(releaseOption),
     ...found.keptData.map((data) => optionFor(data, `uninstalled, kept ${describeVolumes(data)}`)),
   ].map((option) => ({ ...option, note: option.value === currentValue ? 'current' : undefined }));
 
-  let selected = options.find(({ value }) => value !== currentValue)?.value ?? newRelease;
+  const [likeliest] = isScripted(state) ? [] : likeliestFirst(found, cluster.session);
+  const first = options.find(({ value }) => value !== currentValue)?.value ?? newRelease;
+  let selected = likeliest ? optionValueOf(likeliest) : first;
   for (;;) {
     const reply = await ui.choose({
       title: 'Which release?',
@@ -141,41 +164,6 @@ export async function switchRelease(state: WizardState): Promise<WizardState | u
     const connected = chosen && (await connect(withoutChoices(chosen), 'back'));
     if (connected) return connected;
   }
-}
-
-function optionFor({ namespace, name }: { namespace: string; name: string }, hint: string): Option {
-  const label = describeFileOwner({ namespace, release: name });
-  return { value: `${namespace}/${name}`, label, hint };
-}
-
-/** Keeps only the target, because answers, files and passwords belong to the previous release. */
-export function withoutChoices(state: WizardState): WizardState {
-  const { context, ui, ended, presets, cluster, choices } = state;
-  return {
-    context,
-    ui,
-    ended,
-    presets,
-    cluster,
-    given: { start: false, answers: [] },
-    choices: {
-      ...choices,
-      intent: 'install',
-      presets: [],
-      files: [],
-      pipeline: undefined,
-      resetValues: false,
-      answers: {},
-      edits: {},
-      fixes: undefined,
-      typed: undefined,
-      skips: {},
-    },
-    secrets: {},
-    files: {},
-    onSaved: state.onSaved,
-    isSwitched: true,
-  };
 }
 
 /** Asks for the name, as the list has promised, and then for the namespace. */

@@ -6,12 +6,14 @@ import { defaultNamespace } from '../cli/flag-table/target.ts';
 import { otherServer } from '../cli/helm/variables.ts';
 import { shareReads } from '../cluster/api/share-reads.ts';
 import { listContexts } from '../cluster/kubeconfig/kubeconfig.ts';
+import { workloadsOf } from '../cluster/objects/manifest.ts';
 import type { ReadApi } from '../cluster/types.ts';
 import type { CommandContext } from '../command-context.ts';
 import { type FactName, readFacts } from '../facts/facts.ts';
 import { readScopeOf } from '../facts/read-scope.ts';
 import { openClusterReader } from '../facts/reads.ts';
 import type { Line } from '../plain/line.ts';
+import type { FoundReleases } from '../plan/find-releases.ts';
 import { findInHelmNamespace } from '../plan/helm-namespace.ts';
 import { readLiveState } from '../plan/live-state.ts';
 import { openSession, type Session } from '../plan/session.ts';
@@ -21,9 +23,23 @@ import {
   needsContextNamespace,
   readInContextNamespace,
 } from '../release/record/context-namespace.ts';
+import { isRecordForbidden } from '../release/record/target-state.ts';
 import { type KeptData, listKeptData } from '../release/volumes/kept-data.ts';
 import { contextFor } from './context-for.ts';
-import { type ConnectedCluster, type WizardState, withChoices } from './state.ts';
+import {
+  chooseBesideReleases,
+  likeliestFirst,
+  lookForReleases,
+  optionValueOf,
+  releaseOption,
+} from './other-releases.ts';
+import {
+  type ConnectedCluster,
+  isScripted,
+  type WizardState,
+  withChoices,
+  withoutChoices,
+} from './state.ts';
 import type { KeyAction } from './ui.ts';
 
 /**
@@ -41,16 +57,18 @@ export async function connect(
   // On the same cluster the user has just chosen the namespace, so no other one is offered.
   let mayOfferNamespace =
     state.choices.context !== state.cluster?.session.target.context || !state.cluster;
+  const mayOnlyView = suitsViewer(state);
 
   for (;;) {
     const { choices } = attempt;
     const name = choices.context ?? currentContext(context);
     const result = await ui.busy(name ? `Connecting to ${name}` : 'Connecting', (showOnStderr) =>
-      connectTo({ ...contextFor(context, choices), showOnStderr }, mayOfferNamespace).catch(
-        problemsOf,
-      ),
+      connectTo(
+        { ...contextFor(context, choices), showOnStderr },
+        { mayOfferNamespace, mayOnlyView },
+      ).catch((error): Refusal => ({ problems: problemsOf(error) })),
     );
-    if ('session' in result) {
+    if ('facts' in result) {
       await state.cluster?.session.close();
       ui.setPlace(describeConnection(result));
       return {
@@ -61,10 +79,13 @@ export async function connect(
 
     const isOffer = 'namespace' in result;
     // Only another command line can say which of the two servers the user means.
-    if (!isOffer && result.includes(otherServer)) throw new DeployError(exitCodes.usage, result);
+    if (!isOffer && result.problems.includes(otherServer))
+      throw new DeployError(exitCodes.usage, result.problems);
     const next = isOffer
       ? await chooseNamespace(attempt, result, backLabel)
-      : await chooseRecovery(attempt, result, name, backLabel);
+      : await chooseRecovery(attempt, result, name, backLabel).finally(() =>
+          result.session?.close(),
+        );
     if (next === 'offline') {
       await state.cluster?.session.close();
       return { ...attempt, cluster: undefined };
@@ -74,24 +95,41 @@ export async function connect(
       return undefined;
     }
 
+    const { namespace, release } = next.choices;
+    mayOfferNamespace = !isOffer && namespace === choices.namespace && release === choices.release;
     attempt = next;
-    mayOfferNamespace = !isOffer;
   }
+}
+
+/** A script counts on the refusal, and an uninstall or a begun install has no use for a home screen. */
+function suitsViewer(state: WizardState): boolean {
+  const { cluster, choices, isAtReview } = state;
+  const isInstalling = cluster !== undefined && (isAtReview || choices.files.length > 0);
+  return !isScripted(state) && choices.intent !== 'uninstall' && !isInstalling;
+}
+
+/** Why the target cannot be used. */
+interface Refusal {
+  readonly problems: readonly Problem[];
+  /** Still open if only a permission is missing, because the user may be able to see other releases. */
+  readonly session?: Session;
 }
 
 /** @returns the state with which to try again; undefined if the user leaves */
 async function chooseRecovery(
   state: WizardState,
-  problems: readonly Problem[],
+  { problems, session }: Refusal,
   name: string | undefined,
   backLabel: string,
 ): Promise<WizardState | 'offline' | undefined> {
   const { ui, context } = state;
-  ui.setPlace('no cluster');
+  ui.setPlace(
+    session ? `${session.target.context} · namespace ${session.target.namespace}` : 'no cluster',
+  );
   const hasOtherContext = contextNames(context).some((contextName) => contextName !== name);
   for (;;) {
-    const reply = await ui.choose({
-      title: 'Cannot use the cluster',
+    const { reply, found } = await chooseBesideReleases(state, session, {
+      title: session ? 'You cannot install XERV here' : 'Cannot use the cluster',
       backLabel,
       lines: problems.flatMap(problemLines),
       options: [
@@ -104,11 +142,39 @@ async function chooseRecovery(
         },
       ],
     });
+    if (reply.kind === 'action' && session) {
+      const chosen = await chooseVisibleRelease(state, session, found);
+      if (chosen) return chosen;
+      continue;
+    }
     if (reply.kind !== 'chosen') return undefined;
     if (reply.value === 'offline') return 'offline';
     const next = reply.value === 'other' ? await chooseCluster(state) : state;
     if (next) return next;
   }
+}
+
+/** Takes the only release that the user may see, or asks for one. @returns undefined if the user goes back */
+async function chooseVisibleRelease(
+  state: WizardState,
+  session: Session,
+  known: FoundReleases | undefined,
+): Promise<WizardState | undefined> {
+  const found = known ?? (await lookForReleases(state, session));
+  const releases = likeliestFirst(found, session);
+  let [chosen] = releases;
+  if (releases.length !== 1) {
+    const reply = await state.ui.choose({
+      title: chosen ? 'Which release?' : 'Found no release',
+      options: chosen ? releases.map(releaseOption) : [{ value: 'back', label: 'Back' }],
+      footer: found.notices.map((text) => ({ text, sign: 'warning' })),
+    });
+    chosen = releases.find((one) => reply.kind === 'chosen' && reply.value === optionValueOf(one));
+  }
+  return (
+    chosen &&
+    withoutChoices(withChoices(state, { namespace: chosen.namespace, release: chosen.name }))
+  );
 }
 
 /** Lets the user choose a context of the kubeconfig. @returns undefined if the user goes back */
@@ -180,27 +246,30 @@ async function findNamespaceOffer(
 /** Opens a session and reads the release, or offers a namespace that may suit better. */
 async function connectTo(
   context: CommandContext,
-  mayOfferNamespace: boolean,
-): Promise<ConnectedCluster | NamespaceOffer> {
+  { mayOfferNamespace, mayOnlyView }: Record<'mayOfferNamespace' | 'mayOnlyView', boolean>,
+): Promise<ConnectedCluster | NamespaceOffer | Refusal> {
   const { signal } = context;
   const session = await openSession(context, []);
   try {
     const { api, state } = await readLiveState(session, signal);
     const here = { target: session.target, state };
-    const { unrecorded } = state;
+    const { unrecorded, workloads, problems } = state;
     const offer = mayOfferNamespace ? await findNamespaceOffer(context, session, here) : undefined;
     if (offer) {
       await session.close();
       return offer;
     }
-    if (state.problems.length > 0 && !unrecorded)
-      throw new DeployError(exitCodes.notReady, state.problems);
+    const isViewOnly = mayOnlyView && isRecordForbidden(state);
+    const runs = workloads.ok && workloadsOf(workloads.value).length > 0;
+    if (isViewOnly && !runs) return { problems, session };
+    if (problems.length > 0 && !unrecorded && !isViewOnly)
+      throw new DeployError(exitCodes.notReady, problems);
     const isNamed = context.invocation.flags.text('namespace') !== undefined;
     const [cluster, keptData] = await Promise.all([
       readCluster(session, api, signal),
       findKeptData(session, isNamed, signal),
     ]);
-    return { session, history: state.history, unrecorded, keptData, ...cluster };
+    return { session, history: state.history, unrecorded, isViewOnly, keptData, ...cluster };
   } catch (error) {
     await session.close();
     throw error;

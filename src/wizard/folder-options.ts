@@ -1,5 +1,4 @@
 import { listReleases } from '../cluster/helm/list-releases.ts';
-import { readReleaseDriver } from '../cluster/helm/storage/releases.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Session } from '../plan/session.ts';
 import type { FolderRelease } from '../plan/values-file/folder-releases.ts';
@@ -68,15 +67,12 @@ async function optionFor(
 
 /** Reads only the connected cluster, because asking another could start a login, or wait for a VPN. */
 async function readState(
-  { env, signal }: CommandContext,
+  { signal }: CommandContext,
   session: Session,
   { context, namespace, release }: Place,
 ): Promise<State> {
   if (context !== (session.target.context ?? '')) return 'on another cluster';
-  const read = await listReleases(
-    { ...session, driver: readReleaseDriver(env), signal },
-    namespace,
-  );
+  const read = await listReleases({ ...session, signal }, namespace);
   if (!read.ok) return 'state unknown';
   const found = read.value.releases.find(({ name }) => name === release);
   if (found) return found.ready > 0 ? 'running' : 'no pod is ready';

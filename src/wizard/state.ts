@@ -36,6 +36,8 @@ export interface ConnectedCluster {
   readonly history: ReleaseHistory | undefined;
   /** Set if XERV's objects exist without that record. */
   readonly unrecorded?: Unrecorded | undefined;
+  /** Set if XERV runs there, and the user may not read that record. */
+  readonly isViewOnly?: boolean;
   /** The volumes that uninstalls have left, of this release and of others. */
   readonly keptData: readonly KeptData[];
   /** The reads for the checks of options. "Check again" replaces them and the facts in place. */
@@ -152,6 +154,36 @@ export const isRetrying = (state: WizardState): boolean =>
 
 export function withChoices<State extends Start>(state: State, changes: Partial<Choices>): State {
   return { ...state, choices: { ...state.choices, ...changes } };
+}
+
+/** Keeps only the target, because answers, files and passwords belong to the previous release. */
+export function withoutChoices(state: WizardState): WizardState {
+  const { context, ui, ended, presets, cluster, choices } = state;
+  return {
+    context,
+    ui,
+    ended,
+    presets,
+    cluster,
+    given: { start: false, answers: [] },
+    choices: {
+      ...choices,
+      intent: 'install',
+      presets: [],
+      files: [],
+      pipeline: undefined,
+      resetValues: false,
+      answers: {},
+      edits: {},
+      fixes: undefined,
+      typed: undefined,
+      skips: {},
+    },
+    secrets: {},
+    files: {},
+    onSaved: state.onSaved,
+    isSwitched: true,
+  };
 }
 
 export function withEdits(state: WizardState, edits: Edits): WizardState {

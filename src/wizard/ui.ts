@@ -9,6 +9,15 @@ export interface KeyAction {
   readonly id: string;
   readonly key: string;
   readonly label: string;
+  /** Whether the row of keys leaves it out, because a banner names it. */
+  readonly isUnlisted?: true;
+}
+
+/** News for the empty row below the title, so that nothing moves when it arrives. */
+export interface Banner {
+  /** A narrow screen cuts this text, and keeps the advice. */
+  readonly text: string;
+  readonly advice: string;
 }
 
 export const detailsKey: KeyAction = { id: 'details', key: 'd', label: 'details' };
@@ -166,6 +175,7 @@ export interface ChoiceScreen extends Screen {
   /** The sign before the title. */
   readonly sign?: Sign;
   readonly panel?: Panel;
+  readonly banner?: Banner | undefined;
   /** Keeps the screen current until the signal aborts. The cursor stays on its option. */
   readonly live?: (show: (screen: ChoiceScreen) => void, signal: AbortSignal) => Promise<void>;
 }

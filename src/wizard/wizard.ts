@@ -5,7 +5,7 @@ import { helmNamespaceWarning } from '../cli/helm/variables.ts';
 import type { CommandContext } from '../command-context.ts';
 import { planUninstall } from '../plan/plan-uninstall.ts';
 import type { Choices } from './choices.ts';
-import { chooseRelease, offerFolderRelease, withoutChoices } from './choose-release.ts';
+import { chooseRelease, offerFolderRelease } from './choose-release.ts';
 import { connect } from './connect.ts';
 import { installFlow } from './first-install/install.ts';
 import { completeEnding } from './follow.ts';
@@ -17,7 +17,7 @@ import { recover } from './recover.ts';
 import { type Ending, type Quit, quit, type ReleaseResult } from './results.ts';
 import { dropSessions, resumeFlags } from './sessions/offer.ts';
 import { resumeAsFlagged } from './sessions/resume.ts';
-import { isScripted, liveOf, type WizardState } from './state.ts';
+import { isScripted, liveOf, type WizardState, withoutChoices } from './state.ts';
 import type { Ui } from './ui.ts';
 
 /**
@@ -74,8 +74,8 @@ export async function wizard(
 /** Asks which release the user means, if the given values files, or those in the folder, name another. */
 async function confirmRelease(state: WizardState): Promise<WizardState | undefined> {
   if (state.given.start) return chooseRelease(state, 'quit');
-  // A resumed session has chosen its release.
-  if (state.isResumed) return state;
+  // A resumed session has chosen its release, and so has a user who took one from a list.
+  if (state.isResumed || state.isSwitched) return state;
   // Kept data moves a release up the list, whose order a script relies on.
   return offerFolderRelease(state, isScripted(state) ? [] : (state.cluster?.keptData ?? []));
 }
@@ -83,6 +83,7 @@ async function confirmRelease(state: WizardState): Promise<WizardState | undefin
 /** Leads the user through the flow that fits the release: uninstall, home screen or first install. */
 async function guide(state: WizardState): Promise<ReleaseResult> {
   if (state.choices.intent === 'uninstall') return guideUninstall(state);
+  if (state.cluster?.isViewOnly) return runHome(state);
   // A resumed session continues its take-over.
   if (liveOf(state) || (state.cluster?.unrecorded && !state.isResumed)) return runHome(state);
   if (!state.isResumed || state.choices.intent !== 'change') return installFlow(state);

@@ -1,6 +1,7 @@
 import { inParallel } from '../../base/in-parallel.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { byLabels } from '../api/paths.ts';
+import { ownerOf } from '../objects/object-owner.ts';
 import {
   type BriefWorkload,
   briefWorkload,
@@ -11,7 +12,7 @@ import {
   releaseOf,
   xervContainerOf,
 } from '../objects/xerv-workloads.ts';
-import type { ApiFailure, ApiResult, ReadApi, ReleaseDriver, ReleaseStorage } from '../types.ts';
+import type { ApiFailure, ApiResult, ReadApi, ReleaseStorage } from '../types.ts';
 import { listNewestRevisions, type NewestRevision } from './storage/labels.ts';
 import { asFluxRecord } from './storage/misplaced-record.ts';
 
@@ -28,17 +29,22 @@ export interface ListedRelease {
   readonly state: string;
 }
 
+export interface FoundRelease extends ListedRelease {
+  readonly chartVersion: string | undefined;
+  /** The tool that manages the release, such as Flux. */
+  readonly managedBy: string | undefined;
+}
+
 export interface Listing {
-  readonly releases: readonly ListedRelease[];
+  readonly releases: readonly FoundRelease[];
   /** Why some of helm's records could not be read. */
   readonly unreadRecords: readonly ApiFailure[];
 }
 
 interface Reader {
   readonly api: ReadApi;
-  readonly releases: Pick<ReleaseStorage, 'list' | 'revision'>;
-  readonly driver: ReleaseDriver;
-  readonly signal: AbortSignal;
+  readonly releases: Pick<ReleaseStorage, 'kind' | 'list' | 'revision'>;
+  readonly signal: AbortSignal | undefined;
 }
 
 const parallelReads = 8;
@@ -77,10 +83,17 @@ export async function listReleases(
   const reads = await inParallel(unclear, parallelReads, async ([, record]) => {
     const read = await reader.releases.revision(record, reader.signal);
     if (!read.ok || read.value?.chartName !== 'xerv') return read;
-    const runsIn = asFluxRecord(read.value)?.runsIn ?? record.namespace;
+    const ofFlux = asFluxRecord(read.value);
+    const runsIn = ofFlux?.runsIn ?? record.namespace;
     if (namespace !== undefined && runsIn !== namespace) return read;
     const key = keyOf(runsIn, record.name);
-    if (!own.has(key)) own.set(key, { namespace: runsIn, name: record.name, workloads: [] });
+    own.set(key, {
+      namespace: runsIn,
+      name: record.name,
+      workloads: own.get(key)?.workloads ?? [],
+      chartVersion: read.value.chartVersion,
+      managedBy: ofFlux?.owner.name,
+    });
     records.set(key, record);
     return read;
   });
@@ -91,15 +104,15 @@ export async function listReleases(
 }
 
 function listRecords(
-  { api, releases, driver, signal }: Reader,
+  { api, releases, signal }: Reader,
   namespace: string | undefined,
 ): Promise<ApiResult<NewestRevision[]>> {
-  return driver === 'secret' || driver === 'configmap'
-    ? listNewestRevisions(api, `${driver}s`, namespace, signal)
+  return releases.kind
+    ? listNewestRevisions(api, releases.kind, namespace, signal)
     : releases.list({ chartName: 'xerv', ...(namespace && { namespace }) }, signal);
 }
 
-interface Found {
+interface Found extends Partial<Pick<FoundRelease, 'chartVersion' | 'managedBy'>> {
   readonly namespace: string;
   readonly name: string;
   readonly workloads: readonly BriefWorkload[];
@@ -145,9 +158,9 @@ async function findWorkloads(
 }
 
 function toRow(
-  { namespace, name, workloads }: Found,
+  { namespace, name, workloads, chartVersion, managedBy }: Found,
   record: NewestRevision | undefined,
-): ListedRelease {
+): FoundRelease {
   const container = xervContainerOf(workloads[0]?.spec.template.spec);
   return {
     namespace,
@@ -158,6 +171,10 @@ function toRow(
     wanted: workloads.reduce((sum, { spec }) => sum + spec.replicas, 0),
     revision: record?.revision ?? null,
     state: stateOf(workloads, record),
+    chartVersion: chartVersion ?? workloads[0]?.metadata.labels[chartLabel]?.replace(/^xerv-/, ''),
+    managedBy:
+      managedBy ??
+      ownerOf(...workloads.map(({ metadata }) => ({ ...metadata, ownerReferences: [] })))?.name,
   };
 }
 

@@ -61,7 +61,12 @@ const container = z.object({
 
 /** Only a few fields of a workload: `list` parses hundreds. */
 export const briefWorkload = z.object({
-  metadata: z.object({ name: text, namespace: text, labels: mapOf(z.string()) }),
+  metadata: z.object({
+    name: text,
+    namespace: text,
+    labels: mapOf(z.string()),
+    annotations: mapOf(z.string()),
+  }),
   spec: z.object({
     replicas: count,
     selector: z.object({ matchLabels: mapOf(z.string()) }),

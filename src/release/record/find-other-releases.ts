@@ -1,41 +1,23 @@
 import { labelQuery } from '../../cluster/api/paths.ts';
-import { asFluxRecord } from '../../cluster/helm/storage/misplaced-record.ts';
-import type { ReadApi, Release } from '../../cluster/types.ts';
+import type { FoundRelease } from '../../cluster/helm/list-releases.ts';
+import type { ReadApi } from '../../cluster/types.ts';
 import type { ReleaseName } from '../target.ts';
-import type { ReleaseReader } from '../types.ts';
+import { type SearchReader, searchReleases } from './search-releases.ts';
 
 /** A release in another namespace, or with another name. */
-export interface OtherRelease extends Pick<Release, 'name' | 'namespace' | 'chartVersion'> {
-  /** The tool that keeps its record in another namespace. */
-  readonly managedBy?: string;
-}
+export type OtherRelease = Pick<FoundRelease, 'name' | 'namespace'> &
+  Partial<Pick<FoundRelease, 'chartVersion' | 'managedBy'>>;
 
-/**
- * Finds other XERV releases, to point the user to them. Without permission to list all namespaces,
- * it searches only those of the target and the context; on other errors it returns none.
- */
+/** Finds the other releases that `list` shows, to point the user to them. After an error it returns none. */
 export async function findOtherReleases(
-  { releases, contextNamespace: own }: Pick<ReleaseReader, 'releases' | 'contextNamespace'>,
+  deps: SearchReader,
   target: ReleaseName,
   signal?: AbortSignal,
-): Promise<OtherRelease[]> {
-  const everywhere = await releases.list({ chartName: 'xerv' }, signal);
-  const namespaces = [target.namespace, ...(own ? [own.namespace] : [])];
-  const found = everywhere.ok
-    ? [everywhere]
-    : await Promise.all(
-        namespaces.map((namespace) => releases.list({ chartName: 'xerv', namespace }, signal)),
-      );
-  const listed = found.flatMap((one) => (one.ok ? one.value : []));
-  return listed
-    .filter(({ status }) => status !== 'uninstalled')
-    .map((release): OtherRelease => {
-      const ofFlux = asFluxRecord(release);
-      const { name, namespace, chartVersion } = release;
-      if (!ofFlux) return { name, namespace, chartVersion };
-      return { name, namespace: ofFlux.runsIn, chartVersion, managedBy: ofFlux.owner.name };
-    })
-    .filter(({ name, namespace }) => name !== target.release || namespace !== target.namespace);
+): Promise<FoundRelease[]> {
+  const search = await searchReleases(deps, target, undefined, signal);
+  return (search.ok ? search.value.releases : []).filter(
+    ({ name, namespace }) => name !== target.release || namespace !== target.namespace,
+  );
 }
 
 /**

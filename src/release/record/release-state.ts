@@ -115,16 +115,7 @@ export function nothingInstalled(
   action: Exclude<Action, 'rollback'> | 'status',
   elsewhere: readonly OtherRelease[],
 ): Problem {
-  const commands = elsewhere.map(({ name, namespace, chartVersion, managedBy }) => {
-    const elsewhere = { ...target, namespace, release: name };
-    if (managedBy)
-      return `Release ${name} in namespace ${namespace}, managed by ${managedBy}: ${ownCommand(elsewhere, 'status')}`;
-    // The user consented to a change of another release, and must not be led to delete this one's data.
-    const command = target.typed?.().flags.has('delete-data')
-      ? ownCommand(elsewhere, 'status')
-      : typedCommand(elsewhere, { yes: [], confirm: [] }, action);
-    return `Release ${name} in namespace ${namespace} (chart ${chartVersion}): ${command}`;
-  });
+  const commands = commandsFor(elsewhere, target, action);
   const message = `Nothing is installed as release ${target.release} in namespace ${target.namespace}.`;
   const install = typedCommand(target, {}, 'install');
   // A change of a missing release most likely names the wrong one. So does a name beside a tool's XERV.
@@ -139,4 +130,23 @@ export function nothingInstalled(
     };
   if (action === 'uninstall' || action === 'hand-over') return { message };
   return { message, next: `To install it: ${install}` };
+}
+
+/** Names each other release, with the command that leads to it. */
+export function commandsFor(
+  others: readonly OtherRelease[],
+  target: CommandTarget,
+  action: Exclude<Action, 'rollback'> | 'status',
+): string[] {
+  return others.map(({ name, namespace, chartVersion, managedBy }) => {
+    const elsewhere = { ...target, namespace, release: name };
+    if (managedBy)
+      return `Release ${name} in namespace ${namespace}, managed by ${managedBy}: ${ownCommand(elsewhere, 'status')}`;
+    // The user consented to a change of another release, and must not be led to delete this one's data.
+    const command = target.typed?.().flags.has('delete-data')
+      ? ownCommand(elsewhere, 'status')
+      : typedCommand(elsewhere, { yes: [], confirm: [] }, action);
+    const chart = chartVersion ? ` (chart ${chartVersion})` : '';
+    return `Release ${name} in namespace ${namespace}${chart}: ${command}`;
+  });
 }

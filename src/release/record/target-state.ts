@@ -174,6 +174,10 @@ async function findFluxRecord(
   return { runsIn, recordIn: isThere ? namespace : undefined };
 }
 
+/** Whether the user may not read helm's record, such as with the role `view`. */
+export const isRecordForbidden = ({ unread }: Pick<TargetState, 'unread'>): boolean =>
+  unread?.kind === 'forbidden';
+
 /** Whether XERV, or a record of a release, is at the target. */
 export const isOccupied = ({ kind, workloads }: TargetState): boolean =>
   kind === 'unreadable' ? workloads.ok && workloads.value.length > 0 : kind !== 'nothing';

@@ -1,8 +1,10 @@
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { backendOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { askXerv } from '../pods/ask-xerv.ts';
+import { findOtherReleases } from '../record/find-other-releases.ts';
 import { readRunning } from '../record/read-running.ts';
-import type { TargetState } from '../record/target-state.ts';
+import { commandsFor } from '../record/release-state.ts';
+import { isRecordForbidden, type TargetState } from '../record/target-state.ts';
 import { describeUnrecorded } from '../record/unrecorded.ts';
 import { findPossibleCauses } from '../rollout/diagnose.ts';
 import { addDetails, looksWrong, readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
@@ -131,10 +133,19 @@ export async function readUnrecordedRelease(
 export async function readUnreadableRelease(
   deps: ReleaseReader,
   empty: ReleaseStatus,
-  { workloads }: TargetState,
+  { workloads, unread }: TargetState,
   signal: AbortSignal | undefined,
 ): Promise<ReleaseStatus> {
-  if (!workloads.ok || workloadsOf(workloads.value).length === 0) return empty;
+  if (!workloads.ok || workloadsOf(workloads.value).length === 0) {
+    const others = isRecordForbidden({ unread })
+      ? await findOtherReleases(deps, empty.target, signal)
+      : [];
+    const lines = [
+      'XERV is installed elsewhere on this cluster.',
+      ...commandsFor(others, empty.target, 'status'),
+    ];
+    return others.length > 0 ? { ...empty, notices: [lines.join('\n')] } : empty;
+  }
   const seen = await readWithoutRecord(deps, empty, workloads.value, signal);
   return {
     ...seen,

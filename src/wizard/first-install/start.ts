@@ -1,12 +1,13 @@
 import { limitsNote } from '../../base/xerv-features.ts';
 import type { Choices } from '../choices.ts';
-import { askName, chooseRelease, switchRelease, withoutChoices } from '../choose-release.ts';
+import { askName, chooseRelease, openOtherRelease, switchRelease } from '../choose-release.ts';
 import { connect } from '../connect.ts';
 import { describeOtherData, findOwnData, type OwnData } from '../kept-data.ts';
+import { chooseBesideReleases, hasReleasesKey, releasesKey } from '../other-releases.ts';
 import { summarise, topics } from '../questions/topics.ts';
 import { acceptOffer } from '../sessions/offer.ts';
 import { describeUnsaved } from '../sessions/unsaved.ts';
-import { currentValues, isScripted, liveOf, type WizardState } from '../state.ts';
+import { currentValues, isScripted, liveOf, type WizardState, withoutChoices } from '../state.ts';
 import { canSwitchContext, contextKey, switchContext } from '../switch-context.ts';
 import type { ChoiceScreen, KeyAction, Option, Reply, TopicRow } from '../ui.ts';
 import { askFiles } from './ask-files.ts';
@@ -19,7 +20,6 @@ const valuesFile = '(file)';
 const morePresets = '(more)';
 
 const namespaceKey: KeyAction = { id: 'namespace', key: 'n', label: 'namespace' };
-const releasesKey: KeyAction = { id: 'releases', key: 'o', label: 'other release' };
 
 /**
  * The Evaluation preset and values files leave nothing to decide, so they lead straight to the
@@ -48,7 +48,8 @@ export async function askStart(state: WizardState): Promise<StartResult> {
   const session = (isScripted(state) ? left : left.slice(0, 1)).find(isSession);
   if (!session) return chooseStart(state, ownData, left, currentStart(state, left));
   const others = left.filter((row) => row !== session);
-  const reply = await state.ui.choose(resumeScreen(session, others));
+  const reply = await showFirst(state, resumeScreen(session, others));
+  if (reply.kind === 'moved') return reply;
   if (reply.kind !== 'chosen') return { kind: 'quit' };
   const row = left.find(({ option }) => option.value === reply.value);
   if (row) return continueFrom(state, row);
@@ -58,6 +59,21 @@ export async function askStart(state: WizardState): Promise<StartResult> {
     others,
     isScripted(state) ? undefined : state.presets[0]?.name,
   );
+}
+
+/** Shows a first screen, and handles the key that leads to another release. */
+async function showFirst(
+  state: WizardState,
+  screen: ChoiceScreen,
+): Promise<Reply | { readonly kind: 'moved'; readonly state: WizardState }> {
+  // In a take-over, the user has already found the release.
+  const session = state.cluster?.unrecorded ? undefined : state.cluster?.session;
+  const { reply, found } = await chooseBesideReleases(state, session, screen);
+  if (reply.kind !== 'action' || reply.id !== releasesKey.id) return reply;
+  const moved = await (hasReleasesKey(screen) ? switchRelease : openOtherRelease)(state, found);
+  return moved
+    ? { kind: 'moved', state: moved }
+    : showFirst(state, { ...screen, selected: reply.value });
 }
 
 async function continueFrom(state: WizardState, row: LeftBehind): Promise<StartResult> {
@@ -100,7 +116,8 @@ async function chooseStart(
     if (chosen) return { kind: 'chosen', state: chosen };
   }
   for (;;) {
-    const reply = await state.ui.choose({ ...screen, selected });
+    const reply = await showFirst(state, { ...screen, selected });
+    if (reply.kind === 'moved') return reply;
     if (reply.kind === 'back') return { kind: 'quit' };
     selected = reply.value;
     if (reply.kind === 'action') {
@@ -217,7 +234,6 @@ async function changeNamespace(state: WizardState): Promise<WizardState | undefi
 
 /** In another namespace or context, the user's flags still count, unless XERV already runs there. */
 async function changePlace(state: WizardState, actionId: string): Promise<WizardState | undefined> {
-  if (actionId === releasesKey.id) return switchRelease(state);
   const connected = await (actionId === contextKey.id
     ? switchContext(state)
     : changeNamespace(state));

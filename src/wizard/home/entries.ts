@@ -14,6 +14,7 @@ import { manageApiKey } from './api-key.ts';
 import { applyEdits } from './apply-edits.ts';
 import { changePipeline } from './change-pipeline.ts';
 import { chooseRevision } from './choose-revision.ts';
+import type { Need } from './denied.ts';
 import { showHistory, showLogs } from './inspect.ts';
 import { hasUnnamedFile, mergeFiles } from './merge-files.ts';
 import { showPortForward } from './open-api.ts';
@@ -49,6 +50,8 @@ export interface Entry {
   readonly needsNoRecord?: true;
   /** Whether the entry is also listed when the release is gone. */
   readonly needsNoRelease?: true;
+  /** The permission that the entry needs. By default that is helm's record, unless it needs no record. */
+  readonly needs?: Need;
   /** Says why the entry cannot work now. */
   readonly blocked?: (situation: Situation) => string | undefined;
   /** Whether the entry continues the user's changes, and keeps them if the user goes back. */
@@ -217,6 +220,7 @@ export const entries: readonly Entry[] = [
   {
     label: 'Open the API',
     hint: 'on this machine',
+    needs: 'forward',
     needsNoRecord: true,
     blocked: ({ status: { health, pods, xerv } }) =>
       health === 'unknown' || (xerv.length > 0 && pods.some(({ state }) => state === 'ready'))
@@ -234,6 +238,7 @@ export const entries: readonly Entry[] = [
   {
     label: 'Logs',
     hint: 'the last lines of each pod',
+    needs: 'logs',
     needsNoRecord: true,
     blocked: whyNoPods,
     run: showLogs,
@@ -268,6 +273,7 @@ export const entries: readonly Entry[] = [
     hint: 'so that helm and this program manage it',
     isOffered: ({ unrecorded }) => unrecorded !== undefined,
     needsNoRecord: true,
+    needs: 'record',
     run: takeOver,
   },
   {
@@ -284,8 +290,15 @@ export const entries: readonly Entry[] = [
   ...repairEntries,
 ];
 
+/** Says what the entry must do that the user may not. */
+export function deniedFor(entry: Entry, { denied }: ReleaseOverview): string | undefined {
+  const need = entry.needs ?? (entry.needsNoRecord ? undefined : 'record');
+  return need && denied?.[need];
+}
+
 /** Returns the label of the entry on which the cursor starts, or undefined for the first one. */
 export function firstChoice(situation: Situation): string | undefined {
+  if (situation.denied) return menuOptions(situation).find(({ blocked }) => !blocked)?.label;
   // The user's own changes may be the repair, so the menu suggests no other while there are some.
   if (situation.hasDraft) return undefined;
   if (situation.isScripted) return suggestedRepair(situation);
@@ -308,12 +321,13 @@ export function menuOptions(situation: Situation): readonly Option[] {
     .filter(({ needsNoRelease }) => needsNoRelease || situation.status.health !== 'absent')
     .filter(({ needsNoRecord }) => needsNoRecord || !situation.unrecorded)
     .filter(({ isOffered }) => isOffered?.(situation) ?? true)
-    .map(({ label, hint, isNewer, blocked }) => ({
+    .map((entry) => ({ ...entry, denied: deniedFor(entry, situation) }))
+    .map(({ label, hint, isNewer, blocked, denied }) => ({
       value: label,
       label,
       isNewer,
       hint: typeof hint === 'string' ? hint : hint(situation),
-      blocked: blocked?.(situation),
+      blocked: denied ? `needs permission to ${denied}` : blocked?.(situation),
       onOneLine: true,
     }));
 }

@@ -2,18 +2,24 @@ import { deleteSavedAnswers } from '../../files/session-files.ts';
 import type { Line } from '../../plain/line.ts';
 import { describeCopies } from '../../release/file-copies.ts';
 import { isInstalled } from '../../release/record/release-state.ts';
-import { withoutChoices } from '../choose-release.ts';
 import { checkAgain } from '../connect.ts';
 import { recover } from '../recover.ts';
 import { type Ending, type Failure, quit, type ReleaseResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { acceptOffer, findOffers, type SessionOffer } from '../sessions/offer.ts';
 import { isSavedChange, withSaving } from '../sessions/saved-session.ts';
-import { type ConnectedCluster, isScripted, type WizardState, withChoices } from '../state.ts';
+import {
+  type ConnectedCluster,
+  isScripted,
+  type WizardState,
+  withChoices,
+  withoutChoices,
+} from '../state.ts';
 import { contextKey, switchContext } from '../switch-context.ts';
 import { detailsKey, type Followed } from '../ui.ts';
 import { runHomeChecks, withChecked } from './checked.ts';
-import { type Entry, type EntryResult, entries, suggestedRepair } from './entries.ts';
+import { explainDenial } from './denied.ts';
+import { deniedFor, type Entry, type EntryResult, entries, suggestedRepair } from './entries.ts';
 import { showStatus } from './inspect.ts';
 import { describeDropped, keepDraft } from './keep-draft.ts';
 import {
@@ -57,7 +63,8 @@ interface Home {
 export async function runHome(start: WizardState): Promise<ReleaseResult> {
   if (!start.cluster) return quit;
   const base = withChoices(start, { intent: 'change' });
-  const offers = isScripted(start) || start.cluster.unrecorded ? [] : await findOffers(start);
+  const { unrecorded, isViewOnly } = start.cluster;
+  const offers = isScripted(start) || unrecorded || isViewOnly ? [] : await findOffers(start);
   let home: Home = { kind: 'home', cluster: start.cluster, base, draft: base, offers, news: [] };
   for (;;) {
     const result: Home | ReleaseResult = await runRound(home);
@@ -190,6 +197,8 @@ async function runEntry(
   state: ConnectedState,
   overview: ReleaseOverview,
 ): Promise<Exclude<EntryResult, Failure>> {
+  const denied = deniedFor(entry, overview);
+  if (denied) return explainDenial(state, entry.label, denied);
   const result = await entry.run(state, overview);
   if (result?.kind !== 'failed') return result;
   const recovery = await recover(state, result);

@@ -13,14 +13,13 @@ import type { Target } from '../../release/target.ts';
 import { coalesce } from '../../values/merge.ts';
 import { overlap } from '../../values/path.ts';
 import { areEqual, getNode, type Tree } from '../../values/tree.ts';
-import { withoutChoices } from '../choose-release.ts';
 import { contextFor } from '../context-for.ts';
 import { type Edits, pathOf, toEdits } from '../edits.ts';
 import { planRequest } from '../plan-request.ts';
 import { withCurrentFiles } from '../reread-files.ts';
 import type { ReviewResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
-import { type WizardState, withChoices } from '../state.ts';
+import { type WizardState, withChoices, withoutChoices } from '../state.ts';
 import { deployedFiles, existingFiles } from '../values-files.ts';
 
 /** Reviews the files of the last deploy on top of the release's values, as `upgrade -f` does. */

@@ -25,6 +25,7 @@ import { readStatusOf } from '../../release/status/status.ts';
 import { describeOtherData } from '../kept-data.ts';
 import type { ConnectedCluster, WizardState } from '../state.ts';
 import { findEdits, findFileError } from './apply-edits.ts';
+import { type Denied, findDenied } from './denied.ts';
 import { findLackingValues } from './lacking-values.ts';
 import { findUnmergedFiles, hasUnnamedFile } from './merge-files.ts';
 
@@ -37,6 +38,8 @@ export interface ReleaseOverview {
   readonly history: ReleaseHistory | undefined;
   /** Set if the release has objects but no helm record. */
   readonly unrecorded: Unrecorded | undefined;
+  /** Set if the user may not read helm's record. */
+  readonly denied?: Denied | undefined;
   /** The addresses of the API. The address inside the cluster comes first. */
   readonly addresses: readonly string[];
   /** Whether an outside address, or its certificate, is missing. */
@@ -93,12 +96,14 @@ export async function readOverview(
   const { history, unrecorded } = isUnread ? state.cluster : found.state;
 
   const current = await readRunning(api, target, { workloads, history }, signal);
-  const objects = unrecorded ? current.running : withLeftRoutes(current, current.recorded);
+  const objects =
+    unrecorded || !history ? current.running : withLeftRoutes(current, current.recorded);
   const refreshed = { ...state, cluster: { ...state.cluster, history } };
-  const [addresses, pipeline, unmergedFiles] = await Promise.all([
+  const [addresses, pipeline, unmergedFiles, denied] = await Promise.all([
     readAddresses(api, target.namespace, objects, signal),
     readOwnPipeline(api, target.namespace, pipelineSourceOf(objects), signal),
     findUnmergedFiles(refreshed),
+    findDenied(state, found, signal),
   ]);
 
   const [main] = workloadsOf(workloads.ok ? workloads.value : []);
@@ -108,6 +113,7 @@ export async function readOverview(
     found,
     history,
     unrecorded,
+    denied,
     addresses: listAddresses(objects, target, { addresses }),
     lacksAddress: [...addresses.values()].some(({ state }) => state === 'missing'),
     pipeline,

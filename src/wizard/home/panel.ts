@@ -26,6 +26,10 @@ export const healthSigns: Readonly<Record<Health, Sign>> = {
   unknown: 'warning',
 };
 
+/** Whether the status describes the live objects, although it has no record to compare them with. */
+const isSeenWithoutRecord = ({ release, workloads }: ReleaseStatus): boolean =>
+  !release && workloads.length > 0;
+
 /** Returns a title such as `xerv runs XERV 0.1.0 on Raft, revision 4`. */
 export function describeRelease(status: ReleaseStatus): string {
   const {
@@ -38,14 +42,14 @@ export function describeRelease(status: ReleaseStatus): string {
     version = 'of an unknown version',
   } = status;
   if (health === 'absent') return `${target.release} is no longer installed`;
-  if (health === 'unknown') return `Cannot read the state of ${target.release}`;
+  if (health === 'unknown' && !isSeenWithoutRecord(status))
+    return `Cannot read the state of ${target.release}`;
   const server = serverOf(backend);
   const name = server ? servers[server].product : capitalise(backend ?? '');
   const where = backend === 'memory' ? ' in memory' : name && ` on ${name}`;
   const verb = health === 'healthy' || xerv.length > 0 ? 'runs' : 'should run';
-  const revision = release
-    ? `revision ${rollout?.serving ?? release.revision}`
-    : 'without a helm record';
+  const unrecorded = health === 'unknown' ? 'revision unknown' : 'without a helm record';
+  const revision = release ? `revision ${rollout?.serving ?? release.revision}` : unrecorded;
   return `${target.release} ${verb} XERV ${version}${where}, ${revision}`;
 }
 
@@ -58,13 +62,14 @@ export function hasMovedOn(earlier: ReleaseStatus, now: ReleaseStatus): boolean 
 /** @param news how the user's last change ended */
 export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel {
   const { status, addresses } = overview;
-  const [inside = overview.unrecorded ? 'unknown' : 'none', ...outside] = addresses;
+  const [inside = overview.unrecorded || overview.denied ? 'unknown' : 'none', ...outside] =
+    addresses;
 
   // Beside the advice to finish a stopped change, the advice to undo it is left to the details.
   const [, undo] = isStopped(overview) ? recoveryCommands(overview.history, status.target) : [];
   const notices = noticesOf(overview).filter((notice) => notice !== undo);
   const notes = [
-    ...faultsOf(status),
+    ...faultsOf(withoutDenial(overview)),
     ...news,
     ...(status.findings ?? []).map(noteOf),
     ...notices.map((text): Line => ({ text, sign: 'warning' })),
@@ -81,12 +86,20 @@ export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel
     { label: 'Volumes', text: describeVolumes(status) },
   ];
 
-  const isFound = status.health !== 'unknown' && status.health !== 'absent';
+  const isFound =
+    status.health === 'unknown' ? isSeenWithoutRecord(status) : status.health !== 'absent';
   return {
     pods: isFound || status.pods.length > 0 ? podRows(status.pods) : [],
     facts: isFound ? facts : [],
     notes: notes.length > 0 ? notes : [lastWord(overview)],
   };
+}
+
+/** A viewer's missing permission is no fault of the release, and the menu names it. */
+function withoutDenial({ status, denied, found }: ReleaseOverview): ReleaseStatus {
+  if (!denied || !isSeenWithoutRecord(status)) return status;
+  const problems = status.problems.filter((problem) => !found.state.problems.includes(problem));
+  return { ...status, problems };
 }
 
 /** The evidence of a manual change names the field, which its message does not. */
@@ -164,7 +177,7 @@ function podRows(pods: readonly PodState[]): readonly PodRow[] {
 }
 
 /** The release's own pipeline, and those that only pods hold. */
-function describePipelines({ pipeline, status }: ReleaseOverview): string {
+function describePipelines({ pipeline, status, denied }: ReleaseOverview): string {
   const ids = new Set(status.xerv.flatMap((pod) => (pod.answered ? pod.pipelines : [])));
   const onlyInPods = [...ids].filter((id) => !pipeline || !defines(pipeline.definition ?? '', id));
   const names = [
@@ -173,11 +186,13 @@ function describePipelines({ pipeline, status }: ReleaseOverview): string {
       ? [`${onlyInPods.join(', ')} (only in pods)`]
       : []),
   ];
-  return names.join(', ') || 'none';
+  // A viewer may not ask the pods for their pipelines.
+  const isUnasked = denied && !status.xerv.some(({ answered }) => answered);
+  return names.join(', ') || (isUnasked ? 'unknown' : 'none');
 }
 
 /** Returns a summary such as `3 × 50Gi; 2 unused volumes, 100Gi`. */
-function describeVolumes({ claims, ledger }: ReleaseStatus): string {
+function describeVolumes({ claims, ledger, health }: ReleaseStatus): string {
   const others = ledger.filter(
     ({ name, owner }) => owner !== 'user' && !claims.some((claim) => claim.name === name),
   );
@@ -190,5 +205,5 @@ function describeVolumes({ claims, ledger }: ReleaseStatus): string {
     [...new Set(sizes)].map((size) => `${count(size)} × ${size}`).join(', '),
     unused.length > 0 && `${counted(unused.length, 'unused volume')}, ${bytesText(bytes)}`,
   ];
-  return parts.filter(Boolean).join('; ') || 'none';
+  return parts.filter(Boolean).join('; ') || (health === 'unknown' ? 'none in use' : 'none');
 }

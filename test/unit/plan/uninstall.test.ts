@@ -16,7 +16,14 @@ test.each([
     contextNamespace: { namespace: 'team', isLikely },
     releases: {
       history: async () => ({ ok: true, value: undefined }),
-      list: async () => ({ ok: true, value: [{ name, namespace, status: 'deployed' }] }),
+      list: async () => ({
+        ok: true,
+        value: [{ name, namespace, status: 'deployed', revision: 1 }],
+      }),
+      revision: async () => ({
+        ok: true,
+        value: { name, namespace, chartName: 'xerv', manifest: { objects: [] } },
+      }),
     },
   } as unknown as ReleaseReader;
   const target = { context: 'lab', namespace: 'xerv', release: 'shop' } as Target;

@@ -12,6 +12,7 @@ const statusOf = (health: Health, revision?: number) =>
     problems: [],
     pods: [],
     xerv: [],
+    workloads: [],
     claims: [],
     ledger: [],
     diagnoses: [],

@@ -56,7 +56,7 @@ export async function listNewestRevisions(
   api: ReadApi,
   kind: RecordKind,
   namespace: string | undefined,
-  signal: AbortSignal,
+  signal: AbortSignal | undefined,
 ): Promise<ApiResult<NewestRevision[]>> {
   const listed = await listStored(api, kind, namespace, ['status!=superseded'], signal);
   if (!listed.ok) return listed;

@@ -15,9 +15,9 @@ import { createObjectStorage } from './objects.ts';
 export function openReleaseStorage(api: Api, helm: HelmDependencies): ReleaseStorage {
   switch (readReleaseDriver(helm.env)) {
     case 'secret':
-      return createObjectStorage(api, 'secrets');
+      return { ...createObjectStorage(api, 'secrets'), kind: 'secrets' };
     case 'configmap':
-      return createObjectStorage(api, 'configmaps');
+      return { ...createObjectStorage(api, 'configmaps'), kind: 'configmaps' };
     case 'sql':
     case 'memory':
       return createCommandStorage(helm);

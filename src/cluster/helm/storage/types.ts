@@ -102,6 +102,8 @@ export type ReleaseDriver = 'secret' | 'configmap' | 'sql' | 'memory';
 export interface ReleaseStorage {
   /** Set if helm stores releases outside the cluster, where this program cannot change them. */
   readonly isOutside?: true;
+  /** The objects that hold the records, if those are in the cluster. */
+  readonly kind?: 'secrets' | 'configmaps';
   /** Returns undefined if helm stores no such release. */
   history(
     release: {

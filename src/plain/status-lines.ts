@@ -34,10 +34,17 @@ export function formatStatus(status: ReleaseStatus, palette: Palette): string[] 
   const isAlreadyShown = (one: Problem) =>
     status.health === 'absent'
       ? one === problems[0]
-      : one.message === status.summary && (!one.next || status.managedBy !== undefined);
-  const advice = problems
-    .filter(isAlreadyShown)
-    .flatMap(({ why = '', next = '' }) => [why, next].filter((text) => text !== ''));
+      : one.message === status.summary &&
+        (status.health === 'failing' || !one.next || status.managedBy !== undefined);
+  const advice = section(
+    problems
+      .filter(isAlreadyShown)
+      .flatMap(({ why = '', next = '' }) => [why, next].filter((text) => text !== ''))
+      .flatMap((text) => indented(text, 2)),
+  );
+  // The repair follows the headline. The first steps with XERV would push both off the screen.
+  const isFault = status.health === 'failing' && advice.length > 0;
+  const firstSteps = isFault ? [] : next;
 
   const unused = ledger.filter(({ name }) => !claimNames.has(name));
   return [
@@ -45,6 +52,7 @@ export function formatStatus(status: ReleaseStatus, palette: Palette): string[] 
     headline(status, palette),
     ...describeVersions(status),
     ...describeSetup(status),
+    ...(isFault ? advice : []),
     ...section(
       pods.map((pod) => {
         const answer = xerv.find((one) => one.pod === pod.name);
@@ -75,8 +83,8 @@ export function formatStatus(status: ReleaseStatus, palette: Palette): string[] 
     ),
     ...findings.flatMap((finding) => section(formatFinding([finding], palette))),
     ...section(unchecked ? indented(unchecked, 2).map(palette.faint) : []),
-    ...section(advice.flatMap((text) => indented(text, 2))),
-    ...section(next.map((line) => `  ${line}`)),
+    ...(isFault ? [] : advice),
+    ...section(firstSteps.map((line) => `  ${line}`)),
   ];
 }
 

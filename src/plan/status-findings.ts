@@ -7,7 +7,7 @@ import type { ManualChoice } from '../facts/check-input.ts';
 import type { ManualChange } from '../facts/reads/change.ts';
 import { adviceFor } from '../release/record/advice-under-tool.ts';
 import type { LocatedRelease } from '../release/record/context-namespace.ts';
-import { type ReleaseStatus, reported } from '../release/status/release-status.ts';
+import { faults, type ReleaseStatus, reported } from '../release/status/release-status.ts';
 import { kubectlCommand } from '../shell/cluster-commands.ts';
 import { coalesce } from '../values/merge.ts';
 import { getNode, type Tree } from '../values/tree.ts';
@@ -98,6 +98,8 @@ export function manualChoicesOf(
   status: ReleaseStatus,
   checks: RunningChecks | undefined,
 ): ManualChoice[] {
+  // This needs no check, so the home screen can open with its cursor on the repair.
+  if (status[faults]?.some(({ isUndoable }) => isUndoable)) return ['overwrite'];
   if (!checks?.record || checks.manualChanges.length === 0) return [];
   if (checks.manualChanges.some(isRenumberedPort)) return [];
   const effective = coalesce(checks.record.chartValues as Tree, checks.record.values as Tree);

@@ -45,7 +45,7 @@ describeCluster('leftovers', (cluster) => {
     const upgrade = ['upgrade', ...two, skip, '--skip-check=XV-203=no work to share', '--yes'];
     expect(await say(0, ...upgrade)).not.toContain('below the minimum');
     await kubectl('scale', 'deployment/xerv', '--replicas=0');
-    expect(await say(0, 'status')).toContain('XERV has 0 pods, below the minimum of 2');
+    expect(await say(1, 'status')).toContain('scale deployment/xerv --replicas=2');
     expect(await say(0, ...upgrade)).toContain('Warning: XERV has 0 pods, below the minimum');
     const uninstall = await say(0, 'uninstall', '--yes');
     for (const name of ended) expect(uninstall).not.toContain(name);

@@ -72,8 +72,9 @@ describeCluster('a release in a namespace that is being deleted', (cluster) => {
 
     const status = JSON.parse((await run(['status', '-o', 'json'])).stdout);
     expect(status.health).toBe('failing');
-    expect(status.notices[0]).toMatch(
-      /is being deleted, and with it every PVC in it\. To keep the volumes and their data, run this now: kubectl .* patch pv pvc-/,
+    expect(status.summary).toMatch(/is being deleted, and with it every PVC in it\./);
+    expect(status.problems[0].next).toMatch(
+      /To keep the volumes and their data, run this now: kubectl .* patch pv pvc-/,
     );
     const removed = await run(['uninstall', '--yes', '--timeout', '2s']);
     expect(removed.code).toBe(4);

@@ -35,14 +35,19 @@ export const raftChecks: readonly Check[] = [
     fix: 'Change the number with upgrade --replicas, which adds or removes the members in steps. Delete the PVCs of removed members before you add members again.',
     reads: 'replicaCount; the live StatefulSet’s replicas, and existing PVCs',
     applies: (input) => isRaft(input) && input.live !== undefined,
-    run: async ({ values: { replicaCount: after }, target }, cluster) => {
+    run: async ({ values: { replicaCount: after }, live: recorded, target }, cluster) => {
       const live = await cluster.read(currentWorkload, 'the live StatefulSet');
       if (live?.kind !== 'StatefulSet') return pass('There is no StatefulSet yet.');
       const change: MemberChange = { name: live.name, before: live.replicas, after };
       const result = judgeChange(change, target);
       // Scaled to 0: the PVCs belong to the members that will come back.
-      if (after <= change.before || change.before === 0) return result;
-      const left = await judgeLeftoverClaims(change, target, cluster).catch(unread);
+      if (change.before === 0) return result;
+      // Members that someone has scaled away still belong to the release, and so do their PVCs.
+      const members = Math.max(change.before, Number(recorded?.replicaCount ?? 0));
+      if (after <= members) return result;
+      const left = await judgeLeftoverClaims({ ...change, before: members }, target, cluster).catch(
+        unread,
+      );
       return [result, left].flat();
     },
   },

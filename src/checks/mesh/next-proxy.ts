@@ -6,14 +6,8 @@ import { cmd } from '../../shell/command.ts';
 import { admittedPodOf } from '../pods/admitted-pods.ts';
 import { rolloutsOf } from '../pods/rollouts.ts';
 import { fail, pass, unread } from '../results.ts';
+import { asksForProxy } from '../shared/proxies.ts';
 import type { Check, CheckResult } from '../types.ts';
-
-/** How a pod template asks for each mesh's proxy. */
-const asksFor = {
-  'istio-proxy': ({ labels }: ScheduledWorkload) => labels['sidecar.istio.io/inject'] === 'true',
-  'linkerd-proxy': ({ annotations }: ScheduledWorkload) =>
-    ['enabled', 'ingress'].includes(annotations['linkerd.io/inject'] ?? ''),
-};
 
 export interface MeshedWorkload {
   readonly workload: ScheduledWorkload;
@@ -32,11 +26,12 @@ type JudgeInjector = (
  * hand. If `judge` finds no fault, or may not read the control plane, the dry run shows what the injector does.
  */
 export function nextProxyRules(
-  proxy: keyof typeof asksFor,
+  proxy: keyof typeof asksForProxy,
   judge: JudgeInjector,
 ): Pick<Check, 'applies' | 'run'> {
   const hasProxy = ({ containers }: PodSpec) => containers.some(({ name }) => name === proxy);
-  const findAsking = ({ objects }: CheckInput) => scheduledWorkloads(objects).find(asksFor[proxy]);
+  const findAsking = ({ objects }: CheckInput) =>
+    scheduledWorkloads(objects).find(asksForProxy[proxy]);
   return {
     applies: (input) => findAsking(input) !== undefined,
     run: async (input, cluster) => {

@@ -77,7 +77,7 @@ export async function findFault(
   const causes = [...status.diagnoses, ...status.problems].map(({ message }) => message);
   return {
     message: `Revision ${state.history?.newest.revision} is failing for another reason.`,
-    why: [status.summary, ...causes].join('\n'),
+    why: [...new Set([status.summary, ...causes])].join('\n'),
   };
 }
 

@@ -1,24 +1,15 @@
-import * as z from 'zod/mini';
 import { maskUrl } from '../../base/url-credentials.ts';
-import { resourcePath } from '../../cluster/api/resources.ts';
-import { condition, listOf, managedMetadata, optionalText } from '../../cluster/objects/parts.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { specificationTime } from '../rollout/causes/controller.ts';
 import { oneLine } from '../rollout/causes/possible-cause.ts';
 import { type Snapshot, xervWorkloads } from '../rollout/snapshot.ts';
-
-const autoscaler = z.looseObject({
-  metadata: managedMetadata,
-  spec: z.looseObject({ scaleTargetRef: z.looseObject({ kind: optionalText, name: z.string() }) }),
-  status: z.optional(z.nullable(z.looseObject({ conditions: listOf(condition) }))),
-});
-type Autoscaler = z.infer<typeof autoscaler>;
+import { hpas, isPaused, readAutoscalers, scaledObjects } from './autoscalers.ts';
 
 /** Each kind with the condition that says whether it works. */
 const kinds = [
-  { kind: 'ScaledObject', apiVersion: 'keda.sh/v1alpha1', works: 'Ready' },
-  { kind: 'HorizontalPodAutoscaler', apiVersion: 'autoscaling/v2', works: 'ScalingActive' },
+  { ...scaledObjects, works: 'Ready' },
+  { ...hpas, works: 'ScalingActive' },
 ] as const;
 
 /** The metrics of a new pod take a minute or two to arrive. */
@@ -37,20 +28,10 @@ export async function describeAutoscalerFault(
 ): Promise<string[]> {
   // At zero replicas, an HPA always reports that it is off.
   const running = xervWorkloads(snapshot).filter(({ live }) => live && live.spec.replicas !== 0);
-  const scalesXerv = ({ spec: { scaleTargetRef: scaled } }: Autoscaler) =>
-    running.some(
-      ({ kind, name }) => name === scaled.name && kind === (scaled.kind || 'Deployment'),
-    );
-
   const lists = await Promise.all(
-    kinds.map(async ({ kind, apiVersion, works }) => {
-      const resource = { plural: `${kind.toLowerCase()}s`, namespaced: true };
-      const read = await api.list(
-        resourcePath(apiVersion, resource, target.namespace),
-        autoscaler,
-        signal,
-      );
-      return read.ok ? read.value.filter(scalesXerv).map((live) => ({ kind, works, live })) : [];
+    kinds.map(async ({ works, ...reference }) => {
+      const read = await readAutoscalers(api, target.namespace, reference, running, signal);
+      return (read ?? []).map((live) => ({ kind: reference.kind, works, live }));
     }),
   );
   const found = lists.flat();
@@ -73,8 +54,3 @@ export async function describeAutoscalerFault(
   }
   return [];
 }
-
-const isPaused = ({ metadata: { annotations }, status }: Autoscaler): boolean =>
-  annotations['autoscaling.keda.sh/paused'] === 'true' ||
-  'autoscaling.keda.sh/paused-replicas' in annotations ||
-  Boolean(status?.conditions.some((one) => one.type === 'Paused' && one.status === 'True'));

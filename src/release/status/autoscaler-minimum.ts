@@ -2,23 +2,11 @@ import * as z from 'zod/mini';
 import { counted } from '../../base/text.ts';
 import { resourcePath } from '../../cluster/api/resources.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import { condition, listOf, managedMetadata, optionalNumber } from '../../cluster/objects/parts.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { specificationTime } from '../rollout/causes/controller.ts';
 import { oneLine } from '../rollout/causes/possible-cause.ts';
-
-/** A HorizontalPodAutoscaler or a ScaledObject, live or from a manifest. */
-const autoscaler = z.looseObject({
-  metadata: managedMetadata,
-  spec: z.looseObject({
-    minReplicas: optionalNumber,
-    minReplicaCount: optionalNumber,
-    idleReplicaCount: optionalNumber,
-  }),
-  status: z.optional(z.nullable(z.looseObject({ conditions: listOf(condition) }))),
-});
-type Autoscaler = z.infer<typeof autoscaler>;
+import { type Autoscaler, autoscaler, minimumOf } from './autoscalers.ts';
 
 const plurals: Readonly<Record<string, string>> = {
   HorizontalPodAutoscaler: 'horizontalpodautoscalers',
@@ -78,8 +66,6 @@ export async function findShortfall(
   ].join('\n');
   return { state: isUnseen ? 'unseen' : 'stuck', minimum, message };
 }
-
-const minimumOf = ({ spec }: Autoscaler): number => spec.minReplicas ?? spec.minReplicaCount ?? 0;
 
 const conditionOf = ({ status }: Autoscaler, type: string, is: 'True' | 'False') =>
   status?.conditions.find((one) => one.type === type && one.status === is);

@@ -6,12 +6,14 @@ import type { XervAnswer } from '../pods/ask-xerv.ts';
 import type { PodState } from '../rollout/pod-state.ts';
 import type { Target } from '../target.ts';
 import type { ReleaseClaim } from '../volumes/claims.ts';
+import type { Fault } from './fault.ts';
 import type { Health } from './health.ts';
 import type { OutsideAccess } from './outside-access.ts';
 import type { WorkloadStatus } from './status-pods.ts';
 import type { RevisionStatus } from './status-revision.ts';
 
-/** As a symbol, this field stays out of JSON. */
+/** As symbols, these fields stay out of JSON. */
+export const faults = Symbol('faults');
 export const reported = Symbol('reported');
 
 /** Everything that `status` shows. */
@@ -19,7 +21,7 @@ export interface ReleaseStatus {
   readonly target: Target;
   /** `unknown`: a part could not be read, see `problems`. */
   readonly health: Health;
-  /** One sentence. */
+  /** The headline. That of a failing release names the fault, and may be the message of its first problem. */
   readonly summary: string;
   readonly release: ReleaseSummary | undefined;
   /** The tool that manages the release, such as Flux or `kubectl apply`. */
@@ -64,6 +66,8 @@ export interface ReleaseStatus {
    * and fields that someone has changed, such as `Deployment/xerv spec.replicas`.
    */
   readonly [reported]?: readonly string[];
+  /** Those of the problems that no second try of a change would repair. */
+  readonly [faults]?: readonly Fault[];
 }
 
 export type ReleaseSummary = Pick<

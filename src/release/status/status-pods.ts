@@ -1,10 +1,7 @@
 // What a status says about the pods, with or without helm's record.
 
-import { servers } from '../../base/backends.ts';
-import type { Problem } from '../../base/errors.ts';
 import { counted } from '../../base/text.ts';
 import { type CurrentObjects, stayingBehind } from '../../cluster/objects/current-objects.ts';
-import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { describeLeftovers } from '../pods/leftovers.ts';
 import { describePod } from '../rollout/pod-state.ts';
 import { readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
@@ -23,26 +20,27 @@ export interface WorkloadStatus {
   readonly updated: number;
 }
 
-/** A bundled server that someone scaled to zero has no pod that could look wrong. */
-export function stoppedServerProblems(snapshot: Snapshot, target: Target): Problem[] {
-  if (podsOf(snapshot).length === 0) return [];
-  return snapshot.workloads.flatMap(({ server, name, replicas }) =>
-    server && replicas === 0
-      ? {
-          message: `${servers[server].product} is not running: Deployment ${name} is scaled to zero.`,
-          next: `Start it: ${kubectlCommand(target, 'scale', `deployment/${name}`, '--replicas=1')}`,
-        }
-      : [],
-  );
+/** Such as "0 of 1 pods are ready; waiting for xerv-0 to be ready, for 12 minutes now". */
+export function describeRollout(rollout: RolloutState, health: ReleaseHealth): string {
+  const pods = countPods(rollout);
+  return rollout.done ? pods : `${pods}; ${describeWait(rollout, health)}`;
 }
 
-/** Such as "0 of 1 pods are ready; waiting for xerv-0 to be ready, for 12 minutes now". */
-export function describeRollout(rollout: RolloutState, { waitedSeconds }: ReleaseHealth): string {
-  const { waitingFor } = rollout;
-  const pods = countPods(rollout);
-  if (waitingFor.length === 0) return pods;
+/** Names a failure that the number of ready pods would hide, such as that of a bundled server. */
+export function describeHiddenFailure(
+  rollout: RolloutState,
+  health: ReleaseHealth,
+): string | undefined {
+  const { ready, earlierReady, wanted, done } = rollout;
+  if (health.health !== 'failing' || ready + earlierReady < wanted) return undefined;
+  return done
+    ? 'A pod of the release is failing.'
+    : `The release is stuck, ${describeWait(rollout, health)}.`;
+}
+
+function describeWait({ waitingFor }: RolloutState, { waitedSeconds }: ReleaseHealth): string {
   const time = waitedSeconds && `, for ${Math.floor(waitedSeconds / 60)} minutes now`;
-  return `${pods}; waiting for ${waitingFor.join('; ')}${time ?? ''}`;
+  return `waiting for ${waitingFor.join('; ')}${time ?? ''}`;
 }
 
 export const leftoverNotices = ({ workloads }: Snapshot, target: Target) =>

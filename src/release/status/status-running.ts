@@ -8,6 +8,7 @@ import type { Target } from '../target.ts';
 import { runningVersion, versionIn } from '../xerv-version.ts';
 import type { Callers } from './callers.ts';
 import { describeMeshRefusals } from './mesh-refusals.ts';
+import { describeMissingProxies } from './missing-proxies.ts';
 import { describeAddresses, firstCommands, row } from './next-steps.ts';
 import { outsideAccessOf } from './outside-access.ts';
 import type { readAddresses } from './read-addresses.ts';
@@ -32,7 +33,8 @@ export function describeRunning(
   { objects, snapshot, rollout, addresses, callers, hasPipelines, possibleCauses }: Seen,
 ) {
   const callersRow = [callers.protection, callers.advice].filter(Boolean).join('. ');
-  const mesh = meshOfPods(snapshot);
+  const missingProxies = describeMissingProxies(snapshot, rollout.done ? objects : [], target);
+  const mesh = meshOfPods(snapshot) ?? (missingProxies.length > 0 ? 'none' : undefined);
   return {
     ...(mesh && { mesh }),
     [reported]: [...addresses.values()].some(({ meshRefusal }) => meshRefusal) ? [strictMtls] : [],
@@ -46,6 +48,7 @@ export function describeRunning(
     diagnoses: toDiagnoses(possibleCauses),
     notices: [
       ...(callers.warning ? [callers.warning] : []),
+      ...missingProxies,
       ...describeMeshRefusals(addresses.values(), target),
       ...leftoverNotices(snapshot, target),
     ],

@@ -12,15 +12,19 @@ import { rolloutState } from '../rollout/rollout-state.ts';
 import { compareInputs } from '../start-inputs/compare.ts';
 import { describeInput, missingInputs } from '../start-inputs/outdated.ts';
 import type { ReleaseReader } from '../types.ts';
-import { namespaceEnding, readReleaseClaims } from '../volumes/claims.ts';
+import { readReleaseClaims } from '../volumes/claims.ts';
 import { versionIn } from '../xerv-version.ts';
 import { describeAutoscalerFault } from './autoscaler-faults.ts';
 import { callersOf, readSurroundings } from './callers.ts';
+import { findDataFaults } from './data-faults.ts';
+import { type Fault, sortFaults } from './fault.ts';
 import { judgeHealth } from './health.ts';
 import { readAddresses } from './read-addresses.ts';
 import { describeRecentEnds } from './recent-ends.ts';
-import { type ReleaseStatus, reported } from './release-status.ts';
-import { describeRollout, podsOf, runningSpecs, stoppedServerProblems } from './status-pods.ts';
+import { faults, type ReleaseStatus, reported } from './release-status.ts';
+import { findScaledDown, findStoppedServers } from './scaled-down.ts';
+import { findEmptyService } from './service-selector.ts';
+import { describeHiddenFailure, describeRollout, podsOf, runningSpecs } from './status-pods.ts';
 import { describeRunning } from './status-running.ts';
 
 /**
@@ -31,14 +35,16 @@ import { describeRunning } from './status-running.ts';
 async function readWithoutRecord(
   deps: ReleaseReader,
   empty: ReleaseStatus,
+  state: TargetState,
   workloads: readonly ManifestObject[],
   signal?: AbortSignal,
 ): Promise<ReleaseStatus> {
   const { api, access } = deps;
   const { target } = empty;
   const { namespace } = target;
-  const [read, current] = await Promise.all([
+  const [read, claims, current] = await Promise.all([
     readSnapshot(api, namespace, releaseShape(workloads), signal),
+    readReleaseClaims(api, target, undefined, signal),
     readRunning(
       api,
       target,
@@ -48,11 +54,14 @@ async function readWithoutRecord(
   ]);
 
   const objects = current.running;
-  const known = { ...empty, version: versionIn(objects), backend: backendOf(objects) };
+  const ledger = claims.ok ? claims.value : [];
+  const dataFaults = findDataFaults(target, state, ledger);
+  const known = { ...empty, ledger, version: versionIn(objects), backend: backendOf(objects) };
   if (!read.ok) {
     const doing = `read the pods of release ${target.release}`;
     const problems = [describeApiFailure(read.failure, { doing, access })];
-    return { ...known, summary: 'The state of its pods is unknown.', problems };
+    const unread = { ...known, summary: 'The state of its pods is unknown.', problems };
+    return withFaults(unread, dataFaults);
   }
 
   const now = deps.now();
@@ -69,7 +78,7 @@ async function readWithoutRecord(
   const rollout = rolloutState(snapshot, now);
   const possibleCauses = findPossibleCauses(snapshot, { target, now });
   const judged = judgeHealth({ status: 'deployed', updated: '' }, snapshot, possibleCauses, now);
-  const problems = stoppedServerProblems(snapshot, target);
+  const scaledDown = await findScaledDown(api, target, { snapshot, owner: state.owner }, signal);
   const callers = callersOf(objects, runningSpecs(snapshot), {
     ...surroundings,
     lacksRecord: true,
@@ -88,11 +97,11 @@ async function readWithoutRecord(
     hasPipelines: true,
     possibleCauses,
   });
-  return {
+  const status = {
     ...known,
     ...running,
-    health: problems.length > 0 ? 'failing' : judged.health,
-    summary: `${describeRollout(rollout, judged)}.`,
+    health: judged.health,
+    summary: describeHiddenFailure(rollout, judged) ?? `${describeRollout(rollout, judged)}.`,
     xerv,
     outdated,
     [reported]: [...running[reported], ...missingInputs(inputs)],
@@ -102,7 +111,25 @@ async function readWithoutRecord(
       ...outdated,
       ...running.notices,
     ],
-    problems,
+  };
+  return withFaults(status, [
+    ...dataFaults,
+    ...scaledDown,
+    ...findStoppedServers(snapshot, target),
+    ...findEmptyService(target, current, snapshot, rollout),
+  ]);
+}
+
+function withFaults(status: ReleaseStatus, all: readonly Fault[]): ReleaseStatus {
+  const sorted = sortFaults(all);
+  const problems = sorted.faults.map(({ problem }) => problem);
+  return {
+    ...status,
+    ...(problems[0] && { health: 'failing' }),
+    problems: [...problems, ...status.problems],
+    notices: [...sorted.notices, ...status.notices],
+    [reported]: [...(status[reported] ?? []), ...sorted.fields],
+    [faults]: sorted.faults,
   };
 }
 
@@ -113,31 +140,30 @@ export async function readUnrecordedRelease(
   state: TargetState,
   signal: AbortSignal | undefined,
 ): Promise<ReleaseStatus> {
-  const { target } = empty;
-  const [seen, claims] = await Promise.all([
-    readWithoutRecord(deps, empty, state.unrecorded?.workloads ?? [], signal),
-    readReleaseClaims(deps.api, target, undefined, signal),
-  ]);
-  const ledger = claims.ok ? claims.value : [];
-  const ends = state.namespace === 'terminating';
-  return {
-    ...seen,
-    health: ends ? 'failing' : seen.health,
-    summary: `${describeUnrecorded(state, target)} ${seen.summary}`,
-    ledger,
-    notices: [...(ends ? [namespaceEnding(target, ledger)] : []), ...seen.notices],
-  };
+  const seen = await readWithoutRecord(
+    deps,
+    empty,
+    state,
+    state.unrecorded?.workloads ?? [],
+    signal,
+  );
+  const origin = describeUnrecorded(state, empty.target);
+  const [fault] = seen[faults] ?? [];
+  return fault
+    ? { ...seen, summary: fault.problem.message, notices: [...seen.notices, origin] }
+    : { ...seen, summary: `${origin} ${seen.summary}` };
 }
 
 /** Shows the pods of a release whose record cannot be read. Its health stays unknown. */
 export async function readUnreadableRelease(
   deps: ReleaseReader,
   empty: ReleaseStatus,
-  { workloads, unread }: TargetState,
+  state: TargetState,
   signal: AbortSignal | undefined,
 ): Promise<ReleaseStatus> {
+  const { workloads } = state;
   if (!workloads.ok || workloadsOf(workloads.value).length === 0) {
-    const others = isRecordForbidden({ unread })
+    const others = isRecordForbidden(state)
       ? await findOtherReleases(deps, empty.target, signal)
       : [];
     const lines = [
@@ -146,7 +172,7 @@ export async function readUnreadableRelease(
     ];
     return others.length > 0 ? { ...empty, notices: [lines.join('\n')] } : empty;
   }
-  const seen = await readWithoutRecord(deps, empty, workloads.value, signal);
+  const seen = await readWithoutRecord(deps, empty, state, workloads.value, signal);
   return {
     ...seen,
     health: 'unknown',

@@ -1,3 +1,4 @@
+import type { Problem } from '../../base/errors.ts';
 import { compareNames } from '../../base/text.ts';
 import { retainVolumes } from '../../checks/shared/released-volumes.ts';
 import { paths } from '../../cluster/api/paths.ts';
@@ -274,15 +275,20 @@ export function namespaceEnding(
   target: CommandTarget,
   claims: readonly Pick<ReleaseClaim, 'volume'>[],
 ): string {
+  return Object.values(namespaceEndingProblem(target, claims)).join(' ');
+}
+
+export function namespaceEndingProblem(
+  target: CommandTarget,
+  claims: readonly Pick<ReleaseClaim, 'volume'>[],
+): Problem {
   const erased = claims.flatMap(({ volume }) =>
     volume.kind === 'known' && volume.reclaimPolicy === 'Delete' ? [volume.name] : [],
   );
-  return [
-    `Namespace ${target.namespace} is being deleted, and with it every PVC in it.`,
-    ...(erased.length > 0
-      ? [
-          `To keep the volumes and their data, run this now: ${onCluster(target, retainVolumes(erased))}`,
-        ]
-      : []),
-  ].join(' ');
+  return {
+    message: `Namespace ${target.namespace} is being deleted, and with it every PVC in it.`,
+    ...(erased.length > 0 && {
+      next: `To keep the volumes and their data, run this now: ${onCluster(target, retainVolumes(erased))}`,
+    }),
+  };
 }

@@ -1,6 +1,7 @@
 import type { ManualChoice } from '../../facts/check-input.ts';
 import { manualChoicesOf } from '../../plan/status-findings.ts';
 import { isPending } from '../../release/record/release-state.ts';
+import { faults } from '../../release/status/release-status.ts';
 import { isApiKeyEnabled } from '../../values/api-key.ts';
 import { switchRelease } from '../choose-release.ts';
 import { askCallers, opensApi } from '../questions/ask-callers.ts';
@@ -105,6 +106,12 @@ const manualEntry = (choice: ManualChoice, label: string, hint: string): Entry =
 const lacksObjects = (situation: Situation): boolean =>
   mayRepairByName(situation) && situation.status.missing !== undefined;
 
+/** Each of these faults has its own repair, and no pod or revision has failed beside them. */
+const hasOnlyFaults = ({ status }: Situation): boolean =>
+  Boolean(status[faults]?.length) &&
+  status.diagnoses.length === 0 &&
+  status.rollout?.state !== 'failed';
+
 const repairEntries: readonly Entry[] = [
   {
     label: 'Create missing objects',
@@ -140,7 +147,7 @@ const repairEntries: readonly Entry[] = [
     isOffered: (situation) =>
       needsRepair(situation) &&
       !lacksObjects(situation) &&
-      (situation.isScripted || !isStopped(situation)),
+      (situation.isScripted || !(isStopped(situation) || hasOnlyFaults(situation))),
     blocked: whyNoChange,
     run: tryAgain,
   },

@@ -11,7 +11,7 @@ import { recoveryCommands } from '../../release/record/describe-state.ts';
 import { describeValues } from '../../release/rollout/name-values.ts';
 import { countRestarts, describeReason, type PodState } from '../../release/rollout/pod-state.ts';
 import type { Health } from '../../release/status/health.ts';
-import type { ReleaseStatus } from '../../release/status/release-status.ts';
+import { faults, type ReleaseStatus } from '../../release/status/release-status.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import { errorLineOf } from '../evidence.ts';
 import type { Note, Panel, PodRow } from '../ui.ts';
@@ -141,7 +141,8 @@ export function noticesOf({
 function faultsOf(status: ReleaseStatus): readonly Note[] {
   const { health, release, summary, diagnoses, problems } = status;
   // Without a release, the summary repeats the title or the first problem.
-  const isAlreadyShown = health === 'healthy' || !release;
+  const isAlreadyShown =
+    health === 'healthy' || !release || problems.some(({ message }) => message === summary);
   return [
     ...diagnoses.flatMap((diagnosis): Note[] => {
       const error = errorLineOf(diagnosis);
@@ -153,10 +154,19 @@ function faultsOf(status: ReleaseStatus): readonly Note[] {
         ...describeValues(diagnosis).map((line) => ({ text: line })),
       ];
     }),
-    ...problems.map(({ message }): Line => ({ text: message, sign: 'failed' })),
+    ...problems.flatMap(({ message, next }): Line[] => [
+      { text: message, sign: 'failed' },
+      ...(next && needsCommand(status, message) ? [{ text: next }] : []),
+    ]),
     ...(isAlreadyShown ? [] : [{ text: summary, sign: healthSigns[health] }]),
   ];
 }
+
+/** Whether a problem is a fault that the menu cannot be sure to repair. */
+const needsCommand = (status: ReleaseStatus, message: string): boolean =>
+  (status[faults] ?? []).some(
+    ({ problem, isUndoable }) => problem.message === message && (!isUndoable || status.managedBy),
+  );
 
 /** A narrow screen cuts the rows, so the node comes last. */
 function podRows(pods: readonly PodState[]): readonly PodRow[] {

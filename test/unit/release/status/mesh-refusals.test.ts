@@ -65,7 +65,9 @@ async function statusOf({
     object('PeerAuthentication', strict),
     exposure,
   ];
-  const snapshot = makeSnapshot({ pods: [makePod('xerv-0', { ready: true })] });
+  const pod = makePod('xerv-0', { ready: true });
+  const initContainers = pod.spec.containers.map((one) => ({ ...one, name: 'istio-proxy' }));
+  const snapshot = makeSnapshot({ pods: [{ ...pod, spec: { ...pod.spec, initContainers } }] });
   return describeRunning(target, {
     objects,
     snapshot,

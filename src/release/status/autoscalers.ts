@@ -1,0 +1,67 @@
+import * as z from 'zod/mini';
+import { discoverResources, kindKey, resourcePath } from '../../cluster/api/resources.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import {
+  condition,
+  listOf,
+  managedMetadata,
+  optionalNumber,
+  optionalText,
+} from '../../cluster/objects/parts.ts';
+import type { ReadApi } from '../../cluster/types.ts';
+
+/** A HorizontalPodAutoscaler or a ScaledObject, live or from a manifest. */
+export const autoscaler = z.looseObject({
+  metadata: managedMetadata,
+  spec: z.looseObject({
+    scaleTargetRef: z.optional(z.looseObject({ kind: optionalText, name: z.string() })),
+    minReplicas: optionalNumber,
+    minReplicaCount: optionalNumber,
+    idleReplicaCount: optionalNumber,
+  }),
+  status: z.optional(z.nullable(z.looseObject({ conditions: listOf(condition) }))),
+});
+export type Autoscaler = z.infer<typeof autoscaler>;
+
+export const scaledObjects = { kind: 'ScaledObject', apiVersion: 'keda.sh/v1alpha1' } as const;
+export const hpas = { kind: 'HorizontalPodAutoscaler', apiVersion: 'autoscaling/v2' } as const;
+type AutoscalerKind = typeof scaledObjects | typeof hpas;
+
+type Scaled = { readonly kind: string; readonly name: string };
+
+const scales = ({ spec: { scaleTargetRef: scaled } }: Autoscaler, { kind, name }: Scaled) =>
+  name === scaled?.name && kind === (scaled.kind || 'Deployment');
+
+/** Lists the autoscalers of these workloads, whoever made them. Returns undefined if they cannot be read. */
+export async function readAutoscalers(
+  api: ReadApi,
+  namespace: string,
+  reference: AutoscalerKind,
+  workloads: readonly Scaled[],
+  signal?: AbortSignal,
+): Promise<Autoscaler[] | undefined> {
+  const resource = { plural: `${reference.kind.toLowerCase()}s`, namespaced: true };
+  const path = resourcePath(reference.apiVersion, resource, namespace);
+  const read = await api.list(path, autoscaler, signal);
+  if (read.ok) return read.value.filter((one) => workloads.some((scaled) => scales(one, scaled)));
+  if (read.failure.kind === 'not-found') return [];
+
+  // The API server also forbids a kind that it does not serve.
+  const { found, failed } = await discoverResources(api, [reference], signal);
+  return found.has(kindKey(reference)) || failed.length > 0 ? undefined : [];
+}
+
+/** The autoscaler that a manifest has for a workload. */
+export const autoscalerIn = (objects: readonly ManifestObject[], scaled: Scaled) =>
+  objects
+    .filter(({ kind }) => kind === scaledObjects.kind || kind === hpas.kind)
+    .flatMap((object) => z.safeParse(autoscaler, object).data ?? [])
+    .find((one) => scales(one, scaled));
+
+export const minimumOf = ({ spec }: Autoscaler): number =>
+  spec.minReplicas ?? spec.minReplicaCount ?? 0;
+
+export const isPaused = ({ metadata: { annotations }, status }: Autoscaler): boolean =>
+  annotations['autoscaling.keda.sh/paused'] === 'true' ||
+  'autoscaling.keda.sh/paused-replicas' in annotations ||
+  Boolean(status?.conditions.some((one) => one.type === 'Paused' && one.status === 'True'));

@@ -1,0 +1,74 @@
+import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
+import { claimsOf } from '../../cluster/objects/manifest.ts';
+import type { ReleaseHistory } from '../../cluster/types.ts';
+import { isPending } from '../record/release-state.ts';
+import type { TargetState } from '../record/target-state.ts';
+import { unfinishedProblems } from '../record/unfinished-change.ts';
+import type { Revisions } from '../record/working-revisions.ts';
+import type { RolloutState } from '../rollout/rollout-state.ts';
+import type { Snapshot } from '../rollout/snapshot.ts';
+import type { Target } from '../target.ts';
+import type { ReleaseClaim } from '../volumes/claims.ts';
+import { findTerminating } from '../volumes/terminating.ts';
+import { findDataFaults } from './data-faults.ts';
+import { type Fault, sortFaults } from './fault.ts';
+import type { Health, ReleaseHealth } from './health.ts';
+import { isOneOfClaims, type ObjectState, objectProblems } from './object-states.ts';
+import { findStoppedServers } from './scaled-down.ts';
+import { findEmptyService } from './service-selector.ts';
+import { describeHiddenFailure, describeRollout } from './status-pods.ts';
+import { judgeRevision } from './status-revision.ts';
+
+export type RecordedState = TargetState & { readonly history: ReleaseHistory };
+
+interface Observations {
+  readonly podHealth: ReleaseHealth;
+  readonly snapshot: Snapshot;
+  readonly rollout: RolloutState;
+  readonly current: CurrentObjects;
+  readonly states: readonly ObjectState[];
+  readonly revisions: Revisions;
+  readonly ledger: readonly ReleaseClaim[];
+  readonly scaledDown: readonly Fault[];
+}
+
+/** Judges the whole release: its pods, its other objects, its namespace and its latest revision. */
+export function judgeRelease(target: Target, state: RecordedState, seen: Observations) {
+  const { podHealth, snapshot, rollout, current, states, revisions, ledger } = seen;
+  const { newest } = state.history;
+  const recordedClaims = claimsOf(newest.manifest.objects).map(({ metadata }) => metadata.name);
+  const { faults, notices, fields } = sortFaults([
+    ...findDataFaults(target, state, ledger, recordedClaims),
+    ...seen.scaledDown,
+    ...findStoppedServers(snapshot, target),
+    ...(isPending(newest.status) ? [] : findEmptyService(target, current, snapshot, rollout)),
+  ]);
+  const terminating = findTerminating(ledger);
+  const failures = [
+    ...faults.map(({ problem }) => problem),
+    ...objectProblems(
+      states.filter((one) => !isOneOfClaims(one, terminating)),
+      target,
+    ),
+  ];
+  const unfinishedChanges = unfinishedProblems(
+    newest,
+    target,
+    (name) => snapshot.workloads.find((workload) => workload.name === name)?.live,
+  );
+  const latest = judgeRevision(revisions, podHealth.health, target);
+
+  let health: Health = podHealth.health;
+  if (latest.isFailing || failures.length > 0) health = 'failing';
+  else if (health === 'healthy' && unfinishedChanges.length > 0) health = 'progressing';
+
+  // The summary of a failed revision or an unfinished uninstall names its fault already.
+  const isNamed =
+    ['failed', 'uninstalling'].includes(newest.status) ||
+    (latest.isFailing && latest.rollout.state === 'failed');
+  const hidden = isPending(newest.status) ? undefined : describeHiddenFailure(rollout, podHealth);
+  const fault = isNamed ? undefined : (failures[0]?.message ?? hidden);
+  const summary = fault ?? `${latest.summary} ${describeRollout(rollout, podHealth)}.`;
+  const problems = [...failures, ...unfinishedChanges];
+  return { health, summary, latest, faults, fields, notices, problems };
+}

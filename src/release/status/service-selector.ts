@@ -1,0 +1,52 @@
+import * as z from 'zod/mini';
+import { labelPairs } from '../../cluster/api/paths.ts';
+import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { mapOf } from '../../cluster/objects/parts.ts';
+import { kubectlCommand } from '../../shell/cluster-commands.ts';
+import type { RolloutState } from '../rollout/rollout-state.ts';
+import { isPodReady, type Snapshot, xervWorkloads } from '../rollout/snapshot.ts';
+import type { Target } from '../target.ts';
+import type { Fault } from './fault.ts';
+import { podsOf } from './status-pods.ts';
+
+const service = z.looseObject({ spec: z.looseObject({ selector: mapOf(z.string()) }) });
+
+function selectorIn(objects: readonly ManifestObject[], name: string) {
+  const found = objects.find(({ kind, metadata }) => kind === 'Service' && metadata.name === name);
+  return z.safeParse(service, found).data?.spec.selector;
+}
+
+/** Finds out whether the main Service, which has the workload's name, selects none of the ready pods. */
+export function findEmptyService(
+  target: Target,
+  { running, recorded }: CurrentObjects,
+  snapshot: Snapshot,
+  rollout: RolloutState,
+): Fault[] {
+  const [main] = xervWorkloads(snapshot);
+  const ready = podsOf(snapshot).filter(isPodReady);
+  const selector = main && selectorIn(running, main.name);
+  if (!selector || !rollout.done || ready.length === 0) return [];
+
+  // Unlike other selectors, an empty one selects nothing in a Service.
+  const pairs = labelPairs(selector);
+  const unmet = ready.map(({ metadata }) =>
+    pairs.filter((pair) => !labelPairs(metadata.labels).includes(pair)),
+  );
+  if (pairs.length > 0 && unmet.some((lacking) => lacking.length === 0)) return [];
+
+  // An upgrade with helm 3 would keep a label that someone has added.
+  const { name, live } = main;
+  const value = selectorIn(recorded, name) ?? live?.spec.selector?.matchLabels;
+  const patch = JSON.stringify([{ op: 'add', path: '/spec/selector', value }]);
+  const problem = {
+    message: `XERV gets no requests: Service ${name} selects none of its ready pods.`,
+    why:
+      pairs.length > 0
+        ? `Its selector asks for ${[...new Set(unmet.flat())].join(', ')}.`
+        : 'It has no selector.',
+    next: `Restore the selector: ${kubectlCommand(target, 'patch', `service/${name}`, '--type=json', '-p', patch)}`,
+  };
+  return [{ problem, field: `Service/${name} spec.selector` }];
+}

@@ -28,6 +28,7 @@ const checks = {
   keyInTransit: 'XV-719',
   podQuota: 'XV-802',
   limitRanges: 'XV-803',
+  releaseRecord: 'XV-901',
   foreignObjects: 'XV-902',
   immutableFields: 'XV-903',
 } as const satisfies Record<string, CheckId>;
@@ -88,6 +89,10 @@ const explanations: readonly Explanation[] = [
   {
     cause: { check: checks.limitRanges },
     symptoms: [{ check: checks.dryRun, quotes: /(?:usage|ratio) per (?:Container|Pod)/ }],
+  },
+  {
+    cause: { check: checks.releaseRecord },
+    symptoms: [{ check: checks.dryRun, about: ['recordedVersion'] }],
   },
   {
     cause: { check: checks.foreignObjects },

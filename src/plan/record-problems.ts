@@ -36,7 +36,7 @@ export async function recordProblems(
   if (problems.length > 0) return { failures: problems };
   if (state.copy) return { failures: abandonedProblems(target, state.copy, objects) };
   const found = releaseStateProblems({ target, action, chartName, history, now: deps.now() });
-  const damage = await findDamage(deps.api, history, action, signal);
+  const damage = await findDamage(deps.api, history, action, signal, objects);
   const unserved = damage ? unservedProblems(damage, target, action) : [];
   const { status, chartName: liveChart } = history?.newest ?? {};
   if (action === 'rollback' && status && isPending(status) && liveChart === chartName)

@@ -2,8 +2,10 @@ import { describeRepair, findDamage, repairRecord } from '../apply/repair.ts';
 import { withOutageNotices } from '../apply/report-outages.ts';
 import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
+import { byCause } from '../checks/causes.ts';
 import { releaseRecordCheck } from '../checks/release/release-record.ts';
 import type { Finding } from '../checks/types.ts';
+import type { ManifestObject } from '../cluster/objects/manifest.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Reporter } from '../plain/reporter.ts';
 import type { Session } from '../plan/session.ts';
@@ -14,7 +16,7 @@ import { createReporter } from './report.ts';
 
 /** Whether helm's record alone prevents the change. */
 export function failsOnlyOnRecord(findings: readonly Finding[]): boolean {
-  const failed = findings.filter(({ status }) => status === 'fail');
+  const failed = byCause(findings).filter(({ status }) => status === 'fail');
   return failed.length > 0 && failed.every(({ check }) => check === releaseRecordCheck.id);
 }
 
@@ -33,6 +35,7 @@ const promptFor = (context: CommandContext): RepairDialogue => ({
 /**
  * Repairs helm's record if helm would refuse the change. This needs its own consent: the release's name,
  * typed or given with --confirm.
+ * @param objects what the change would apply
  * @returns whether the record was repaired
  * @throws DeployError (3) if the repair fails
  */
@@ -41,6 +44,7 @@ export async function offerRepair(
   session: Session,
   action: Action,
   { confirm, report }: RepairDialogue = promptFor(context),
+  objects: readonly ManifestObject[] = [],
 ): Promise<boolean> {
   const { flags, terminal, signal } = context;
   const { target, api } = session;
@@ -51,7 +55,7 @@ export async function offerRepair(
   const { history } = await readTargetState(session, target, signal);
   // A release of another chart is not ours to repair.
   if (history?.newest.chartName !== 'xerv') return false;
-  const damage = await findDamage(api, history, action, signal);
+  const damage = await findDamage(api, history, action, signal, objects);
   if (!damage) return false;
   const why = `helm cannot ${action} release ${name} as it is. A repair ${describeRepair(damage)}; the old record stays in the cluster as a Secret.`;
   if (!isConfirmed && !(await confirm(why, name))) return false;

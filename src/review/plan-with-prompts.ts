@@ -24,8 +24,9 @@ export async function planWithPrompts(
   const choiceFromFlags = readManualChoice(context.flags);
   let plan = await makePlan(choiceFromFlags);
   const { session, change } = plan;
-  if (failsOnlyOnRecord(plan.findings) && (await offerRepair(context, session, change.action)))
-    plan = await makePlan(choiceFromFlags);
+  const repair = () =>
+    offerRepair(context, session, change.action, undefined, change.manifest.objects);
+  if (failsOnlyOnRecord(plan.findings) && (await repair())) plan = await makePlan(choiceFromFlags);
   const choiceFromPrompt = await askAboutManualChanges(context, plan.findings);
   if (choiceFromPrompt) plan = await makePlan(choiceFromPrompt);
   const findings = wantsJson(context) ? plan.findings : byCause(plan.findings);

@@ -30,6 +30,7 @@ import {
   podSecurity,
 } from './refusals.ts';
 import { describeRefusedValues } from './refused-values.ts';
+import { describeOtherVersion } from './served-version.ts';
 
 /** XV-103 and XV-104 report these refusals. */
 const reportedElsewhere: ReadonlySet<string> = new Set(['pod-security', 'quota']);
@@ -157,7 +158,9 @@ async function checkDryRun(
     ...describeReleaseName(misnamed, input),
     ...refused.flatMap((one) => describeImmutableExtra(one, input) ?? []),
     ...byValue.results,
-    ...byValue.others.map((one) => describeRefusal(one, input, live)),
+    ...byValue.others.map(
+      (one) => describeOtherVersion(one, input) ?? describeRefusal(one, input, live),
+    ),
     ...describeNamespaceRefusals(refused, target.namespace),
     ...unclear.map(({ object, reason, message }) =>
       unknown(`${object}: ${unknownReasons[reason] ?? 'the API server gave no clear answer'}.`, {

@@ -32,6 +32,8 @@ export const dryRun = defineRead({
       message: z.string(),
       /** The server's exact words, if `message` masks a password in them. */
       original: z.optional(z.instanceof(SecretMaterial)),
+      /** Set if the cluster serves the object's kind only in this other API version. */
+      servedAs: z.optional(z.string()),
       /** The invalid fields, if the API server lists them. */
       causes: z.optional(z.array(z.strictObject({ field: z.string(), message: z.string() }))),
       warnings: names,

@@ -24,9 +24,9 @@ export async function readLiveObjects(
       const kind = await readKind(lookups, object, signal);
       if (kind.state === 'not-served') return [key, { state: 'absent' }];
       if (kind.state === 'unknown') return [key, kind];
-      const { apiVersion, metadata } = object;
+      const { metadata } = object;
       const path = resourcePath(
-        apiVersion,
+        kind.apiVersion,
         kind.resource,
         metadata.namespace ?? namespace,
         metadata.name,

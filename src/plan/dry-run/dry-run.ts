@@ -124,6 +124,11 @@ async function dryRunObject(
   if (kind.state === 'unknown') return notSent(name, object, 'unknown', 'failed', kind.why);
   if (kind.state === 'not-served')
     return notSent(name, object, 'refused', 'not-served', describeUnserved(object));
+  if (kind.state === 'moved') {
+    const message = `The cluster does not serve ${object.kind} of ${object.apiVersion}.`;
+    const { entry } = notSent(name, object, 'refused', 'not-served', message);
+    return { source: object, entry: { ...entry, servedAs: kind.apiVersion } };
+  }
 
   const { resource } = kind;
   const sent = withHelmMetadata(object, input, resource.namespaced);

@@ -73,7 +73,7 @@ async function readObject(
   object: ManifestObject,
   signal: AbortSignal,
 ): Promise<{ readonly object?: ReleaseObject; readonly problem?: Problem }> {
-  const { apiVersion, kind } = object;
+  const { kind } = object;
   const { name, namespace = target.namespace } = object.metadata;
   const unread = (failure: ApiFailure) => ({
     problem: describeApiFailure(failure, { doing: `read ${kind} ${name}`, access }),
@@ -81,7 +81,7 @@ async function readObject(
   const served = await readKind(api, object, signal);
   if (served.state === 'not-served') return {};
   if (served.state === 'unknown') return unread({ kind: 'other', message: served.why });
-  const path = resourcePath(apiVersion, served.resource, namespace, name);
+  const path = resourcePath(served.apiVersion, served.resource, namespace, name);
   const read = await optional(api.get(path, managedObject, signal));
   if (!read.ok) return unread(read.failure);
   return read.value ? { object: { kind, path, metadata: read.value.metadata } } : {};
@@ -97,11 +97,11 @@ async function listKind(
   namespace: string | undefined,
   signal: AbortSignal,
 ): Promise<{ readonly objects: readonly ReleaseObject[]; readonly failed?: string }> {
-  const { apiVersion, kind } = reference;
+  const { kind } = reference;
   const served = await readKind(api, reference, signal);
   if (served.state === 'not-served') return { objects: [] };
   if (served.state === 'unknown') return { objects: [], failed: kind };
-  const { resource } = served;
+  const { apiVersion, resource } = served;
   const collection =
     namespace === undefined
       ? resourcePath(apiVersion, { ...resource, namespaced: false }, '') +

@@ -46,7 +46,7 @@ export const withoutObjects =
       .join('');
 
 /** Splits the text, so that unchanged documents keep their formatting. */
-const documentsOf = (manifest: string): string[] => manifest.split(/^(?=---)/m);
+export const documentsOf = (manifest: string): string[] => manifest.split(/^(?=---)/m);
 
 function editManifest(manifest: string, { kind, names, edit }: ObjectEdit): string {
   return documentsOf(manifest)

@@ -7,6 +7,7 @@ import { isPartOfRelease, type ManifestObject } from '../../cluster/objects/mani
 import { anyObject } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
+import { describeMoved } from '../record/moved-kinds.ts';
 import { repairCommand } from '../record/repair-command.ts';
 import { readKind } from './read-kind.ts';
 
@@ -18,6 +19,8 @@ export interface ObjectState {
   /** `unknown`: the user may not read it. `not-served`: the cluster no longer serves its kind. */
   readonly state: 'present' | 'deleting' | 'missing' | 'not-served' | 'unknown';
   readonly finalizers: readonly string[];
+  /** Set if the cluster serves its kind only in this other API version. */
+  readonly servedAs?: string;
   /** The object with the spec and annotations that it has in the cluster. */
   readonly live?: ManifestObject;
 }
@@ -32,11 +35,13 @@ export async function readObjectStates(
   return Promise.all(
     objects.filter(isPartOfRelease).map(async (object): Promise<ObjectState> => {
       const namespace = object.metadata.namespace ?? ofRelease;
-      const base = { object, namespace, finalizers: [] };
       const kind = await readKind(api, object, signal);
-      if (kind.state !== 'served') return { ...base, state: kind.state };
+      const moved = kind.state === 'moved' && { servedAs: kind.apiVersion };
+      const base = { object, namespace, finalizers: [], ...moved };
+      if (kind.state === 'not-served' || kind.state === 'unknown')
+        return { ...base, state: kind.state };
       const { name } = object.metadata;
-      const path = resourcePath(object.apiVersion, kind.resource, namespace, name);
+      const path = resourcePath(kind.apiVersion, kind.resource, namespace, name);
       const found = await optional(api.get(path, anyObject, signal));
       if (!found.ok) return { ...base, state: 'unknown' };
       if (!found.value) return { ...base, state: 'missing' };
@@ -86,8 +91,8 @@ export function leftProblems(states: readonly ObjectState[], target: CommandTarg
 }
 
 /**
- * Reports objects of the release that are missing, being deleted or of a kind that is no longer
- * served. Objects that the user may not read count as fine.
+ * Reports objects of the release that are missing, being deleted, or of a kind or API version that
+ * is no longer served. Objects that the user may not read count as fine.
  */
 export function objectProblems(states: readonly ObjectState[], target: CommandTarget): Problem[] {
   const named = (wanted: ObjectState['state']) =>
@@ -95,6 +100,7 @@ export function objectProblems(states: readonly ObjectState[], target: CommandTa
   const missing = named('missing');
   const unserved = named('not-served');
   const gone = states.filter(({ state }) => state === 'not-served').map(({ object }) => object);
+  const moved = states.flatMap(({ object, servedAs }) => (servedAs ? { ...object, servedAs } : []));
 
   return [
     ...(missing.length > 0
@@ -113,6 +119,18 @@ export function objectProblems(states: readonly ObjectState[], target: CommandTa
             why: 'Its CustomResourceDefinition was deleted after the install. helm can neither change nor remove the release.',
             next: advise(
               'Install it again, or remove the object from helm’s record',
+              repairCommand(target, 'upgrade', gone),
+            ),
+          },
+        ]
+      : []),
+    ...(moved.length > 0
+      ? [
+          {
+            message: `The cluster serves ${describeMoved(moved)}.`,
+            why: 'helm’s record names the old version, so helm can neither change nor remove the release.',
+            next: advise(
+              'Write the served version in your values files, and repair the record',
               repairCommand(target, 'upgrade', gone),
             ),
           },

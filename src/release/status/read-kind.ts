@@ -1,6 +1,8 @@
 import * as z from 'zod/mini';
 import {
+  discoverResources,
   findResources,
+  groupOf,
   type KindReference,
   kindKey,
   type Resource,
@@ -9,11 +11,12 @@ import {
   versionPath,
 } from '../../cluster/api/resources.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { apiGroups } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 
-/** Whether the cluster serves a kind, and as which resource. */
+/** Whether the cluster serves a kind, and as which resource. `moved`: only in another version. */
 export type ServedKind =
-  | { readonly state: 'served'; readonly resource: Resource }
+  | { readonly state: 'served' | 'moved'; readonly apiVersion: string; readonly resource: Resource }
   | { readonly state: 'not-served' }
   | { readonly state: 'unknown'; readonly why: string };
 
@@ -27,14 +30,39 @@ export async function readKind(
 ): Promise<ServedKind> {
   const resources = await findResources(api, [object], signal);
   const resource = resources.get(kindKey(object));
-  if (resource) return { state: 'served', resource };
   const { apiVersion } = object;
+  if (resource) return { state: 'served', apiVersion, resource };
   const isServed = await servedVersions(api, signal);
-  if (!isServed(apiVersion)) return { state: 'not-served' };
-  const answer = await api.get(versionPath(apiVersion), anything, signal);
-  return answer.ok || answer.failure.kind === 'not-found'
-    ? { state: 'not-served' }
-    : { state: 'unknown', why: answer.failure.message };
+  if (isServed(apiVersion)) {
+    const answer = await api.get(versionPath(apiVersion), anything, signal);
+    if (!answer.ok && answer.failure.kind !== 'not-found')
+      return { state: 'unknown', why: answer.failure.message };
+  }
+  return findOtherVersion(api, object, signal);
+}
+
+/** Looks for a kind in the other versions of its group, which the server lists by preference. */
+async function findOtherVersion(
+  api: ReadApi,
+  { apiVersion, kind }: KindReference,
+  signal: AbortSignal | undefined,
+): Promise<ServedKind> {
+  const listed = await api.get('/apis', apiGroups, signal);
+  if (!listed.ok) return { state: 'unknown', why: listed.failure.message };
+  const group = listed.value.groups.find(({ name }) => name === groupOf(apiVersion));
+  const others = (group?.versions ?? [])
+    .map(({ groupVersion }) => ({ apiVersion: groupVersion, kind }))
+    .filter((other) => other.apiVersion !== apiVersion);
+
+  const { found, failed } = await discoverResources(api, others, signal);
+  for (const other of others) {
+    const resource = found.get(kindKey(other));
+    if (resource) return { state: 'moved', apiVersion: other.apiVersion, resource };
+  }
+  const [unread] = failed;
+  return unread && !unread.ok
+    ? { state: 'unknown', why: unread.failure.message }
+    : { state: 'not-served' };
 }
 
 /** Guesses the name of a kind's CustomResourceDefinition, such as `scaledobjects.keda.sh`. */
@@ -56,7 +84,7 @@ export async function findPath(
   releaseNamespace: string,
 ): Promise<string | undefined> {
   const kind = await readKind(api, object);
-  if (kind.state !== 'served') return undefined;
+  if (kind.state === 'not-served' || kind.state === 'unknown') return undefined;
   const { name, namespace = releaseNamespace } = object.metadata;
-  return resourcePath(object.apiVersion, kind.resource, namespace, name);
+  return resourcePath(kind.apiVersion, kind.resource, namespace, name);
 }

@@ -4,7 +4,9 @@ import { findDamage, repairRecord, unservedProblems } from '../../../src/apply/r
 import { commandTarget } from '../../../src/cli/own-command.ts';
 import { parseInvocation } from '../../../src/cli/parse.ts';
 import { createObjectStorage } from '../../../src/cluster/helm/storage/objects.ts';
+import { changeRecord } from '../../../src/cluster/helm/storage/record.ts';
 import { parseManifest } from '../../../src/cluster/objects/manifest.ts';
+import { withServedVersions } from '../../../src/release/record/moved-kinds.ts';
 import { repairCommand } from '../../../src/release/record/repair-command.ts';
 import { objectProblems, readObjectStates } from '../../../src/release/status/object-states.ts';
 import type { ReleaseWriter } from '../../../src/release/types.ts';
@@ -36,7 +38,7 @@ const target = {
 };
 
 /** A cluster with one revision of a release. */
-function clusterWith(status: string) {
+function clusterWith(status: string, groups: Parameters<typeof memoryApi>[1] = {}) {
   const record = {
     name: 'xerv',
     version: 1,
@@ -51,10 +53,13 @@ function clusterWith(status: string) {
   const secrets = '/api/v1/namespaces/team/secrets';
   const labels = { owner: 'helm', name: 'xerv', version: '1', status };
   const data = { release: Buffer.from(stored).toString('base64') };
-  const { api, objects } = memoryApi({
-    [`${secrets}/${name}`]: { metadata: { name, labels }, data },
-    '/api/v1/namespaces/team/configmaps/settings': { metadata: { name: 'settings' } },
-  });
+  const { api, objects } = memoryApi(
+    {
+      [`${secrets}/${name}`]: { metadata: { name, labels }, data },
+      '/api/v1/namespaces/team/configmaps/settings': { metadata: { name: 'settings' } },
+    },
+    groups,
+  );
   let time = 0;
   const deps = {
     api,
@@ -125,7 +130,7 @@ test('the command that repairs the record turns off what the cluster does not su
 test('a lock is released after a minute, but not while helm is working', async () => {
   const never = new AbortController().signal;
   const stuck = clusterWith('pending-upgrade');
-  const damage = { isLocked: true, unserved: [] };
+  const damage = { isLocked: true, unserved: [], moved: [] };
   const history = await historyOf(stuck.deps);
   await run(repairRecord(stuck.deps, target, history, damage, never));
   expect(stuck.time()).toBeGreaterThanOrEqual(60_000);
@@ -151,7 +156,9 @@ async function storeLocked() {
   lockRecord(api);
   const history = await stored.readHistory();
   const repair = (unserved = parseManifest(manifest).slice(1)) =>
-    run(repairRecord(deps, change.target, history, { isLocked: true, unserved }, signal));
+    run(
+      repairRecord(deps, change.target, history, { isLocked: true, unserved, moved: [] }, signal),
+    );
   return { ...stored, repair };
 }
 
@@ -187,4 +194,65 @@ test('a repair ends at the first write that is refused', async () => {
   api.refuse(/^POST .*-v3-/);
   expect((await repair()).result).toHaveProperty('message');
   expect(api.writes).toEqual([]);
+});
+
+const servesAsV2 = (kind: string) => ({
+  '/apis/gauges.example.com/v2': { resources: [{ name: 'gauges', kind, namespaced: true }] },
+});
+
+test('an object whose kind is served in another version stays in the record', async () => {
+  const { api, deps, objects } = clusterWith('deployed', servesAsV2('Gauge'));
+  objects['/apis/gauges.example.com/v2/namespaces/team/gauges/xerv'] = {
+    metadata: { name: 'xerv' },
+  };
+  const message =
+    'The cluster serves Gauge xerv as gauges.example.com/v2, not as gauges.example.com/v1.';
+  const states = await readObjectStates(api, target, parseManifest(manifest));
+  expect(objectProblems(states, target)).toMatchObject([{ message }]);
+
+  const history = await historyOf(deps);
+  const damage = await findDamage(api, history, 'upgrade');
+  if (!damage) throw new Error('no damage');
+  expect(unservedProblems(damage, target, 'upgrade')).toMatchObject([{ message }]);
+  await run(repairRecord(deps, target, history, damage, new AbortController().signal));
+  const repaired = await historyOf(deps);
+  expect(repaired.newest.manifest.text).toBe(manifest.replace('com/v1', 'com/v2'));
+  expect(await findDamage(api, repaired, 'upgrade')).toBeUndefined();
+
+  // Only a rollback takes its objects from an earlier revision.
+  const old = parseManifest(manifest);
+  expect(await findDamage(api, repaired, 'upgrade', undefined, old)).toBeUndefined();
+  expect((await findDamage(api, repaired, 'rollback', undefined, old))?.moved).toHaveLength(1);
+});
+
+test('a kind is gone if another version of its group serves only other kinds', async () => {
+  const { api, deps } = clusterWith('deployed', servesAsV2('Dial'));
+  const damage = await findDamage(api, await historyOf(deps), 'upgrade');
+  expect(damage).toMatchObject({ unserved: [{ kind: 'Gauge' }], moved: [] });
+});
+
+test('a kind is not gone while another version of its group cannot be read', async () => {
+  const { api, deps } = clusterWith('deployed', { '/apis/gauges.example.com/v2': {} });
+  expect(await findDamage(api, await historyOf(deps), 'upgrade')).toBeUndefined();
+});
+
+test('the served version reaches manifest, hooks and values, and nothing else changes', async () => {
+  const recordWith = (apiVersion: string) => {
+    const gauge = { apiVersion, kind: 'Gauge', metadata: { name: 'a' }, spec: { max: 'LARGE' } };
+    const dial = { apiVersion: 'example.com/v1', kind: 'Dial', metadata: { name: 'a' } };
+    const list = { apiVersion: 'v1', kind: 'List', items: [gauge, dial, gauge] };
+    const yaml = `# A comment.\napiVersion: "${apiVersion}"\nkind: Gauge\nspec: {of: example.com/v1}\n`;
+    const template = `{{- if true }}\napiVersion: ${apiVersion}\nkind: Gauge\n{{- end }}\n`;
+    return JSON.stringify({
+      info: { status: 'deployed' },
+      manifest: `---\n${yaml}---\n${JSON.stringify(list)}\n`,
+      hooks: [{ manifest: yaml, weight: -1 }],
+      config: { extraObjects: [gauge, dial, list, yaml, template] },
+    }).replaceAll(':"LARGE"', ':12345678901234567891');
+  };
+  const moved = { apiVersion: 'example.com/v1', kind: 'Gauge', servedAs: 'example.com/v2' };
+  const stored = gzipSync(recordWith(moved.apiVersion)).toString('base64');
+  const changed = await changeRecord(stored, withServedVersions([moved]));
+  const json = gunzipSync(Buffer.from(changed ?? '', 'base64')).toString();
+  expect(json).toBe(recordWith(moved.servedAs));
 });

@@ -24,7 +24,8 @@ export function memoryApi(objects: Record<string, Stored>, groups: Record<string
       return {
         json: {
           groups: Object.keys(groups).map((one) => ({
-            versions: [{ groupVersion: one.replace('/apis/', '') }],
+            name: one.split('/')[2],
+            versions: [{ groupVersion: one.replace('/apis/', ''), version: one.split('/')[3] }],
           })),
         },
       };

@@ -1,9 +1,11 @@
+import { randomUUID } from 'node:crypto';
 import { isAbsolute, normalize } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzip, gzipSync } from 'node:zlib';
 import * as z from 'zod/mini';
 import { parseJson } from '../../../base/parse-json.ts';
 import { notePasswords } from '../../../values/redact.ts';
+import { isList, isTree, type Tree } from '../../../values/tree.ts';
 import { Manifest } from '../../objects/manifest.ts';
 import { listOf, mapOf } from '../../objects/parts.ts';
 import type { RecordChange, StoredRelease } from '../../types.ts';
@@ -160,7 +162,37 @@ export async function changeRecord(
       edited && to !== undefined ? replaceField(edited, field, from, to) : edited,
     json,
   );
-  return changed === undefined ? undefined : gzipSync(changed).toString('base64');
+  if (changed === undefined) return undefined;
+  const isNested = change.hook ?? change.extraObject;
+  return gzipSync(isNested ? changeNested(changed, change) : changed).toString('base64');
+}
+
+/** Changes the hooks and the values. Numbers are marked texts meanwhile, so that they keep their digits. */
+function changeNested(json: string, { hook, extraObject }: RecordChange): string {
+  const marker = randomUUID();
+  const record: Tree = JSON.parse(
+    json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, (token) =>
+      token.startsWith('"') ? token : `"${marker}${token}"`,
+    ),
+  );
+  const { hooks, config } = record;
+  const changed = {
+    ...record,
+    ...(hook &&
+      isList(hooks) && {
+        hooks: hooks.map((one) =>
+          isTree(one) && typeof one.manifest === 'string'
+            ? { ...one, manifest: hook(one.manifest) }
+            : one,
+        ),
+      }),
+    ...(extraObject &&
+      isTree(config) &&
+      isList(config.extraObjects) && {
+        config: { ...config, extraObjects: config.extraObjects.map(extraObject) },
+      }),
+  };
+  return JSON.stringify(changed).replace(new RegExp(`"${marker}([^"]+)"`, 'g'), '$1');
 }
 
 /** Undefined for a text that is too large or no note. */

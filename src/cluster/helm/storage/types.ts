@@ -1,4 +1,5 @@
 import type { revisionLabels } from '../../../base/labels.ts';
+import type { TreeNode } from '../../../values/tree.ts';
 import type { ApiResult } from '../../api/api-result.ts';
 import type { Manifest } from '../../objects/manifest.ts';
 import type { FilesNote } from './files-note.ts';
@@ -87,6 +88,10 @@ export type RevisionMark = keyof typeof revisionLabels;
 /** A change to helm's record of a revision. */
 export interface RecordChange {
   readonly manifest?: (manifest: string) => string;
+  /** Changes the manifest of each hook. */
+  readonly hook?: (manifest: string) => string;
+  /** Changes each item of the value `extraObjects`. Its numbers arrive as texts that must stay. */
+  readonly extraObject?: (item: TreeNode) => TreeNode;
   readonly description?: (description: string) => string;
   /** helm's status, such as `failed`. */
   readonly status?: string;

@@ -1,0 +1,42 @@
+import { groupOf } from '../../cluster/api/resources.ts';
+import { keyOf } from '../../cluster/objects/manifest.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
+import { locateValue, nameValue } from '../../values/name-value.ts';
+import { fail } from '../results.ts';
+import { type CheckResult, subjects } from '../types.ts';
+import { findExtraIndex, findExtraObject } from './extra-objects.ts';
+import type { DryRunResult } from './refusals.ts';
+
+/** Explains the refusal if the cluster serves the object's kind in another version. */
+export function describeOtherVersion(
+  { object: key, message, servedAs }: DryRunResult,
+  input: CheckInput,
+): CheckResult | undefined {
+  const object = input.objects.find((one) => keyOf(one) === key);
+  if (!servedAs || !object) return undefined;
+  const refuse = (text: string, about: readonly string[]) =>
+    fail(`${key}: the cluster serves this kind as ${servedAs}, not as ${object.apiVersion}.`, {
+      evidence: [message],
+      remedies: [{ text }],
+      [subjects]: about,
+    });
+
+  if (input.isRollback)
+    return refuse('Let the program repair helm’s record, or choose another revision.', [
+      'recordedVersion',
+    ]);
+  if (!findExtraObject(key, input))
+    return refuse(
+      `Install a version of the add-on that serves ${object.apiVersion}, or turn off what needs it in the values.`,
+      [groupOf(object.apiVersion)],
+    );
+
+  const index = findExtraIndex(object, input);
+  const path = index === undefined ? ['extraObjects'] : ['extraObjects', index, 'apiVersion'];
+  const value = locateValue(path, input.layers ?? []);
+  return refuse(
+    `Write ${servedAs} in ${nameValue(value)}, and check that the object’s fields suit that version.`,
+    // A value without a source comes from the live release, so the repair of its record corrects it.
+    value.source ? [] : ['recordedVersion'],
+  );
+}

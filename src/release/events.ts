@@ -28,6 +28,7 @@ export const containerValues = Symbol('containerValues');
 export const rejectedPipeline = Symbol('rejectedPipeline');
 export const changesFirst = Symbol('changesFirst');
 export const scriptedPaths = Symbol('scriptedPaths');
+export const uncordon = Symbol('uncordon');
 export const readyFix = Symbol('readyFix');
 
 export type Assignment = readonly [path: Path, value: Scalar];
@@ -75,6 +76,8 @@ export interface Diagnosis {
   readonly [rejectedPipeline]?: string | undefined;
   /** A change of the values that removes the cause. `next` has the command for it. */
   readonly [readyFix]?: { readonly step: string; readonly assignments: readonly Assignment[] };
+  /** The advice, with its command, if cordoned nodes would have room for the pod. `next` begins with it. */
+  readonly [uncordon]?: string;
   /** The values behind the part of the pod that has failed. */
   readonly values?: readonly NamedValue[];
   /** Other values that differ from a revision that ran. They need not be the cause. */

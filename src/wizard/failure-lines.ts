@@ -1,6 +1,6 @@
 import { adviceForKeys } from '../cli/own-command.ts';
 import type { Line } from '../plain/line.ts';
-import { type Diagnosis, rejectedPipeline } from '../release/events.ts';
+import { type Diagnosis, rejectedPipeline, uncordon } from '../release/events.ts';
 import { describeCopies } from '../release/file-copies.ts';
 import { isAboutImage } from '../release/rollout/causes/image.ts';
 import {
@@ -63,6 +63,7 @@ function adviceLines({ diagnoses, problems }: Failure['event'], maxChanges: numb
 
 /** The advice that no option of the menu carries out. */
 function manualAdvice(diagnosis: Diagnosis): string[] {
+  if (diagnosis[uncordon]) return [diagnosis[uncordon]];
   const definition = diagnosis[rejectedPipeline];
   if (definition) return [`Correct ${definition}, then try again.`];
   const values = describeValues(diagnosis);

@@ -1,7 +1,14 @@
 import type { Answers } from '../base/question-id.ts';
 import { asClause } from '../base/text.ts';
 import { manualChangesCheck } from '../checks/release/manual-changes.ts';
-import { type Finding, type Remedy, standaloneText, unnumbered } from '../checks/types.ts';
+import { cordons } from '../checks/shared/cordons.ts';
+import {
+  type Finding,
+  type Remedy,
+  standaloneText,
+  subjects,
+  unnumbered,
+} from '../checks/types.ts';
 import type { ManualChoice } from '../facts/check-input.ts';
 import { recordedReason } from '../plan/finding-problems.ts';
 import { readRecords } from '../plan/rollback/history.ts';
@@ -30,6 +37,17 @@ interface Chosen {
 export function fixOf({ remedies = [] }: Finding): Remedy | undefined {
   return remedies.find(({ changes }) => changes && changes.length > 0);
 }
+
+/** A cordon is no fault of the values, so no key and no cursor suggests changing them. */
+export const withoutFixesForCordons = (
+  state: WizardState,
+  failed: readonly Finding[],
+): readonly Finding[] =>
+  failed.map((finding) =>
+    finding[subjects]?.includes(cordons) && !isScripted(state)
+      ? { ...finding, remedies: (finding.remedies ?? []).slice(0, 1) }
+      : finding,
+  );
 
 /** Whether a key does what the first fix of a check says, so that the screen need not describe it. */
 export function isFixedByKey(finding: Finding | undefined, actions: readonly KeyAction[]): boolean {

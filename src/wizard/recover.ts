@@ -11,7 +11,7 @@ import { rollBack } from './home/roll-back.ts';
 import { uninstallFlow } from './home/uninstall-flow.ts';
 import { editablePlaces, openFile, openOption } from './open-file.ts';
 import { changeSetting } from './questions/settings.ts';
-import { repairs } from './repairs.ts';
+import { awaitsUncordon, repairs } from './repairs.ts';
 import { withCurrentFiles } from './reread-files.ts';
 import type { Ending, Failure } from './results.ts';
 import { isScripted, type WizardState } from './state.ts';
@@ -138,7 +138,12 @@ function recoveryOptions(
   const hasTouched = !event.untouched && outcome.exitCode !== exitCodes.notReady;
   const edit = { value: 'edit', label: 'Change a setting', hint: 'Choose from all settings.' };
   const retry = { value: 'retry', label: 'Try again' };
+  const retriesFirst = awaitsUncordon(event.diagnoses) && !isPiped;
+  const later = event.diagnoses.some((one) => one[rejectedPipeline])
+    ? [retry, edit]
+    : [edit, retry];
   return [
+    ...(retriesFirst ? [{ ...retry, hint: 'Once you have uncordoned the nodes.' }] : []),
     ...(workingRevision === undefined || !hasTouched
       ? []
       : [{ value: 'rollback', label: `Roll back to revision ${workingRevision}` }]),
@@ -146,7 +151,7 @@ function recoveryOptions(
       .filter(({ isFor }) => event.diagnoses.some((diagnosis) => isFor(diagnosis, isPiped)))
       .map(({ value, label, hint, isNewer }) => ({ value, label, hint, isNewer })),
     ...files,
-    ...(event.diagnoses.some((one) => one[rejectedPipeline]) ? [retry, edit] : [edit, retry]),
+    ...(retriesFirst ? [edit] : later),
     ...(hasTouched
       ? [
           { value: 'logs', label: 'Logs' },

@@ -1,4 +1,10 @@
-import { containerValues, type Diagnosis, nodeArchitecture, readyFix } from '../release/events.ts';
+import {
+  containerValues,
+  type Diagnosis,
+  nodeArchitecture,
+  readyFix,
+  uncordon,
+} from '../release/events.ts';
 import { isAboutImage, lacksDefaultImage } from '../release/rollout/causes/image.ts';
 import { buildImage } from './build-image.ts';
 import { changeImage, changeMemory } from './change-container.ts';
@@ -21,6 +27,10 @@ export interface Repair {
 }
 
 export const isOutOfMemory = ({ cause }: Diagnosis): boolean => cause === 'out-of-memory';
+
+/** Whether the pods only wait for cordoned nodes, so that neither a value nor a rollback helps. */
+export const awaitsUncordon = (diagnoses: readonly Diagnosis[]): boolean =>
+  diagnoses.length > 0 && diagnoses.every((diagnosis) => uncordon in diagnosis);
 
 /** Whether the values make the container, unlike an injected sidecar. */
 export const isChangeable = (diagnosis: Diagnosis): boolean =>

@@ -24,7 +24,15 @@ import { contextFor } from './context-for.ts';
 import { describeDroppedChoices } from './dropped-choices.ts';
 import { reviewOffline } from './first-install/offline.ts';
 import { describeFewerReplicas, withFewerReplicasFirst } from './fitting-replicas.ts';
-import { act, actionsFor, isFixedByKey, listedWarnings, warningKeys, whyNotYet } from './fixes.ts';
+import {
+  act,
+  actionsFor,
+  isFixedByKey,
+  listedWarnings,
+  warningKeys,
+  whyNotYet,
+  withoutFixesForCordons,
+} from './fixes.ts';
 import { follow } from './follow.ts';
 import { openFile, openOption } from './open-file.ts';
 import { planRequest } from './plan-request.ts';
@@ -107,7 +115,10 @@ async function reviewOnce(start: WizardState): Promise<ReviewResult | Replan> {
   const { plan } = planning;
   const madeAt = Date.now();
 
-  const failed = withFewerReplicasFirst(state, checksWith('fail', plan));
+  const failed = withFewerReplicasFirst(
+    state,
+    withoutFixesForCordons(state, checksWith('fail', plan)),
+  );
   // After a failure, the same values are worth another try: the plan watches the pods again.
   const isRetry = isRetrying(state);
   const hasNothingToDo = !writesToCluster(plan.change.steps) && failed.length === 0 && !isRetry;

@@ -5,6 +5,7 @@ import { awaitAll } from '../../facts/reads.ts';
 import { afterPreemption, type Unplaced } from '../../facts/scheduling/place.ts';
 import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
+import { withCordons } from '../shared/cordons.ts';
 import { describeLostVolume, lostVolumeRemedies } from '../shared/lost-volumes.ts';
 import { explainTaints, explainWithoutWorkers, isControlPlane } from '../shared/taints.ts';
 import { hasPods, scaleTo, workloadsIn } from '../shared/workloads.ts';
@@ -15,7 +16,7 @@ import { judgeNextNodes } from './next-node.ts';
 import { findGrowth } from './node-growth.ts';
 import { evidenceOf, requestText } from './placement-evidence.ts';
 import { stopFirst } from './rollouts.ts';
-import { findRoom, type Nodes, type Room, tryPlacing, tryUpdate } from './room.ts';
+import { cordonedFor, findRoom, type Nodes, type Room, tryPlacing, tryUpdate } from './room.ts';
 
 /** Room on the nodes. */
 export const capacityChecks: readonly Check[] = [
@@ -24,7 +25,7 @@ export const capacityChecks: readonly Check[] = [
     category: 'pods',
     title: 'The nodes have room for the pods',
     why: 'The scheduler places a pod by what it requests, not by what it uses. A replica that fits on no node stays Pending, and the install waits for it until it times out. A rollback or restart stops only if no node would take the pod even when empty.',
-    fix: 'Run fewer or smaller replicas, let them share nodes, tolerate the nodes’ taints, or add nodes.',
+    fix: 'Uncordon the nodes that the result names. Otherwise run fewer or smaller replicas, let them share nodes, tolerate the nodes’ taints, or add nodes.',
     reads:
       'the rendered pods, with mesh sidecars, and how many an autoscaler may want; the nodes with labels, taints and free capacity; required anti-affinity; zones and nodes of existing volumes, and those of the StorageClass of new ones; in an upgrade, whether pods are replaced; what may add nodes; the pods’ PriorityClass',
     applies: ({ objects }) => hasPods(objects),
@@ -99,8 +100,15 @@ function checkPlacement(
       { evidence: rules },
     );
   const unplaced = tryPlacing(room, workloads);
-  if (unplaced) return describeUnplaced(input, workloads, room, unplaced, ranges);
-  const now = judgeUpdate(input, workloads, room);
+  if (unplaced)
+    return withCordons(
+      describeUnplaced(input, workloads, room, unplaced, ranges),
+      cordonedFor(room, (tried, options) => tryPlacing(tried, workloads, options)),
+    );
+  const now = withCordons(
+    judgeUpdate(input, workloads, room),
+    cordonedFor(room, (tried, options) => tryUpdate(input, workloads, tried, options)),
+  );
   const later = now.status === 'pass' && judgeMaxReplicas(input, workloads, room);
   const placed =
     now.status === 'pass' && room.unseen.length > 0
@@ -217,11 +225,15 @@ function judgeMaxReplicas(
   const unplaced = tryPlacing(room, atMaxScale);
   if (!unplaced) return undefined;
   const { workload, placed } = unplaced;
-  return warn(
+  const result = warn(
     `Only ${placed} of up to ${workload.replicas} replicas of ${workload.name} fit on your nodes. The autoscaler may want more, and those would stay Pending.`,
     {
       evidence: evidenceOf(unplaced, room),
       remedies: [...scaleTo(values, placed), { text: 'Or add nodes that the pods can use.' }],
     },
+  );
+  return withCordons(
+    result,
+    cordonedFor(room, (tried, options) => tryPlacing(tried, atMaxScale, options)),
   );
 }

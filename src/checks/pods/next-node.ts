@@ -1,16 +1,22 @@
 import type { CheckInput } from '../../facts/check-input.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
 import type { NodeFact } from '../../facts/scheduling/nodes.ts';
-import { eachPodAlone, placePods, type Unplaced } from '../../facts/scheduling/place.ts';
+import {
+  afterPreemption,
+  eachPodAlone,
+  type PlaceOptions,
+  placePods,
+  type Unplaced,
+} from '../../facts/scheduling/place.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
+import { findCordoned, withCordons } from '../shared/cordons.ts';
 import { explainTaints } from '../shared/taints.ts';
-import type { CheckResult, Remedy } from '../types.ts';
+import type { CheckResult } from '../types.ts';
 import { admittedPodOf } from './admitted-pods.ts';
-import { adviseUncordon } from './cordons.ts';
 import { findGrowth } from './node-growth.ts';
 import { evidenceOf } from './placement-evidence.ts';
-import { findRoom, type Room, tryPlacing, tryUpdate } from './room.ts';
+import { cordonedFor, findRoom, type Room, tryPlacing, tryUpdate } from './room.ts';
 
 /**
  * XV-801 for a rollback or restart. It fails only if no node would take a pod even when empty. Room is
@@ -27,27 +33,35 @@ export async function judgeNextNodes(
   ]);
   const workloads = templates.map((one, index) => ({ ...one, pod: admitted[index] ?? one.pod }));
 
-  const place = (nodes: readonly NodeFact[]) => findHomelessPod(workloads, nodes, room);
-  const homeless = place(room.nodes.seen);
+  const { seen } = room.nodes;
+  const homeless = findHomelessPod(workloads, seen.map(emptied), room);
   if (homeless) {
     // Only admission knows the tolerations that a RuntimeClass adds.
     const { workload } = homeless;
     const isPodKnown = !workload.pod.runtimeClassName || admitted.includes(workload.pod);
-    return describeHomeless(homeless, room, isPodKnown, adviseUncordon(homeless, room, place));
+    // A cordoned node only helps if it has room as it is.
+    const cordoned = findCordoned(seen, (nodes) => {
+      const tried = nodes.map((node, index) =>
+        seen[index]?.unschedulable ? afterPreemption(node) : emptied(node),
+      );
+      return findHomelessPod(workloads, tried, room);
+    });
+    return describeHomeless(homeless, room, isPodKnown, cordoned);
   }
   return judgeRoom(input, workloads, room);
 }
 
-/** Tries each pod alone on empty nodes. */
+const emptied = (node: NodeFact): NodeFact => ({ ...node, free: null, repelling: [] });
+
+/** Tries each pod alone. */
 function findHomelessPod(
   workloads: readonly ScheduledWorkload[],
   nodes: readonly NodeFact[],
   { volumes }: Room,
 ): Unplaced | undefined {
-  const empty = nodes.map((node) => ({ ...node, free: null, repelling: [] }));
   for (const workload of workloads)
     for (const [ordinal, alone] of eachPodAlone(workload).entries()) {
-      const unplaced = placePods([alone], empty, { volumes, unseenNodes: 'empty' });
+      const unplaced = placePods([alone], nodes, { volumes, unseenNodes: 'empty' });
       if (unplaced) return { ...unplaced, workload, placed: ordinal };
     }
   return undefined;
@@ -57,7 +71,7 @@ function describeHomeless(
   homeless: Unplaced,
   room: Room,
   isPodKnown: boolean,
-  uncordon: readonly Remedy[],
+  cordoned: readonly string[],
 ): CheckResult {
   const { seen, total } = room.nodes;
   const { name } = homeless.workload;
@@ -66,20 +80,21 @@ function describeHomeless(
     return unknown(`Could not tell whether any node takes a new pod of ${name}.`, { evidence });
 
   const remedies =
-    uncordon.length > 0
-      ? uncordon
+    cordoned.length > 0
+      ? []
       : [
           { text: 'Ask a cluster admin for a node that the pod can use.' },
           ...explainTaints(seen.flatMap(({ taints }) => taints)),
         ];
   const message = `No node would take a new pod of ${name}.`;
   const grows = findGrowth(room.nodes);
-  return grows
+  const result = grows
     ? warn(`${message} Unless a cluster autoscaler adds a node, it stays Pending.`, {
         evidence: [...evidence, grows],
         remedies,
       })
     : fail(message, { evidence, remedies });
+  return withCordons(result, cordoned);
 }
 
 function judgeRoom(
@@ -87,19 +102,17 @@ function judgeRoom(
   workloads: readonly ScheduledWorkload[],
   room: Room,
 ): CheckResult {
-  const place = (seen: readonly NodeFact[], unseenNodes: 'empty' | 'full' = 'empty') => {
-    const tried = { ...room, nodes: { ...room.nodes, seen: [...seen] } };
-    const options = { unseenNodes };
-    return tryPlacing(tried, workloads, options) ?? tryUpdate(input, workloads, tried, options);
-  };
-  const { seen } = room.nodes;
-  const unplaced = place(seen);
-  if (!unplaced)
-    return place(seen, 'full')
-      ? unknown('Could not see what runs on the nodes.')
-      : pass('The nodes have room for new pods.');
-  return warn(`The nodes may lack room for a new pod of ${unplaced.workload.name}.`, {
-    evidence: evidenceOf(unplaced, room),
-    remedies: adviseUncordon(unplaced, room, place),
-  });
+  const replicas = (tried: Room, options: PlaceOptions) => tryPlacing(tried, workloads, options);
+  const update = (tried: Room, options: PlaceOptions) =>
+    tryUpdate(input, workloads, tried, options);
+  for (const simulate of [replicas, update]) {
+    const unplaced = simulate(room, { unseenNodes: 'empty' });
+    if (!unplaced) continue;
+    const message = `The nodes may lack room for a new pod of ${unplaced.workload.name}.`;
+    const result = warn(message, { evidence: evidenceOf(unplaced, room) });
+    return withCordons(result, cordonedFor(room, simulate));
+  }
+  return (replicas(room, {}) ?? update(room, {}))
+    ? unknown('Could not see what runs on the nodes.')
+    : pass('The nodes have room for new pods.');
 }

@@ -11,6 +11,7 @@ import {
   type VolumeTopology,
 } from '../../facts/scheduling/place.ts';
 import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
+import { findCordoned } from '../shared/cordons.ts';
 import { type LostVolume, lostVolume } from '../shared/lost-volumes.ts';
 import { newClaims } from '../storage/claims.ts';
 import { needsOneMore, type Rollouts, rolloutsOf } from './rollouts.ts';
@@ -70,6 +71,15 @@ export const tryPlacing = (
   workloads: readonly ScheduledWorkload[],
   options: PlaceOptions = {},
 ): Unplaced | undefined => placePods(workloads, nodes.seen, { volumes, ...options });
+
+/** Names the cordoned nodes with which a simulation would succeed. */
+export const cordonedFor = (
+  room: Room,
+  simulate: (room: Room, options: PlaceOptions) => Unplaced | undefined,
+): string[] =>
+  findCordoned(room.nodes.seen, (seen) =>
+    simulate({ ...room, nodes: { ...room.nodes, seen: [...seen] } }, { unseenNodes: 'empty' }),
+  );
 
 interface UpdateOptions extends PlaceOptions {
   /** Whether the pods restart even if the change itself does not replace them. */

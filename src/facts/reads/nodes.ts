@@ -1,20 +1,15 @@
 import * as z from 'zod/mini';
 import { inParallel } from '../../base/in-parallel.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
-import { type Node as NodeObject, node as nodeObject } from '../../cluster/objects/objects.ts';
-import { objectMetadata } from '../../cluster/objects/parts.ts';
-import type { ReadApi } from '../../cluster/types.ts';
-import { bundledServerOf } from '../../values/bundled-server.ts';
-import type { ReadScope } from '../read-scope.ts';
+import { node as nodeObject } from '../../cluster/objects/objects.ts';
 import { defineRead, type ReadContext, unwrap } from '../reads.ts';
-import { type OurPods, repelledBy, repelledByOwn } from '../scheduling/anti-affinity.ts';
-import { mayRunOn, type NodeFact, type NodeResources, nodeFact } from '../scheduling/nodes.ts';
+import { mayRunOn, type NodeFact, nodeFact, uncordoned } from '../scheduling/nodes.ts';
 import { placePods } from '../scheduling/place.ts';
-import { amountsOf, nodeResources, schedulingSpec, sumOf } from '../scheduling/pods.ts';
 import type { ScheduledWorkload } from '../scheduling/workloads.ts';
 import { claims, placesByClaim } from './claims.ts';
 import { readNamespaceMetadata } from './namespace.ts';
 import { readNodePage } from './node-page.ts';
+import { notEnded, parallelNodes, podObject, toNode, withRoom } from './node-room.ts';
 import { findNodeSource } from './node-source.ts';
 
 const schema = z.strictObject({
@@ -33,12 +28,9 @@ const schema = z.strictObject({
 /** Limits the search on a full cluster of 5,000 nodes. */
 const maxPages = 10;
 const maxNodesWithPods = 200;
-const parallelNodes = 10;
+const maxCordonedNodes = 50;
 
 const zoneLabel = 'topology.kubernetes.io/zone';
-
-const podObject = z.object({ metadata: objectMetadata, spec: schedulingSpec });
-type Pod = z.infer<typeof podObject>;
 
 /**
  * Reads nodes page by page, and the free room of those that our pods may use. Stops once all
@@ -96,11 +88,20 @@ export const nodes = defineRead({
       if (!next) break;
     }
 
+    // If the other nodes lack room, the advice names the cordoned ones that have it.
+    const complete = !token && seen.every((node) => node.free !== null || !isCandidate(node));
+    const cordoned = seen.filter((node) => node.unschedulable && isCandidate(uncordoned(node)));
+    const withPods = await inParallel(
+      complete ? interleaveZones(cordoned).slice(0, maxCordonedNodes) : [],
+      parallelNodes,
+      (one) => withRoom(api, one, our),
+    );
+
     const source = await findingSource;
     return {
       total,
-      seen,
-      complete: !token && seen.every((node) => node.free !== null || !isCandidate(node)),
+      seen: seen.map((node) => withPods.find(({ name }) => name === node.name) ?? node),
+      complete,
       ...(source ? { source } : {}),
     };
   },
@@ -131,29 +132,6 @@ function interleaveZones(nodes: readonly NodeFact[]): readonly NodeFact[] {
   return ranked.sort((one, other) => one.rank - other.rank).map(({ node }) => node);
 }
 
-function toNode(
-  { metadata, spec, status }: NodeObject,
-  ownPods: ReadonlyMap<string, readonly string[]>,
-): NodeFact {
-  const allocatable = amountsOf(status.allocatable);
-  const { cpu = 0, memory = 0, pods = 0, 'ephemeral-storage': disk = 0 } = allocatable;
-  return {
-    name: metadata.name,
-    labels: metadata.labels,
-    ready: status.conditions.some(({ type, status: is }) => type === 'Ready' && is === 'True'),
-    unschedulable: spec.unschedulable ?? false,
-    taints: spec.taints.map(({ key, value, effect }) => ({ key, value: value ?? '', effect })),
-    allocatable: { cpu, memory, pods, 'ephemeral-storage': disk },
-    free: null,
-    runtime: status.nodeInfo.containerRuntimeVersion,
-    ownPods: [...(ownPods.get(metadata.name) ?? [])],
-    ownRoom: null,
-  };
-}
-
-/** A pod that has ended uses no capacity and repels no other pod. */
-const notEnded = 'status.phase!=Succeeded,status.phase!=Failed';
-
 /** Returns the names of our pods by node; empty if the user may not list pods. */
 async function findOwnPods({ api, subject }: ReadContext) {
   const byNode = new Map<string, string[]>();
@@ -173,54 +151,4 @@ async function findPreemptingPriority({ api, subject }: ReadContext): Promise<nu
   const name = subject.workloads[0]?.pod.priorityClassName;
   const found = name ? await api.get(paths.priorityClass(name), priorityClass) : undefined;
   return found?.ok && found.value.preemptionPolicy !== 'Never' ? found.value.value : undefined;
-}
-
-/** Adds the free room to a node. Returns it unchanged if the user may not list its pods. */
-async function withRoom(
-  api: ReadApi,
-  node: NodeFact,
-  our: ReadScope & OurPods & { readonly priority: number | undefined },
-): Promise<NodeFact> {
-  const fields = `spec.nodeName=${node.name},${notEnded}`;
-  // With resourceVersion=0 the API server answers from its cache.
-  const query = `?fieldSelector=${encodeURIComponent(fields)}&resourceVersion=0`;
-  const found = await api.list(`/api/v1/pods${query}`, podObject);
-  if (!found.ok) return node;
-
-  const used = roomOf(found.value);
-  const { cpu, memory, pods, 'ephemeral-storage': disk = 0 } = node.allocatable;
-  const repelling = found.value.flatMap((pod) => repelledBy(pod, our));
-  // A bundled server is placed again like XERV's pods, so its room must not count twice.
-  const isOwn = ({ metadata }: Pick<Pod, 'metadata'>) =>
-    node.ownPods.includes(metadata.name) ||
-    (bundledServerOf({ metadata }) &&
-      metadata.labels['app.kubernetes.io/instance'] === our.release);
-  const ownRepelling = found.value.flatMap((pod) => repelledByOwn(pod, our));
-  const { priority = -Infinity } = our;
-  const outranked = found.value.filter((pod) => pod.spec.priority < priority && !isOwn(pod));
-
-  return {
-    ...node,
-    free: {
-      cpu: cpu - used.cpu,
-      memory: memory - used.memory,
-      pods: pods - used.pods,
-      'ephemeral-storage': disk - (used['ephemeral-storage'] ?? 0),
-    },
-    ownRoom: roomOf(
-      found.value.filter(
-        ({ metadata }) => metadata.namespace === our.namespace && isOwn({ metadata }),
-      ),
-    ),
-    ...(outranked.length > 0 ? { preemptible: roomOf(outranked) } : {}),
-    ...(repelling.length > 0 ? { repelling } : {}),
-    ...(ownRepelling.length > 0 ? { ownRepelling } : {}),
-  };
-}
-
-function roomOf(pods: readonly Pod[]): NodeResources {
-  const [cpu = 0, memory = 0, disk = 0] = nodeResources.map((resource) =>
-    pods.reduce((sum, { spec }) => sum + sumOf(spec, 'requests', resource), 0),
-  );
-  return { cpu, memory, pods: pods.length, 'ephemeral-storage': disk };
 }

@@ -55,6 +55,13 @@ export const cordonTaint: Taint = {
   effect: 'NoSchedule',
 };
 
+/** The node after `kubectl uncordon`. */
+export const uncordoned = (node: NodeFact): NodeFact => ({
+  ...node,
+  unschedulable: false,
+  taints: node.taints.filter(({ key }) => key !== cordonTaint.key),
+});
+
 type NodeIdentity = Pick<NodeFact, 'name' | 'labels' | 'taints'>;
 
 /** True if the node's taints, labels and name allow the pod. */

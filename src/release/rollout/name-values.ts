@@ -12,7 +12,7 @@ import type { Layers } from '../../values/layers.ts';
 import { locateValue, type NamedValue, nameValue } from '../../values/name-value.ts';
 import { overlap, parsePath, printPath, summarisePaths } from '../../values/path.ts';
 import { getNode, hasNode, leaves, type Path, type Tree } from '../../values/tree.ts';
-import { changesFirst, type Diagnosis, scriptedPaths } from '../events.ts';
+import { changesFirst, type Diagnosis, scriptedPaths, uncordon } from '../events.ts';
 import {
   hasXervImage,
   upgradeWithImage,
@@ -28,6 +28,11 @@ export function nameValues(found: PossibleCause, context: CauseContext): Possibl
   const { pod, container, fields, isSymptom } = found.suspect;
   const { failing, target } = context;
   const fieldPaths = fields.flatMap((field) => valuesOfField(pod, field, context));
+  const scripted = { [scriptedPaths]: listForScripts(fieldPaths, failing, isSymptom) };
+  // No value is to blame for a cordon.
+  if (found.diagnosis[uncordon])
+    return { ...found, diagnosis: { ...found.diagnosis, ...scripted } };
+
   // The chart's own probes work, so one that fails only shows a fault elsewhere.
   const paths = fieldPaths.filter(
     (path) => !isSymptom || !hasDefault(path) || hasNode(failing?.values, path),
@@ -40,7 +45,7 @@ export function nameValues(found: PossibleCause, context: CauseContext): Possibl
     ...(changes.length > 0 && { changes: findSources(changes, failing) }),
     ...(leadsWithChanges && { [changesFirst]: true }),
     ...(changes.length > 0 && failing?.ran && { changedSince: failing.ran.revision }),
-    [scriptedPaths]: listForScripts(fieldPaths, failing, isSymptom),
+    ...scripted,
   };
 
   const advice = [...describeValues(diagnosis), diagnosis.next];

@@ -27,6 +27,7 @@ import { isLeftover } from '../pods/leftovers.ts';
 import { readLostVolumes } from '../volumes/read-lost-volumes.ts';
 import { readWaitingClaims } from '../volumes/read-waiting-claims.ts';
 import { awaitedInitContainer, containersOf, describePod } from './pod-state.ts';
+import { readCordons } from './read-cordons.ts';
 import { readArchitectures, readNodesForTaints } from './read-nodes.ts';
 import {
   isCurrentPod,
@@ -187,12 +188,13 @@ export async function addDetails(
 ): Promise<Snapshot> {
   const objects = suspectUids(snapshot);
   const pods = snapshot.workloads.flatMap((item) => item.pods);
-  const [events, logs, storage, lostVolumes, nodes, architectures] = await Promise.all([
+  const [events, logs, storage, lostVolumes, nodes, cordons, architectures] = await Promise.all([
     Promise.all(objects.map((uid) => readEvents(api, namespace, uid, signal))),
     readLogs(api, namespace, snapshot, signal),
     readWaitingClaims(api, namespace, snapshot, signal),
     readLostVolumes(api, namespace, snapshot, signal),
     readNodesForTaints(api, pods),
+    readCordons(api, namespace, snapshot, signal),
     readArchitectures(api, pods, signal),
   ]);
   return {
@@ -202,6 +204,7 @@ export async function addDetails(
     logs,
     lostVolumes,
     nodes,
+    cordons,
     architectures,
   };
 }

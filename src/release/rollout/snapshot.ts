@@ -59,6 +59,8 @@ export interface Snapshot {
   readonly lostVolumes?: readonly LostVolume[];
   /** Set if taints keep a pod away, and the nodes are readable. */
   readonly nodes?: NodeList | undefined;
+  /** The cordoned nodes that would have room, by pending pod. Without an entry, that is unknown. */
+  readonly cordons?: ReadonlyMap<string, readonly string[]>;
   /** Architectures such as `amd64` by node, for the readable nodes on which a container fails. */
   readonly architectures?: ReadonlyMap<string, string>;
 }

@@ -1,5 +1,7 @@
+import { cordons } from '../../checks/shared/cordons.ts';
 import { strictMtls } from '../../checks/shared/strict-mtls.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { uncordon } from '../events.ts';
 import type { PossibleCause } from '../rollout/causes/possible-cause.ts';
 import { toDiagnoses } from '../rollout/diagnose.ts';
 import type { RolloutState } from '../rollout/rollout-state.ts';
@@ -37,7 +39,10 @@ export function describeRunning(
   const mesh = meshOfPods(snapshot) ?? (missingProxies.length > 0 ? 'none' : undefined);
   return {
     ...(mesh && { mesh }),
-    [reported]: [...addresses.values()].some(({ meshRefusal }) => meshRefusal) ? [strictMtls] : [],
+    [reported]: [
+      ...([...addresses.values()].some(({ meshRefusal }) => meshRefusal) ? [strictMtls] : []),
+      ...(possibleCauses.some(({ diagnosis }) => diagnosis[uncordon]) ? [cordons] : []),
+    ],
     callers: callers.protection,
     outside: outsideAccessOf(objects, addresses, snapshot),
     workloads: snapshot.workloads.map(toWorkloadStatus),

@@ -6,7 +6,7 @@ import { isApiKeyEnabled } from '../../values/api-key.ts';
 import { switchRelease } from '../choose-release.ts';
 import { askCallers, opensApi } from '../questions/ask-callers.ts';
 import { changeSetting } from '../questions/settings.ts';
-import { repairs } from '../repairs.ts';
+import { awaitsUncordon, repairs } from '../repairs.ts';
 import type { Failure, ReviewResult, Switched } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { isScripted } from '../state.ts';
@@ -143,7 +143,10 @@ const repairEntries: readonly Entry[] = [
   ),
   {
     label: 'Try again',
-    hint: 'once you have removed the cause',
+    hint: ({ status, isScripted }) =>
+      awaitsUncordon(status.diagnoses) && !isScripted
+        ? 'once you have uncordoned the nodes'
+        : 'once you have removed the cause',
     isOffered: (situation) =>
       needsRepair(situation) &&
       !lacksObjects(situation) &&
@@ -316,7 +319,8 @@ export function firstChoice(situation: Situation): string | undefined {
 /** Puts the user's changes first, and then what the failure screen offered. */
 function inOrder(situation: Situation): readonly Entry[] {
   if (situation.isScripted) return entries;
-  const labels = [draftLabel, finishLabel, !isStopped(situation) && suggestedRepair(situation)];
+  const mayUndo = !isStopped(situation) && !awaitsUncordon(situation.status.diagnoses);
+  const labels = [draftLabel, finishLabel, mayUndo && suggestedRepair(situation)];
   const first = entries.filter(
     (entry) => labels.includes(entry.label) || repairEntries.includes(entry),
   );

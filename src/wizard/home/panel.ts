@@ -6,6 +6,7 @@ import type { Finding } from '../../checks/types.ts';
 import { adviceForKeys } from '../../cli/own-command.ts';
 import type { Line, Sign } from '../../plain/line.ts';
 import { formatAge, podSigns } from '../../plain/rollout-lines.ts';
+import { uncordon } from '../../release/events.ts';
 import { defines } from '../../release/pipelines/definition.ts';
 import { recoveryCommands } from '../../release/record/describe-state.ts';
 import { describeValues } from '../../release/rollout/name-values.ts';
@@ -151,6 +152,7 @@ function faultsOf(status: ReleaseStatus): readonly Note[] {
       return [
         { text: diagnosis.message, sign, givesWay: error !== undefined },
         ...(error ? [{ text: `│ ${error}` }] : []),
+        ...(diagnosis[uncordon] ? [{ text: diagnosis[uncordon] }] : []),
         ...describeValues(diagnosis).map((line) => ({ text: line })),
       ];
     }),

@@ -8,7 +8,7 @@ import { findingLines } from '../../review/warning-lines.ts';
 import { originOf } from '../../values/layers.ts';
 import { checkAgainKey } from '../connect.ts';
 import { originOfReplicas, replicasOf } from '../fitting-replicas.ts';
-import { actionsFor, isFixedByKey } from '../fixes.ts';
+import { actionsFor, isFixedByKey, withoutFixesForCordons } from '../fixes.ts';
 import {
   currentValues,
   isScripted,
@@ -54,7 +54,9 @@ export async function showOptions(
   const [question] = decision.questions;
   const { rows, preselected } = listOptions(state, question, options);
   const keysAndFooter = await offerCheckAgain(state, decision, options);
-  const findFailures = checkOptions(state, sectionCategories[decision.section]);
+  const check = checkOptions(state, sectionCategories[decision.section]);
+  const findFailures = async (chosen: WizardState, signal: AbortSignal) =>
+    withoutFixesForCordons(state, await check(chosen, signal));
   const fitting =
     question.id === 'replicas' && originOfReplicas(state) === 'preset'
       ? fittingRow(options, await findFailures(state, state.context.signal))

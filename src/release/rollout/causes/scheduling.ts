@@ -1,3 +1,4 @@
+import { adviseUncordon, describeCordoned } from '../../../checks/shared/cordons.ts';
 import {
   describeLostVolume,
   type LostVolume,
@@ -6,9 +7,11 @@ import {
 import type { Event, Pod } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand, onCluster } from '../../../shell/cluster-commands.ts';
 import type { Path } from '../../../values/tree.ts';
+import { uncordon } from '../../events.ts';
 import { lacksVolumeNode } from '../../volumes/read-lost-volumes.ts';
 import { templateOf } from '../pod-fields.ts';
 import { claimsOfPod } from '../pod-state.ts';
+import { wereCordoned } from '../read-cordons.ts';
 import { hadTaints } from '../read-nodes.ts';
 import { isPodReady, type WorkloadSnapshot, xervWorkloads } from '../snapshot.ts';
 import {
@@ -51,7 +54,7 @@ function mayFitNewNode(said: string, { wasUp, snapshot }: CauseContext): boolean
 function suitsNoNode(said: string): boolean {
   const reasons = said.replace(/ preemption:.*/s, '').split(/, (?=\d+ )/);
   return reasons.every((reason) =>
-    [lacksLabels, hadTaints, /were unschedulable/].some((words) => words.test(reason)),
+    [lacksLabels, hadTaints, wereCordoned].some((words) => words.test(reason)),
   );
 }
 
@@ -83,15 +86,16 @@ export function findSchedulingCauses(
     why,
     next,
     fields = [],
+    cordonAdvice,
   }: Obstacle = lost
     ? { why: describeLostVolume(lost), next: replaceVolume(lost, workload, pod, context) }
-    : findObstacle(said, pod, context);
+    : withCordons(findObstacle(said, pod, context), said, pod, context);
   const lacksVolume = lacksVolumeNode(pod) || noFreeVolume.test(said);
 
   return [
     {
       key: `${uid}/${gracePeriod}`,
-      group: `unschedulable ${said.replace(/\d+/g, '#')}`,
+      group: `unschedulable ${said.replace(/\d+/g, '#')}${cordonAdvice ? why : ''}`,
       settles: isScalingUp ? 'never' : gracePeriod,
       queuesIn: lost || suitsNoNode(said) ? undefined : workload,
       ...(fields.length > 0 && {
@@ -109,6 +113,7 @@ export function findSchedulingCauses(
           : `${name} fits on no node${why ? `: ${why}` : ''}`,
         evidence: [oneLine(said), ...answers.map(quoteEvent)],
         next,
+        ...(cordonAdvice && { [uncordon]: cordonAdvice }),
       },
     },
   ];
@@ -132,6 +137,37 @@ interface Obstacle {
   readonly next: string;
   /** The fields of the pod's specification that ask for what no node has. */
   readonly fields?: readonly string[];
+  /** Set if cordoned nodes would have room for the pod. */
+  readonly cordonAdvice?: string;
+}
+
+/** A cordon comes before any other obstacle, unless the cordoned nodes could not take the pod. */
+function withCordons(
+  other: Obstacle,
+  said: string,
+  { metadata }: Pod,
+  { snapshot, target }: CauseContext,
+): Obstacle {
+  const [, count] = wereCordoned.exec(said) ?? [];
+  const names = snapshot.cordons?.get(metadata.name);
+  if (!count || names?.length === 0) return other;
+
+  if (names) {
+    const { text, command } = adviseUncordon(names);
+    const cordonAdvice = `${text} ${onCluster(target, command)}`;
+    return { ...other, why: describeCordoned(names), next: cordonAdvice, cordonAdvice };
+  }
+
+  // Only the scheduler's words are known, so the other obstacle may be the real one.
+  const [nodes, them] = count === '1' ? ['1 node is', 'it'] : [`${count} nodes are`, 'them'];
+  const ask = `Ask a cluster admin to uncordon ${them} once the maintenance is over.`;
+  return other.why
+    ? {
+        ...other,
+        why: `${nodes} cordoned, and elsewhere ${other.why}`,
+        next: `${ask}\n${other.next}`,
+      }
+    : { why: `${nodes} cordoned`, next: ask };
 }
 
 /** Requests are a field of each container. */

@@ -1,0 +1,65 @@
+import { asClause, capitalise, joinWithAnd } from '../../base/text.ts';
+import { type NodeFact, uncordoned } from '../../facts/scheduling/nodes.ts';
+import type { Unplaced } from '../../facts/scheduling/place.ts';
+import { cmd } from '../../shell/command.ts';
+import { orElse } from '../results.ts';
+import { type CheckResult, type Remedy, standaloneText, subjects } from '../types.ts';
+
+/** The subject of a finding that cordoned nodes explain. */
+export const cordons = 'cordons';
+
+/** A drain can cordon hundreds of nodes, and the first few that help are enough. */
+const maxNodes = 10;
+
+/** Returns the first pod that does not fit on the given nodes. */
+type Place = (nodes: readonly NodeFact[]) => Unplaced | undefined;
+
+/** Names the cordoned nodes that have room for an unplaced pod, if all pods would fit with them. */
+export function findCordoned(nodes: readonly NodeFact[], place: Place): string[] {
+  // A user who may not list the nodes' pods still hears of the cordon.
+  const isRoomKnown = nodes.some(({ free }) => free);
+  const cordoned = nodes.filter(
+    ({ unschedulable, free }) => unschedulable && (free || !isRoomKnown),
+  );
+  if (cordoned.length === 0) return [];
+  const placeWith = (opened: readonly NodeFact[]) =>
+    place(nodes.map((node) => (opened.includes(node) ? uncordoned(node) : node)));
+
+  // Each pod may need other nodes, such as those in the zone of its volume.
+  const opened: NodeFact[] = [];
+  for (let stuck = place(nodes); stuck; stuck = placeWith(opened)) {
+    const helpful: NodeFact[] = [];
+    for (const node of cordoned.filter((one) => !opened.includes(one)))
+      if (helpful.length < maxNodes && getsFurther(placeWith([...opened, node]), stuck))
+        helpful.push(node);
+    if (helpful.length === 0) return [];
+    opened.push(...helpful);
+  }
+  return cordoned.filter((node) => opened.includes(node)).map(({ name }) => name);
+}
+
+const getsFurther = (after: Unplaced | undefined, before: Unplaced): boolean =>
+  !after || after.workload.name !== before.workload.name || after.placed > before.placed;
+
+/** Such as `node a is cordoned`. */
+export const describeCordoned = (names: readonly string[]): string =>
+  names.length === 1 ? `node ${names[0]} is cordoned` : `nodes ${joinWithAnd(names)} are cordoned`;
+
+export const adviseUncordon = (names: readonly string[]) => ({
+  text: `Once the maintenance is over, uncordon ${names.length === 1 ? 'it' : 'them'}.`,
+  command: cmd`kubectl uncordon ${names}`,
+});
+
+/** Adds the cordoned nodes to a result, and puts `kubectl uncordon` before its other fixes. */
+export function withCordons(result: CheckResult, names: readonly string[]): CheckResult {
+  if (names.length === 0) return result;
+  return {
+    ...result,
+    message: `${result.message} ${capitalise(describeCordoned(names))}.`,
+    remedies: [adviseUncordon(names), ...(result.remedies ?? []).map(asAlternative)],
+    [subjects]: [cordons],
+  };
+}
+
+const asAlternative = (fix: Remedy): Remedy =>
+  fix.changes && !fix[standaloneText] ? { ...fix, ...orElse(`${asClause(fix.text)}.`) } : fix;

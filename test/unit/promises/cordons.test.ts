@@ -87,7 +87,7 @@ describe('a pending pod', () => {
 
   test('repeats the scheduler’s count to a user who may not read nodes', async () => {
     const { api, diagnose } = await openDrained();
-    api.refuse(/^GET .*\/nodes/);
+    api.refuse(/^GET .*nodes/);
     const { message, next } = await diagnose();
     expect(message).toContain('fits on no node: 3 nodes are cordoned, and elsewhere');
     expect(next).toContain('uncordon them');

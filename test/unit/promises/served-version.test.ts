@@ -1,0 +1,44 @@
+// A repair of helm's record never lets a rollback remove an object that the cluster still serves.
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { openLab } from '../../support/memory/lab.ts';
+
+/** Two revisions have a Meter of v1beta1, which the cluster now serves as v1. */
+async function openMoved() {
+  const lab = await openLab();
+  const serve = (name: string) =>
+    lab.api.put({
+      kind: 'CustomResourceDefinition',
+      metadata: { name: 'meters.example.com' },
+      spec: {
+        group: 'example.com',
+        names: { kind: 'Meter', plural: 'meters' },
+        versions: [{ name }],
+      },
+    });
+  serve('v1beta1');
+  const values =
+    'extraObjects:\n  - {apiVersion: example.com/v1beta1, kind: Meter, metadata: {name: a}}\n';
+  await writeFile(join(lab.directory, 'prod.yaml'), values);
+  for (const line of ['install -f prod.yaml --yes', 'upgrade -f prod.yaml --log-level warn --yes'])
+    expect(await lab.run(line)).toMatchObject({ code: 0 });
+  serve('v1');
+  return lab;
+}
+
+test('a file that names the old version stops the upgrade before any repair', async () => {
+  const lab = await openMoved();
+  const { code, text, writes } = await lab.run('upgrade -f prod.yaml --confirm=xerv');
+  expect({ code, writes }).toEqual({ code: 3, writes: [] });
+  expect(text).toContain('Write example.com/v1 in extraObjects[0].apiVersion (prod.yaml, line 2)');
+});
+
+test('after the repair, a rollback to the first revision keeps the object', async () => {
+  const lab = await openMoved();
+  for (const line of ['upgrade --reuse-values --confirm=xerv', 'rollback 1 --yes']) {
+    const { code, text } = await lab.run(line);
+    expect(code, text).toBe(0);
+    expect(lab.api.names('Meter')).toEqual(['a']);
+  }
+});

@@ -1,3 +1,5 @@
+import { labelPairs } from '../../cluster/api/paths.ts';
+import { hasRequiredLabels } from '../../facts/scheduling/nodes.ts';
 import {
   type PlaceOptions,
   repellingPods,
@@ -23,11 +25,15 @@ export function evidenceOf(
       ? [`volume of PVC ${claim}: can only be used in ${[...zones, ...hosts].join(' or ')}`]
       : [],
   );
+  const selector = labelPairs(workload.pod.nodeSelector).join(',');
+  const isSelective =
+    selector !== '' && !seen.some((node) => hasRequiredLabels(node, workload.pod));
   const repelling = seen
     .flatMap((node) => repellingPods(node, ownPods))
     .map(({ pod, key }) => `pod ${pod}: must not share a ${key} with these pods`);
   return [
     `replica ${placed + 1} of ${workload.replicas} of ${workload.name} (${requestText(workload)}): 0/${total} nodes are available: ${why}`,
+    ...(isSelective ? [`nodeSelector of the pods: ${selector}`] : []),
     ...(isBound ? bound.slice(0, 3) : []),
     ...repelling.slice(0, 3),
   ];

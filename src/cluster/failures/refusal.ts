@@ -55,6 +55,7 @@ const refusals = {
     message: ([webhook]) =>
       `The admission webhook ${webhook} does not answer, and the cluster requires it.`,
     next: 'Run this again once its pods are ready, or ask a cluster admin about it.',
+    withoutValues: 'Ask a cluster admin to get its pods running again.',
   },
   /** Transient: the same request can succeed a moment later. */
   busy: {

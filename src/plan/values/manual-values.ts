@@ -89,6 +89,8 @@ function valuesFor(
   const server = bundledServerIn(effective);
   if (server && object.endsWith(`-bundled-${server}`)) return valuesForServer(server, path, live);
   if (path === 'spec.replicas') return { replicaCount: live };
+  if (path === 'spec.template.metadata.labels."istio.io/rev"')
+    return { serviceMesh: { istio: { injection: { revision: live ?? '' } } } };
   if (path === 'spec.ports[http].nodePort') return { service: { nodePort: live } };
   if (path === `${containerPath}image`) {
     const image = questions.find(({ id }) => id === 'image')?.write(String(live));

@@ -63,6 +63,15 @@ describe('status', () => {
     expect(text).not.toContain('--skip-check');
   });
 
+  test('names the label that no node has, and blames no cordon that does not matter', async () => {
+    const lab = await openLab('install --set nodeSelector.disk=fast --skip-check XV-801=test');
+    const taints = [{ key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' }];
+    lab.api.patch('Node', 'node-4', { spec: { unschedulable: true, taints } });
+    const { text } = await lab.run('status');
+    expect(text).toContain('disk=fast');
+    expect(text).not.toMatch(/unhealthy|uncordon/);
+  });
+
   test('shows no mere warning about the next pod', async () => {
     const lab = await openLab('install');
     for (const name of lab.api.names('Node'))

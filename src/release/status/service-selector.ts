@@ -38,15 +38,15 @@ export function findEmptyService(
 
   // An upgrade with helm 3 would keep a label that someone has added.
   const { name, live } = main;
-  const value = selectorIn(recorded, name) ?? live?.spec.selector?.matchLabels;
-  const patch = JSON.stringify([{ op: 'add', path: '/spec/selector', value }]);
+  const labels = selectorIn(recorded, name) ?? live?.spec.selector?.matchLabels ?? {};
+  const command = ['set', 'selector', `service/${name}`, labelPairs(labels).join(',')];
   const problem = {
     message: `XERV gets no requests: Service ${name} selects none of its ready pods.`,
     why:
       pairs.length > 0
         ? `Its selector asks for ${[...new Set(unmet.flat())].join(', ')}.`
         : 'It has no selector.',
-    next: `Restore the selector: ${kubectlCommand(target, 'patch', `service/${name}`, '--type=json', '-p', patch)}`,
+    next: `Restore the selector: ${kubectlCommand(target, ...command)}`,
   };
   return [{ problem, field: `Service/${name} spec.selector` }];
 }

@@ -156,9 +156,10 @@ function faultsOf(status: ReleaseStatus): readonly Note[] {
         ...describeValues(diagnosis).map((line) => ({ text: line })),
       ];
     }),
-    ...problems.flatMap(({ message, next }): Line[] => [
+    ...problems.flatMap(({ message }): Line[] => [
       { text: message, sign: 'failed' },
-      ...(next && needsCommand(status, message) ? [{ text: next }] : []),
+      // The panel would cut a long command.
+      ...(needsCommand(status, message) ? [{ text: 'Press d to see the repair.' }] : []),
     ]),
     ...(isAlreadyShown ? [] : [{ text: summary, sign: healthSigns[health] }]),
   ];

@@ -91,9 +91,9 @@ describe('status', () => {
     ['forbidden ScaledObjects without KEDA', two, [scale(0), hideScalers], down, undo],
     ['zero members in an unfinished change', raft, [scale(0), noteGoal(5)], 'to zero', undo],
     ['a stopped Redis', two, [scale(0, 'xerv-bundled-redis')], 'Redis is not', '--replicas=1'],
-    ['a narrowed selector', two, [narrowSelector], 'selects none', 'patch service/xerv'],
+    ['a narrowed selector', two, [narrowSelector], 'selects none', 'selector service/xerv'],
     ['that selector under Flux', two, [narrowSelector, underFlux], 'selects none', 'colour=blue'],
-    ['that selector without a record', two, [narrowSelector, loseRecord], 'selects none', 'patch'],
+    ['that selector without a record', two, [narrowSelector, loseRecord], 'selects none', 'set'],
     ['a member’s PVC', raft, [deleteClaim('data-xerv-1')], 'is being deleted', 'patch pv'],
     [
       'that PVC without a record',
@@ -162,11 +162,11 @@ describe('the home screen', () => {
     expect(await readStatus(lab)).toMatchObject({ health: 'healthy', findings: [] });
   });
 
-  test('shows the command if no entry can start the pods', async () => {
+  test('points to the details if no entry can start the pods', async () => {
     const lab = await openChanged(hpa, scale(0));
     const { last } = await lab.wizard([], '--context lab');
     expect(last?.options?.[0]?.label).toBe('Upgrade');
-    expect(last?.panel?.notes[1]?.text).toContain('--replicas=2');
+    expect(last?.panel?.notes[1]?.text).toBe('Press d to see the repair.');
   });
 });
 

@@ -148,7 +148,7 @@ function faultsOf(status: ReleaseStatus): readonly Note[] {
     ...diagnoses.flatMap((diagnosis): Note[] => {
       const error = errorLineOf(diagnosis);
       // A pod that is still starting is no fault.
-      const sign = health === 'failing' ? 'failed' : 'running';
+      const sign = health === 'healthy' ? 'running' : healthSigns[health];
       return [
         { text: diagnosis.message, sign, givesWay: error !== undefined },
         ...(error ? [{ text: `│ ${error}` }] : []),
@@ -205,7 +205,7 @@ function describePipelines({ pipeline, status, denied }: ReleaseOverview): strin
 }
 
 /** Returns a summary such as `3 × 50Gi; 2 unused volumes, 100Gi`. */
-function describeVolumes({ claims, ledger, health }: ReleaseStatus): string {
+function describeVolumes({ claims, ledger }: ReleaseStatus): string {
   const others = ledger.filter(
     ({ name, owner }) => owner !== 'user' && !claims.some((claim) => claim.name === name),
   );
@@ -218,5 +218,5 @@ function describeVolumes({ claims, ledger, health }: ReleaseStatus): string {
     [...new Set(sizes)].map((size) => `${count(size)} × ${size}`).join(', '),
     unused.length > 0 && `${counted(unused.length, 'unused volume')}, ${bytesText(bytes)}`,
   ];
-  return parts.filter(Boolean).join('; ') || (health === 'unknown' ? 'none in use' : 'none');
+  return parts.filter(Boolean).join('; ') || 'none';
 }

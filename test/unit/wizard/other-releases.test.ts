@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type Lab, openLab } from '../../support/memory/lab.ts';
+import { type Lab, openLab, unpullable } from '../../support/memory/lab.ts';
 import type { Seen } from '../../support/memory/user.ts';
 
 const flows = 'install --release flows';
@@ -112,6 +112,14 @@ describe('a user who may not read Secrets', () => {
       Logs: undefined,
       'Another release': undefined,
     });
+  });
+
+  test('sees why a pod fails, and not as progress', async () => {
+    const lab = await openLab(`install ${unpullable}`);
+    forbidSecrets(lab);
+    const { last } = await lab.wizard([]);
+    const text = expect.stringContaining('unpullable');
+    expect(last?.panel?.notes[0]).toMatchObject({ text, sign: 'warning' });
   });
 
   test('cannot start a change from values that are unknown', async () => {

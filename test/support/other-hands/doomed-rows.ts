@@ -8,16 +8,18 @@ import {
   labelNodes,
   leaveWebhook,
   limitMemory,
+  moveToNewClaims,
   remove,
   requireLabel,
   restrictPods,
+  runOwn,
   setQuota,
   taintNodes,
   untilRefused,
 } from './hands.ts';
 import { addRevisions, removeRevision, revisionOf, untilInjects } from './istio.ts';
 import { untilSettled } from './observe.ts';
-import { all, type Row, refuses, runs, stalls } from './row.ts';
+import { all, fails, type Row, refuses, runs, stalls, warns } from './row.ts';
 
 const deletedClaims = {
   name: 'the PVCs are being deleted',
@@ -25,20 +27,43 @@ const deletedClaims = {
   cells: all(refuses('XV-312')),
 } satisfies Partial<Row>;
 
+const savesData = (workload: string) =>
+  fails(/PVCs? .* being deleted/, { byHand: (stage) => moveToNewClaims(stage, workload) });
+
 const volumes: readonly Row[] = [
-  { ...deletedClaims, release: 'one', skipped: ['restart', 'volume lost'], isInGate: true },
-  { ...deletedClaims, release: 'one', user: 'editor', skipped: ['upgrade', 'volume lost'] },
-  { ...deletedClaims, release: 'Raft', skipped: ['rollback', 'volume lost'] },
+  {
+    ...deletedClaims,
+    release: 'one',
+    status: savesData('deployment/xerv'),
+    skipped: ['restart', 'volume lost'],
+    isInGate: true,
+  },
+  {
+    ...deletedClaims,
+    release: 'one',
+    user: 'editor',
+    status: savesData('deployment/xerv'),
+    skipped: ['upgrade', 'volume lost'],
+  },
+  {
+    ...deletedClaims,
+    release: 'Raft',
+    status: savesData('statefulset/xerv'),
+    skipped: ['rollback', 'volume lost'],
+  },
 ];
 
 const podSecurity = {
   name: 'Pod Security forbids a plain sidecar',
   release: 'one',
-  prepare: () => ({ extraContainers: [{ name: 'shipper', image: 'shipper:1' }] }),
+  prepare: () => ({ extraContainers: [{ name: 'shipper', image: 'shipper:1.0.0' }] }),
   change: async (stage) => {
     await restrictPods(stage);
     await untilRefused(stage, /PodSecurity/);
   },
+  status: warns(/XV-103.*shipper/s, {
+    byHand: (stage) => labelNamespace(stage, 'pod-security.kubernetes.io/enforce-'),
+  }),
   cells: all(refuses('XV-103')),
 } satisfies Row;
 
@@ -49,6 +74,9 @@ const deadWebhook = {
     await leaveWebhook(stage, 'Fail');
     await untilRefused(stage, /failed calling webhook/);
   },
+  status: warns(/XV-10[27].*webhook/is, {
+    byHand: (stage) => remove(stage, `validatingwebhookconfiguration/${stage.namespace}`),
+  }),
   cells: all(refuses('XV-107')),
   skipped: ['restart', 'pod refused'],
 } satisfies Row;
@@ -66,6 +94,7 @@ const admission: readonly Row[] = [
       await limitMemory(stage, '200Mi');
       await untilRefused(stage, /maximum memory/);
     },
+    status: warns(/XV-803.*200Mi/s, { byHand: (stage) => remove(stage, 'limitrange/team') }),
     cells: all(refuses('XV-803')),
     skipped: ['restart', 'pod refused'],
   },
@@ -73,6 +102,7 @@ const admission: readonly Row[] = [
     name: 'a quota allows fewer pods than run',
     release: 'Raft',
     change: (stage) => setQuota(stage, { pods: '2' }),
+    status: warns(/XV-(104|802).*team/s, { byHand: (stage) => setQuota(stage, { pods: '3' }) }),
     cells: all(refuses('XV-104', 'XV-802')),
     skipped: ['restart', 'pod refused'],
   },
@@ -84,6 +114,9 @@ const admission: readonly Row[] = [
       await untilRefused(stage, /must specify/);
     },
     prepare: podSecurity.prepare,
+    status: warns(/XV-(104|802).*team/s, {
+      byHand: (stage) => remove(stage, 'resourcequota/team'),
+    }),
     cells: all(refuses('XV-104', 'XV-802')),
     skipped: ['upgrade', 'pod refused'],
   },
@@ -94,6 +127,7 @@ const admission: readonly Row[] = [
       await requireLabel(stage, 'Deny');
       await untilRefused(stage, /Name your team/);
     },
+    status: warns(/XV-102.*Name your team/s, { byHand: (stage) => requireLabel(stage, 'Warn') }),
     cells: all(refuses('XV-102')),
     skipped: ['restart', 'pod refused'],
   },
@@ -105,6 +139,7 @@ const admission: readonly Row[] = [
       await remove(stage, `priorityclass/${stage.namespace}`);
       await untilRefused(stage, /no PriorityClass/);
     },
+    status: warns(/XV-[12]02.*PriorityClass/s, { byHand: addPriorityClass }),
     cells: all(refuses('XV-102', 'XV-202')),
     skipped: ['restart', 'pod refused'],
   },
@@ -116,6 +151,7 @@ const admission: readonly Row[] = [
       await remove(stage, `runtimeclass/${stage.namespace}`);
       await untilRefused(stage, /RuntimeClass/);
     },
+    status: warns(/XV-[12]02.*RuntimeClass/s, { byHand: addRuntimeClass }),
     cells: all(refuses('XV-102', 'XV-202')),
     skipped: ['rollback', 'pod refused'],
   },
@@ -133,6 +169,7 @@ const nodes: readonly Row[] = [
     name: 'all nodes are cordoned',
     release: 'one',
     change: cordonAll,
+    status: warns(/XV-801.*cordon/s),
     cells: all(refuses('XV-801')),
     skipped: ['restart', 'pod without a node'],
     isInGate: true,
@@ -142,12 +179,14 @@ const nodes: readonly Row[] = [
     name: 'all nodes are cordoned',
     release: 'two',
     change: cordonAll,
+    status: warns(/XV-801.*cordon/s),
     cells: all(refuses('XV-801')),
   },
   {
     name: 'all nodes get a taint',
     release: 'Raft',
     change: (stage) => taintNodes(stage, 'dedicated=batch:NoSchedule'),
+    status: warns(/XV-801.*taint/s, { byHand: (stage) => taintNodes(stage, 'dedicated-') }),
     cells: all(refuses('XV-801')),
     skipped: ['rollback', 'pod without a node'],
   },
@@ -156,6 +195,9 @@ const nodes: readonly Row[] = [
     release: 'one',
     prepare: needFastDisk,
     change: (stage) => labelNodes(stage, 'disk-'),
+    status: warns(/XV-801.*disk=fast/s, {
+      byHand: (stage) => labelNodes(stage, 'disk=fast'),
+    }),
     cells: all(refuses('XV-801')),
     skipped: ['upgrade', 'pod without a node'],
   },
@@ -165,10 +207,20 @@ const nodes: readonly Row[] = [
     nodes: 2,
     prepare: () => ({ persistence: { storageClass: 'fast-ssd' } }),
     change: cordonFirstPodsNode,
+    status: warns(/XV-801.*cordon/s),
     cells: all(refuses('XV-801')),
     skipped: ['restart', 'pod without a node'],
   },
 ];
+
+/** The pods may hold another key than the new Secret, so `status` then advises a restart. */
+const restoresApiKey = warns(/Secret mine or its key api-key was deleted/, {
+  byHand: async (stage) => {
+    await remove(stage, 'secret/mine');
+    await addApiKey(stage);
+    await runOwn(stage, 'restart');
+  },
+});
 
 const references: readonly Row[] = [
   {
@@ -178,6 +230,7 @@ const references: readonly Row[] = [
       await remove(stage, 'serviceaccount/xerv');
       await untilRefused(stage, /service ?account/);
     },
+    status: fails(/Missing.*ServiceAccount xerv/),
     cells: { restart: refuses('XV-102', 'XV-202'), rollback: runs, upgrade: runs },
     skipped: ['restart', 'pod refused'],
   },
@@ -192,6 +245,9 @@ const references: readonly Row[] = [
       await remove(stage, 'serviceaccount/mine');
       await untilRefused(stage, /service ?account/);
     },
+    status: warns(/XV-[12]02.*mine/s, {
+      byHand: ({ kubectl }) => kubectl('create', 'serviceaccount', 'mine'),
+    }),
     cells: all(refuses('XV-102', 'XV-202')),
     skipped: ['restart', 'pod refused'],
     needsOwner: true,
@@ -201,6 +257,7 @@ const references: readonly Row[] = [
     name: 'the ConfigMap of the release is deleted',
     release: 'Raft',
     change: (stage) => remove(stage, 'configmap', '--selector=app.kubernetes.io/instance=xerv'),
+    status: fails(/Missing.*ConfigMap xerv/),
     cells: { restart: refuses('XV-202'), rollback: runs, upgrade: runs },
   },
   {
@@ -208,6 +265,7 @@ const references: readonly Row[] = [
     release: 'one',
     prepare: addApiKey,
     change: (stage) => remove(stage, 'secret/mine'),
+    status: restoresApiKey,
     cells: all(refuses('XV-202')),
     skipped: ['restart', 'container cannot start'],
     needsOwner: true,
@@ -217,6 +275,7 @@ const references: readonly Row[] = [
     release: 'Raft',
     prepare: addApiKey,
     change: ({ kubectl }) => kubectl('patch', 'secret/mine', '--patch={"data":{"api-key":null}}'),
+    status: restoresApiKey,
     cells: all(refuses('XV-202')),
     skipped: ['rollback', 'container cannot start'],
     needsOwner: true,
@@ -227,6 +286,10 @@ const removedRevision = {
   name: 'the revision of Istio is removed',
   prepare: addRevisions,
   change: (stage) => removeRevision(stage, 'old'),
+  // The advice may name the revision of another row, which ends with that row.
+  status: warns(/XV-502.*no revision \S+-old/, {
+    fillsIn: (command, stage) => command.replace(/(?<=revision=)\S+/, revisionOf(stage, 'new')),
+  }),
   cells: all(refuses('XV-502')),
 } satisfies Partial<Row>;
 
@@ -242,6 +305,7 @@ const mesh: readonly Row[] = [
       await labelNamespace(stage, 'istio-injection=disabled');
       await untilInjects(stage, 'old', false);
     },
+    status: warns(/XV-502.*istio-injection/s),
     cells: all(refuses('XV-502')),
     skipped: ['restart', 'proxy lost'],
   },
@@ -259,6 +323,7 @@ const templates: readonly Row[] = [
       await stage.kubectl('patch', 'statefulset/xerv', '-p', JSON.stringify({ spec: strategy }));
       await editTemplate(stage, 'statefulset/xerv', { spec: { nodeSelector: { disk: 'none' } } });
     },
+    status: warns([/XV-801/, /XV-907.*nodeSelector/s]),
     cells: { restart: refuses('XV-801'), rollback: refuses('XV-907'), upgrade: refuses('XV-907') },
     skipped: ['restart', 'pod without a node'],
   },
@@ -269,6 +334,13 @@ const templates: readonly Row[] = [
       await stage.kubectl('patch', 'deployment/xerv', '--patch={"spec":{"paused":true}}');
       await editTemplate(stage, 'deployment/xerv', { spec: { priorityClassName: 'none' } });
     },
+    status: warns([], {
+      headline: /paused/,
+      byHand: async (stage) => {
+        await editTemplate(stage, 'deployment/xerv', { spec: { priorityClassName: null } });
+        await stage.kubectl('rollout', 'resume', 'deployment/xerv');
+      },
+    }),
     cells: { restart: refuses(), rollback: stalls, upgrade: stalls },
   },
   {
@@ -281,6 +353,7 @@ const templates: readonly Row[] = [
       await untilSettled(stage);
     },
     flags: overwrite,
+    status: warns(/XV-907.*nvme/s),
     cells: { restart: runs, rollback: refuses('XV-801'), upgrade: refuses('XV-801') },
     skipped: ['rollback', 'pod without a node'],
   },
@@ -295,6 +368,7 @@ const templates: readonly Row[] = [
       await removeRevision(stage, 'old');
     },
     flags: overwrite,
+    status: warns(/XV-907.*-new/s),
     cells: { restart: runs, rollback: refuses('XV-502'), upgrade: refuses('XV-502') },
     skipped: ['upgrade', 'proxy lost'],
   },

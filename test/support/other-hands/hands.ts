@@ -4,7 +4,7 @@ import { deployment, podRule, webhookObject } from '../add-ons.ts';
 import { eventually } from '../cluster.ts';
 import { apply } from '../pods.ts';
 import { addQuota, poolLabel } from '../verdicts/room.ts';
-import { listPods } from './observe.ts';
+import { listPods, observe, untilSettled } from './observe.ts';
 import type { Stage } from './stage.ts';
 
 const admission = 'admissionregistration.k8s.io/v1';
@@ -139,3 +139,55 @@ export function leaveWebhook(stage: Stage, failurePolicy: 'Fail' | 'Ignore'): Pr
 
 export const editTemplate = ({ kubectl }: Stage, workload: string, template: Tree) =>
   kubectl('patch', workload, '--patch', JSON.stringify({ spec: { template } }));
+
+export const patchSpec = ({ kubectl }: Stage, object: string, spec: Tree) =>
+  kubectl('patch', object, '--type=merge', '--patch', JSON.stringify({ spec }));
+
+/** Changes a field of the main Service's first port. */
+export function editPort({ kubectl }: Stage, field: string, value: number) {
+  const patch = [{ op: 'replace', path: `/spec/ports/0/${field}`, value }];
+  return kubectl('patch', 'service/xerv', '--type=json', '--patch', JSON.stringify(patch));
+}
+
+export async function scale(stage: Stage, workload: string, replicas: number): Promise<void> {
+  await stage.kubectl('scale', workload, `--replicas=${replicas}`);
+  await untilSettled(stage);
+}
+
+/** Writes replicas as the controller of that name does. */
+export async function scaleAs(stage: Stage, manager: string, replicas: number): Promise<void> {
+  const flags = ['--subresource=scale', `--field-manager=${manager}`];
+  await stage.kubectl(
+    'patch',
+    'deployment/xerv',
+    ...flags,
+    '-p',
+    JSON.stringify({ spec: { replicas } }),
+  );
+  await untilSettled(stage);
+}
+
+export async function setEnv(stage: Stage, variable: string): Promise<void> {
+  await stage.kubectl('set', 'env', 'deployment/xerv', '--containers=xerv', variable);
+  await untilSettled(stage);
+}
+
+/** Runs the program as the row's user. @throws if it fails */
+export async function runOwn({ run }: Stage, ...args: string[]): Promise<void> {
+  const { code, stdout, stderr } = await run([...args, '--yes']);
+  if (code !== 0) throw new Error(`${args.join(' ')} exited with ${code}: ${stdout}${stderr}`);
+}
+
+/** Follows "When a PVC is being deleted" in docs/operations.md. @throws if XERV ends on other volumes */
+export async function moveToNewClaims(stage: Stage, workload: string): Promise<void> {
+  const { kubectl } = stage;
+  const { ready, volumes } = await observe(stage);
+  await scale(stage, workload, 0);
+  await kubectl('wait', 'pvc', '--all', '--for=delete', '--timeout=120s');
+  await kubectl('patch', 'pv', ...volumes, '--patch=spec: {claimRef: {uid: null}}');
+  await kubectl('scale', workload, `--replicas=${ready.length}`);
+  await runOwn(stage, 'upgrade', '--reuse-values');
+  const now = await observe(stage);
+  if (now.volumes.join() !== volumes.join())
+    throw new Error(`XERV moved from ${volumes} to ${now.volumes}.`);
+}

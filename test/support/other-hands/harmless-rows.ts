@@ -8,18 +8,22 @@ import {
   remove,
   requireLabel,
   restrictPods,
+  runOwn,
+  scale,
+  scaleAs,
   setQuota,
   taintNodes,
 } from './hands.ts';
 import { addRevisions, removeRevision } from './istio.ts';
+import { withKeda } from './keda.ts';
 import { untilSettled } from './observe.ts';
-import { all, type Row, runs } from './row.ts';
+import { all, calm, type Row, runs, warns } from './row.ts';
 import { nodeCpus } from './stage.ts';
 
 const oneCpu = { resources: { requests: { cpu: '1' } } };
 const bundledPassword = 'xerv-bundled-redis';
 
-const changes: readonly Omit<Row, 'cells'>[] = [
+const changes: readonly (Omit<Row, 'status'> & Partial<Row>)[] = [
   {
     name: 'someone restarts the pods, and labels and annotates the objects',
     release: 'two',
@@ -36,12 +40,8 @@ const changes: readonly Omit<Row, 'cells'>[] = [
     release: 'two',
     prepare: () => ({ autoscaling: { enabled: true, minReplicas: 2, maxReplicas: 4 } }),
     flags: ['--skip-check=XV-410=this cluster has no metrics'],
-    change: async (stage) => {
-      // Without metrics the autoscaler rests, so this writes what it would.
-      const scale = ['--subresource=scale', '--field-manager=kube-controller-manager'];
-      await stage.kubectl('patch', 'deployment/xerv', ...scale, '-p', '{"spec":{"replicas":3}}');
-      await untilSettled(stage);
-    },
+    // Without metrics the autoscaler rests, so this writes what it would.
+    change: (stage) => scaleAs(stage, 'kube-controller-manager', 3),
   },
   {
     name: 'the node of one member is cordoned, and others have room',
@@ -102,6 +102,8 @@ const changes: readonly Omit<Row, 'cells'>[] = [
       return { dispatch: { backend: 'redis', redis: { bundled }, nats: { url: '' } } };
     },
     change: (stage) => remove(stage, `secret/${bundledPassword}`),
+    // The pods still use the old password, and the restart generates a new one.
+    status: warns(/Secret xerv-bundled-redis was deleted/),
   },
   {
     name: 'another revision of Istio is removed',
@@ -112,18 +114,45 @@ const changes: readonly Omit<Row, 'cells'>[] = [
 ];
 
 const rows: readonly Row[] = [
-  ...changes.map((change) => ({ ...change, cells: all(runs) })),
+  ...changes.map((change) => ({ status: calm, ...change, cells: all(runs) })),
   {
     name: 'a quota is full until the rollback removes replicas',
     release: 'two',
     secondValues: { replicaCount: 4 },
     change: (stage) => setQuota(stage, { pods: '4' }),
+    status: calm,
     cells: { rollback: runs },
   },
 ];
 
+/** The owner wants these, although they look like a fault or a drift. */
+const wanted: readonly Omit<Row, 'status'>[] = [
+  {
+    name: 'the user upgrades to zero replicas',
+    release: 'two',
+    change: (stage) => runOwn(stage, 'upgrade', '--replicas=0', '--confirm=xerv'),
+  },
+  {
+    name: 'KEDA is idle',
+    release: 'two',
+    prepare: () => withKeda(0),
+    change: (stage) => scaleAs(stage, 'keda', 0),
+  },
+  {
+    name: 'the user has kept a manual change',
+    release: 'two',
+    change: async (stage) => {
+      await scale(stage, 'deployment/xerv', 3);
+      await runOwn(stage, 'upgrade', '--manual-changes=keep');
+    },
+  },
+];
+
 /** Changes that must stop no command, whether or not the user may read the rest of the cluster. */
-export const harmlessRows: readonly Row[] = rows.flatMap(({ isInGate, ...row }) => [
-  row,
-  { ...row, user: 'editor', ...(isInGate && { isInGate }) },
-]);
+export const harmlessRows: readonly Row[] = [
+  ...rows.flatMap(({ isInGate, ...row }): Row[] => [
+    row,
+    { ...row, user: 'editor', ...(isInGate && { isInGate }) },
+  ]),
+  ...wanted.map((row) => ({ ...row, status: calm })),
+];

@@ -1,19 +1,14 @@
-import { once } from 'node:events';
-import { readFile } from 'node:fs/promises';
-import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
-import { dirname } from 'node:path';
-import { json } from 'node:stream/consumers';
-import { LAYOUT } from '../../../scripts/control-plane/roles.mjs';
 import type { Tree } from '../../../src/values/tree.ts';
 import { deployment, namespaceObject, openCrd, webhookObject } from '../add-ons.ts';
 import { eventually, kubectl, type SharedCluster } from '../cluster.ts';
+import { serveInjector } from '../injector.ts';
 import { apply, podManifest } from '../pods.ts';
 import { remove } from './hands.ts';
 import type { Stage } from './stage.ts';
 
 type Age = 'old' | 'new';
 
+const proxy = { name: 'istio-proxy', image: 'istio/proxyv2:1.30.4' };
 const home = 'istio-system';
 const revisionLabel = 'istio.io/rev';
 
@@ -45,7 +40,7 @@ export async function addIstioKinds(cluster: SharedCluster): Promise<void> {
 
 /** Adds two revisions, which inject a proxy into the pods that name them. @returns values that name the old one */
 export async function addRevisions(stage: Stage): Promise<Tree> {
-  const clientConfig = await serveInjector(stage);
+  const clientConfig = await serveInjector(stage.cluster, proxy, stage.onFinished);
   const objects = (['old', 'new'] as const).flatMap((age) => {
     const name = revisionOf(stage, age);
     const labels = { app: 'istiod', [revisionLabel]: name };
@@ -88,23 +83,4 @@ export async function untilInjects(stage: Stage, age: Age, wanted: boolean): Pro
     if (!spec) throw new Error(message);
     return spec.containers.length > 1 === wanted || undefined;
   });
-}
-
-async function serveInjector({ cluster, onFinished }: Stage): Promise<object> {
-  // The API server's own certificate is valid for 127.0.0.1.
-  const directory = dirname(dirname(cluster.kubeconfigs.admin));
-  const cert = await readFile(LAYOUT.certificate(directory));
-  const key = await readFile(LAYOUT.key(directory));
-  const value = { name: 'istio-proxy', image: 'istio/proxyv2:1.30.4' };
-  const patch = btoa(JSON.stringify([{ op: 'add', path: '/spec/containers/-', value }]));
-  const server = createServer({ cert, key }, async (incoming, outgoing) => {
-    const { request, ...review } = (await json(incoming)) as { request: { uid: string } };
-    const response = { uid: request.uid, allowed: true, patchType: 'JSONPatch', patch };
-    outgoing.setHeader('content-type', 'application/json');
-    outgoing.end(JSON.stringify({ ...review, response }));
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  onFinished(() => server.close().closeAllConnections());
-  const { port } = server.address() as AddressInfo;
-  return { url: `https://127.0.0.1:${port}`, caBundle: cert.toString('base64') };
 }

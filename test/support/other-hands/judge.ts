@@ -7,7 +7,7 @@ import { observe, untilHarmed, untilSettled } from './observe.ts';
 import { type Cell, type Command, commands, type Row } from './row.ts';
 import type { Stage } from './stage.ts';
 
-interface Play {
+export interface Play {
   readonly row: Row;
   readonly stage: Stage;
   readonly expect: ExpectStatic;
@@ -36,7 +36,7 @@ const shortWait = '--timeout=5s';
 export async function judgeRow(play: Play): Promise<void> {
   const { row, stage } = play;
   const cells = commands.flatMap((command) => {
-    const cell = row.cells[command];
+    const cell = row.cells?.[command];
     return cell ? [{ command, cell }] : [];
   });
   const failed = new Map<Command, readonly string[]>();

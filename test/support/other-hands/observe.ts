@@ -69,7 +69,7 @@ export async function untilSettled(stage: Stage): Promise<void> {
   const isComplete = ({ metadata, spec, status = {} }: Workload) =>
     status.observedGeneration === metadata.generation &&
     [status.replicas, status.updatedReplicas, status.availableReplicas].every(
-      (count) => count === spec.replicas,
+      (count) => (count ?? 0) === spec.replicas,
     );
   await eventually(async () => {
     const workloads = await listWorkloads(stage);

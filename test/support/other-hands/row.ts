@@ -1,3 +1,4 @@
+import { type ExitCode, exitCodes } from '../../../src/base/exit-codes.ts';
 import type { Tree } from '../../../src/values/tree.ts';
 import type { Harm } from './observe.ts';
 import type { Stage } from './stage.ts';
@@ -14,10 +15,42 @@ export type Cell =
   /** It exits with 4, because no new pod starts. The old ones stay. */
   | { readonly result: 'stalls' };
 
+type Cells = Readonly<Partial<Record<Command, Cell>>>;
+
 export const runs: Cell = { result: 'runs' };
 export const refuses = (...checks: string[]): Cell => ({ result: 'refuses', checks });
 export const stalls: Cell = { result: 'stalls' };
-export const all = (cell: Cell): Row['cells'] => ({ restart: cell, rollback: cell, upgrade: cell });
+export const all = (cell: Cell): Cells => ({ restart: cell, rollback: cell, upgrade: cell });
+
+/** What `status` must say after the change, and how a user follows its advice. */
+export interface StatusCell extends Details {
+  readonly code: ExitCode;
+  /** Each matches one finding, problem or notice, and `status` says nothing else. */
+  readonly names: readonly RegExp[];
+}
+
+interface Details {
+  /** What the headline must name. */
+  readonly headline?: RegExp;
+  /** Chooses among the printed commands. The default is the first one of each piece of advice. */
+  readonly chooses?: RegExp;
+  /** Puts the user's own choice into a printed command. */
+  readonly fillsIn?: (command: string, stage: Stage) => string;
+  /** Does what the advice says in words, after any printed command. */
+  readonly byHand?: (stage: Stage) => Promise<unknown>;
+}
+
+const says =
+  (code: ExitCode) =>
+  (names: RegExp | readonly RegExp[], details: Details = {}): StatusCell => ({
+    code,
+    names: [names].flat(),
+    ...details,
+  });
+
+export const warns = says(exitCodes.done);
+export const fails = says(exitCodes.failure);
+export const calm: StatusCell = { code: exitCodes.done, names: [] };
 
 /** The values of the releases, and the nodes that each gets. */
 export const releases = {
@@ -50,12 +83,14 @@ export interface Row {
   readonly user?: 'editor';
   /** Further flags of `rollback` and `upgrade`. */
   readonly flags?: readonly string[];
-  readonly cells: Readonly<Partial<Record<Command, Cell>>>;
+  readonly status: StatusCell;
+  /** Without them, the row has only the column `status`. */
+  readonly cells?: Cells;
   /** What happens if the user skips the failed checks of this command. It ends the release. */
   readonly skipped?: readonly [Command, Harm];
   /** Set if an upgrade would not help, so no refusal may advise one. */
   readonly needsOwner?: true;
-  /** Set for the few rows that also run in the gate. */
+  /** Set for the few rows that also run in the gate: their commands, or else their `status`. */
   readonly isInGate?: true;
 }
 

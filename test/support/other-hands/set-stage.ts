@@ -12,21 +12,23 @@ import { untilSettled } from './observe.ts';
 import { type Row, releases } from './row.ts';
 import { nodeCpus, type Stage } from './stage.ts';
 
-/** Installs a row's release and upgrades it once, so that a rollback has somewhere to go. */
+/** Installs a row's release. A second revision gives a rollback somewhere to go. */
 export async function setStage(
   cluster: SharedCluster,
   row: Row,
+  revisions: 1 | 2,
   onFinished: typeof onTestFinished,
 ): Promise<Stage> {
   const namespace = `test-${randomBytes(4).toString('hex')}`;
   const client = await clientOf(cluster);
   const user = row.user ?? 'admin';
-  const { run, directory } = await openWorkplace(cluster, namespace, { user, onFinished });
+  const { run, paste, directory } = await openWorkplace(cluster, namespace, { user, onFinished });
   const stage: Stage = {
     cluster,
     namespace,
     client,
     run,
+    paste,
     kubectl: async (...args) => {
       const { code, stdout, stderr } = await kubectl(cluster, ['-n', namespace, ...args]);
       if (code !== 0) throw new Error(`kubectl ${args.join(' ')}: ${stderr}`);
@@ -46,10 +48,11 @@ export async function setStage(
   // Plain helm takes a fraction of the program's time.
   const layers: Tree[] = [{ nodeSelector: { [poolLabel]: namespace } }, release.values];
   const second = { podAnnotations: { round: 'second' }, ...row.secondValues };
-  for (const [command, values] of [
+  const steps = [
     ['install', (await row.prepare?.(stage)) ?? {}],
     ['upgrade', second],
-  ] as const) {
+  ] as const;
+  for (const [command, values] of steps.slice(0, revisions)) {
     layers.push(values);
     const files = await writeLayers(directory, layers);
     await plainHelm(cluster, { namespace }, [command, 'xerv', bundledChart, ...files]);

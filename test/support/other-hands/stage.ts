@@ -10,6 +10,8 @@ export interface Stage {
   readonly client: Client;
   /** The program, as the row's user. */
   readonly run: Workplace['run'];
+  /** Runs a printed command in a shell, as the row's user. */
+  readonly paste: Workplace['paste'];
   /** kubectl as the admin. @throws if it fails */
   readonly kubectl: (...args: string[]) => Promise<string>;
   /** Selects the row's nodes. */

@@ -13,7 +13,8 @@ const scaledToZero = {
 
 const replicas: readonly Row[] = [
   scaledToZero,
-  { ...scaledToZero, user: 'editor' },
+  // This editor may not read ScaledObjects, and one of them could excuse the zero.
+  { ...scaledToZero, user: 'editor', status: warns(/scaled to zero.*cannot be read/s) },
   // An HPA never scales up from zero.
   {
     ...scaledToZero,

@@ -22,6 +22,7 @@ import { areEqual } from '../values/tree.ts';
 import { describeResult } from './describe-result.ts';
 import { writableRecord } from './follow-rollout.ts';
 import { concludeReplaced, findReplacement } from './own-revision.ts';
+import { poll } from './poll.ts';
 import type { Attempt } from './steps/step.ts';
 import { describeRestarts } from './watched-pods.ts';
 
@@ -72,6 +73,7 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
     ...[...outdated.notices, ...editedPipeline].flatMap((text) => text.split('\n')),
     // The wizard drops repeated entries, so YAML must stay in one piece.
     ...leftBehind,
+    ...warnOfHelmRollback(attempt),
   ];
 
   const running = (progress.pods ?? []).filter(({ status }) => status.phase === 'Running');
@@ -97,6 +99,15 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
     xerv: progress.xervAnswers,
     brief: briefOutcome(change, addresses, deployed, newCallers, notices),
   });
+}
+
+/** helm's own rollback takes the revision before the newest, which is now a failed copy of this change. */
+function warnOfHelmRollback({ change, progress }: Attempt): string[] {
+  const before = change.workingRevision ?? change.live?.revision;
+  if (!progress.leftFailedRevision || before === undefined) return [];
+  return [
+    `helm had to run again, which left a failed revision. So plain “helm rollback” now needs a number: ${before} undoes this change.`,
+  ];
 }
 
 /** Returns a shorter outcome for a user who already runs XERV: it lists only new addresses and commands. */
@@ -132,12 +143,13 @@ const kedaSeconds = 3;
 
 async function awaitAutoscaler({ deps, change, progress, signal }: Attempt) {
   if (!progress.rollout) return undefined;
-  for (let waited = 0; ; waited += 1) {
+  let shortfall: Shortfall | undefined;
+  for await (const _ of poll(deps, { pauseMilliseconds: 1000, limit: kedaSeconds, signal })) {
     const pods = { wanted: progress.rollout.wanted, now: deps.now() };
-    const shortfall = await findShortfall(deps.api, change.target, change.manifest.objects, pods);
-    if (shortfall?.state !== 'unseen' || waited >= kedaSeconds || signal.aborted) return shortfall;
-    await deps.sleep(1000, signal);
+    shortfall = await findShortfall(deps.api, change.target, change.manifest.objects, pods);
+    if (shortfall?.state !== 'unseen') break;
   }
+  return shortfall;
 }
 
 function doneMessage(rollout: RolloutState | undefined, shortfall: Shortfall | undefined): string {

@@ -9,8 +9,7 @@ import { anyObject } from '../cluster/objects/objects.ts';
 import type { Api, ApiResult, ReadApi, Release } from '../cluster/types.ts';
 import { keepClaimsOf } from '../release/record/stored-manifest.ts';
 import type { ReleaseWriter } from '../release/types.ts';
-
-type Sleep = (milliseconds: number) => Promise<void>;
+import { type Poller, poll } from './poll.ts';
 
 /**
  * Makes `helm upgrade` keep PVCs that the new manifest no longer has. For this, helm reads the
@@ -69,7 +68,7 @@ function isProtected(objects: readonly ManifestObject[], claim: string): boolean
 }
 
 /** How long the StatefulSet controller may take to release its PVCs. */
-const orphanTimeoutMilliseconds = 15_000;
+const orphanSeconds = 15;
 
 /** Makes a StatefulSet leave its PVCs behind when it is deleted. */
 export const retainPatch = {
@@ -82,20 +81,19 @@ export const retainPatch = {
  * until the controller has removed the owner references.
  */
 export async function keepWithStatefulSet(
-  api: Api,
+  deps: Poller & { readonly api: Api },
   namespace: string,
   manifest: readonly ManifestObject[],
-  sleep: Sleep,
 ): Promise<ApiResult<void>> {
   for (const { kind, name } of workloadsOf(manifest)) {
     if (kind !== 'StatefulSet') continue;
-    const patched = await api.patch(
+    const patched = await deps.api.patch(
       `${paths.statefulSets(namespace)}/${name}`,
       retainPatch,
       anyObject,
     );
     if (!patched.ok && patched.failure.kind !== 'not-found') return patched;
-    const freed = await untilUnowned(api, namespace, name, sleep);
+    const freed = await untilUnowned(deps, namespace, name);
     if (!freed.ok) return freed;
   }
   return success;
@@ -103,19 +101,17 @@ export async function keepWithStatefulSet(
 
 /** Waits until no PVC has the StatefulSet as its owner. Kubernetes would delete such a PVC with its owner. */
 export async function untilUnowned(
-  api: ReadApi,
+  deps: Poller & { readonly api: ReadApi },
   namespace: string,
   statefulSet: string,
-  sleep: Sleep,
 ): Promise<ApiResult<void>> {
-  for (let waited = 0; waited < orphanTimeoutMilliseconds; waited += 300) {
-    const claims = await api.listMetadata(paths.claims(namespace));
+  for await (const _ of poll(deps, { pauseMilliseconds: 300, limit: orphanSeconds })) {
+    const claims = await deps.api.listMetadata(paths.claims(namespace));
     if (!claims.ok) return claims;
     const isOwned = claims.value.some(({ ownerReferences }) =>
       ownerReferences?.some(({ kind, name }) => kind === 'StatefulSet' && name === statefulSet),
     );
     if (!isOwned) return success;
-    await sleep(300);
   }
   return {
     ok: false,

@@ -25,6 +25,7 @@ import { readKind } from '../release/status/read-kind.ts';
 import type { Target } from '../release/target.ts';
 import type { ReleaseWriter } from '../release/types.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
+import { poll } from './poll.ts';
 
 /** Damage in helm's record of a release, which makes helm refuse a change. */
 export interface Damage {
@@ -106,7 +107,7 @@ export function unservedProblems(
 }
 
 /** How long a helm process that is still running elsewhere gets to finish. */
-const watchMilliseconds = 60_000;
+const watchSeconds = 60;
 
 /** Describes the repair in one sentence. */
 export function describeRepair({ isLocked, unserved, moved }: Damage): string {
@@ -201,18 +202,17 @@ async function planChanges(
 
 /** Whether another helm process changes the record within a minute. */
 async function isHelmRunning(
-  { releases, now, sleep }: ReleaseWriter,
+  deps: ReleaseWriter,
   { namespace, release: name }: Target,
   { newest }: ReleaseHistory,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const deadline = now() + watchMilliseconds;
-  while (now() < deadline && !signal.aborted) {
-    await sleep(2_000, signal);
-    const read = await releases.history({ namespace, name }, signal);
+  for await (const _ of poll(deps, { pauseMilliseconds: 2_000, limit: watchSeconds, signal })) {
+    const read = await deps.releases.history({ namespace, name }, signal);
     if (!read.ok) continue;
     const latest = read.value?.newest;
     if (latest?.revision !== newest.revision || latest.status !== newest.status) return true;
   }
-  return false;
+  // If the server has stayed away, nobody knows.
+  return deps.patience?.isOver === true;
 }

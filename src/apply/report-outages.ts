@@ -1,5 +1,4 @@
 import { exitCodes } from '../base/exit-codes.ts';
-import { patienceSeconds } from '../cluster/hiccups/patience.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { holdOutcome, notice, type Outcome } from '../release/outcome.ts';
 import type { ReleaseWriter } from '../release/types.ts';
@@ -7,11 +6,9 @@ import type { ReleaseWriter } from '../release/types.ts';
 type Waiter = Pick<ReleaseWriter, 'patience'>;
 
 const notices = {
-  began: notice(
-    `The cluster is not answering. Waiting for it for up to ${patienceSeconds} s.`,
-    'warning',
-  ),
-  ended: notice('The cluster answers again.'),
+  began: (seconds: number) =>
+    notice(`The cluster is not answering. Waiting for it for up to ${seconds} s.`, 'warning'),
+  ended: () => notice('The cluster answers again.'),
 };
 
 /** Adds notices about outages to the events. A step cannot yield them, because it awaits the request that waits. */
@@ -24,7 +21,7 @@ export async function* withOutageNotices<T>(
   const due: ReleaseEvent[] = [];
   let wake = () => {};
   patience.onOutage = (state) => {
-    due.push(notices[state]);
+    due.push(notices[state](patience.seconds));
     wake();
   };
 

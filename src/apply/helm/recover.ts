@@ -3,6 +3,7 @@
 
 import { repeatIfTransient } from '../../cluster/helm/repeat-change.ts';
 import type { FailedRun, Recovery, ReleaseHistory, StoredRelease } from '../../cluster/types.ts';
+import { isLostRace } from '../../cluster/writes.ts';
 import { isPending } from '../../release/record/release-state.ts';
 import { mixManifests } from '../../release/record/unfinished-rollback.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
@@ -48,11 +49,41 @@ export async function recoverChange(
   return attempts.conflict ? 'stop' : 'repeat';
 }
 
+/** Whether a run of helm has left its own record pending. */
+export async function hasLeftLock(
+  attempt: Attempt,
+  attempts: HelmAttempts,
+  run: Omit<FailedRun, 'isLast'>,
+): Promise<boolean> {
+  const { namespace, release: name } = attempt.change.target;
+  if (isLostRace(run.failure)) return false;
+  const read = await attempt.deps.releases.history({ namespace, name });
+  const newest = read.ok ? read.value?.newest : undefined;
+  // helm leaves a rollback pending after a failed hook, too.
+  if (newest?.status === 'pending-rollback' && newest.hasHooks) return false;
+  return (
+    newest !== undefined && isPending(newest.status) && isOwnRecord(attempt, attempts, run, newest)
+  );
+}
+
+/**
+ * Whether helm may run hooks other than tests. Our plan renders without hooks, and an outage hides helm's
+ * record. The bundled chart has none of its own, so only its values can add one.
+ */
+export function mayHaveHooks(change: Attempt['change']): boolean {
+  if (change.action === 'restart') return false;
+  if (change.action !== 'rollback' && !change.chart.bundled) return true;
+  const hooks = JSON.stringify(change.values).matchAll(/helm\.sh\/hook(?![\w-])\W+([\w, -]+)/g);
+  const events = [...hooks].flatMap(([, list = '']) => list.split(','));
+  const isTest = (event: string) => event.trim().startsWith('test');
+  return (change.action === 'rollback' && change.live.hasHooks === true) || !events.every(isTest);
+}
+
 /** helm dates its record by the clock of this machine. */
 function isOwnRecord(
   { change }: Attempt,
   { before, failed }: HelmAttempts,
-  { startedAt, endedAt }: FailedRun,
+  { startedAt, endedAt }: Pick<FailedRun, 'startedAt' | 'endedAt'>,
   newest: StoredRelease,
 ): boolean {
   const previous = failed.at(-1) ?? (before?.newest ?? change.live)?.revision ?? 0;

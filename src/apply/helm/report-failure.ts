@@ -15,6 +15,7 @@ import { repairCommand } from '../../release/record/repair-command.ts';
 import { onCluster } from '../../shell/cluster-commands.ts';
 import type { Attempt } from '../steps/step.ts';
 import { describeUnapplied, type UndoResult, undoSteps } from '../undo-steps.ts';
+import { mayHaveHooks } from './recover.ts';
 
 export async function* failInHelm(
   attempt: Attempt,
@@ -112,6 +113,8 @@ function describeLock(history: ReleaseHistory | undefined, { isHiccup }: HelmFai
   ];
 }
 
+const repeatsHooks = 'Finishing the change runs any hooks again, even a Job that has completed.';
+
 function adviseAfterHelm(
   attempt: Attempt,
   release: ReleaseAfterHelm,
@@ -121,14 +124,16 @@ function adviseAfterHelm(
   const { action, target, workingRevision } = attempt.change;
   const history = release.kind === 'changed' ? release.history : undefined;
   const status = `See the state: ${ownCommand(target, 'status')}`;
-  if (action === 'rollback') return [status, adviseFinish(attempt)];
-
   const mayBeLocked = release.kind === 'unreadable' || isPending(history?.newest.status ?? '');
+  const hasHooks = history ? history.newest.hasHooks : mayHaveHooks(attempt.change);
+  const hooks = mayBeLocked && hasHooks ? [repeatsHooks] : [];
+  if (action === 'rollback') return [status, ...hooks, adviseFinish(attempt)];
+
   const canFinish =
     failure.isHiccup || failure.kind === 'transient' || hasOwnLock(attempt, history);
   return [
     status,
-    ...(canFinish ? [adviseFinish(attempt, mayBeLocked)] : []),
+    ...(canFinish ? [...hooks, adviseFinish(attempt, mayBeLocked)] : []),
     ...recoveryCommands(history, target, workingRevision),
   ];
 }

@@ -1,22 +1,48 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { paths } from '../../cluster/api/paths.ts';
-import { lostServer } from '../../cluster/helm/failures.ts';
-import type { HelmResult } from '../../cluster/types.ts';
+import { isUnclear, lostServer } from '../../cluster/helm/failures.ts';
+import { patienceSeconds } from '../../cluster/hiccups/patience.ts';
+import { isServerAway } from '../../cluster/hiccups/recognise.ts';
+import type { FailedRun, HelmResult, UninstallOptions } from '../../cluster/types.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 
 /** Most runs of helm end before the first request. */
 const pauseMilliseconds = 5000;
+
+/** helm waits this long for a hook, and rides out an outage meanwhile. A second run would repeat the hook. */
+const hookSeconds = 300;
+
+interface HelmWatch {
+  readonly signal: AbortSignal;
+  readonly hasHooks: boolean;
+  /** Whether a run has left its own record pending. */
+  readonly leftLock?: (run: Omit<FailedRun, 'isLast'>) => Promise<boolean>;
+}
+
+/** The options with which the watch stops helm, and judges its failures. */
+export type Watched = Required<Pick<UninstallOptions, 'signal'>> &
+  Pick<UninstallOptions, 'findHiccup'>;
 
 /**
  * Runs helm, and asks the API server now and then whether it is still there. helm's own requests have
  * no time limit, so this stops helm once the wait for the server has run out.
  */
 export async function whileServerAnswers(
-  { api, patience }: Pick<ReleaseWriter, 'api' | 'patience'>,
-  signal: AbortSignal,
-  run: (signal: AbortSignal) => Promise<HelmResult<string>>,
+  { api, watchApi = api, patience }: Pick<ReleaseWriter, 'api' | 'watchApi' | 'patience'>,
+  { signal, hasHooks, leftLock }: HelmWatch,
+  run: (options: Watched) => Promise<HelmResult<string>>,
 ): Promise<HelmResult<string>> {
-  if (!patience) return run(signal);
+  if (!patience) return run({ signal });
+  patience.seconds = hasHooks ? hookSeconds : patienceSeconds;
+  const findHiccup: Watched['findHiccup'] = async (ended) => {
+    patience.seconds = patienceSeconds;
+    const { failure } = ended;
+    if (failure.isHiccup || failure.kind === 'cancelled' || failure.wasKilled) return false;
+    if (isUnclear(failure) && (await isServerAway(watchApi))) return true;
+    // After an ordinary error, helm marks its record as failed.
+    return (await leftLock?.(ended)) ?? false;
+  };
+
   const end = new AbortController();
   const findLoss = async () => {
     while (await sleep(pauseMilliseconds, true, { signal: end.signal }).catch(() => false)) {
@@ -30,8 +56,9 @@ export async function whileServerAnswers(
 
   const [loss, result] = await Promise.all([
     findLoss(),
-    run(AbortSignal.any([signal, end.signal])).finally(() => end.abort()),
+    run({ signal: AbortSignal.any([signal, end.signal]), findHiccup }).finally(() => end.abort()),
   ]);
+  patience.seconds = patienceSeconds;
   const wasStopped = loss !== undefined && !result.ok && result.failure.kind === 'cancelled';
   return wasStopped ? { ok: false, failure: lostServer(loss) } : result;
 }

@@ -15,6 +15,7 @@ import { templateClaims } from '../../release/volumes/claim-sizes.ts';
 import { isSmaller } from '../../values/quantity.ts';
 import { redact } from '../../values/redact.ts';
 import { ownFields } from '../field-manager.ts';
+import { poll } from '../poll.ts';
 import { noteChange } from './note-change.ts';
 import { stepFailure } from './prepare.ts';
 import { restartPod } from './restart-pods.ts';
@@ -70,13 +71,13 @@ export async function* awaitVolumes(
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
   const { deps, change, signal } = attempt;
   const history: ClaimHistory = { statuses: new Map(), restarted: new Set() };
-  while (!signal.aborted) {
+  // Each PVC has its own limit: the time without a change of its status.
+  for await (const time of poll(deps, { pauseMilliseconds, limit: Infinity, signal })) {
     const small = await findSmallClaims(attempt, ({ status }) => status.capacity.storage);
     if (!small.ok) return stepFailure(attempt, small.failure, 'read the PVCs');
     if (small.value.length === 0) return undefined;
-    const end = yield* handleStalledClaims(attempt, small.value, history);
+    const end = yield* handleStalledClaims(attempt, small.value, history, time);
     if (end) return end;
-    await deps.sleep(pauseMilliseconds, signal);
   }
   return concluded(
     yield* concludeCancelled({
@@ -98,10 +99,11 @@ async function* handleStalledClaims(
   attempt: Attempt,
   claims: readonly SmallClaim[],
   history: ClaimHistory,
+  time: number,
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
   for (const { claim, requestedSize } of claims) {
     const { name } = claim.metadata;
-    const stalledFor = trackStall(history, claim, attempt.deps.now());
+    const stalledFor = trackStall(history, claim, time);
     const needsRestart = isResizePending(claim) && stalledFor >= pendingMilliseconds;
     if (needsRestart && !history.restarted.has(name)) {
       history.restarted.add(name);

@@ -9,6 +9,7 @@ import { anyObject, type Workload, workload } from '../../cluster/objects/object
 import type { ApiFailure, ApiResult } from '../../cluster/types.ts';
 import { disownFields, ownFields } from '../field-manager.ts';
 import { untilUnowned } from '../keep-claims.ts';
+import { poll } from '../poll.ts';
 import { stepFailure } from './prepare.ts';
 import type { Attempt, StepEnd } from './step.ts';
 
@@ -16,7 +17,7 @@ import type { Attempt, StepEnd } from './step.ts';
 const anyTree = z.record(z.string(), z.unknown());
 
 /** How long Kubernetes' garbage collector may take to orphan the pods. */
-const orphanMilliseconds = 60_000;
+const orphanSeconds = 60;
 /** A deletion needs several attempts, because each status update changes the resourceVersion. */
 const deleteAttempts = 5;
 
@@ -47,10 +48,11 @@ export async function replaceStatefulSets(attempt: Attempt): Promise<StepEnd | u
 
 /** With the retention policy Delete, the PVCs would be deleted with the StatefulSet. */
 async function retainClaims(
-  { deps: { api, sleep }, change }: Attempt,
+  { deps, change }: Attempt,
   path: string,
   { metadata, spec }: Workload,
 ): Promise<ApiResult<void>> {
+  const { api } = deps;
   const { whenDeleted, whenScaled } = spec.persistentVolumeClaimRetentionPolicy ?? {};
   if (whenDeleted === 'Delete' || whenScaled === 'Delete') {
     const policy = { whenDeleted: 'Retain', whenScaled: 'Retain' };
@@ -59,15 +61,16 @@ async function retainClaims(
     if (!patched.ok) return patched;
     await disownFields(api, path);
   }
-  return untilUnowned(api, change.target.namespace, metadata.name, sleep);
+  return untilUnowned(deps, change.target.namespace, metadata.name);
 }
 
 /** @param uid identifies the StatefulSet, so that a new one with the same name is not deleted */
 async function removeWithoutPods(
-  { deps: { api, sleep } }: Attempt,
+  { deps }: Attempt,
   path: string,
   uid = '',
 ): Promise<ApiResult<void>> {
+  const { api } = deps;
   for (let attempt = 1; ; attempt += 1) {
     const live = await api.get(path, anyObject);
     if (!live.ok) return live.failure.kind === 'not-found' ? success : live;
@@ -76,11 +79,10 @@ async function removeWithoutPods(
     if (deleted.ok) break;
     if (deleted.failure.kind !== 'conflict' || attempt === deleteAttempts) return deleted;
   }
-  for (let waited = 0; waited < orphanMilliseconds; waited += 100) {
+  for await (const _ of poll(deps, { pauseMilliseconds: 100, limit: orphanSeconds })) {
     const live = await optional(api.get(path, anyObject));
     if (live.ok && live.value?.metadata.uid !== uid) return success;
     if (!live.ok && live.failure.isHiccup) return live;
-    await sleep(100);
   }
   return { ok: false, failure: notGone };
 }

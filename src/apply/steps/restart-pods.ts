@@ -1,6 +1,7 @@
 import * as z from 'zod/mini';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import { collectionOf, paths } from '../../cluster/api/paths.ts';
+import { timeWithoutOutages } from '../../cluster/hiccups/patience.ts';
 import { anyObject, type Pod, pod as podSchema } from '../../cluster/objects/objects.ts';
 import type { Diagnosis, ReleaseEvent } from '../../release/events.ts';
 import { askXerv } from '../../release/pods/ask-xerv.ts';
@@ -23,6 +24,7 @@ import { restartedAt } from '../../release/rollout/pod-template.ts';
 import { addDetails, readSnapshot, releaseShape } from '../../release/rollout/read-snapshot.ts';
 import { isPodReady, type RunningWorkload, type Snapshot } from '../../release/rollout/snapshot.ts';
 import { ownFields } from '../field-manager.ts';
+import { poll } from '../poll.ts';
 import { readAdviceContext } from '../watched-pods.ts';
 import { stepFailure } from './prepare.ts';
 import { type Attempt, type StepEnd, type StepResult, stepFailed, unfinished } from './step.ts';
@@ -87,15 +89,19 @@ export async function* restartPod(
   { metadata }: Pod,
 ): AsyncGenerator<ReleaseEvent, StepResult> {
   const { deps, change, signal, progress } = attempt;
-  const timeLimit = createTimeLimit(deps.now(), change.timeoutSeconds, progress.announcedWaits);
-  while (!timeLimit.isOver(deps.now()) && !signal.aborted) {
+  const timeLimit = createTimeLimit(
+    timeWithoutOutages(deps),
+    change.timeoutSeconds,
+    progress.announcedWaits,
+  );
+  if (signal.aborted) return unfinished;
+  for await (const _ of poll(deps, { pauseMilliseconds, limit: timeLimit.isOver, signal })) {
     const evicted = await evict(attempt, metadata);
     if (evicted.ok || ['not-found', 'conflict'].includes(evicted.failure.kind))
       return yield* awaitReplacement(attempt, metadata, timeLimit);
     // TooManyRequests comes from a PodDisruptionBudget, which allows the eviction once other pods are ready.
     if (evicted.failure.reason !== 'TooManyRequests')
       return stepFailure(attempt, evicted.failure, `restart pod ${metadata.name}`);
-    await deps.sleep(pauseMilliseconds, signal);
   }
   if (signal.aborted) return unfinished;
   return unexplainedFailure(
@@ -119,18 +125,20 @@ async function* awaitReplacement(
   let causes: readonly PossibleCause[] = [];
   let wasReady = false;
 
-  while (!timeLimit.isOver(now()) && !signal.aborted) {
+  for await (const time of poll(deps, { pauseMilliseconds, limit: timeLimit.isOver, signal })) {
     const [current, read] = await Promise.all([
       api.get(`${paths.pods(namespace)}/${name}`, podSchema),
       readSnapshot(api, namespace, releaseShape(change.manifest.objects), signal),
     ]);
+    if (!read.ok && read.failure.isHiccup && !signal.aborted)
+      return stepFailure(attempt, read.failure, `see whether pod ${name} came back`);
     if (read.ok) {
       const isBack = current.ok && current.value.metadata.uid !== uid && isPodReady(current.value);
       const pod = isBack ? current.value : undefined;
       const owner = read.value.workloads.find((one) => one.name === ownerReferences[0]?.name);
       if (pod && hasStayedReady(pod, owner, now())) return await askAgain(attempt, pod);
       wasReady ||= isBack;
-      yield* timeLimit.allowFor(pod ? [{ pod, seconds: pauseSecondsOf(owner) }] : [], now());
+      yield* timeLimit.allowFor(pod ? [{ pod, seconds: pauseSecondsOf(owner) }] : [], time);
 
       causes = yield* findCauses(attempt, read.value, advice, name, waitForNodes);
       const [diagnosis] = toDiagnoses(
@@ -138,7 +146,6 @@ async function* awaitReplacement(
       );
       if (diagnosis) return diagnosedFailure(`Pod ${name} did not come back`, diagnosis);
     }
-    await deps.sleep(pauseMilliseconds, signal);
   }
 
   if (signal.aborted) return unfinished;

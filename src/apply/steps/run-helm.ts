@@ -7,8 +7,8 @@ import { areEqual, type Tree } from '../../values/tree.ts';
 import { helmJson } from '../../values/yaml.ts';
 import { findConflictAfterWait } from '../find-conflict.ts';
 import { finishRecords, finishRemovals, pruneAfterRollback } from '../helm/finish.ts';
-import { type HelmAttempts, recoverChange } from '../helm/recover.ts';
-import { whileServerAnswers } from '../helm/watch-server.ts';
+import { type HelmAttempts, hasLeftLock, mayHaveHooks, recoverChange } from '../helm/recover.ts';
+import { type Watched, whileServerAnswers } from '../helm/watch-server.ts';
 import { dropStaleNote } from './note-change.ts';
 import { stepFailure } from './prepare.ts';
 import type { Attempt, CreatedRevision, StepEnd } from './step.ts';
@@ -55,9 +55,16 @@ export async function applyWithHelm(
   const newestBefore = (historyBefore?.newest ?? change.live)?.revision ?? 0;
   const baseRevision = (progress.createdRevision ?? change.live)?.revision ?? newestBefore;
   const attempts: HelmAttempts = { before: historyBefore, failed: [] };
-  const result = await whileServerAnswers(deps, signal, (stop) =>
-    callHelm({ ...attempt, signal: stop }, change, attempts),
+  const result = await whileServerAnswers(
+    deps,
+    {
+      signal,
+      hasHooks: mayHaveHooks(change),
+      leftLock: (run) => hasLeftLock(attempt, attempts, run),
+    },
+    (watched) => callHelm(attempt, change, attempts, watched),
   );
+  if (attempts.failed.length > 0) progress.leftFailedRevision = true;
 
   const [history] = await Promise.all([readHistory(newestBefore + 1), restoreMarks?.()]);
   const lastFailed = attempts.failed.at(-1);
@@ -110,7 +117,7 @@ export async function confirmHelm(
     : stepFailure(attempt, removed.failure, 'delete the objects that helm has left');
 }
 
-function callHelm(attempt: Attempt, change: HelmChange, attempts: HelmAttempts) {
+function callHelm(attempt: Attempt, change: HelmChange, attempts: HelmAttempts, watched: Watched) {
   const { helm } = attempt.deps;
   const { release, namespace } = change.target;
   // Even if nobody saw the current revision run, `--rollback-on-failure` may return to it.
@@ -126,7 +133,7 @@ function callHelm(attempt: Attempt, change: HelmChange, attempts: HelmAttempts) 
     namespace,
     forceConflicts: change.forceConflicts,
     keptRevisions,
-    signal: attempt.signal,
+    ...watched,
     recover: (run: FailedRun) => recoverChange(attempt, attempts, run),
   };
   const upgrade = ({ chart, values, description }: HelmInput) =>

@@ -52,6 +52,8 @@ export interface Progress {
   halfwayRevision?: number;
   /** The last revision that helm created for this change, even if that revision failed. */
   createdRevision?: CreatedRevision;
+  /** Set if helm had to run again, so that a failed revision stands before the created one. */
+  leftFailedRevision?: true;
   /** Set once it is known that someone else changed the release during this change. */
   foundConflict?: boolean;
   /** How many calls had met a hiccup when the change last looked for conflicts. */

@@ -12,6 +12,7 @@ import type { ReleaseEvent } from '../../release/events.ts';
 import { notice } from '../../release/outcome.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
+import { poll } from '../poll.ts';
 import { createSecrets, stepFailure } from '../steps/prepare.ts';
 import { type Attempt, type Step, type StepResult, unfinished } from '../steps/step.ts';
 import { type Admission, admitTrial } from './admit-trial.ts';
@@ -88,14 +89,17 @@ const quotaSeconds = 10;
 async function createPod({ deps, change, signal }: Attempt, trial: Trial): Promise<Admission> {
   const { namespace, release } = change.target;
   const create = (pod: object) => deps.api.post(paths.pods(namespace), pod, anyObject);
-  for (let seconds = 0; ; seconds += 1) {
-    const admission = await admitTrial(release, trial, create);
-    if (admission.failure?.isHiccup) return admission;
-    const reason = admission.failure && refusalOf(admission.failure)?.reason;
-    if ((reason !== 'quota' && reason !== 'busy') || seconds === quotaSeconds) return admission;
-    await deps.sleep(1000, signal).catch(() => {});
-    if (signal.aborted) return admission;
-  }
+  const rounds = poll(deps, { pauseMilliseconds: 1000, limit: quotaSeconds, signal });
+  await rounds.next();
+  let admission: Admission;
+  do admission = await admitTrial(release, trial, create);
+  while (mayFindRoom(admission) && !(await rounds.next()).done);
+  return admission;
+}
+
+function mayFindRoom({ failure }: Admission): boolean {
+  const reason = failure && !failure.isHiccup && refusalOf(failure)?.reason;
+  return reason === 'quota' || reason === 'busy';
 }
 
 /** Returns the step that deletes the trial pods of killed commands, if there are any. */

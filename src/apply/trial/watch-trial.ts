@@ -1,6 +1,5 @@
 import { withoutColours } from '../../base/printable.ts';
 import { paths } from '../../cluster/api/paths.ts';
-import { timeWithoutOutages } from '../../cluster/hiccups/patience.ts';
 import { type ContainerStatus, type Pod, pod as podSchema } from '../../cluster/objects/objects.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { ApiFailure } from '../../cluster/types.ts';
@@ -21,6 +20,7 @@ import { allContainersOf, containersOf, describePod } from '../../release/rollou
 import { readArchitectures } from '../../release/rollout/read-nodes.ts';
 import { isTransient, readEvents } from '../../release/rollout/read-snapshot.ts';
 import { confirmedCauses, type Sighting } from '../../release/rollout/sightings.ts';
+import { poll } from '../poll.ts';
 import type { Attempt } from '../steps/step.ts';
 import { readAdviceContext } from '../watched-pods.ts';
 import { harmlessStartOf, type Trial, trialSeconds, validatorOf } from './trial-pod.ts';
@@ -42,7 +42,7 @@ const pauseMilliseconds = 250;
 
 /**
  * Waits for the answer of a trial pod.
- * @param deadline a time of {@link timeWithoutOutages}
+ * @param deadline a time of `timeWithoutOutages`
  */
 export async function watchTrial(
   attempt: Attempt,
@@ -51,24 +51,25 @@ export async function watchTrial(
   deadline: number,
 ): Promise<TrialResult> {
   const { deps, change, signal } = attempt;
-  const { api, now, sleep, gracePeriods = defaultGracePeriods } = deps;
+  const { api, now, gracePeriods = defaultGracePeriods } = deps;
   const path = `${paths.pods(change.target.namespace)}/${name}`;
   const sightings = new Map<string, Sighting>();
   const { failing } = await readAdviceContext(attempt);
   let lastSeen = 'the cluster did not answer';
-  while (timeWithoutOutages(deps) < deadline) {
-    await sleep(pauseMilliseconds, signal).catch(() => {});
+  const limit = (time: number) => time >= deadline;
+  for await (const time of poll(deps, { pauseMilliseconds, limit, signal })) {
     const read = await api.get(path, podSchema, signal);
     if (signal.aborted) return { kind: 'cancelled' };
     if (!read.ok && isTransient(read.failure) && !read.failure.isHiccup) continue;
     if (!read.ok) return withoutAnswer(read.failure);
     const pod = read.value;
     const context = { ...(await readContext(attempt, pod)), failing };
-    const causes = confirmedCauses(findCauses(pod, trial, context), sightings, now(), gracePeriods);
+    const causes = confirmedCauses(findCauses(pod, trial, context), sightings, time, gracePeriods);
     const result = judgeTrial(pod, trial, toDiagnoses(causes), context);
     if (result) return result;
     lastSeen = describePod(withoutPulled(pod, trial), true, now()).reason;
   }
+  if (signal.aborted) return { kind: 'cancelled' };
   return { kind: 'unknown', why: `it had no answer after ${trialSeconds} s (${lastSeen})` };
 }
 

@@ -1,8 +1,6 @@
 import type { Problem } from '../../base/errors.ts';
 import { mayHaveHappened, optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
-import { timeWithoutOutages } from '../../cluster/hiccups/patience.ts';
-import { metHiccup } from '../../cluster/hiccups/recognise.ts';
 import {
   type PersistentVolumeClaim,
   persistentVolumeClaim,
@@ -15,6 +13,7 @@ import type { Target } from '../../release/target.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 import type { ReleaseClaim } from '../../release/volumes/claims.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
+import { type Poller, poll } from '../poll.ts';
 
 /** The facts about a PVC that its deletion needs. */
 export type DeletedClaim = Pick<ReleaseClaim, 'name' | 'uid' | 'volume'>;
@@ -27,7 +26,7 @@ export interface Deletion {
   readonly problem: Problem | undefined;
 }
 
-type Deleter = Pick<ReleaseWriter, 'api' | 'now' | 'sleep' | 'patience'>;
+type Deleter = Poller & Pick<ReleaseWriter, 'api'>;
 
 /** How long the deletion of PVCs may take. */
 const defaultTimeoutSeconds = 60;
@@ -44,18 +43,19 @@ export async function deleteClaims(
   timeoutSeconds = defaultTimeoutSeconds,
   signal?: AbortSignal,
 ): Promise<Deletion[]> {
-  const deadline = timeWithoutOutages(deps) + timeoutSeconds * 1000;
-  return Promise.all(claims.map((claim) => deleteClaim(deps, target, claim, deadline, signal)));
+  return Promise.all(
+    claims.map((claim) => deleteClaim(deps, target, claim, timeoutSeconds, signal)),
+  );
 }
 
 async function deleteClaim(
   deps: Deleter,
   target: Target,
   claim: DeletedClaim,
-  deadline: number,
+  timeoutSeconds: number,
   signal?: AbortSignal,
 ): Promise<Deletion> {
-  const { api, sleep } = deps;
+  const { api } = deps;
   const path = `${paths.claims(target.namespace)}/${claim.name}`;
   const readClaim = () => optional(api.get(path, persistentVolumeClaim));
   const response = await api.delete(path, {
@@ -67,15 +67,14 @@ async function deleteClaim(
     const wasDeleted = mayHaveHappened(response.failure) && isGone(await readClaim(), claim);
     return wasDeleted ? gone(claim) : notDeleted(claim, response.failure);
   }
-  let read = await readClaim();
-  const hasTime = () => timeWithoutOutages(deps) < deadline && !signal?.aborted;
-  while (!isGone(read, claim) && !metHiccup(read) && hasTime()) {
-    await sleep(pauseMilliseconds, signal);
-    read = await readClaim();
+  let failure: ApiFailure | undefined;
+  for await (const _ of poll(deps, { pauseMilliseconds, limit: timeoutSeconds, signal })) {
+    const read = await readClaim();
+    if (isGone(read, claim)) return gone(claim);
+    failure = read.ok ? undefined : read.failure;
   }
-  if (isGone(read, claim)) return gone(claim);
-  if (!read.ok)
-    return { claim, fate: 'unknown', problem: unreadable(claim, target, read.failure.message) };
+  if (failure)
+    return { claim, fate: 'unknown', problem: unreadable(claim, target, failure.message) };
   const pods = await podsUsing(api, target, claim);
   return { claim, fate: 'there', problem: notDeletedProblem(claim, target, pods) };
 }

@@ -16,33 +16,34 @@ import { findPath } from '../../release/status/read-kind.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 import { checkPrecondition, concludeConflict, findConflict } from '../find-conflict.ts';
 import { whileServerAnswers } from '../helm/watch-server.ts';
+import { type Poller, poll } from '../poll.ts';
 import type { Conflict } from '../steps/step.ts';
 import { describeUndeleted, finishCommand, type UninstallChoices } from './messages.ts';
 import { doomedClaims, type UninstallPlan } from './uninstall-plan.ts';
 
-/** How long Kubernetes may take to delete the objects, in milliseconds. */
-const deletionTimeoutMilliseconds = 10_000;
+/** How long Kubernetes may take to delete the objects. */
+const deletionSeconds = 10;
 
 /**
  * Waits until the objects are gone, because helm only requests their deletion.
  * @returns the objects that still exist, or whose state is unknown
  */
 export async function* waitForRemoval(
-  { api, sleep, patience }: Pick<ReleaseWriter, 'api' | 'sleep' | 'patience'>,
+  deps: Poller & Pick<ReleaseWriter, 'api'>,
   { target, manifest }: Pick<UninstallPlan, 'target' | 'manifest'>,
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, readonly ObjectState[]> {
   let awaited = manifest.filter((object) => !isKeptOnUninstall(object));
-  for (let waited = 0; ; waited += 500) {
-    const states = await readObjectStates(api, target, awaited);
+  let remaining: readonly ObjectState[] = [];
+  for await (const _ of poll(deps, { pauseMilliseconds: 500, limit: deletionSeconds, signal })) {
+    const states = await readObjectStates(deps.api, target, awaited);
     const gone = states.filter(({ state }) => state === 'missing' || state === 'not-served');
     for (const state of gone) yield { type: 'removed', object: nameObject(state, target) };
-    const remaining = states.filter((state) => !gone.includes(state));
+    remaining = states.filter((state) => !gone.includes(state));
     awaited = remaining.map(({ object }) => object);
-    const isLate = waited >= deletionTimeoutMilliseconds || patience?.isOver;
-    if (awaited.length === 0 || isLate || signal.aborted) return remaining;
-    await sleep(500, signal);
+    if (awaited.length === 0) break;
   }
+  return remaining;
 }
 
 /** The step is done only when {@link waitForRemoval} has seen every object go. */
@@ -111,8 +112,10 @@ export async function* uninstallWithHelm(
     if (next === 'repeat') conflict = await findConflictAfterWait(deps, plan);
     return conflict ? 'stop' : next;
   };
-  const result = await whileServerAnswers(deps, signal, (stop) =>
-    deps.helm.uninstall({ release, namespace, signal: stop, recover }),
+  const result = await whileServerAnswers(
+    deps,
+    { signal, hasHooks: plan.release?.hasHooks === true },
+    (watched) => deps.helm.uninstall({ release, namespace, ...watched, recover }),
   );
   if (result.ok) return undefined;
   if (conflict && !conflict.isUnknown) return yield* stopFor(conflict);

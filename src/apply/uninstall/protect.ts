@@ -58,7 +58,7 @@ export async function protectClaims(
   { deleteData }: UninstallChoices,
 ): Promise<Problem | undefined> {
   if (!release) return undefined;
-  const { api, access, sleep } = deps;
+  const { access } = deps;
 
   const unprotected = claims.filter(({ deletedByHelm }) => deletedByHelm).map(({ name }) => name);
   if (unprotected.length > 0) {
@@ -79,7 +79,7 @@ export async function protectClaims(
   const attached = claims.filter(({ deletedWithStatefulSet }) => deletedWithStatefulSet);
   if (attached.length === 0) return undefined;
   // The PVCs are detached even with `--delete-data`: they must go last, and never in an interrupted uninstall.
-  const detached = await keepWithStatefulSet(api, target.namespace, manifest, sleep);
+  const detached = await keepWithStatefulSet(deps, target.namespace, manifest);
   if (detached.ok || deleteData) return undefined;
   return describeApiFailure(detached.failure, {
     doing: `detach ${attached.map(({ name }) => name).join(', ')} from a StatefulSet that would delete them`,

@@ -1,8 +1,9 @@
 import type { Problem } from '../../base/errors.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
+import { timeWithoutOutages } from '../../cluster/hiccups/patience.ts';
 import { allWorkloadsOf, identityLabels } from '../../cluster/objects/manifest.ts';
 import { type Pod, pod } from '../../cluster/objects/objects.ts';
-import type { ApiResult, ReadApi } from '../../cluster/types.ts';
+import type { ApiFailure, ApiResult, ReadApi } from '../../cluster/types.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import { isLeftover } from '../../release/pods/leftovers.ts';
 import { describePod } from '../../release/rollout/pod-state.ts';
@@ -10,6 +11,7 @@ import { isTransient } from '../../release/rollout/read-snapshot.ts';
 import type { ReleaseReader } from '../../release/types.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
+import { type Poller, poll } from '../poll.ts';
 import type { UninstallPlan } from './uninstall-plan.ts';
 
 export type PodsStopped =
@@ -27,7 +29,7 @@ const pauseMilliseconds = 300;
  * @param timeoutSeconds by default the longest grace period plus a minute
  */
 export async function* waitForPodsToStop(
-  { api, now, sleep }: ReleaseReader,
+  deps: Poller & Pick<ReleaseReader, 'api'>,
   { target, release, manifest }: UninstallPlan,
   timeoutSeconds: number | undefined,
   signal: AbortSignal,
@@ -39,41 +41,43 @@ export async function* waitForPodsToStop(
     ...servers.map(({ object }) => object.spec.selector?.matchLabels ?? labels),
   ];
 
+  const { api, now } = deps;
   const startedAt = now();
   let reportedKey = '';
   let pods: readonly Pod[] = [];
-  for (;;) {
+  let failure: ApiFailure | undefined;
+  const start = timeWithoutOutages(deps);
+  const limit = (time: number) => time - start >= (timeoutSeconds ?? secondsToStop(pods)) * 1000;
+  for await (const _ of poll(deps, { pauseMilliseconds, limit, signal })) {
     const read = await listPods(api, target.namespace, selectors, signal);
-    if (signal.aborted) return { kind: 'stuck', pods };
-    if (!read.ok && !isTransient(read.failure))
-      return { kind: 'unknown', message: read.failure.message };
+    if (signal.aborted) break;
+    failure = read.ok ? undefined : read.failure;
+    if (!read.ok && !isTransient(read.failure)) break;
+    if (!read.ok) continue;
 
-    const elapsed = (now() - startedAt) / 1000;
-    if (read.ok) {
-      pods = read.value.filter((listedPod) => !isLeftover(listedPod));
-      const states = pods.map((listedPod) => describePod(listedPod, true, now()));
-      const key = states.map(({ name, state }) => `${name} ${state}`).join();
-      if (key !== reportedKey)
-        yield {
-          type: 'rollout',
-          ready: states.filter(({ state }) => state === 'ready').length,
-          wanted: 0,
-          pods: states,
-          claims: [],
-          elapsedSeconds: Math.round(elapsed),
-        };
-      reportedKey = key;
-      if (pods.length === 0) return { kind: 'gone' };
-    }
-
-    const grace = Math.max(
-      ...pods.map(({ spec }) => spec.terminationGracePeriodSeconds ?? defaultGraceSeconds),
-      0,
-    );
-    if (elapsed >= (timeoutSeconds ?? grace + extraSeconds))
-      return read.ok ? { kind: 'stuck', pods } : { kind: 'unknown', message: read.failure.message };
-    await sleep(pauseMilliseconds, signal);
+    pods = read.value.filter((listedPod) => !isLeftover(listedPod));
+    const states = pods.map((listedPod) => describePod(listedPod, true, now()));
+    const key = states.map(({ name, state }) => `${name} ${state}`).join();
+    if (key !== reportedKey)
+      yield {
+        type: 'rollout',
+        ready: states.filter(({ state }) => state === 'ready').length,
+        wanted: 0,
+        pods: states,
+        claims: [],
+        elapsedSeconds: Math.round((now() - startedAt) / 1000),
+      };
+    reportedKey = key;
+    if (pods.length === 0) return { kind: 'gone' };
   }
+  return failure && !signal.aborted
+    ? { kind: 'unknown', message: failure.message }
+    : { kind: 'stuck', pods };
+}
+
+function secondsToStop(pods: readonly Pod[]): number {
+  const graces = pods.map(({ spec }) => spec.terminationGracePeriodSeconds ?? defaultGraceSeconds);
+  return Math.max(0, ...graces) + extraSeconds;
 }
 
 async function listPods(

@@ -1,6 +1,6 @@
 import { clock } from '../../base/clock.ts';
 import { shareSignal } from '../../base/share-signal.ts';
-import { isHiccup, tellsOfCut } from '../hiccups/recognise.ts';
+import { judgeFailure, tellsOfCut } from '../hiccups/recognise.ts';
 import type { ApiFailure } from '../types.ts';
 import { toApiFailure } from './api-failure.ts';
 import { originalMessage } from './api-result.ts';
@@ -49,18 +49,29 @@ export function createSender(
     backSince ??= clock.now();
   }
 
-  async function markHiccup(request: UntimedRequest, failure: ApiFailure): Promise<ApiFailure> {
-    const serverAnswers = async () => {
-      const result = await transport.send({
-        method: 'GET',
-        path: paths.version,
-        timeoutMilliseconds: promptAnswerSeconds() * 1000,
-      });
-      return result.answered && result.answer.status < 500;
-    };
-    const isMarked = hasAnswered && (await isHiccup(request, failure, serverAnswers));
-    if (isMarked) backSince = undefined;
-    return isMarked ? { ...failure, isHiccup: true } : failure;
+  async function serverAnswers(): Promise<boolean> {
+    const result = await transport.send({
+      method: 'GET',
+      path: paths.version,
+      timeoutMilliseconds: promptAnswerSeconds() * 1000,
+    });
+    if (result.answered) noteAnswer(result.answer);
+    return result.answered && result.answer.status < 500;
+  }
+
+  /** @param wasAway whether the server had not answered since a hiccup when the request was sent */
+  async function markHiccup(
+    request: UntimedRequest,
+    failure: ApiFailure,
+    wasAway: boolean,
+  ): Promise<ApiFailure> {
+    const verdict = hasAnswered ? judgeFailure(request, failure) : 'other';
+    if (verdict === 'other') return failure;
+    const isAway = verdict === 'hiccup' || !(await serverAnswers());
+    if (isAway) backSince = undefined;
+    // An outage may have ended between the request and the question. The next try then counts.
+    if (!isAway && !wasAway) return failure;
+    return { ...failure, ...(failure.kind === 'forbidden' && { kind: 'other' }), isHiccup: true };
   }
 
   async function send(request: UntimedRequest): Promise<Sent> {
@@ -69,13 +80,14 @@ export function createSender(
     const deadline = Date.now() + timeoutMilliseconds;
     for (let attempt = 0; ; attempt += 1) {
       const left = attempt === 0 ? timeoutMilliseconds : Math.max(deadline - Date.now(), 1);
+      const wasAway = backSince === undefined;
       const result = await transport.send({ ...request, timeoutMilliseconds: left });
       const answer = result.answered ? result.answer : undefined;
       noteAnswer(answer);
       if (answer && answer.status >= 200 && answer.status < 300) return { ok: true, answer };
 
       const unmarked = result.answered ? toApiFailure(result.answer) : result.failure;
-      const failure = await markHiccup(request, unmarked);
+      const failure = await markHiccup(request, unmarked, wasAway);
       const pause = pauseBeforeRetry(request, answer, failure, attempt);
       const isQuitting = failure.isHiccup && quitting?.aborted;
       if (pause === undefined || Date.now() + pause >= deadline || isQuitting)

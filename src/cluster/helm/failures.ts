@@ -1,6 +1,6 @@
 import { redact } from '../../values/redact.ts';
 import { explainRefusal, readRefusal } from '../failures/refusal.ts';
-import { tellsOfHiccup } from '../hiccups/recognise.ts';
+import { hasClearCause, tellsOfBusyServer, tellsOfHiccup } from '../hiccups/recognise.ts';
 import type { HelmFailure } from '../types.ts';
 
 /** What a helm command was about; messages to the user name it. */
@@ -9,6 +9,8 @@ export interface HelmContext {
   readonly namespace?: string;
   /** The chart as the user named it. */
   readonly chart?: string;
+  /** The URL of the API server. */
+  readonly server?: string | undefined;
 }
 
 interface FailureRule {
@@ -21,7 +23,8 @@ interface FailureRule {
 
 const release = ({ release: name }: HelmContext) => `release ${name ?? ''}`.trim();
 const inNamespace = ({ namespace }: HelmContext) => (namespace ? ` -n ${namespace}` : '');
-const logInAgain = "Log in again with your provider's CLI, then run this again.";
+const logInAgain =
+  "Log in again with your provider's CLI, or check your connection. Then run this again.";
 
 const unreachable = {
   kind: 'unreachable',
@@ -138,9 +141,7 @@ const rules: readonly FailureRule[] = [
  */
 export function classifyHelmError(stderr: string, context: HelmContext): HelmFailure {
   const detail = errorPart(stderr);
-  // helm calls an object invalid if it cannot download the schema for it.
-  const lacksSchema = detail.includes('failed to download openapi') && tellsOfHiccup(detail);
-  if (lacksSchema) return lostServer(detail);
+  if (lacksSchema(detail) && tellsOfHiccup(detail)) return lostServer(detail);
 
   const refusal = readRefusal(detail);
   if (refusal) {
@@ -151,9 +152,17 @@ export function classifyHelmError(stderr: string, context: HelmContext): HelmFai
       ...explainRefusal(refusal, context),
     };
   }
+  const registry = findUnreachedRegistry(detail, context);
+  if (registry)
+    return {
+      kind: 'other',
+      message: `helm cannot fetch the chart from ${registry}.`,
+      detail: redact(detail),
+      next: 'Check --chart, and that this machine can reach that host (VPN, proxy).',
+    };
   // Only a command about a release contacts the cluster.
-  if (context.release && failedRequest.test(detail) && tellsOfHiccup(detail))
-    return lostServer(detail);
+  const isLost = tellsOfBusyServer(detail) || (failedRequest.test(detail) && tellsOfHiccup(detail));
+  if (context.release && isLost) return lostServer(detail);
 
   for (const { kind = 'other', pattern, message, next } of rules) {
     const match = pattern.exec(detail);
@@ -167,6 +176,28 @@ export function classifyHelmError(stderr: string, context: HelmContext): HelmFai
     detail: redact(detail || 'It gave no reason.'),
     next: 'Run this again once the cause is fixed.',
   };
+}
+
+/** helm calls an object invalid if it cannot download the schema for it. */
+const lacksSchema = (detail: string): boolean => detail.includes('failed to download openapi');
+
+/** Whether only the server can tell if it was away: helm quotes no refusal, failed login or certificate. */
+export const isUnclear = ({ kind, detail }: HelmFailure): boolean =>
+  kind !== 'unauthorized' &&
+  kind !== 'forbidden' &&
+  !hasClearCause(detail) &&
+  (lacksSchema(detail) || !readRefusal(detail));
+
+/** The host that helm could not reach, if that is not the cluster's. Besides the cluster, helm contacts only the chart's. */
+function findUnreachedRegistry(
+  detail: string,
+  { chart = '', server = '' }: HelmContext,
+): string | undefined {
+  const hostOf = (url: string) => (URL.canParse(url) ? new URL(url).host : '');
+  const host = hostOf(/"(https?:\/\/[^"]+)": /.exec(detail)?.[1] ?? '');
+  if (!chart || !host || !tellsOfHiccup(detail)) return undefined;
+  const cluster = hostOf(server);
+  return (cluster ? host !== cluster : host === hostOf(chart)) ? redact(host) : undefined;
 }
 
 /** The text after the first `Error:`, without warnings, log lines and blank lines. */

@@ -158,7 +158,7 @@ async function run(
       result.startFailure.message,
       'Check that it is built for this machine and that you may run it.',
     );
-  const failure = classifyHelmError(result.stderr, command);
+  const failure = classifyHelmError(result.stderr, { ...command, server: access.server });
   if (result.cancelled)
     return failed(
       'helm was cancelled.',
@@ -167,14 +167,14 @@ async function run(
       'cancelled',
     );
   if (result.timedOut)
-    return failed(
+    return killed(
       `helm took longer than ${timeoutMilliseconds / 1000} s.`,
       failure.detail,
       'Check what the cluster is doing, then run this again.',
       'timeout',
     );
   if (result.exitCode === undefined && !result.outputTooLong)
-    return failed(
+    return killed(
       'helm was killed by another process.',
       failure.detail,
       'Check whether this machine ran out of memory, then run this again.',
@@ -263,6 +263,15 @@ function failed(
   kind: HelmFailure['kind'] = 'other',
 ): HelmResult<never> {
   return { ok: false, failure: { kind, message, detail, next } };
+}
+
+function killed(
+  message: string,
+  detail: string,
+  next: string,
+  kind: HelmFailure['kind'] = 'other',
+): HelmResult<never> {
+  return { ok: false, failure: { kind, message, detail, next, wasKilled: true } };
 }
 
 /**

@@ -1,6 +1,7 @@
 import { clock } from '../../base/clock.ts';
 import { writePauses } from '../api/retry.ts';
-import type { HelmResult, UninstallOptions } from '../types.ts';
+import type { HelmFailure, HelmResult, UninstallOptions } from '../types.ts';
+import { isUnclear, lostServer } from './failures.ts';
 
 /**
  * Runs a change of helm up to five times, while its failure may pass and `recover` agrees.
@@ -8,16 +9,22 @@ import type { HelmResult, UninstallOptions } from '../types.ts';
  */
 export async function repeatChange(
   run: (attempt: number) => Promise<HelmResult<string>>,
-  { signal, recover = repeatIfTransient }: Pick<UninstallOptions, 'signal' | 'recover'>,
+  {
+    signal,
+    findHiccup,
+    recover = repeatIfTransient,
+  }: Pick<UninstallOptions, 'signal' | 'findHiccup' | 'recover'>,
 ): Promise<HelmResult<string>> {
   for (let attempt = 1; ; attempt += 1) {
     const startedAt = Date.now();
-    const result = await run(attempt);
-    if (result.ok) return result;
-    const { failure } = result;
+    const ended = await run(attempt);
+    if (ended.ok) return ended;
+    const endedAt = Date.now();
+    const isHiccup = await findHiccup?.({ failure: ended.failure, startedAt, endedAt });
+    const failure = isHiccup ? asHiccup(ended.failure) : ended.failure;
+    const result = { ok: false, failure } as const;
     if (failure.kind !== 'transient' && !failure.isHiccup && !failure.hidesCause) return result;
 
-    const endedAt = Date.now();
     const pause = writePauses[attempt - 1];
     await clock.sleep(pause ?? 0, signal);
     const isLast = pause === undefined || signal?.aborted === true;
@@ -26,6 +33,10 @@ export async function repeatChange(
     if (next === 'stop' || isLast || signal?.aborted) return result;
   }
 }
+
+/** A refusal keeps its message, because it may come again. */
+const asHiccup = (failure: HelmFailure): HelmFailure =>
+  isUnclear(failure) ? lostServer(failure.detail) : { ...failure, isHiccup: true };
 
 /** Without helm's records, only a refusal is safe to repeat: after that, helm has released its lock. */
 export const repeatIfTransient: NonNullable<UninstallOptions['recover']> = async ({ failure }) =>

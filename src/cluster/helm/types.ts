@@ -37,6 +37,8 @@ export interface HelmFailure {
   readonly isHiccup?: true;
   /** Set if helm's message would be the same after a hiccup and after a refusal. */
   readonly hidesCause?: true;
+  /** Set if a time limit or another process has ended helm. */
+  readonly wasKilled?: true;
   /** What happened, for the user. */
   readonly message: string;
   /** helm's own message without secrets; may have several lines. */
@@ -96,6 +98,8 @@ export interface FailedRun {
 export type Recovery = 'repeat' | 'stop' | 'done';
 
 interface ChangeOptions extends HelmCallOptions {
+  /** Sees each failed run first, and says whether it met a hiccup that its words do not show. */
+  readonly findHiccup?: (run: Omit<FailedRun, 'isLast'>) => Promise<boolean>;
   /** Prepares the next attempt, and decides whether there is one. */
   readonly recover?: (run: FailedRun) => Promise<Recovery>;
 }

@@ -36,6 +36,8 @@ export const timeWithoutOutages = (deps: { now: () => number; patience?: Patienc
 export class Patience {
   /** Hears when an outage has lasted long enough to mention, and when that outage ends. */
   onOutage: ((state: 'began' | 'ended') => void) | undefined;
+  /** The budget for each outage. */
+  seconds = patienceSeconds;
   /** How many calls have met a hiccup. */
   hiccups = 0;
   /** Whether the signal has ended a wait. */
@@ -61,7 +63,7 @@ export class Patience {
   /** Whether the server is still away, and the waiting has ended. */
   get isOver(): boolean {
     if (!this.#outage) return false;
-    return this.#surroundings.signal.aborted || this.#outageAge >= patienceSeconds * 1000;
+    return this.#surroundings.signal.aborted || this.#outageAge >= this.seconds * 1000;
   }
 
   get #outageAge(): number {
@@ -100,7 +102,7 @@ export class Patience {
 
   async #try<T>({ send, judge, signal }: Call<T>, unanswered: T): Promise<T> {
     if (!this.#outage) return send(signal);
-    const secondsLeft = Math.max(patienceSeconds - this.#outageAge / 1000, promptAnswerSeconds());
+    const secondsLeft = Math.max(this.seconds - this.#outageAge / 1000, promptAnswerSeconds());
     const limit = this.isOver
       ? withTimeLimit(promptAnswerSeconds())
       : withTimeLimit(secondsLeft, this.#surroundings.signal);

@@ -3,19 +3,34 @@ import { quickPauses, retry } from '../api/retry.ts';
 import type { PodCommandResult, RunInPod } from '../process/run-in-pod.ts';
 import type { ReadApi } from '../types.ts';
 import type { Patience } from './patience.ts';
-import { metHiccup } from './recognise.ts';
+import { isServerAway } from './recognise.ts';
 
 const isHiccup = (result: PodCommandResult): boolean => !result.ran && result.isHiccup === true;
 
-/** Gives a command that only reads the quick retries of any read, and tells a silent server from a silent pod. */
+/**
+ * Gives a command that only reads the quick retries of any read. If it still fails, the server's answer
+ * decides whether that is a hiccup: a proxy may cut every exec, and a pod or its node may be silent.
+ */
 export function retryingRunInPod(runInPod: RunInPod, api: ReadApi): RunInPod {
   return async (command, signal) => {
-    const pauses = command.readOnly ? quickPauses : [];
-    const result = await retry(() => runInPod(command, signal), isHiccup, signal, pauses);
-    if (result.ran || result.stoppedBy !== 'time limit') return result;
-    return { ...result, isHiccup: metHiccup(await api.text(paths.version, signal)) };
+    const run = () => runInPod(command, signal);
+    const ask = async (result: PodCommandResult): Promise<PodCommandResult> =>
+      isUnclear(result) ? { ...result, isHiccup: await isServerAway(api, signal) } : result;
+
+    const result = await ask(
+      await retry(run, isHiccup, signal, command.readOnly ? quickPauses : []),
+    );
+    if (!command.readOnly || !isUnclear(result) || result.isHiccup || result.stoppedBy)
+      return result;
+    // The outage may have ended just before the question.
+    return ask(await run());
   };
 }
+
+const isUnclear = (
+  result: PodCommandResult,
+): result is PodCommandResult & { readonly ran: false } =>
+  !result.ran && !result.isForbidden && result.stoppedBy !== 'signal';
 
 /**
  * Makes commands in pods wait for the server. Nobody can tell whether a cut command has run, so one

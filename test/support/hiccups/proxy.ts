@@ -10,6 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { LAYOUT } from '../../../scripts/control-plane/roles.mjs';
 import { eventually, type SharedCluster } from '../cluster.ts';
+import { gatewayWords } from '../memory/api.ts';
 
 /**
  * What the proxy does to one request:
@@ -18,15 +19,20 @@ import { eventually, type SharedCluster } from '../cluster.ts';
  * - `lost`: passes it on, but answers that etcd has timed out.
  * - `refused`: gives that answer without passing it on.
  * - `hang`: passes it on, but answers neither it nor the requests that follow.
+ * - `gateway STATUS`: answers it and all that follow with that status, in words that the program does not know.
  */
-export type Way = 'outage' | 'cut' | 'lost' | 'refused' | 'hang';
+export type Way = 'outage' | 'cut' | 'lost' | 'refused' | 'hang' | `gateway ${number}`;
+
+export const gatewayWays = [500, 502, 503, 504].map((status): Way => `gateway ${status}`);
 
 export interface Disturbance {
   readonly way: Way;
   /** One of the proxy's `requests`, such as `helm PUT secrets/sh.helm.release.v1.xerv.v1 #1`. */
   readonly at: string;
-  /** An outage or a hang lasts until this ends. The default is eight seconds. */
+  /** An outage, a hang or a gateway's answers last until this ends. The default is eight seconds. */
   readonly meanwhile?: () => Promise<unknown>;
+  /** Set for a proxy that cuts every upgraded connection, and so every `kubectl exec`. */
+  readonly cutsExec?: true;
 }
 
 /** helm repeats a request by itself after "etcdserver: leader changed", but not after this. */
@@ -55,6 +61,7 @@ export async function startProxy(
   const { meanwhile = () => sleep(8000) } = disturbance ?? {};
   let isSilent = false;
   let isClosed = false;
+  let gatewayStatus: number | undefined;
 
   const cutAll = () => {
     for (const socket of sockets) socket.destroy();
@@ -73,6 +80,12 @@ export async function startProxy(
     cutAll();
   }
 
+  async function answerAsGateway(way: Way) {
+    gatewayStatus = Number(way.split(' ')[1]);
+    await meanwhile();
+    gatewayStatus = undefined;
+  }
+
   /** Notes each write, and the first read of each path. */
   function wayFor(request: IncomingMessage | Http2ServerRequest): Way | undefined {
     const name = nameOf(request, namespace);
@@ -86,7 +99,12 @@ export async function startProxy(
   async function pass(request: Http2ServerRequest, response: Http2ServerResponse) {
     const body = await buffer(request);
     if (isSilent) return;
-    const way = wayFor(request);
+    const way = gatewayStatus ? undefined : wayFor(request);
+    if (way?.startsWith('gateway')) void answerAsGateway(way);
+    if (gatewayStatus)
+      return void response
+        .writeHead(gatewayStatus, { 'content-type': 'text/plain' })
+        .end(gatewayWords);
     const timeOut = () =>
       void response.writeHead(500, { 'content-type': 'application/json' }).end(timedOut);
     if (way === 'cut') return cutAll();
@@ -114,6 +132,11 @@ export async function startProxy(
   function tunnel(request: IncomingMessage, socket: Socket) {
     socket.on('error', ignore);
     if (isSilent) return;
+    if (gatewayStatus)
+      return void socket.end(
+        `HTTP/1.1 ${gatewayStatus} Away\r\ncontent-length: ${gatewayWords.length}\r\n\r\n${gatewayWords}`,
+      );
+    if (disturbance?.cutsExec) return void socket.destroy();
     if (wayFor(request) === 'cut') return cutAll();
     const headers = request.rawHeaders.map((text, index) => text + (index % 2 ? '\r\n' : ': '));
     const passed = connect(upstream).on('error', ignore);

@@ -12,6 +12,9 @@ const failure = (code: number, message: string): Answer => [
   { kind: 'Status', code, message },
 ];
 
+/** No source file has these words. */
+export const gatewayWords = 'the ferry has left the harbour';
+
 const brokenConnection = failure(500, 'unexpected EOF');
 
 const forbidden = (plural: string) =>
@@ -38,6 +41,8 @@ export class MemoryApi implements Transport {
    * breaks before the request arrives. With `lost`, a write takes effect, and the connection breaks then.
    */
   onRequest: (request: string) => unknown = () => {};
+  /** While it returns a status, a gateway answers every request with that, even the one for the version. */
+  gateway: () => number | false = () => false;
   /** Sees the input of each `kubectl exec`, and can cut its connection. */
   cutsExec: (input: string | undefined) => boolean = () => false;
   /** Sees a new pod as admission does, also in a dry run. It may change the pod, or return why it is forbidden. */
@@ -130,6 +135,8 @@ export class MemoryApi implements Transport {
 
   #answer({ method, path, body: text, contentType }: ApiRequest): Answer {
     const { pathname, searchParams } = new URL(path, 'memory://api');
+    const away = this.gateway();
+    if (away) return failure(away, gatewayWords);
     const discovered = this.#discover(pathname);
     if (discovered) return [200, discovered];
     if (pathname.includes('/proxy/')) return failure(403, 'XERV answers only through exec');

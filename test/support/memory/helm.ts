@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { parse } from 'yaml';
 import { bundledChartVersion } from '../../../src/base/bundled-chart.ts';
-import { lostServer } from '../../../src/cluster/helm/failures.ts';
+import { classifyHelmError, lostServer } from '../../../src/cluster/helm/failures.ts';
 import { repeatChange } from '../../../src/cluster/helm/repeat-change.ts';
 import { isKeptByHelm, keyOf, parseManifest } from '../../../src/cluster/objects/manifest.ts';
 import type { Helm, HelmResult, UninstallOptions } from '../../../src/cluster/types.ts';
 import { chartDefaults } from '../../../src/values/chart-values.ts';
 import { testHome } from '../home.ts';
-import type { MemoryApi, Stored } from './api.ts';
+import { gatewayWords, type MemoryApi, type Stored } from './api.ts';
 import { bindClaim, removePods, rollOut } from './workloads.ts';
 
 const done = { ok: true, value: '' } as const;
@@ -66,10 +66,15 @@ export function memoryHelm(api: MemoryApi, real: () => Promise<Helm>): Helm {
     renameSync(unfinished, file);
     return rendered;
   };
-  /** @param lock does all that this helm gets done if `onRequest` cuts its connection */
+  /** @param lock does all that this helm gets done if `onRequest` cuts its connection, or answers `unclear with lock` */
   const change = (request: string, options: UninstallOptions, act: () => void, lock = () => {}) =>
     repeatChange(async (): Promise<HelmResult<string>> => {
       const mishap = api.onRequest(request);
+      if (mishap === 'unclear' || mishap === 'unclear with lock') {
+        api.writes.push(request);
+        if (mishap === 'unclear with lock') lock();
+        return { ok: false, failure: classifyHelmError(`Error: ${gatewayWords}`, options) };
+      }
       const isHiccup = mishap === 'cut' || mishap === 'lost';
       if (mishap && !isHiccup)
         return {

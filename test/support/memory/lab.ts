@@ -24,7 +24,7 @@ import * as yaml from '../../../src/values/yaml.ts';
 import { wizard } from '../../../src/wizard/wizard.ts';
 import { foldersWith } from '../folders.ts';
 import { printed } from '../printed.ts';
-import { MemoryApi, type Stored } from './api.ts';
+import { gatewayWords, MemoryApi, type Stored } from './api.ts';
 import { memoryHelm } from './helm.ts';
 import { actAs, type User } from './user.ts';
 import { reconcile, statusOfPod, xervIn } from './workloads.ts';
@@ -248,6 +248,7 @@ function connectTo(api: MemoryApi, time: { waited: number }): void {
     memoryHelm(api, async () => createHelm({ ...deps, path: (await ensureTools()).helm4 })),
   );
   vi.spyOn(inPod, 'createRunInPod').mockReturnValue(async ({ pod, command, input }) => {
+    if (api.gateway()) return { ran: false, why: gatewayWords };
     if (api.cutsExec(input)) return { ran: false, why: 'error: EOF', isHiccup: true };
     if (command[0] !== 'curl') return { ran: true, exitCode: 0, stdout: '' };
     const request = { method: input ? 'POST' : 'GET', url: command.at(-1)?.replace(/^.*:\d+/, '') };

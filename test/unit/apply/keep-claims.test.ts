@@ -71,12 +71,7 @@ test.each<{ trouble: string; arrange: (change: Change) => unknown }>([
 test('a StatefulSet is told to retain its PVCs, and a refusal is a failure', async () => {
   const { api, deps, sent } = await open();
   const keep = () =>
-    keepWithStatefulSet(
-      deps.api,
-      'xerv',
-      manifestOf([raftSet(), deployment()]).objects,
-      deps.sleep,
-    );
+    keepWithStatefulSet(deps, 'xerv', manifestOf([raftSet(), deployment()]).objects);
   expect(await keep()).toMatchObject({ ok: true });
   expect(sent.map(({ body }) => body)).toEqual([
     { spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain' } } },

@@ -71,6 +71,9 @@ describe('what counts as a hiccup', () => {
     ],
     ['a silent pod', `${pods}/a/proxy/`, silence, false],
     ['a sidecar’s refusal', `${pods}/a/proxy/`, { status: 503, body: 'connection reset' }, false],
+    ['a server that is starting', pods, status(403, 'not yet ready to handle request'), true],
+    ['an election of etcd', pods, status(500, 'rpc error: raft proposal dropped'), true],
+    ['unknown words, while the server answers', pods, status(500, 'no luck'), false],
     ['a silent add-on', '/apis/metrics.k8s.io/v1beta1', silence, false],
   ])('%s', async (_, path, reply, expected) => {
     const { api } = await connect((request) => (request.path === path ? reply : { json: {} }));
@@ -82,6 +85,51 @@ describe('what counts as a hiccup', () => {
     expect(metHiccup(await api.text(`${pods}/a/proxy/`))).toBe(true);
   });
 
+  test.each([
+    ['error trying to reach service: cluster agent disconnected', true],
+    ['no luck', true],
+    [`getting credentials: ${refusedText}`, false],
+    ['x509: certificate has expired', false],
+    ['failed calling webhook "a"', false],
+  ])('every request fails with “%s”: %s', async (body, expected) => {
+    const { api } = await connect(() => ({ status: 500, body }));
+    expect(metHiccup(await api.delete(`${pods}/a`))).toBe(expected);
+  });
+
+  test('a write is repeated if the outage ends between its failure and our question', async () => {
+    let failures = 3;
+    const { patient } = await connect(() =>
+      failures-- > 0 ? { status: 500, body: 'no luck' } : { json: {} },
+    );
+    expect(await patient.delete(`${pods}/a`)).toMatchObject({ ok: true });
+  });
+
+  test('a failure that outlasts the outage is no hiccup', async () => {
+    let failures = 2;
+    const { patient, seconds } = await connect(({ method }) =>
+      method === 'DELETE' || failures-- > 0 ? { status: 500, body: 'no luck' } : { json: {} },
+    );
+    expect(metHiccup(await patient.delete(`${pods}/a`))).toBe(false);
+    expect(seconds()).toBeLessThan(3);
+  });
+
+  test.each([
+    [
+      'oci://registry.test/xerv',
+      'https://registry.test/v2/xerv',
+      'helm cannot fetch the chart from registry.test.',
+    ],
+    [
+      'team/xerv',
+      'https://charts.test/index.yaml',
+      'helm cannot fetch the chart from charts.test.',
+    ],
+    ['oci://registry.test/xerv', 'https://api.test/version', 'helm cannot reach the cluster.'],
+  ])('with the chart %s, a closed port at %s says: %s', (chart, url, message) => {
+    const context = { release: 'xerv', chart, server: 'https://api.test:443' };
+    expect(classifyHelmError(`Error: Get "${url}": ${refusedText}`, context).message).toBe(message);
+  });
+
   test('a cluster that has never answered fails at once', async () => {
     const transport = fakeTransport(() => refused);
     expect(metHiccup(await createApi(transport, 15_000).text(pods))).toBe(false);
@@ -91,6 +139,11 @@ describe('what counts as a hiccup', () => {
   test.each([
     [`uninstall: Release not loaded: xerv: Get "https://a/secrets": unexpected EOF`, true],
     ['create: failed to create: etcdserver: request timed out', true],
+    [
+      'create: failed to create: request declared a Content-Length of 906 but only wrote 0 bytes',
+      true,
+    ],
+    ['deployments.apps "xerv" is forbidden: not yet ready to handle request', true],
     [`Patch "https://a/services/xerv-webhook": ${refusedText}`, true],
     [`failed calling webhook "a": Post "https://b": ${refusedText}`, false],
     [`error validating data: failed to download openapi: Get "https://a/openapi/v2": EOF`, true],

@@ -3,6 +3,7 @@ import { waitForRemoval } from '../../../../src/apply/uninstall/helm-uninstall.t
 import { createApi } from '../../../../src/cluster/api/api.ts';
 import { parseManifest } from '../../../../src/cluster/objects/manifest.ts';
 import type { Target } from '../../../../src/release/target.ts';
+import { fakeClock } from '../../../support/fake-clock.ts';
 import { fakeTransport } from '../../cluster/fake-transport.ts';
 
 const target: Target = {
@@ -29,7 +30,7 @@ test('an object that may not be read is not reported as removed', async () => {
       .join('\n---\n'),
   );
   const removal = waitForRemoval(
-    { api: createApi(transport, 1_000), sleep: async () => {} },
+    { api: createApi(transport, 1_000), ...fakeClock() },
     { target, manifest },
     new AbortController().signal,
   );

@@ -3,6 +3,7 @@ import { waitForRemoval } from '../../../../src/apply/uninstall/helm-uninstall.t
 import { describeHeld, findHeldObjects } from '../../../../src/cluster/objects/finalizers.ts';
 import { parseManifest } from '../../../../src/cluster/objects/manifest.ts';
 import { leftProblems, objectProblems } from '../../../../src/release/status/object-states.ts';
+import { fakeClock } from '../../../support/fake-clock.ts';
 import { printed } from '../../../support/printed.ts';
 import { run } from '../../../support/release.ts';
 import { memoryApi } from '../../release/memory-api.ts';
@@ -27,7 +28,7 @@ test('an uninstall reports only deleted objects as removed, and what the rest wa
       .map((name) => `---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\n`)
       .join(''),
   );
-  const deps = { api, sleep: async () => {} };
+  const deps = { api, ...fakeClock() };
   const { events, result } = await run(
     waitForRemoval(deps, { target, manifest }, new AbortController().signal),
   );

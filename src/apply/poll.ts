@@ -1,0 +1,29 @@
+import { timeWithoutOutages } from '../cluster/hiccups/patience.ts';
+import type { ReleaseWriter } from '../release/types.ts';
+
+export type Poller = Pick<ReleaseWriter, 'now' | 'sleep' | 'patience'>;
+
+interface PollOptions {
+  readonly pauseMilliseconds: number;
+  /** The seconds after which no round starts, or a function that says so for a time of the rounds. */
+  readonly limit: number | ((time: number) => boolean);
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * The one way in which a change waits for the cluster: `for await (const time of poll(…))`. There is always a
+ * first round. The rounds end at the limit, with the signal, or when the wait for the API server has run out.
+ * @yields the time of {@link timeWithoutOutages}, so that an outage uses up no limit
+ */
+export async function* poll(
+  deps: Poller,
+  { pauseMilliseconds, limit, signal }: PollOptions,
+): AsyncGenerator<number> {
+  const start = timeWithoutOutages(deps);
+  const isOver = typeof limit === 'number' ? (time: number) => time - start >= limit * 1000 : limit;
+  do {
+    yield timeWithoutOutages(deps);
+    if (isOver(timeWithoutOutages(deps)) || deps.patience?.isOver || signal?.aborted) return;
+    await deps.sleep(pauseMilliseconds, signal);
+  } while (!signal?.aborted);
+}

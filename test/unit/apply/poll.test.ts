@@ -1,0 +1,73 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { root } from '../../../scripts/setup.mjs';
+import { whileServerAnswers } from '../../../src/apply/helm/watch-server.ts';
+import { poll } from '../../../src/apply/poll.ts';
+import { Patience } from '../../../src/cluster/hiccups/patience.ts';
+import { fakeClock } from '../../support/fake-clock.ts';
+
+/** A clock, and a request that waits for a server which is away for a while. */
+function openClock() {
+  const { now, sleep } = fakeClock();
+  const patience = new Patience({ now, sleep, signal: new AbortController().signal });
+  const waitForServer = (seconds: number) => {
+    const back = now() + seconds * 1000;
+    const judge = (isAway: boolean) => (isAway ? 'hiccup' : 'answered');
+    return patience.outlast({ send: async () => now() < back, judge, unanswered: true });
+  };
+  return { now, sleep, patience, waitForServer };
+}
+
+test.each([
+  { outage: 0, rounds: 11 },
+  { outage: 50, rounds: 11 },
+  { outage: Infinity, rounds: 1 },
+])(
+  'with an outage of $outage s, a limit of 10 s has $rounds rounds',
+  async ({ outage, rounds }) => {
+    const deps = openClock();
+    let count = 0;
+    for await (const _ of poll(deps, { pauseMilliseconds: 1000, limit: 10 }))
+      if (count++ === 0) await deps.waitForServer(outage);
+    expect(count).toBe(rounds);
+  },
+);
+
+test('a signal ends the rounds after the first', async () => {
+  const options = { pauseMilliseconds: 1000, limit: 10, signal: AbortSignal.abort() };
+  const times: number[] = [];
+  for await (const time of poll(openClock(), options)) times.push(time);
+  expect(times).toEqual([0]);
+});
+
+test('no other loop of a change sleeps, so an outage uses up the limit of none', () => {
+  const folder = join(root, 'src/apply');
+  const sleeping = readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.ts'))
+    .filter((file) => /\b(?:sleep|setTimeout)\(/.test(readFileSync(join(folder, file), 'utf8')));
+  // The first watches the server itself, and the last pauses once for late PVCs. Neither has a limit.
+  expect(sleeping.map((file) => file.replaceAll('\\', '/')).sort()).toEqual([
+    'helm/watch-server.ts',
+    'poll.ts',
+    'uninstall/erase-claims.ts',
+  ]);
+});
+
+test.each([
+  { hasHooks: false, isOver: true },
+  { hasHooks: true, isOver: false },
+])(
+  'while helm runs with hooks: $hasHooks, 75 s without the server end the wait: $isOver',
+  async ({ hasHooks, isOver }) => {
+    const { patience, waitForServer } = openClock();
+    const watch = { signal: new AbortController().signal, hasHooks };
+    let isAway: boolean | undefined;
+    await whileServerAnswers({ api: undefined as never, patience }, watch, async () => {
+      isAway = await waitForServer(75);
+      return { ok: true, value: '' };
+    });
+    expect(isAway).toBe(isOver);
+    expect(patience.seconds).toBe(60);
+  },
+);

@@ -36,16 +36,25 @@ export async function findChangeSinceReview(
     const isScaled = objects.some(
       (object) => keyOf(object) === key && getNode(object, ['spec', 'replicas']) === undefined,
     );
-    const [known = [], writes = []] = [before, current].map(({ object }) =>
-      foreignWrites(object, isScaled),
-    );
-    const mayBeOurs = removed && writes.every((write) => known.includes(write));
-    // Whoever only removes a field leaves no trace of the write. But we remove none that we still want.
     const wanted = objects.findLast((object) => keyOf(object) === key) as Tree;
+    const differences = compareObjects(before.object, current.object).filter(
+      ({ path }) => /^(spec|data)\b/.test(path) && !(isScaled && path === 'spec.replicas'),
+    );
+    if (!removed) return differences.map(({ path }) => `${key}: ${path}`);
+
+    // From here on, we may have written, too. A colleague's write counts even if it only took ours back.
+    const writers = findNewWriters(
+      { reviewed: before.object, live: current.object, wanted },
+      isScaled,
+    );
+    if (writers.length > 0)
+      return differences.length > 0
+        ? differences.map(({ path }) => `${key}: ${path}`)
+        : `${key}: written by ${writers.join(', ')}`;
+    // Whoever only removes a field leaves no trace of the write. But we remove none that we still want.
     const lacking = compareObjects(wanted, current.object).filter(({ kind }) => kind === 'removed');
-    return compareObjects(before.object, current.object)
-      .filter((change) => !mayBeOurs || lacking.some((one) => isDeepStrictEqual(one, change)))
-      .filter(({ path }) => /^(spec|data)\b/.test(path) && !(isScaled && path === 'spec.replicas'))
+    return differences
+      .filter((change) => lacking.some((one) => isDeepStrictEqual(one, change)))
       .map(({ path }) => `${key}: ${path}`);
   });
   if (changes.length === 0) return undefined;
@@ -56,12 +65,28 @@ export async function findChangeSinceReview(
   };
 }
 
-/** Lists who besides helm and this program has last written an object's content, and when. */
-function foreignWrites(object: Tree, isScaled: boolean): string[] {
+/** Names who besides helm and this program has written an object's content since the review. */
+function findNewWriters(
+  { reviewed, live, wanted }: Readonly<Record<'reviewed' | 'live' | 'wanted', Tree>>,
+  isScaled: boolean,
+): string[] {
+  const known = foreignWrites(reviewed, isScaled);
+  const replicasOf = (object: Tree) => getNode(object, ['spec', 'replicas']);
+  // A write through the `scale` subresource has no time, so only its number gives a second one away.
+  const hasOtherReplicas = ![reviewed, wanted].map(replicasOf).includes(replicasOf(live));
+  return foreignWrites(live, isScaled)
+    .filter(
+      ({ manager, time }) =>
+        (!time && hasOtherReplicas) ||
+        !known.some((old) => old.manager === manager && old.time === time),
+    )
+    .map(({ manager = 'someone' }) => manager);
+}
+
+function foreignWrites(object: Tree, isScaled: boolean) {
   const entries = z.safeParse(managedObject, object).data?.metadata.managedFields ?? [];
   return entries
     .filter((entry) => !isHelmEntry(entry) && entry.manager !== fieldManager)
     .filter(({ fieldsV1 = {} }) => 'f:spec' in fieldsV1 || 'f:data' in fieldsV1)
-    .filter(({ subresource }) => !(isScaled && subresource === 'scale'))
-    .map(({ manager, time }) => `${manager} ${time}`);
+    .filter(({ subresource }) => !(isScaled && subresource === 'scale'));
 }

@@ -5,7 +5,8 @@ import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { copiedFrom } from '../../cluster/helm/storage/misplaced-record.ts';
 import type { ReleaseHistory, StoredRelease } from '../../cluster/types.ts';
 import { shownState } from '../../plain/history-lines.ts';
-import { readRollbackBase } from '../../release/record/unfinished-rollback.ts';
+import { finishRollback } from '../../release/record/describe-state.ts';
+import { readRollbackBase, unfinishedGoal } from '../../release/record/unfinished-rollback.ts';
 import { isHalfway, ranBefore, stateOf } from '../../release/record/working-revisions.ts';
 import type { Target } from '../../release/target.ts';
 import type { ReleaseReader } from '../../release/types.ts';
@@ -24,6 +25,9 @@ export async function readRollbackRevision(
 ): Promise<StoredRelease> {
   const { namespace, release: name } = target;
   const { newest } = history;
+  const goal = unfinishedGoal(newest);
+  if (requested === undefined && goal !== undefined)
+    throw refuse(needsNumber(target, history, goal));
   const revision = requested ?? ranBefore(history);
   if (revision === undefined) throw refuse(noneRan(target, history));
   if (revision === newest.revision)
@@ -86,6 +90,25 @@ export async function withLeftObjects(
 
 function refuse(problem: Problem): DeployError {
   return new DeployError(exitCodes.notReady, problem);
+}
+
+/** After an unfinished rollback, "the previous revision" could mean its goal, or the one that it was leaving. */
+function needsNumber(target: Target, history: ReleaseHistory, goal: number): Problem {
+  const left = history.revisions
+    .slice(1)
+    .find(
+      ({ revision, status }) =>
+        status !== 'pending-rollback' && !history.mixedRevisions?.includes(revision),
+    );
+  const back =
+    left && left.revision !== goal && ownCommand(target, 'rollback', String(left.revision));
+  return {
+    message: `The rollback of release ${target.release} to revision ${goal} is not finished, so name the revision.`,
+    next: [
+      finishRollback(target, goal),
+      ...(back ? [`Or return to revision ${left.revision}, which it was leaving: ${back}`] : []),
+    ].join('\n'),
+  };
 }
 
 function noneRan(target: Target, history: ReleaseHistory): Problem {

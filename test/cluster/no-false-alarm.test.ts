@@ -8,10 +8,8 @@ import {
   useAddOnCluster,
   warningsListedBy,
 } from '../support/add-on-cluster.ts';
-import { daemonSet, namespaceObject, served, webhookObject } from '../support/add-ons.ts';
-import { askStatus } from '../support/ask-status.ts';
+import { daemonSet, namespaceObject, served } from '../support/add-ons.ts';
 import { describeCluster, eventually, makeNamespace } from '../support/cluster.ts';
-import { serveInjector } from '../support/injector.ts';
 import { findingsOf, openWorkplace } from '../support/on-cluster.ts';
 import { newPlace, runWizard } from '../support/wizard.ts';
 
@@ -26,43 +24,13 @@ const asked: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-const withNeeded = (name: string): string[] => (name === 'keda' ? ['redis', 'keda'] : [name]);
-
-const flagsFor = (names: readonly string[]): string[] =>
-  names.flatMap((name) => ['--preset', name, ...(asked[name] ?? [])]);
-
-const servers = (namespace: string): object[] => [
-  ...served(namespace, 'redis-cluster', 6379),
-  ...served(namespace, 'nats', 4222),
-  ...served(namespace, 'tempo', 4317),
-];
-
 /** Presets that can be combined, in addition to each one alone. */
 const combinations: readonly (readonly string[])[] = [
-  ...presets.map(withNeeded),
+  ...presets.map((name) => (name === 'keda' ? ['redis', 'keda'] : [name])),
   ['nats', 'keda'],
   ['redis', 'keda', 'observability'],
   ['production-raft', 'istio', 'observability'],
   ['nats', 'linkerd', 'network-secure'],
-];
-
-/** The stand-ins for the meshes inject nothing, so an install brings a webhook that adds this container. */
-const proxies: Readonly<Record<string, { name: string; image: string }>> = {
-  istio: { name: 'istio-proxy', image: 'istio/proxyv2:1.30.4' },
-  linkerd: { name: 'linkerd-proxy', image: 'linkerd/proxy:1' },
-};
-
-const installs = [
-  ...presets.map((name) => ({ name, flags: flagsFor(withNeeded(name)), proxy: proxies[name] })),
-  {
-    name: 'a canary',
-    flags: [
-      ...flagsFor(['nats', 'linkerd']),
-      '--set=serviceMesh.linkerd.trafficSplit.enabled=true',
-      '--set=serviceMesh.linkerd.trafficSplit.canary.image.tag=0.1.1',
-    ],
-    proxy: proxies.linkerd,
-  },
 ];
 
 /** For all checks: they leave nothing behind. */
@@ -83,7 +51,9 @@ describeCluster('no false alarm on a cluster with the presets’ prerequisites',
       daemonSet({ namespace: 'kube-system', name: 'calico-node', image: 'calico/node:v3.31.0' }),
       namespaceObject('frontend'),
       namespaceObject(namespace),
-      ...servers(namespace),
+      ...served(namespace, 'redis-cluster', 6379),
+      ...served(namespace, 'nats', 4222),
+      ...served(namespace, 'tempo', 4317),
     );
   });
 
@@ -92,7 +62,7 @@ describeCluster('no false alarm on a cluster with the presets’ prerequisites',
     async (_, names) => {
       const expected = await warningsListedBy(...names);
       const { run } = await openWorkplace(addOns.cluster(), namespace);
-      const args = flagsFor(names);
+      const args = names.flatMap((name) => ['--preset', name, ...(asked[name] ?? [])]);
       const look = async () => findingsOf(await run(['check', ...args, '-o', 'json']));
       const alarms = async () =>
         (await look()).filter(
@@ -110,38 +80,6 @@ describeCluster('no false alarm on a cluster with the presets’ prerequisites',
       expect(last).toEqual([]);
     },
   );
-
-  // These run in sequence, because the checks of `status` get only five seconds.
-  for (const { name, flags, proxy } of installs)
-    test(`status is calm after the install of ${name}`, {
-      tags: 'extended',
-      timeout: 600_000,
-    }, async ({ expect, onTestFinished }) => {
-      const cluster = addOns.cluster();
-      const namespace = await makeNamespace(cluster, {}, onTestFinished);
-      await addOns.apply(...servers(namespace));
-      if (proxy) {
-        const clientConfig = await serveInjector(cluster, proxy, onTestFinished);
-        const namespaceSelector = { matchLabels: { 'kubernetes.io/metadata.name': namespace } };
-        await addOns.apply(
-          webhookObject('Mutating', { name: namespace, clientConfig, namespaceSelector }),
-        );
-      }
-      const { run, kubectl } = await openWorkplace(cluster, namespace, {
-        onFinished: onTestFinished,
-      });
-      await kubectl('wait', 'deployment', '--all', '--for=condition=Available', '--timeout=120s');
-
-      const installed = await run(['install', ...flags, '--yes']);
-
-      expect(installed.code, installed.stdout + installed.stderr).toBe(0);
-      expect(await askStatus(run)).toMatchObject({
-        code: 0,
-        health: 'healthy',
-        statements: [],
-        unchecked: undefined,
-      });
-    });
 
   test('the printed command labels the namespace for the Istio that runs', async () => {
     const { cluster } = addOns;

@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { inParallel } from '../../src/base/in-parallel.ts';
 import { describeCluster } from '../support/cluster.ts';
-import { type Disturbance, isRead, type Way } from '../support/hiccups/proxy.ts';
+import { type Disturbance, gatewayWays, isRead, type Way } from '../support/hiccups/proxy.ts';
 import { openScenario, type Scenario, scenarios } from '../support/hiccups/scenarios.ts';
 import type { HelmName } from '../support/on-cluster.ts';
 import { helms } from '../support/release.ts';
@@ -16,13 +16,17 @@ const seed = wholeNumber('HICCUPS_SEED', 1);
 const log = process.env.HICCUPS_LOG;
 
 /** Many of our own reads come before consent, where nothing waits out an outage. */
-function waysOf(request: string): Way[] {
-  if (!isRead(request)) return ['outage', 'lost', 'refused'];
-  return request.startsWith('helm') ? ['cut', 'outage'] : ['cut'];
+function waysOf(request: string, index: number): Way[] {
+  // The requests take turns with the gateway's four statuses.
+  const gateway = gatewayWays.slice((index + seed) % gatewayWays.length).slice(0, 1);
+  if (!isRead(request)) return ['outage', 'lost', 'refused', ...gateway];
+  return request.startsWith('helm') ? ['cut', 'outage', ...gateway] : ['cut'];
 }
 
 function drawDisturbances(requests: readonly string[]): Disturbance[] {
-  const all = requests.toSorted().flatMap((at) => waysOf(at).map((way) => ({ way, at })));
+  const all = requests
+    .toSorted()
+    .flatMap((at, index) => waysOf(at, index).map((way) => ({ way, at })));
   const length = Math.min(count, all.length);
   const subsets = fc.shuffledSubarray(all, { minLength: length, maxLength: length });
   return fc.sample(subsets, { seed, numRuns: 1 }).flat();

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'vitest';
-import { describeCluster } from '../support/cluster.ts';
+import { describeCluster, kubectl } from '../support/cluster.ts';
 import { argsOf, openScenario, scenarios } from '../support/hiccups/scenarios.ts';
 import { bundledChart, plainHelm } from '../support/plain-helm.ts';
 import { helms } from '../support/release.ts';
@@ -21,6 +21,7 @@ const fixed = [
   { name: 'volumes', helm: 'helm4', way: 'outage', at: createsRecord },
   { name: 'delete-data', helm: 'helm4', way: 'refused', at: 'helm DELETE statefulsets/xerv #1' },
   { name: 'rollback', helm: 'helm3', way: 'outage', at: createsRecord },
+  { name: 'version', helm: 'helm4', way: 'gateway 500', at: 'helm PATCH deployments/xerv #1' },
 ] as const;
 
 const hook = {
@@ -137,6 +138,71 @@ describeCluster('hiccups of the API server', (cluster) => {
     expect(text).toContain('hooks');
     expect(requests.filter((request) => request.includes('POST jobs'))).toHaveLength(1);
   });
+
+  test(
+    'helm rides out a long outage while it waits for a hook',
+    extended,
+    async ({ expect, onTestFinished }) => {
+      const scenario = {
+        before: ['install'],
+        command: `upgrade --set-json extraObjects=${JSON.stringify([hook])}`,
+      };
+      const place = await openScenario(cluster, scenario, 'helm3', onTestFinished);
+      const meanwhile = () => sleep(75_000);
+      const { code, text, requests } = await place.disturb({
+        way: 'outage',
+        at: 'helm POST jobs #1',
+        meanwhile,
+      });
+      expect(code, text).toBe(0);
+      expect(text).toContain('up to 300 s');
+      expect(requests.filter((request) => request.includes('POST jobs'))).toHaveLength(1);
+    },
+  );
+
+  test(
+    'a proxy that cuts every exec blocks no rollback',
+    extended,
+    async ({ expect, onTestFinished }) => {
+      const place = await openScenario(cluster, scenarios.rollback, 'helm4', onTestFinished);
+      const { code, text } = await place.disturb({ way: 'cut', at: 'no request', cutsExec: true });
+      expect(code, text).toBe(0);
+    },
+  );
+
+  test.for([
+    { earlier: [], later: ['rollout', 'undo', 'deployment/xerv'], flags: '' },
+    {
+      earlier: ['scale', 'deployment/xerv', '--replicas=3'],
+      later: ['scale', 'deployment/xerv', '--replicas=6'],
+      flags: ' --manual-changes keep',
+    },
+  ])(
+    'a colleague’s kubectl $later.0 during the outage stops the repeat',
+    extended,
+    async ({ earlier, later, flags }, { expect, onTestFinished }) => {
+      const scenario = {
+        before: scenarios['new-key'].before,
+        command: `upgrade --log-level debug${flags}`,
+      };
+      const place = await openScenario(cluster, scenario, 'helm3', onTestFinished);
+      const byHand = (args: readonly string[]) =>
+        kubectl(cluster, ['-n', place.namespace, ...args]);
+      if (earlier.length > 0) await byHand(earlier);
+      const meanwhile = async () => {
+        await sleep(3000);
+        await byHand(later);
+      };
+      const { code, text, requests } = await place.disturb({
+        way: 'outage',
+        at: 'helm PATCH deployments/xerv #1',
+        meanwhile,
+      });
+      expect(code, text).toBe(4);
+      expect(text).toContain('changed in the meantime');
+      expect(requests).not.toContain('helm PATCH deployments/xerv #2');
+    },
+  );
 
   test(
     'a colleague’s helm during the outage stops the change',

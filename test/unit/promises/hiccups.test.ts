@@ -42,7 +42,12 @@ describe('a hiccup drops no safeguard', () => {
   const faults: Record<string, (lab: Lab) => unknown> = {
     'a cut list of pods': ({ api }) => (api.onRequest = (one) => one === 'GET pods' && 'cut'),
     'a failed list of pods': ({ api }) => api.refuse(/^GET pods$/, 500),
-    'a cut question to XERV': ({ api }) => (api.cutsExec = () => true),
+    'an outage at a question to XERV': ({ api }) => {
+      api.cutsExec = () => {
+        api.gateway = () => 500;
+        return true;
+      };
+    },
   };
 
   describe.each(Object.entries(faults))('%s', (_, disturb) => {
@@ -53,6 +58,16 @@ describe('a hiccup drops no safeguard', () => {
       expect(lab.waited()).toBeLessThan(30);
     });
   });
+
+  test.each(lines)(
+    'a proxy that cuts every exec is no hiccup, and does not block %s',
+    async (line) => {
+      const lab = await openLab(raft, 'upgrade --log-level debug');
+      lab.api.cutsExec = () => true;
+      const { code, text } = await lab.run(`${line} --confirm=xerv`);
+      expect(code, text).toBe(0);
+    },
+  );
 
   test('one cut connection changes nothing', async () => {
     const lab = await openLab(raft);
@@ -164,6 +179,50 @@ describe('after consent, requests wait', () => {
   );
 });
 
+describe.each([500, 502, 503, 504])(
+  'behind a gateway that answers %i in its own words',
+  (status) => {
+    /** Takes the server away for eight seconds at the first request that matches. */
+    function loseServer({ api, waited }: Lab, at: RegExp, first: unknown = status): void {
+      api.onRequest = (request) => {
+        if (!at.test(request)) return undefined;
+        const end = waited() + 8;
+        api.gateway = () => waited() < end && status;
+        api.onRequest = () => {};
+        return first;
+      };
+    }
+
+    test.each([
+      [upgrade, /^POST secrets\/xerv-saved/, status],
+      [upgrade, /^helm /, 'unclear'],
+      [upgrade, /^helm /, 'unclear with lock'],
+      ['rollback --yes', /^helm /, 'unclear with lock'],
+      ['uninstall --yes', /^helm /, 'unclear'],
+    ])('%s outlasts an outage at %s (%s)', async (line, at, first) => {
+      const lab = await openLab(raft, 'upgrade --log-level debug');
+      postPipeline(lab.api);
+      loseServer(lab, at, first);
+      const { code, text } = await lab.run(line);
+      expect(code, text).toBe(0);
+      expect(text.match(waits)).toHaveLength(1);
+    });
+  },
+);
+
+describe('if the server answers after helm has failed in unknown words', () => {
+  test.each([
+    { mishap: 'unclear', code: 3, runs: 1 },
+    { mishap: 'unclear with lock', code: 0, runs: 2 },
+  ])('only a pending record shows a hiccup: $mishap', async ({ mishap, code, runs }) => {
+    const { api, run } = await openLab(raft);
+    const mishaps = [mishap];
+    api.onRequest = (request) => request.startsWith('helm') && mishaps.pop();
+    const result = await run(upgrade);
+    expect({ code: result.code, runs: helmRuns(result.writes).length }).toEqual({ code, runs });
+  });
+});
+
 describe('a write without an answer', () => {
   const install = 'install --require-api-key --yes';
 
@@ -204,7 +263,10 @@ describe('helm runs again', () => {
   test('and a rollback then returns to the revision before the change', async () => {
     const lab = await openLab(raft);
     goAway(lab, /^helm /);
-    expect(await lab.run(upgrade)).toMatchObject({ code: 0 });
+    expect(await lab.run(upgrade)).toMatchObject({
+      code: 0,
+      text: expect.stringContaining('“helm rollback” now needs a number: 1'),
+    });
     lab.api.onRequest = () => {};
     expect((await lab.run('rollback --confirm=xerv')).writes).toContain('helm rollback xerv 1');
   });
@@ -248,6 +310,14 @@ describe('helm runs again', () => {
     });
   const removeField = ({ api }: Lab) =>
     api.patch('StatefulSet', 'xerv', { spec: { minReadySeconds: null } });
+  const undoByHand = ({ api }: Lab) =>
+    api.patch('StatefulSet', 'xerv', {
+      metadata: {
+        managedFields: [
+          { manager: 'kubectl', time: '2999-01-01T00:00:00Z', fieldsV1: { 'f:spec': {} } },
+        ],
+      },
+    });
   const revise = ({ api }: Lab) => upgradeAsColleague(api);
   const post = ({ api }: Lab) => postPipeline(api, 'xerv-1', 'late');
 
@@ -255,6 +325,7 @@ describe('helm runs again', () => {
     { what: 'a revision', line: upgrade, act: revise },
     { what: 'an edit', line: upgrade, act: editByHand },
     { what: 'an edit that removes a field', line: upgrade, act: removeField },
+    { what: 'a write that restores the old state', line: upgrade, act: undoByHand },
     { what: 'a pipeline', line: upgrade, act: post },
     { what: 'a revision', line: 'uninstall --yes', act: revise },
     { what: 'a pipeline', line: 'uninstall --yes', act: post },
@@ -267,6 +338,27 @@ describe('helm runs again', () => {
     expect(text).toContain('in the meantime');
     expect(helmRuns(writes)).toHaveLength(1);
   });
+
+  test.each([
+    { replicas: 3, code: 0 },
+    { replicas: 7, code: 4 },
+  ])(
+    'after an earlier kubectl scale, $replicas replicas give exit code $code',
+    async ({ replicas, code }) => {
+      const lab = await openLab(raft);
+      const entry = {
+        manager: 'kubectl',
+        subresource: 'scale',
+        fieldsV1: { 'f:spec': { 'f:replicas': {} } },
+      };
+      lab.api.patch('StatefulSet', 'xerv', { metadata: { managedFields: [entry] } });
+      goAway(lab, /^helm /, {
+        meanwhile: () => lab.api.patch('StatefulSet', 'xerv', { spec: { replicas } }),
+      });
+      const result = await lab.run(upgrade);
+      expect(result.code, result.text).toBe(code);
+    },
+  );
 
   test.each([
     { line: 'upgrade --storage-size 20Gi --yes', at: /^POST secrets\/xerv-saved/ },
@@ -341,6 +433,21 @@ describe('if the server stays away', () => {
     expect(lab.waited()).toBeLessThan(80);
   });
 
+  test.each([
+    { hook: 'pre-upgrade', warns: true },
+    { hook: 'test', warns: false },
+  ])('the advice warns that a $hook hook runs again: $warns', async ({ hook, warns }) => {
+    const lab = await openLab('install');
+    const metadata = { ...added.metadata, annotations: { 'helm.sh/hook': hook } };
+    goAway(lab, /^helm /, { seconds: Infinity });
+    const { text } = await lab.run(
+      `upgrade --set-json extraObjects=${JSON.stringify([{ ...added, metadata }])} --yes`,
+    );
+    expect(text.includes('runs any hooks again')).toBe(warns);
+    // helm has ended by itself, so nothing is left to wait five minutes for.
+    expect(lab.waited()).toBeLessThan(80);
+  });
+
   test.each([8, Infinity])(
     'for %d s, the next rollback still removes what was added',
     async (seconds) => {
@@ -351,6 +458,9 @@ describe('if the server stays away', () => {
       if (seconds === Infinity) {
         for (const advice of [text.slice(text.indexOf('✗')), (await lab.run('status')).text])
           expect(advice.match(/ rollback \d/g)).toEqual([' rollback 1']);
+        const bare = await lab.run('rollback --confirm=xerv');
+        expect(bare).toMatchObject({ code: 3, writes: [] });
+        expect(bare.text.match(/ rollback \d/g)).toEqual([' rollback 1', ' rollback 2']);
         expect((await lab.run('rollback 1 --confirm=xerv')).text).toMatch(/ConfigMap.added/);
       }
 

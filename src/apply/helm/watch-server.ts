@@ -17,10 +17,11 @@ interface HelmWatch {
   readonly hasHooks: boolean;
   /** Whether a run has left its own record pending. */
   readonly leftLock?: (run: Omit<FailedRun, 'isLast'>) => Promise<boolean>;
+  readonly recover: Watched['recover'];
 }
 
 /** The options with which the watch stops helm, and judges its failures. */
-export type Watched = Required<Pick<UninstallOptions, 'signal'>> &
+export type Watched = Required<Pick<UninstallOptions, 'signal' | 'recover'>> &
   Pick<UninstallOptions, 'findHiccup'>;
 
 /**
@@ -29,11 +30,19 @@ export type Watched = Required<Pick<UninstallOptions, 'signal'>> &
  */
 export async function whileServerAnswers(
   { api, watchApi = api, patience }: Pick<ReleaseWriter, 'api' | 'watchApi' | 'patience'>,
-  { signal, hasHooks, leftLock }: HelmWatch,
+  { signal, hasHooks, leftLock, recover }: HelmWatch,
   run: (options: Watched) => Promise<HelmResult<string>>,
 ): Promise<HelmResult<string>> {
-  if (!patience) return run({ signal });
-  patience.seconds = hasHooks ? hookSeconds : patienceSeconds;
+  if (!patience) return run({ signal, recover });
+
+  // Only a running helm gets the longer wait.
+  const secondsInHelm = hasHooks ? hookSeconds : patienceSeconds;
+  patience.seconds = secondsInHelm;
+  const prepareRepeat: Watched['recover'] = async (ended) => {
+    const next = await recover(ended);
+    if (next === 'repeat') patience.seconds = secondsInHelm;
+    return next;
+  };
   const findHiccup: Watched['findHiccup'] = async (ended) => {
     patience.seconds = patienceSeconds;
     const { failure } = ended;
@@ -54,9 +63,10 @@ export async function whileServerAnswers(
     return undefined;
   };
 
+  const stop = AbortSignal.any([signal, end.signal]);
   const [loss, result] = await Promise.all([
     findLoss(),
-    run({ signal: AbortSignal.any([signal, end.signal]), findHiccup }).finally(() => end.abort()),
+    run({ signal: stop, findHiccup, recover: prepareRepeat }).finally(() => end.abort()),
   ]);
   patience.seconds = patienceSeconds;
   const wasStopped = loss !== undefined && !result.ok && result.failure.kind === 'cancelled';

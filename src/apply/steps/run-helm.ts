@@ -1,6 +1,6 @@
 import { lostServer } from '../../cluster/helm/failures.ts';
 import { revisionsToKeep } from '../../cluster/helm/history-limit.ts';
-import type { FailedRun, HelmFailure, ReleaseHistory } from '../../cluster/types.ts';
+import type { HelmFailure, ReleaseHistory } from '../../cluster/types.ts';
 import { isLostRace } from '../../cluster/writes.ts';
 import type { InstallChange, RollbackChange } from '../../release/types.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
@@ -61,6 +61,7 @@ export async function applyWithHelm(
       signal,
       hasHooks: mayHaveHooks(change),
       leftLock: (run) => hasLeftLock(attempt, attempts, run),
+      recover: (run) => recoverChange(attempt, attempts, run),
     },
     (watched) => callHelm(attempt, change, attempts, watched),
   );
@@ -134,7 +135,6 @@ function callHelm(attempt: Attempt, change: HelmChange, attempts: HelmAttempts, 
     forceConflicts: change.forceConflicts,
     keptRevisions,
     ...watched,
-    recover: (run: FailedRun) => recoverChange(attempt, attempts, run),
   };
   const upgrade = ({ chart, values, description }: HelmInput) =>
     helm.upgradeInstall({

@@ -114,8 +114,8 @@ export async function* uninstallWithHelm(
   };
   const result = await whileServerAnswers(
     deps,
-    { signal, hasHooks: plan.release?.hasHooks === true },
-    (watched) => deps.helm.uninstall({ release, namespace, ...watched, recover }),
+    { signal, hasHooks: plan.release?.hasHooks === true, recover },
+    (watched) => deps.helm.uninstall({ release, namespace, ...watched }),
   );
   if (result.ok) return undefined;
   if (conflict && !conflict.isUnknown) return yield* stopFor(conflict);

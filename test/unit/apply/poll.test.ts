@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { root } from '../../../scripts/setup.mjs';
 import { whileServerAnswers } from '../../../src/apply/helm/watch-server.ts';
 import { poll } from '../../../src/apply/poll.ts';
+import { lostServer } from '../../../src/cluster/helm/failures.ts';
 import { Patience } from '../../../src/cluster/hiccups/patience.ts';
 import { fakeClock } from '../../support/fake-clock.ts';
 
@@ -55,15 +56,19 @@ test('no other loop of a change sleeps, so an outage uses up the limit of none',
 });
 
 test.each([
-  { hasHooks: false, isOver: true },
-  { hasHooks: true, isOver: false },
+  { hasHooks: false, isRepeat: false, isOver: true },
+  { hasHooks: true, isRepeat: false, isOver: false },
+  { hasHooks: true, isRepeat: true, isOver: false },
 ])(
-  'while helm runs with hooks: $hasHooks, 75 s without the server end the wait: $isOver',
-  async ({ hasHooks, isOver }) => {
+  'while helm runs (hooks: $hasHooks, again: $isRepeat), 75 s without the server end the wait: $isOver',
+  async ({ hasHooks, isRepeat, isOver }) => {
     const { patience, waitForServer } = openClock();
-    const watch = { signal: new AbortController().signal, hasHooks };
+    const recover = async () => 'repeat' as const;
+    const watch = { signal: new AbortController().signal, hasHooks, recover };
+    const failed = { failure: lostServer(''), startedAt: 0, endedAt: 0, isLast: false };
     let isAway: boolean | undefined;
-    await whileServerAnswers({ api: undefined as never, patience }, watch, async () => {
+    await whileServerAnswers({ api: undefined as never, patience }, watch, async (options) => {
+      if (isRepeat) await options.findHiccup?.(failed).then(() => options.recover(failed));
       isAway = await waitForServer(75);
       return { ok: true, value: '' };
     });

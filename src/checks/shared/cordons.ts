@@ -16,7 +16,7 @@ type Place = (nodes: readonly NodeFact[]) => Unplaced | undefined;
 
 /** Names the cordoned nodes that have room for an unplaced pod, if all pods would fit with them. */
 export function findCordoned(nodes: readonly NodeFact[], place: Place): string[] {
-  // A user who may not list the nodes' pods still hears of the cordon.
+  // The cordon is named even if the user may not list the pods on the nodes.
   const isRoomKnown = nodes.some(({ free }) => free);
   const cordoned = nodes.filter(
     ({ unschedulable, free }) => unschedulable && (free || !isRoomKnown),

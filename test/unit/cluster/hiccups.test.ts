@@ -6,6 +6,7 @@ import { noAnswer } from '../../../src/cluster/api/transport.ts';
 import { classifyHelmError } from '../../../src/cluster/helm/failures.ts';
 import { Patience } from '../../../src/cluster/hiccups/patience.ts';
 import { patientApi } from '../../../src/cluster/hiccups/patient-api.ts';
+import { retryingRunInPod } from '../../../src/cluster/hiccups/pod-commands.ts';
 import { metHiccup } from '../../../src/cluster/hiccups/recognise.ts';
 import { fakeTransport } from './fake-transport.ts';
 
@@ -223,3 +224,17 @@ describe('a repeated write that the server refuses', () => {
     expect(await patient.delete(pods, { uid: 'old', resourceVersion: '1' })).toMatchObject({ ok });
   });
 });
+
+test.each([
+  { server: 'answers', reply: { json: {} }, wordsTell: true, isHiccup: false },
+  { server: 'is away', reply: refused, wordsTell: false, isHiccup: true },
+])(
+  'an exec that keeps failing while the server $server is a hiccup: $isHiccup',
+  async ({ reply, wordsTell, isHiccup }) => {
+    const { api } = await connect(() => reply);
+    const failed = { ran: false, why: 'the stream ended', isHiccup: wordsTell } as const;
+    const runInPod = retryingRunInPod(async () => failed, api);
+    const command = { namespace: 'xerv', pod: 'a', container: 'xerv', command: [], readOnly: true };
+    expect(await runInPod(command)).toMatchObject({ isHiccup });
+  },
+);

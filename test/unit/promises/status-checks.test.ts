@@ -85,6 +85,11 @@ describe('status', () => {
     cordonAll(lab.api);
     lab.api.patch('StatefulSet', 'xerv', { metadata: { generation: 2 } });
     expect((await readStatus(lab)).checks).toEqual([]);
+
+    // Another fault hides the rollout from the release's health.
+    const deleted = { metadata: { deletionTimestamp: '2026-01-01T00:00:00Z' } };
+    lab.api.patch('PersistentVolumeClaim', 'data-xerv-0', deleted);
+    expect(await readStatus(lab)).toMatchObject({ health: 'failing', checks: [] });
   });
 
   test('judges the class that the Ingress has now', async () => {

@@ -5,7 +5,7 @@ export type Poller = Pick<ReleaseWriter, 'now' | 'sleep' | 'patience'>;
 
 interface PollOptions {
   readonly pauseMilliseconds: number;
-  /** The seconds after which no round starts, or a function that says so for a time of the rounds. */
+  /** In seconds, or as a test of the time. The first round that ends after the limit is the last. */
   readonly limit: number | ((time: number) => boolean);
   readonly signal?: AbortSignal | undefined;
 }

@@ -68,6 +68,8 @@ export async function storeRelease(manifests: readonly string[] = ['', '']) {
   const { manifest } = live;
   const fields: Partial<InstallChange> = {
     action: 'upgrade',
+    chart: { bundled: true } as InstallChange['chart'],
+    values: {},
     target,
     live,
     manifest,

@@ -56,7 +56,7 @@ const harmless: Readonly<Record<string, RegExp>> = {
     /^kubectl label namespace \S+ istio-injection- istio.io\/rev=(default|\$\{usable\S+) --overwrite$/,
   'serves XERV alone': /^istioctl waypoint apply -n \S+ --name \S+$/,
   'only allows something':
-    /^kubectl (patch storageclass .*allowVolumeExpansion|taint nodes .*removals)/,
+    /^kubectl (uncordon |patch storageclass .*allowVolumeExpansion|taint nodes .*removals)/,
 };
 
 const isHarmless = (command: string) =>

@@ -331,9 +331,7 @@ test.each([
   { volumes: 'remain', deleted: [], warns: true },
   { volumes: 'are deleted', deleted: ['data-xerv-3', 'data-xerv-4'], warns: false },
 ])('a rollback to Raft members whose PVCs $volumes warns: $warns', async ({ deleted, warns }) => {
-  const { api, run } = await openLab('install --backend raft --replicas 5', good);
-  api.patch('StatefulSet', 'xerv', { spec: { replicas: 3 } });
-  for (const name of ['xerv-3', 'xerv-4']) api.remove('Pod', name);
+  const { api, run } = await openLab('install --backend raft --replicas 5', 'upgrade --replicas 3');
   for (const name of deleted) api.remove('PersistentVolumeClaim', name);
   const { code, text } = await run('rollback 1 --dry-run');
   expect(code, text).toBe(0);

@@ -67,7 +67,7 @@ test('a disruption budget is asked again, and never bypassed', async () => {
   expect(await restart(change)).toMatchObject({
     problem: { message: expect.stringContaining('disruption budget') },
   });
-  expect(change.requests()).toEqual(Array(20).fill('POST pods/xerv-2/eviction'));
+  expect(change.requests()).toEqual(Array(21).fill('POST pods/xerv-2/eviction'));
 });
 
 test.each(['OnDelete', 'RollingUpdate'])(

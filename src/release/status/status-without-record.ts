@@ -172,7 +172,8 @@ export async function readUnreadableRelease(
     ];
     return others.length > 0 ? { ...empty, notices: [lines.join('\n')] } : empty;
   }
-  const seen = await readWithoutRecord(deps, empty, state, workloads.value, signal);
+  const withoutProblem = { ...empty, problems: [] };
+  const seen = await readWithoutRecord(deps, withoutProblem, state, workloads.value, signal);
   return {
     ...seen,
     health: 'unknown',

@@ -205,10 +205,14 @@ describe('Raft on three nodes', () => {
     expect((await wizard([raftPreset, '5', 'esc'], here)).last?.cursor).toBe('5');
   });
 
-  test('starts on 3 if the other nodes take no pods', async () => {
+  // A cordon passes, so it is no reason for fewer members.
+  test.each([
+    { node: 'tainted', spec: { taints: [{ key: 'gpu', effect: 'NoSchedule' }] }, cursor: '3' },
+    { node: 'cordoned', spec: { unschedulable: true }, cursor: '5' },
+  ])('starts on $cursor if the fifth node is $node', async ({ spec, cursor }) => {
     const { wizard, api } = await openLab();
-    api.patch('Node', 'node-4', { spec: { unschedulable: true } });
-    expect((await wizard([raftPreset], here)).last?.cursor).toBe('3');
+    api.patch('Node', 'node-4', { spec });
+    expect((await wizard([raftPreset], here)).last?.cursor).toBe(cursor);
   });
 
   test.each([

@@ -12,16 +12,16 @@ import type { Fault } from './fault.ts';
 export function findDataFaults(
   target: Target,
   { namespace }: Pick<TargetState, 'namespace'>,
-  ledger: readonly ReleaseClaim[],
+  claims: readonly ReleaseClaim[],
   recorded: readonly string[] = [],
 ): Fault[] {
-  const terminating = findTerminating(ledger);
+  const terminating = findTerminating(claims);
   const needed = terminating.filter(
     ({ name, mountedBy }) => mountedBy.length > 0 || recorded.includes(name),
   );
   const unused = terminating.filter((claim) => !needed.includes(claim));
   return [
-    ...(namespace === 'terminating' ? [{ problem: namespaceEndingProblem(target, ledger) }] : []),
+    ...(namespace === 'terminating' ? [{ problem: namespaceEndingProblem(target, claims) }] : []),
     ...terminatingProblems(needed, target).map((problem) => ({ problem })),
     ...terminatingProblems(unused, target).map((problem) => ({ problem, onlyWarns: true })),
   ];

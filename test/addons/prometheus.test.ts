@@ -10,6 +10,7 @@ import { apply, PATIENCE, useAddOnCluster } from './support/add-on-cluster.ts';
 import { discoverTargets } from './support/discovery.ts';
 import { loadPreset } from './support/presets.ts';
 import {
+  type PrometheusServer,
   readConfiguration,
   readRuleFiles,
   startPrometheus,
@@ -49,18 +50,29 @@ async function makePrometheus(): Promise<string> {
 
 interface ScrapeConfiguration {
   readonly job_name: string;
-  readonly kubernetes_sd_configs: readonly { readonly role: string }[];
+  readonly kubernetes_sd_configs: readonly {
+    readonly role: string;
+    readonly namespaces: { readonly names: readonly string[] };
+  }[];
 }
+
+const scrapes = (job: ScrapeConfiguration, namespace: string): boolean =>
+  job.kubernetes_sd_configs.some(({ namespaces }) => namespaces.names.includes(namespace));
 
 /** The names of the jobs that scrape a namespace's pods. */
-async function readJobs(prometheus: string, namespace: string) {
+async function jobsOf(prometheus: string, namespace: string): Promise<string[]> {
   const text = await readConfiguration(cluster, prometheus, NAME);
   const { scrape_configs: jobs } = parse(text) as { scrape_configs?: ScrapeConfiguration[] };
-  return (jobs ?? []).filter((job) => job.job_name.includes(`/${namespace}/`));
+  return (jobs ?? []).filter((job) => scrapes(job, namespace)).map((job) => job.job_name);
 }
 
-const jobsOf = async (prometheus: string, namespace: string) =>
-  (await readJobs(prometheus, namespace)).map((job) => job.job_name);
+/** Waits until the operator has configured the monitor and the rules of a namespace's release. */
+const untilConfigured = (prometheus: string, namespace: string) =>
+  eventually(async () => {
+    const files = Object.keys(await readRuleFiles(cluster, prometheus, NAME));
+    const jobs = await jobsOf(prometheus, namespace);
+    return jobs.length > 0 && files.some((name) => name.includes(namespace)) ? true : undefined;
+  }, PATIENCE);
 
 const withMonitor = (kind: string, labels: object) => ({
   metrics: { enabled: true, [kind]: { enabled: true, interval: '30s', labels } },
@@ -148,16 +160,10 @@ test.each([
       },
     };
     await installRelease(cluster, namespace, values, '--wait');
-    await eventually(async () => {
-      const files = Object.keys(await readRuleFiles(cluster, prometheus, NAME));
-      const jobs = await jobsOf(prometheus, namespace);
-      return jobs.length > 0 && files.some((name) => name.includes(namespace)) ? true : undefined;
-    }, PATIENCE);
+    await untilConfigured(prometheus, namespace);
 
     requested.length = 0;
-    const server = await startPrometheus(cluster, await localConfiguration(prometheus, namespace));
-    // Otherwise it would keep scraping the stand-in, which the next test shares.
-    onTestFinished(server.stop);
+    const server = await startScraping(prometheus, [namespace]);
     const target = await eventually(async () => {
       const { activeTargets } = await server.api<{ activeTargets: Target[] }>('/targets');
       return activeTargets.find(({ health }) => health === 'up');
@@ -166,10 +172,7 @@ test.each([
     expect(new Set(requested)).toEqual(new Set([path]));
 
     const alerts = await eventually(async () => {
-      const found = await server.api<{
-        alerts: { labels: Record<string, string>; state: string }[];
-      }>('/alerts');
-      const firing = found.alerts.filter(({ state }) => state === 'firing');
+      const firing = await readFiring(server);
       return firing.some(({ labels }) => labels.alertname === 'XervQueueDepthCritical')
         ? firing
         : undefined;
@@ -179,24 +182,68 @@ test.each([
   },
 );
 
+test.each(['serviceMonitor', 'podMonitor'])(
+  'two releases of one name send their %s and rules to one namespace, and each fires its own alert',
+  async (kind) => {
+    const prometheus = await makePrometheus();
+    const teams = [await makeNamespace(cluster), await makeNamespace(cluster)].sort();
+    const sent = { enabled: true, labels: LABELS, namespace: prometheus };
+    const values = {
+      metrics: { enabled: true, [kind]: { ...sent, interval: '1s', scrapeTimeout: '1s' } },
+      monitoring: { alerts: { ...sent, queueDepthCriticalDuration: '1s' } },
+    };
+    for (const team of teams) {
+      await installRelease(cluster, team, values, '--wait');
+      await untilConfigured(prometheus, team);
+      expect(await jobsOf(prometheus, team)).toEqual([`${kind}/${prometheus}/xerv.${team}/0`]);
+    }
+
+    const server = await startScraping(prometheus, teams);
+    const readAlerted = async () =>
+      (await readFiring(server))
+        .filter(({ labels }) => labels.alertname === 'XervQueueDepthCritical')
+        .map(({ labels }) => labels.namespace)
+        .sort();
+    await expect.poll(readAlerted, { timeout: PATIENCE, interval: 500 }).toEqual(teams);
+  },
+);
+
+/** Starts a real Prometheus for the releases in these namespaces. */
+async function startScraping(prometheus: string, namespaces: readonly string[]) {
+  const server = await startPrometheus(cluster, await localConfiguration(prometheus, namespaces));
+  // Otherwise it would keep scraping the stand-in, which the next test shares.
+  onTestFinished(server.stop);
+  return server;
+}
+
+async function readFiring(server: PrometheusServer) {
+  const { alerts } = await server.api<{
+    alerts: { labels: Record<string, string>; state: string }[];
+  }>('/alerts');
+  return alerts.filter(({ state }) => state === 'firing');
+}
+
 /**
  * The operator's configuration, adapted to local rule files and file-based discovery. Every request
  * to a pod goes to the stand-in, because no pod has a real address.
  */
-async function localConfiguration(prometheus: string, namespace: string): Promise<string> {
+async function localConfiguration(prometheus: string, namespaces: readonly string[]) {
   const directory = join(cluster.directory, `rules-${prometheus}`);
   await mkdir(directory);
   for (const [name, text] of Object.entries(await readRuleFiles(cluster, prometheus, NAME)))
-    if (name.includes(namespace)) await writeFile(join(directory, name), text);
+    if (namespaces.some((namespace) => name.includes(namespace)))
+      await writeFile(join(directory, name), text);
   const text = await readConfiguration(cluster, prometheus, NAME);
   // The variables that the operator's config-reloader fills in for a shard's first Prometheus.
   const configuration = parse(text.replaceAll('$(SHARD)', '0')) as {
     scrape_configs: ScrapeConfiguration[];
   };
-  const own = configuration.scrape_configs.filter((job) => job.job_name.includes(`/${namespace}/`));
+  const own = configuration.scrape_configs.filter((job) =>
+    namespaces.some((namespace) => scrapes(job, namespace)),
+  );
   const jobs = own.map(async ({ kubernetes_sd_configs, ...job }, index) => {
-    const found = kubernetes_sd_configs.map(({ role }) =>
-      discoverTargets(cluster, namespace, role),
+    const found = kubernetes_sd_configs.flatMap(({ role, namespaces: { names } }) =>
+      names.map((namespace) => discoverTargets(cluster, namespace, role)),
     );
     const file = join(directory, `targets-${index}.json`);
     await writeFile(file, JSON.stringify((await Promise.all(found)).flat()));

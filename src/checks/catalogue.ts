@@ -30,6 +30,7 @@ import { servedHostsCheck } from './network/served-hosts.ts';
 import { servedPathsCheck } from './network/served-paths.ts';
 import { serviceNumbersCheck } from './network/service-numbers.ts';
 import { collectionChecks } from './observability/collection.ts';
+import { dashboardCheck } from './observability/dashboard.ts';
 import { prometheusOperatorChecks } from './observability/prometheus-operator.ts';
 import { scrapingChecks } from './observability/scraping.ts';
 import { telemetryChecks } from './observability/telemetry.ts';
@@ -113,6 +114,7 @@ export const catalogue: readonly Check[] = [
   ...scrapingChecks,
   ...collectionChecks,
   ...otherScalerChecks,
+  dashboardCheck,
   ...telemetryChecks,
   ...verticalScalingChecks,
   ...verticalPolicyChecks,

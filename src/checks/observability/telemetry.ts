@@ -1,18 +1,13 @@
 import { findUserInfo } from '../../base/url-credentials.ts';
 import { describeMissing, hasFeature } from '../../base/xerv-features.ts';
-import { labelPairs } from '../../cluster/api/paths.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
-import { grafana } from '../../facts/reads/grafana.ts';
 import { knownServices } from '../../facts/reads/known-services.ts';
 import { services } from '../../facts/reads/services.ts';
-import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
+import type { ClusterReader } from '../../facts/reads.ts';
 import { isInCluster, judgeService, withFound } from '../network/service-address.ts';
 import { fail, orElse, pass, warn } from '../results.ts';
-import { inSetupOf } from '../shared/add-ons.ts';
 import { managedVariables, withScheme } from '../shared/managed-environment.ts';
-import { type Check, type CheckResult, type Remedy, unnumbered } from '../types.ts';
-
-type Sidecar = ValueOf<typeof grafana>[number];
+import type { Check, CheckResult, Remedy } from '../types.ts';
 
 const tracingOf = ({ values }: Pick<CheckInput, 'values'>) => values.monitoring.tracing;
 const tracingIsOn = (input: Pick<CheckInput, 'values'>) => tracingOf(input).enabled;
@@ -27,19 +22,8 @@ const tracingOff: Remedy = {
   changes: [{ path: ['monitoring', 'tracing', 'enabled'], value: false }],
 };
 
-/** Dashboards, OpenTelemetry traces and environment variables. */
+/** OpenTelemetry traces and environment variables. */
 export const telemetryChecks: readonly Check[] = [
-  {
-    id: 'XV-608',
-    category: 'observability',
-    title: 'Grafana finds the dashboard',
-    why: 'Grafana’s sidecar loads ConfigMaps with its label, in the namespaces it watches. Any other ConfigMap is ignored. By default, Grafana’s chart also ignores the dashboard’s folder.',
-    fix: 'Turn on Grafana’s dashboard sidecar, and put the dashboard where it looks with --dashboard-namespace. Or import it by hand. For a folder, set sidecar.dashboards.folderAnnotation and sidecar.dashboards.provider.foldersFromFilesStructure in Grafana’s chart.',
-    reads:
-      'labels, namespace and folder of the dashboard; the environment of Grafana’s sidecars for dashboards',
-    applies: ({ values }) => values.monitoring.dashboards.enabled,
-    run: async (input, cluster) => judgeDashboard(await cluster.read(grafana), input),
-  },
   {
     id: 'XV-611',
     category: 'observability',
@@ -106,100 +90,6 @@ async function nameCollector(cluster: ClusterReader): Promise<Remedy> {
     .map(({ name, namespace, port }) => `http://${name}.${namespace}.svc:${port}`);
   return {
     text: withFound('Set monitoring.tracing.endpoint to the Service of your collector.', found),
-  };
-}
-
-function judgeDashboard(sidecars: readonly Sidecar[], { values, target }: CheckInput): CheckResult {
-  const { labels, namespace: wanted, folder, folderAnnotation } = values.monitoring.dashboards;
-  const namespace = wanted || target.namespace;
-  const own = `ConfigMap in ${namespace}: labels ${labelPairs(labels).join(',') || 'none'}`;
-  if (sidecars.length === 0)
-    return warn('No Grafana with a dashboard sidecar was found: nothing loads the dashboard.', {
-      evidence: [own, 'Grafana with an environment variable LABEL: none'],
-      remedies: [
-        {
-          text: `Set sidecar.dashboards.enabled to true ${inSetupOf('Grafana')}, and add ${namespace} to sidecar.dashboards.searchNamespace.`,
-        },
-        { text: 'If Grafana runs elsewhere, import the dashboard from the ConfigMap by hand.' },
-      ],
-    });
-
-  const hasLabel = ({ label, labelValue }: Sidecar) =>
-    label in labels && (labelValue === '' || String(labels[label]) === labelValue);
-  const evidence = [own, ...sidecars.map(describeSidecar)];
-  const finder = sidecars.find((one) => looksIn(one, namespace) && hasLabel(one));
-  if (finder) {
-    if (folder) return judgeFolder(finder, folderAnnotation, evidence);
-    return pass(`Grafana ${finder.namespace}/${finder.name} loads it.`, { evidence });
-  }
-
-  const nearest = sidecars.find((one) => looksIn(one, namespace)) ?? sidecars[0];
-  return warn('No Grafana sidecar loads the dashboard.', {
-    evidence,
-    remedies: nearest ? [moveDashboard(nearest, namespace, hasLabel(nearest))] : [],
-  });
-}
-
-/** Without FOLDER_ANNOTATION, kiwigrid/k8s-sidecar reads this annotation. */
-const defaultFolderAnnotation = 'k8s-sidecar-target-directory';
-/** The sidecar only makes a directory. Grafana shows it as a folder if this is on, which the pod does not tell. */
-const foldersSetting = 'sidecar.dashboards.provider.foldersFromFilesStructure';
-
-function judgeFolder(sidecar: Sidecar, annotation: string, seen: readonly string[]): CheckResult {
-  const name = `Grafana ${sidecar.namespace}/${sidecar.name}`;
-  const expected = sidecar.folderAnnotation || defaultFolderAnnotation;
-  const path = ['monitoring', 'dashboards'];
-  const evidence = [...seen, `monitoring.dashboards.folderAnnotation: ${annotation}`];
-  if (expected === annotation)
-    return pass(`${name} loads it. The folder also needs Grafana’s ${foldersSetting}.`, {
-      evidence,
-    });
-
-  if (sidecar.folderAnnotation)
-    return warn(`Grafana takes the folder from annotation ${expected}.`, {
-      evidence,
-      remedies: [
-        {
-          text: 'Use that annotation.',
-          changes: [{ path: [...path, 'folderAnnotation'], value: expected }],
-        },
-      ],
-    });
-
-  // Grafana's chart turns folders off by default, so switching to the sidecar's annotation would only hide the warning.
-  return warn(`${name} loads the dashboard, but ignores its folder.`, {
-    evidence: [...evidence, `its sidecar has no FOLDER_ANNOTATION, so it reads ${expected}`],
-    remedies: [
-      {
-        text: `Set sidecar.dashboards.folderAnnotation to ${annotation} and ${foldersSetting} to true ${inSetupOf('Grafana')}.`,
-      },
-      { ...orElse('do without the folder.'), changes: [{ path: [...path, 'folder'], value: '' }] },
-    ],
-    [unnumbered]: true,
-  });
-}
-
-const looksIn = ({ searchNamespaces, namespace }: Sidecar, where: string): boolean =>
-  searchNamespaces.length === 0
-    ? namespace === where
-    : searchNamespaces.includes('ALL') || searchNamespaces.includes(where);
-
-function describeSidecar({ namespace, name, label, labelValue, searchNamespaces }: Sidecar) {
-  const where = searchNamespaces.length === 0 ? namespace : searchNamespaces.join(', ');
-  return `Grafana ${namespace}/${name}: looks for ${label}=${labelValue || '(any)'} in ${where}`;
-}
-
-function moveDashboard(sidecar: Sidecar, namespace: string, hasLabel: boolean): Remedy {
-  const path = ['monitoring', 'dashboards'];
-  const { label, labelValue, searchNamespaces } = sidecar;
-  return {
-    text: `Put it where Grafana ${sidecar.namespace}/${sidecar.name} looks.`,
-    changes: [
-      ...(hasLabel ? [] : [{ path: [...path, 'labels', label], value: labelValue || '1' }]),
-      ...(looksIn(sidecar, namespace)
-        ? []
-        : [{ path: [...path, 'namespace'], value: searchNamespaces[0] ?? sidecar.namespace }]),
-    ],
   };
 }
 

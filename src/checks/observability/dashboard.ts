@@ -1,8 +1,9 @@
+import { joinWithAnd } from '../../base/text.ts';
 import { labelPairs } from '../../cluster/api/paths.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { grafana } from '../../facts/reads/grafana.ts';
 import type { ValueOf } from '../../facts/reads.ts';
-import { orElse, pass, warn } from '../results.ts';
+import { orElse, pass, unknown, warn } from '../results.ts';
 import { inSetupOf } from '../shared/add-ons.ts';
 import { type Check, type CheckResult, type Remedy, unnumbered } from '../types.ts';
 
@@ -35,19 +36,31 @@ function judgeDashboard(sidecars: readonly Sidecar[], { values, target }: CheckI
       ],
     });
 
-  const hasLabel = ({ label, labelValue }: Sidecar) =>
-    label in labels && (labelValue === '' || String(labels[label]) === labelValue);
+  const mayAcceptLabels = (one: Sidecar) =>
+    isHidden(one, 'LABEL') ||
+    (one.label in labels &&
+      (one.labelValue === '' || String(labels[one.label]) === one.labelValue));
+  const doubtsOf = ({ hidden = [] }: Sidecar) =>
+    hidden.filter((name) => folder || name !== 'FOLDER_ANNOTATION');
   const evidence = [own, ...sidecars.map(describeSidecar)];
-  const finder = sidecars.find((one) => looksIn(one, namespace) && hasLabel(one));
+  const candidates = sidecars.filter((one) => mayLookIn(one, namespace) && mayAcceptLabels(one));
+  const finder = candidates.find((one) => doubtsOf(one).length === 0);
   if (finder) {
     if (folder) return judgeFolder(finder, folderAnnotation, evidence);
     return pass(`Grafana ${finder.namespace}/${finder.name} loads it.`, { evidence });
   }
 
-  const nearest = sidecars.find((one) => looksIn(one, namespace)) ?? sidecars[0];
+  const [candidate] = candidates;
+  if (candidate)
+    return unknown(
+      `Cannot tell how Grafana ${candidate.namespace}/${candidate.name} treats the dashboard. Its sidecar may take ${joinWithAnd(doubtsOf(candidate))} from a ConfigMap or Secret.`,
+      { evidence },
+    );
+
+  const nearest = sidecars.find((one) => mayLookIn(one, namespace)) ?? sidecars[0];
   return warn('No Grafana sidecar loads the dashboard.', {
     evidence,
-    remedies: nearest ? [moveDashboard(nearest, namespace, hasLabel(nearest))] : [],
+    remedies: nearest ? [moveDashboard(nearest, namespace, mayAcceptLabels(nearest))] : [],
   });
 }
 
@@ -90,14 +103,22 @@ function judgeFolder(sidecar: Sidecar, annotation: string, seen: readonly string
   });
 }
 
-const looksIn = ({ searchNamespaces, namespace }: Sidecar, where: string): boolean =>
-  searchNamespaces.length === 0
-    ? namespace === where
-    : searchNamespaces.includes('ALL') || searchNamespaces.includes(where);
+const isHidden = ({ hidden = [] }: Sidecar, variable: string): boolean => hidden.includes(variable);
 
-function describeSidecar({ namespace, name, label, labelValue, searchNamespaces }: Sidecar) {
-  const where = searchNamespaces.length === 0 ? namespace : searchNamespaces.join(', ');
-  return `Grafana ${namespace}/${name}: looks for ${label}=${labelValue || '(any)'} in ${where}`;
+const namespacesOf = ({ searchNamespaces, namespace }: Sidecar): readonly string[] =>
+  searchNamespaces.length === 0 ? [namespace] : searchNamespaces;
+
+const mayLookIn = (sidecar: Sidecar, where: string): boolean =>
+  isHidden(sidecar, 'NAMESPACE') ||
+  namespacesOf(sidecar).some((one) => one === 'ALL' || one === where);
+
+function describeSidecar(sidecar: Sidecar): string {
+  const show = (variable: string, text: string) =>
+    isHidden(sidecar, variable) ? `$${variable}` : text;
+  const label = show('LABEL', sidecar.label);
+  const value = show('LABEL_VALUE', sidecar.labelValue || '(any)');
+  const where = show('NAMESPACE', namespacesOf(sidecar).join(', '));
+  return `Grafana ${sidecar.namespace}/${sidecar.name}: looks for ${label}=${value} in ${where}`;
 }
 
 function moveDashboard(sidecar: Sidecar, namespace: string, hasLabel: boolean): Remedy {
@@ -107,7 +128,7 @@ function moveDashboard(sidecar: Sidecar, namespace: string, hasLabel: boolean): 
     text: `Put it where Grafana ${sidecar.namespace}/${sidecar.name} looks.`,
     changes: [
       ...(hasLabel ? [] : [{ path: [...path, 'labels', label], value: labelValue || '1' }]),
-      ...(looksIn(sidecar, namespace)
+      ...(mayLookIn(sidecar, namespace)
         ? []
         : [{ path: [...path, 'namespace'], value: searchNamespaces[0] ?? sidecar.namespace }]),
     ],

@@ -15,6 +15,8 @@ const schema = z.array(
     /** ALL, or the namespaces that it searches; empty for its own. */
     searchNamespaces: names,
     folderAnnotation: z.string(),
+    /** The variables that a ConfigMap or Secret may set. Their fields above are empty. */
+    hidden: z.optional(names),
   }),
 );
 
@@ -34,15 +36,25 @@ export const grafana = defineRead({
   },
 });
 
+const settings = ['LABEL', 'LABEL_VALUE', 'NAMESPACE', 'FOLDER_ANNOTATION'];
+
 function sidecarsOf({ metadata, spec }: Workload): Sidecar[] {
   // A native sidecar is an init container.
   const { containers = [], initContainers = [] } = spec.template?.spec ?? {};
-  return [...containers, ...initContainers].flatMap(({ name, env }) => {
-    const read = (key: string) => env.find((one) => one.name === key)?.value ?? '';
+  return [...containers, ...initContainers].flatMap(({ name, env, envFrom }) => {
+    // The kubelet takes the last of two variables with one name.
+    const find = (key: string) => env.findLast((one) => one.name === key);
+    const read = (key: string) => find(key)?.value ?? '';
     const label = read('LABEL');
     // The pod has similar sidecars for data sources, alerts and plug-ins.
     const isForDashboards = /dashboard/.test(`${name} ${read('FOLDER')} ${label}`);
-    if (!label || !isForDashboards) return [];
+    if (!(label || find('LABEL')?.valueFrom) || !isForDashboards) return [];
+
+    const hidden = settings.filter((key) => {
+      const variable = find(key);
+      if (!variable) return envFrom.length > 0;
+      return variable.valueFrom?.configMapKeyRef || variable.valueFrom?.secretKeyRef;
+    });
     return [
       {
         namespace: metadata.namespace ?? '',
@@ -54,6 +66,7 @@ function sidecarsOf({ metadata, spec }: Workload): Sidecar[] {
           .map((one) => one.trim())
           .filter(Boolean),
         folderAnnotation: read('FOLDER_ANNOTATION'),
+        ...(hidden.length > 0 && { hidden }),
       },
     ];
   });

@@ -22,6 +22,7 @@ const sidecar = {
   labelValue: '1',
   searchNamespaces: ['ALL'],
   folderAnnotation: '',
+  hidden: [] as string[],
 };
 const grafana = (parts: Partial<typeof sidecar> = {}) => ({ grafana: [{ ...sidecar, ...parts }] });
 
@@ -97,6 +98,54 @@ const table: readonly Row[] = [
     { values: dashboards(), facts: grafana({ folderAnnotation: 'board_folder' }) },
     ['pass'],
   ],
+  [
+    'XV-608',
+    'a folder, and FOLDER_ANNOTATION from a ConfigMap',
+    { values: dashboards({ folder: 'XERV' }), facts: grafana({ hidden: ['FOLDER_ANNOTATION'] }) },
+    ['unknown'],
+  ],
+  [
+    'XV-608',
+    'FOLDER_ANNOTATION from a ConfigMap, but no folder',
+    { values: dashboards(), facts: grafana({ hidden: ['FOLDER_ANNOTATION'] }) },
+    ['pass'],
+  ],
+  [
+    'XV-608',
+    'LABEL from a ConfigMap',
+    { values: dashboards(), facts: grafana({ label: '', hidden: ['LABEL'] }) },
+    ['unknown'],
+  ],
+  [
+    'XV-608',
+    'LABEL_VALUE from a ConfigMap',
+    { values: dashboards(), facts: grafana({ labelValue: '', hidden: ['LABEL_VALUE'] }) },
+    ['unknown'],
+  ],
+  [
+    'XV-608',
+    'NAMESPACE from a ConfigMap',
+    { values: dashboards(), facts: grafana({ searchNamespaces: [], hidden: ['NAMESPACE'] }) },
+    ['unknown'],
+  ],
+  [
+    'XV-608',
+    'NAMESPACE from a ConfigMap, and another label',
+    {
+      values: dashboards(),
+      facts: grafana({ label: 'board', searchNamespaces: [], hidden: ['NAMESPACE'] }),
+    },
+    ['warn'],
+  ],
+  [
+    'XV-608',
+    'LABEL_VALUE from a ConfigMap, but a second Grafana loads it',
+    {
+      values: dashboards(),
+      facts: { grafana: [{ ...sidecar, labelValue: '', hidden: ['LABEL_VALUE'] }, sidecar] },
+    },
+    ['pass'],
+  ],
   ['XV-608', 'Grafana is unreadable', { values: dashboards(), unknown: ['grafana'] }, ['unknown']],
   ['XV-608', 'no dashboards', {}, []],
 ];
@@ -137,4 +186,16 @@ describe('a folder that the sidecar ignores', () => {
     const finding = findings.find(({ check }) => check === 'XV-608');
     expect([finding?.status, finding?.[unnumbered] ?? false]).toEqual(['warn', isNew]);
   });
+});
+
+test('the evidence does not show a hidden variable as its default', async () => {
+  const facts = grafana({
+    labelValue: '',
+    searchNamespaces: [],
+    hidden: ['LABEL_VALUE', 'NAMESPACE'],
+  });
+  const [result] = await runCheck('XV-608', { values: dashboards(), facts });
+  expect(result?.evidence).toContain(
+    'Grafana monitoring/grafana: looks for grafana_dashboard=$LABEL_VALUE in $NAMESPACE',
+  );
 });

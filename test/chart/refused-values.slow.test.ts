@@ -90,5 +90,5 @@ test.concurrent('all values that raft cannot run with are reported at once', asy
   const message = await renderError(values);
   expect(message).toContain('electionTimeoutMs (200)');
   expect(message).toContain('are both 8080');
-  expect(message).toContain('updateStrategy.type Recreate');
+  expect(message).toContain('updateStrategy.type Recreate would stop all Raft members at once');
 });

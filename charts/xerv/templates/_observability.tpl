@@ -93,6 +93,3 @@ prometheus.io/path: {{ include "xerv.metrics.path" . | quote }}
 {{- end -}}
 {{- trim $json -}}
 {{- end -}}
-
-{{- define "xerv.requirements.observability" -}}
-{{- end -}}

@@ -13,7 +13,7 @@ allowed.
 {{- if and $budget.enabled (ne (include "xerv.string" $budget.minAvailable) "") (ne (include "xerv.string" $budget.maxUnavailable) "") -}}
 {{- $problems = append $problems "podDisruptionBudget.minAvailable and maxUnavailable are both set, and Kubernetes takes only one of them: leave one empty." -}}
 {{- end -}}
-{{- range list "mesh" "autoscaling" "observability" "network" "containers" "pipeline" "auth" -}}
+{{- range list "mesh" "autoscaling" "network" "containers" "pipeline" "auth" -}}
 {{- $problems = append $problems (include (printf "xerv.requirements.%s" .) $ | trim) -}}
 {{- end -}}
 {{- $lines := compact $problems | join "\n" | trim -}}
@@ -45,6 +45,6 @@ dispatch.{{ .name }}.url must start with {{ join "://, " (initial $schemes) }}:/
 dispatch.raft.electionTimeoutMs ({{ $election }}) must be more than twice dispatch.raft.heartbeatIntervalMs ({{ $heartbeat }}): set it to {{ mul 10 $heartbeat }}.
 {{- end }}
 {{- if eq (.Values.updateStrategy).type "Recreate" }}
-updateStrategy.type Recreate does not work for a StatefulSet: with backend raft use RollingUpdate or OnDelete.
+updateStrategy.type Recreate would stop all Raft members at once: use RollingUpdate or OnDelete.
 {{- end }}
 {{- end -}}

@@ -9,6 +9,7 @@ import {
   workload,
 } from './objects.ts';
 import { mapOf, text } from './parts.ts';
+import { pickXerv } from './pick-xerv.ts';
 import { isCanary } from './xerv-workloads.ts';
 
 const manifestObject = z.looseObject({
@@ -74,6 +75,21 @@ export interface ManifestWorkload {
   readonly kind: WorkloadKind;
   readonly name: string;
   readonly object: Workload;
+}
+
+/**
+ * XERV's workloads, the main one first and a canary last. It also finds those that fail our schema.
+ * @param objects with all workloads of the release, because the choice compares them
+ */
+export function xervWorkloadsIn(objects: readonly ManifestObject[]): ManifestObject[] {
+  const hasService = ({ metadata: { name } }: ManifestObject) =>
+    objects.some(({ kind, metadata }) => kind === 'Service' && metadata.name === name);
+  return pickXerv(objects.filter(isWorkload)).sort(
+    (one, other) =>
+      Number(isCanary(one)) - Number(isCanary(other)) ||
+      Number(hasService(other)) - Number(hasService(one)) ||
+      one.metadata.name.length - other.metadata.name.length,
+  );
 }
 
 /** The workloads that run XERV, the main one first and a canary last. */

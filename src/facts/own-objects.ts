@@ -1,9 +1,10 @@
-import * as z from 'zod/mini';
+import type * as z from 'zod/mini';
 import { groupOf } from '../cluster/api/resources.ts';
 import type { ManifestObject } from '../cluster/objects/manifest.ts';
 import type { Pod } from '../cluster/objects/objects.ts';
 import { getNode } from '../values/tree.ts';
 import type { CheckInput } from './check-input.ts';
+import { readForCheck } from './unreadable.ts';
 
 /** Objects that the release creates, directly or through a controller. They may not exist yet. */
 
@@ -26,7 +27,10 @@ export const isInRelease = (input: OwnObjects, { kind, name, namespace }: Wanted
     (one) => one.kind === kind && one.metadata.name === name && isIn(one, input, namespace),
   );
 
-/** The release's objects of one kind. Leaves out invalid ones, which XV-102 reports. */
+/**
+ * The release's objects of one kind.
+ * @throws ReadError if one is unreadable
+ */
 export function ownOfKind<T>(
   { objects, target }: OwnObjects,
   kind: string,
@@ -34,9 +38,9 @@ export function ownOfKind<T>(
 ): T[] {
   return objects
     .filter((one) => one.kind === kind)
-    .flatMap(({ metadata, ...rest }) => {
+    .map(({ metadata, ...rest }) => {
       const namespace = metadata.namespace || target.namespace;
-      return z.safeParse(schema, { ...rest, metadata: { ...metadata, namespace } }).data ?? [];
+      return readForCheck(schema, { ...rest, metadata: { ...metadata, namespace } });
     });
 }
 

@@ -10,6 +10,7 @@ export const unreadReasons = [
   'not-served',
   'no-cluster',
   'failed',
+  'unreadable',
 ] as const;
 type UnreadReason = (typeof unreadReasons)[number];
 
@@ -93,6 +94,7 @@ const reasonWords: Readonly<Record<UnreadReason, string>> = {
   'not-served': 'this cluster does not serve it',
   'no-cluster': 'no cluster was queried',
   failed: 'the cluster gave no usable answer',
+  unreadable: 'a field is missing or has the wrong type',
 };
 
 const all: Read<unknown>[] = [];

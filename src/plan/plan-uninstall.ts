@@ -17,6 +17,7 @@ import type { Owner } from '../cluster/objects/object-owner.ts';
 import type { Pod } from '../cluster/objects/objects.ts';
 import { describeOwner } from '../cluster/objects/owner.ts';
 import type { ReadApi, Release } from '../cluster/types.ts';
+import { describeUnreadableRecord } from '../facts/unreadable.ts';
 import { describeAtRisk, findAtRisk, listIds, readPosted } from '../release/pipelines/forgotten.ts';
 import {
   type OwnPipeline,
@@ -149,6 +150,7 @@ async function readPlan(
       ...terminatingNotices(doomedClaims({ ...emptyPlan, claims: knownClaims }), target),
       ...(state.owner ? describeReturn(state.owner, target) : []),
       ...(release ? warningsOf(release) : []),
+      ...describeUnreadableRecord(manifest),
       ...(release || state.workloads.ok ? [] : [mayStillRun]),
       ...(staying ? [`These objects stay, because helm’s record lacks them: ${staying}.`] : []),
       ...pipelineWarnings({ atRisk, stashed }),

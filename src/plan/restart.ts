@@ -15,6 +15,7 @@ import { refuseGaps } from '../cluster/hiccups/complete-reads.ts';
 import { isWorkload } from '../cluster/objects/manifest.ts';
 import type { ReadApi } from '../cluster/types.ts';
 import type { CommandContext } from '../command-context.ts';
+import { describeUnreadableRecord } from '../facts/unreadable.ts';
 import { listEndedTrialPods } from '../release/pods/trial-pods.ts';
 import { isInstalled, releaseStateProblems } from '../release/record/release-state.ts';
 import { expectedSeconds } from '../release/rollout/expected-seconds.ts';
@@ -135,6 +136,7 @@ export async function makeRestartPlan(
       notices: [
         ...secrets.map(describeRegenerated),
         ...restarting.flatMap(describeUnfinished),
+        ...describeUnreadableRecord(manifest.objects),
         ...pipelines.notices,
       ],
     },

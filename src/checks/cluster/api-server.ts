@@ -31,6 +31,7 @@ import {
 } from './refusals.ts';
 import { describeRefusedValues } from './refused-values.ts';
 import { describeOtherVersion } from './served-version.ts';
+import { describeUnreadableObjects } from './unreadable-objects.ts';
 
 /** XV-103 and XV-104 report these refusals. */
 const reportedElsewhere: ReadonlySet<string> = new Set(['pod-security', 'quota']);
@@ -55,7 +56,7 @@ export const apiServerChecks: readonly Check[] = [
     id: 'XV-102',
     category: 'cluster',
     title: 'The API server accepts every object',
-    why: 'Only the API server knows its webhooks, policies, limits and unknown fields. helm would hit them one object at a time, with half of the release already created.',
+    why: 'Only the API server knows its webhooks, policies, limits and unknown fields. helm would hit them one object at a time, with half of the release already created. The check also fails if this program cannot read a workload, Service or PVC, because its safeguards need them.',
     fix: 'Correct the value that the result names. If a policy or webhook refuses it, ask its owner.',
     reads:
       'the API server’s answer to each rendered object and to a pod of each template, sent as a dry run; in a restart, only to the pods',
@@ -162,6 +163,7 @@ async function checkDryRun(
       (one) => describeOtherVersion(one, input) ?? describeRefusal(one, input, live),
     ),
     ...describeNamespaceRefusals(refused, target.namespace),
+    ...describeUnreadableObjects(results, input),
     ...unclear.map(({ object, reason, message }) =>
       unknown(`${object}: ${unknownReasons[reason] ?? 'the API server gave no clear answer'}.`, {
         evidence: [message],

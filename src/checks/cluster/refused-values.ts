@@ -113,7 +113,12 @@ function describeAmbiguous({ object, message }: DryRunResult): CheckResult {
   );
 }
 
-function findValue(object: ManifestObject, field: Path, input: CheckInput) {
+/** Finds the value behind a field of a rendered object. */
+export function findValue(
+  object: ManifestObject,
+  field: Path,
+  input: CheckInput,
+): Path | undefined {
   const extra = findExtraIndex(object, input);
   if (extra !== undefined) return ['extraObjects', extra, ...field];
   return isForeign(object) ? undefined : valueBehind(object, field, input.given);

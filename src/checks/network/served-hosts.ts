@@ -1,10 +1,12 @@
 import * as z from 'zod/mini';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { listOf, objectMetadata, optionalText, text } from '../../cluster/objects/parts.ts';
+import { readFields } from '../../cluster/objects/read-fields.ts';
 import type { ApiResult } from '../../cluster/types.ts';
 import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
 import { servedVersion } from '../../facts/reads/served.ts';
 import { defineRead, type ReadContext, unwrapOptional } from '../../facts/reads.ts';
+import { readForCheck } from '../../facts/unreadable.ts';
 import { pass, unknown, warn } from '../results.ts';
 import type { Check } from '../types.ts';
 
@@ -18,9 +20,9 @@ export const servedHostsCheck: Check = {
   reads:
     'the hosts and paths of all Ingresses and HTTPRoutes, and the Services that they lead to; the IngressClasses',
   mayClose: true,
-  applies: ({ objects }) => objects.some((object) => sitesOf(object).length > 0),
+  applies: ({ objects }) => objects.some((object) => sitesOf(object, readFields).length > 0),
   run: async ({ objects, target }, cluster) => {
-    const wanted = objects.flatMap(sitesOf);
+    const wanted = objects.flatMap((object) => sitesOf(object, readForCheck));
     const own = objects
       .filter(({ kind }) => kind === 'Service')
       .map(({ metadata }) => `${target.namespace}/${metadata.name}`);
@@ -155,10 +157,9 @@ const anyRoute = z.object({
 });
 
 /** The hosts of a rendered object; none for other kinds. */
-function sitesOf(object: ManifestObject): readonly Site[] {
+function sitesOf(object: ManifestObject, read: typeof readForCheck): readonly Site[] {
   if (object.kind !== 'Ingress' && object.kind !== 'HTTPRoute') return [];
-  const { success, data } = z.safeParse(anyRoute, object);
-  return success ? sitesIn(object.kind, data) : [];
+  return sitesIn(object.kind, read(anyRoute, object));
 }
 
 /**

@@ -1,5 +1,5 @@
-import * as z from 'zod/mini';
 import { type Service, service } from '../../cluster/objects/objects.ts';
+import { readFields } from '../../cluster/objects/read-fields.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { unwrap } from '../../facts/reads.ts';
@@ -18,10 +18,9 @@ async function findTaken(
   { objects, target, effective }: CheckInput,
   api: ReadApi,
 ): Promise<CheckResult[]> {
-  const wanted = objects.flatMap((object) => {
-    const parsed = object.kind === 'Service' ? z.safeParse(service, object) : undefined;
-    return parsed?.success ? [parsed.data] : [];
-  });
+  const wanted = objects
+    .filter(({ kind }) => kind === 'Service')
+    .map((object) => readFields(service, object));
   const numbers = wanted.flatMap(numbersOf);
   if (numbers.length === 0) return [];
 

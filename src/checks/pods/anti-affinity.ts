@@ -1,5 +1,5 @@
-import * as z from 'zod/mini';
 import { labelPairs } from '../../cluster/api/paths.ts';
+import { readFields } from '../../cluster/objects/read-fields.ts';
 import { listAt, mapAt } from '../../cluster/objects/rendered.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
@@ -56,8 +56,8 @@ async function selectsReplicas(
   { target }: CheckInput,
   cluster: ClusterReader,
 ): Promise<boolean> {
-  const term = z.safeParse(podTerm, rawTerm).data;
-  if (!term?.labelSelector || !selects(term.labelSelector, labels)) return false;
+  const term = readFields(podTerm, mapAt(rawTerm));
+  if (!term.labelSelector || !selects(term.labelSelector, labels)) return false;
   // These keys select pods with another value than the pod's own, and all replicas are alike.
   if (term.mismatchLabelKeys.some((key) => key in labels)) return false;
 
@@ -72,7 +72,7 @@ const keysOf = (selector: LabelSelector | null): readonly string[] => [
 ];
 
 function selectsByNameOnly(rawTerm: unknown): boolean {
-  const { labelSelector, matchLabelKeys } = z.parse(podTerm, rawTerm);
+  const { labelSelector, matchLabelKeys } = readFields(podTerm, mapAt(rawTerm));
   const keys = [...keysOf(labelSelector), ...matchLabelKeys];
   return keys.length > 0 && keys.every((key) => key === 'app.kubernetes.io/name');
 }

@@ -1,6 +1,7 @@
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { helmAnnotations } from './helm-fields.ts';
-import type { ManifestObject } from './manifest.ts';
+import { asWritten, type ManifestObject } from './manifest.ts';
+import { mapAt } from './rendered.ts';
 
 /**
  * Adds the labels and annotations that helm adds (pkg/action/validate.go, setMetadataVisitor, in
@@ -12,14 +13,16 @@ export function withHelmMetadata(
   namespaced: boolean,
 ): ManifestObject {
   const { metadata } = object;
+  // The API server must judge what helm sends, also a label that is null or a number.
+  const written = (key: string) => mapAt(asWritten(object), 'metadata', key);
   return {
     ...object,
     metadata: {
       ...metadata,
       ...(namespaced ? { namespace: metadata.namespace ?? namespace } : {}),
-      labels: { ...metadata.labels, 'app.kubernetes.io/managed-by': 'Helm' },
+      labels: { ...written('labels'), 'app.kubernetes.io/managed-by': 'Helm' },
       annotations: {
-        ...metadata.annotations,
+        ...written('annotations'),
         [helmAnnotations.release]: release,
         [helmAnnotations.namespace]: namespace,
       },

@@ -1,6 +1,7 @@
 import * as z from 'zod/mini';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { notePasswords } from '../../values/redact.ts';
+import { isList, isTree, type Tree } from '../../values/tree.ts';
 import { readYaml } from '../../values/yaml.ts';
 import {
   type PersistentVolumeClaim,
@@ -10,9 +11,11 @@ import {
 } from './objects.ts';
 import { mapOf, text } from './parts.ts';
 import { pickXerv } from './pick-xerv.ts';
+import { readFields } from './read-fields.ts';
 import { isCanary } from './xerv-workloads.ts';
 
-const manifestObject = z.looseObject({
+/** The fields that every object has. */
+export const objectHeader = z.looseObject({
   apiVersion: z.string(),
   kind: z.string(),
   metadata: z.looseObject({
@@ -24,7 +27,7 @@ const manifestObject = z.looseObject({
 });
 
 /** An object of a manifest: helm's output, or its record. */
-export type ManifestObject = z.infer<typeof manifestObject>;
+export type ManifestObject = z.infer<typeof objectHeader>;
 
 /** `Kind/name`, which identifies an object within a release. */
 export const keyOf = ({ kind, metadata }: Pick<ManifestObject, 'kind' | 'metadata'>): string =>
@@ -56,19 +59,31 @@ export function parseManifest(text: string): ManifestObject[] {
   return objects;
 }
 
-/** Returns the object, the items of a `List`, or nothing for other data. */
+/** Returns the object, the items of a `List`, or nothing for an empty document. */
 export function toObjects(data: unknown): ManifestObject[] {
-  if (typeof data !== 'object' || data === null) return [];
-  if ('items' in data && Array.isArray(data.items) && 'kind' in data)
-    if (String(data.kind).endsWith('List')) return data.items.flatMap(toObjects);
-  const parsed = z.safeParse(manifestObject, data);
-  return parsed.success ? [parsed.data] : [];
+  if (!isTree(data)) return [];
+  const { apiVersion, kind, metadata, items } = data;
+  if (String(kind).endsWith('List') && (isList(items) || items === null))
+    return (items ?? []).flatMap(toObjects);
+
+  const object = { ...data, ...readFields(objectHeader, { apiVersion, kind, metadata }) };
+  documents.set(object, data);
+  return [object];
 }
+
+const documents = new WeakMap<ManifestObject, Tree>();
+
+/** Returns an object as helm sends it. Only there does its metadata keep nulls and wrong types. */
+export const asWritten = (object: ManifestObject): Tree =>
+  documents.get(object) ?? (object as Tree);
+
+/** Tells Kubernetes' own workloads, Services and PVCs from custom kinds of that name, such as Knative's Service. */
+export const isBuiltIn = ({ apiVersion }: ManifestObject): boolean => !/\./.test(apiVersion);
 
 export type WorkloadKind = 'StatefulSet' | 'Deployment';
 
-export const isWorkload = ({ kind }: ManifestObject): boolean =>
-  kind === 'Deployment' || kind === 'StatefulSet';
+export const isWorkload = (object: ManifestObject): boolean =>
+  (object.kind === 'Deployment' || object.kind === 'StatefulSet') && isBuiltIn(object);
 
 /** A workload in a manifest. */
 export interface ManifestWorkload {
@@ -105,10 +120,9 @@ export function allWorkloadsOf(objects: readonly ManifestObject[]): ManifestWork
 function parseWorkloads(objects: readonly ManifestObject[]): ManifestWorkload[] {
   return objects
     .flatMap((object): ManifestWorkload[] => {
-      if (object.kind !== 'StatefulSet' && object.kind !== 'Deployment') return [];
-      const parsed = z.safeParse(workload, object);
-      if (!parsed.success) return [];
-      return [{ kind: object.kind, name: object.metadata.name, object: parsed.data }];
+      if (!isWorkload(object)) return [];
+      const kind = object.kind as WorkloadKind;
+      return [{ kind, name: object.metadata.name, object: readFields(workload, object) }];
     })
     .sort(
       (one, other) =>
@@ -118,11 +132,9 @@ function parseWorkloads(objects: readonly ManifestObject[]): ManifestWorkload[] 
 }
 
 export function claimsOf(objects: readonly ManifestObject[]): PersistentVolumeClaim[] {
-  return objects.flatMap((object) => {
-    if (object.kind !== 'PersistentVolumeClaim') return [];
-    const parsed = z.safeParse(persistentVolumeClaim, object);
-    return parsed.success ? [parsed.data] : [];
-  });
+  return objects
+    .filter(({ kind }) => kind === 'PersistentVolumeClaim')
+    .map((object) => readFields(persistentVolumeClaim, object));
 }
 
 /** PVCs that the pods mount by name but the manifest does not create: they belong to the user. */

@@ -1,6 +1,6 @@
-import * as z from 'zod/mini';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { service } from '../../cluster/objects/objects.ts';
+import { readFields } from '../../cluster/objects/read-fields.ts';
 import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import { isCanary } from '../../cluster/objects/xerv-workloads.ts';
 import { getNode } from '../../values/tree.ts';
@@ -69,7 +69,7 @@ export interface ApiService {
  */
 export function findApi(objects: readonly ManifestObject[]): ApiService | undefined {
   const services = objects.flatMap((object): ApiService[] => {
-    const { data } = object.kind === 'Service' ? z.safeParse(service, object) : {};
+    const data = object.kind === 'Service' ? readFields(service, object) : undefined;
     const port = data?.spec.ports.find(({ name }) => name === 'http')?.port;
     if (!data || port === undefined || data.spec.clusterIP === 'None' || isCanary(data)) return [];
     return [{ name: data.metadata.name, port }];

@@ -7,6 +7,7 @@ import {
   type WorkloadKind,
 } from '../../cluster/objects/manifest.ts';
 import { optionalNumber, text } from '../../cluster/objects/parts.ts';
+import { readFields } from '../../cluster/objects/read-fields.ts';
 import { deploymentLimits } from '../../cluster/objects/rolling-update.ts';
 import { claimName } from '../../cluster/objects/stateful-set-claims.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
@@ -54,9 +55,9 @@ export function scheduledWorkloads(
 ): readonly ScheduledWorkload[] {
   const scalers = objects.flatMap((object) => z.safeParse(scaler, object).data?.spec ?? []);
   return allWorkloadsOf(objects).flatMap((one) => {
-    const pod = z.safeParse(schedulingSpec, one.object.spec.template?.spec).data;
+    const { template } = one.object.spec;
     const scaled = scalers.find(({ scaleTargetRef }) => scaleTargetRef.name === one.name);
-    return pod ? [toScheduled(one, pod, scaled)] : [];
+    return template ? [toScheduled(one, readFields(schedulingSpec, template.spec), scaled)] : [];
   });
 }
 

@@ -1,7 +1,7 @@
-import * as z from 'zod/mini';
 import { ingressClassOf } from '../../cluster/objects/ingress-class.ts';
 import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
+import { readFields } from '../../cluster/objects/read-fields.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { restrictionsOf } from '../../facts/access/ingress-guards.ts';
 import { withLeftRoutes } from '../../facts/access/left-routes.ts';
@@ -64,7 +64,7 @@ export async function compareAccess(
 
 const asStored = (object: ManifestObject, stored: Tree | undefined): ManifestObject => ({
   ...object,
-  ...z.safeParse(anyObject, stored).data,
+  ...(stored && readFields(anyObject, stored)),
 });
 
 /** A setting that the values drop counts as gone, even if the dry run keeps it for another owner. */

@@ -1,8 +1,8 @@
-import * as z from 'zod/mini';
 import { servers } from '../../base/backends.ts';
 import { counted } from '../../base/text.ts';
 import { keyOf } from '../../cluster/objects/manifest.ts';
 import { type Workload, workload } from '../../cluster/objects/objects.ts';
+import { readFields } from '../../cluster/objects/read-fields.ts';
 import { deploymentLimits, statefulSetUnavailable } from '../../cluster/objects/rolling-update.ts';
 import { changesPods, type Disruption, type PlannedObject } from '../../release/preview.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
@@ -209,5 +209,5 @@ function inTurns(count: number, atOnce: number): string {
 }
 
 export function asWorkload(object: Tree | undefined): Workload | undefined {
-  return object && z.safeParse(workload, object).data;
+  return object && readFields(workload, object);
 }

@@ -3,6 +3,7 @@ import { keyOf } from '../../cluster/objects/manifest.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { ManualChange } from '../../facts/reads/change.ts';
 import { ReadError } from '../../facts/reads.ts';
+import { findUnreadable } from '../../facts/unreadable.ts';
 import type { FieldChange } from '../../release/preview.ts';
 import { restartedAt } from '../../release/rollout/pod-template.ts';
 import { isTree, type Tree } from '../../values/tree.ts';
@@ -43,6 +44,7 @@ export async function findManualChanges(
   for (const object of live.values())
     if (object.state === 'unknown') throw new ReadError('failed', object.why);
 
+  const unreadable = findUnreadable(recorded).map(({ object }) => keyOf(object));
   const kept = keepReplicas({ wanted, dryRuns, recorded, live });
   const planned = planObjects({ ...kept, claimsToKeep: [], serverSide });
   return planned.flatMap(({ object: name, action, changes }): ManualChange[] => {
@@ -60,6 +62,8 @@ export async function findManualChanges(
       }))
       .filter(({ by, release, live: current }) => {
         if (hasValue(current, release)) return false;
+        // The API server itself may have dropped a field that we cannot read.
+        if (current === undefined && unreadable.includes(name)) return false;
         // Nobody owns a field that was removed, nor replicas that were scaled to zero.
         return current === undefined || (current === 0 && release !== undefined)
           ? isDeployed

@@ -3,6 +3,7 @@ import { resourcePath } from '../../cluster/api/resources.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
 import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { type Workload, workload } from '../../cluster/objects/objects.ts';
+import { readFields } from '../../cluster/objects/read-fields.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { readKind } from '../../release/status/read-kind.ts';
 import type { Tree } from '../../values/tree.ts';
@@ -43,5 +44,5 @@ export async function readLiveObjects(
 
 /** Returns undefined if the workload is absent or could not be read. */
 export function parseLiveWorkload(live: LiveObject | undefined): Workload | undefined {
-  return live?.state === 'present' ? z.safeParse(workload, live.object).data : undefined;
+  return live?.state === 'present' ? readFields(workload, live.object) : undefined;
 }

@@ -1,6 +1,6 @@
-import * as z from 'zod/mini';
 import { isWorkload } from '../../cluster/objects/manifest.ts';
 import { type Pod, workload } from '../../cluster/objects/objects.ts';
+import { readFields } from '../../cluster/objects/read-fields.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { rollouts } from '../../facts/reads/change.ts';
 import type { ValueOf } from '../../facts/reads.ts';
@@ -82,9 +82,9 @@ function effectOnPods(
 }
 
 export const specsOf = (pods: readonly Pod[]) =>
-  pods.flatMap(({ spec }) => z.safeParse(schedulingSpec, spec).data ?? []);
+  pods.map(({ spec }) => readFields(schedulingSpec, spec));
 
 function replicasOf(live: LiveObject | undefined): number {
   if (live?.state !== 'present') return 0;
-  return z.safeParse(workload, live.object).data?.spec.replicas ?? 1;
+  return readFields(workload, live.object).spec.replicas ?? 1;
 }

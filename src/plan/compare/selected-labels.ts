@@ -1,17 +1,15 @@
-import * as z from 'zod/mini';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Workload } from '../../cluster/objects/objects.ts';
+import { readFields } from '../../cluster/objects/read-fields.ts';
 import { type LabelSelector, labelSelector, selects } from '../../facts/reads/selectors.ts';
-import { getNode } from '../../values/tree.ts';
-
-const plainSelector = z.record(z.string(), z.string());
+import { getNode, isTree } from '../../values/tree.ts';
 
 /** The selector by which an object chooses pods. That of a Service is a plain map. */
 function selectorOf({ spec }: ManifestObject): LabelSelector | null {
   const given = getNode(spec, ['selector']) ?? getNode(spec, ['podSelector']);
-  const matchLabels = z.safeParse(plainSelector, given).data;
-  if (matchLabels) return { matchLabels, matchExpressions: [] };
-  return z.safeParse(labelSelector, given).data ?? null;
+  if (!isTree(given)) return null;
+  const isPlain = !('matchLabels' in given || 'matchExpressions' in given);
+  return readFields(labelSelector, isPlain ? { matchLabels: given } : given);
 }
 
 /**

@@ -73,7 +73,10 @@ export async function dryRunObjects(
   signal?: AbortSignal,
 ): Promise<readonly ObjectDryRun[]> {
   const lookups = shareReads(api);
-  const objects = input.objects.filter((object) => !hooksOf(object).some(isTestHook));
+  const objects = input.objects
+    // Without both, an object has no address in the API. XV-102 reports it as unreadable.
+    .filter(({ apiVersion, kind }) => apiVersion && kind)
+    .filter((object) => !hooksOf(object).some(isTestHook));
   const accounts = objects
     .filter(({ kind }) => kind === 'ServiceAccount')
     .map(({ metadata }) => metadata.name);

@@ -2,6 +2,7 @@ import * as z from 'zod/mini';
 import { fieldManager } from '../../cluster/objects/field-managers.ts';
 import { isReplaceable, workloadDifferences } from '../../cluster/objects/immutable-fields.ts';
 import { workload } from '../../cluster/objects/objects.ts';
+import { readFields } from '../../cluster/objects/read-fields.ts';
 import type { ApiFailure, DryRunAnswer, DryRunRequest, ReadApi } from '../../cluster/types.ts';
 import { getNode, isList, setNode, type Tree, type TreeNode } from '../../values/tree.ts';
 import { classify } from './classify.ts';
@@ -25,8 +26,8 @@ export async function dryRunReplacement(
   const wanted = request.object as Tree;
   const differences = workloadDifferences(
     'StatefulSet',
-    z.parse(workload, live),
-    z.parse(workload, wanted),
+    readFields(workload, live),
+    readFields(workload, wanted),
   );
   if (!differences.some(isReplaceable)) return undefined;
   const [changed, removed, created] = await Promise.all([

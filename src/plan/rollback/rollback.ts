@@ -13,6 +13,7 @@ import type { Check, Finding } from '../../checks/types.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import type { ManualChoice } from '../../facts/check-input.ts';
+import { describeUnreadableRecord } from '../../facts/unreadable.ts';
 import { restoredRevision } from '../../release/record/description.ts';
 import { readRunning } from '../../release/record/read-running.ts';
 import { isInstalled, isPending } from '../../release/record/release-state.ts';
@@ -301,6 +302,7 @@ async function writeRollbackReview(
       ...risks,
       ...compared.notices,
       ...describeRevision(goal, history),
+      ...describeUnreadableRecord([...live.manifest.objects, ...objects]),
       ...(await describeFormerPassword(api, live, goal, signal)),
       ...compared.pipelines.notices,
       ...leftBehind,

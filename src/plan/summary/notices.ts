@@ -4,6 +4,7 @@ import { servers } from '../../base/backends.ts';
 import { isInRange, isNewer } from '../../base/versions.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import type { CommandContext } from '../../command-context.ts';
+import { describeUnreadableRecord } from '../../facts/unreadable.ts';
 import { describeFailure } from '../../release/record/describe-state.ts';
 import { ranBefore, stateOf } from '../../release/record/working-revisions.ts';
 import { versionIn } from '../../release/xerv-version.ts';
@@ -32,6 +33,7 @@ export function releaseNotices(planned: Planned, makesRevision: boolean): Notice
   return [
     ...describeOtherChart(draft, versionIn(withoutSteps.manifest.objects)),
     ...describeBase(planned, makesRevision),
+    ...describeUnreadableRecord(draft.current.recorded),
     ...draft.overrides.notices.map(releaseNote),
   ];
 }

@@ -4,6 +4,7 @@ import { advise, ownCommand } from '../../cli/own-command.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
 import { optionalText } from '../../cluster/objects/parts.ts';
+import { readFields } from '../../cluster/objects/read-fields.ts';
 import type { Exposure } from '../../facts/access/exposures.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { apiPortOf } from '../pods/xerv-address.ts';
@@ -34,7 +35,7 @@ export async function requiresMtls(
     ? live.value
     : objects.find(({ kind, metadata }) => kind === 'PeerAuthentication' && metadata.name === name);
 
-  const spec = z.safeParse(peerAuthentication, policy).data?.spec;
+  const spec = policy && readFields(peerAuthentication, policy).spec;
   const ofPort = spec?.portLevelMtls?.[String(apiPortOf(template))];
   return effectiveMode(ofPort?.mode, spec?.mtls?.mode) === 'STRICT';
 }

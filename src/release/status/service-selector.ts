@@ -3,6 +3,7 @@ import { labelPairs } from '../../cluster/api/paths.ts';
 import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { mapOf } from '../../cluster/objects/parts.ts';
+import { readFields } from '../../cluster/objects/read-fields.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import type { RolloutState } from '../rollout/rollout-state.ts';
 import { isPodReady, type Snapshot, xervWorkloads } from '../rollout/snapshot.ts';
@@ -14,7 +15,7 @@ const service = z.looseObject({ spec: z.looseObject({ selector: mapOf(z.string()
 
 function selectorIn(objects: readonly ManifestObject[], name: string) {
   const found = objects.find(({ kind, metadata }) => kind === 'Service' && metadata.name === name);
-  return z.safeParse(service, found).data?.spec.selector;
+  return found && readFields(service, found).spec.selector;
 }
 
 /** Finds out whether the main Service, which has the workload's name, selects none of the ready pods. */

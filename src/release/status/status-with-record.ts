@@ -5,6 +5,7 @@ import { backendOf, keyOf } from '../../cluster/objects/manifest.ts';
 import { describeOwner } from '../../cluster/objects/owner.ts';
 import type { ApiFailure, Release, ReleaseHistory } from '../../cluster/types.ts';
 import { describeLeftRoute, findLeftRoutes } from '../../facts/access/left-routes.ts';
+import { describeUnreadableRecord } from '../../facts/unreadable.ts';
 import type { Tree } from '../../values/tree.ts';
 import { describeEditedFile, pipelineSourceOf, readOwnPipeline } from '../pipelines/own.ts';
 import { describeWaitingPipelines } from '../pipelines/stash.ts';
@@ -211,6 +212,7 @@ function describeRecord(
     notices: [
       ...(state.owner ? [Object.values(describeOwner(state.owner, target)).join('\n')] : []),
       ...describeNewerChart(newest),
+      ...describeUnreadableRecord(objects),
     ],
   };
 }

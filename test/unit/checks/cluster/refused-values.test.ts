@@ -36,7 +36,10 @@ const values: Tree = {
 const template = {
   metadata: { labels: { team: 'a b' } },
   spec: {
-    containers: [{ name: 'xerv', volumeMounts: [{ mountPath: '/tmp' }, mount] }, helper],
+    containers: [
+      { name: 'xerv', volumeMounts: [{ name: 'tmp', mountPath: '/tmp' }, mount] },
+      helper,
+    ],
     volumes: [{ name: 'tmp' }, { name: 'a' }, { name: 'B' }],
   },
 };
@@ -49,7 +52,7 @@ const object = (kind: string, name: string, spec: Tree, chart = 'xerv-0.9.0'): M
 const objects = [
   object('Deployment', 'xerv', { template }),
   object('Deployment', 'other', { template }, 'other-1.0.0'),
-  object('StatefulSet', 'raft', { template, volumeClaimTemplates: [{}] }),
+  object('StatefulSet', 'raft', { template, volumeClaimTemplates: [{ metadata: {}, spec: {} }] }),
   object('Ingress', 'xerv', { rules: [{ host: '192.0.2.10' }] }),
   object('Service', 'xerv', { loadBalancerSourceRanges: ['all'] }),
   object('ConfigMap', 'mine', {}),

@@ -1,0 +1,43 @@
+import { joinWithAnd } from '../../base/text.ts';
+import { isWorkload, keyOf } from '../../cluster/objects/manifest.ts';
+import { type CheckInput, takesValues } from '../../facts/check-input.ts';
+import { templatePodOf } from '../../facts/reads/change.ts';
+import { findUnreadable, nameUnreadable, type Unreadable } from '../../facts/unreadable.ts';
+import { locateValue, nameValue } from '../../values/name-value.ts';
+import { fail } from '../results.ts';
+import type { CheckResult } from '../types.ts';
+import type { DryRunResult } from './refusals.ts';
+import { findValue } from './refused-values.ts';
+
+/**
+ * Stops an install or upgrade whose safeguards cannot read an object. If the API server refuses that
+ * object or its pod, its own answer says more.
+ */
+export function describeUnreadableObjects(
+  results: readonly DryRunResult[],
+  input: CheckInput,
+): CheckResult[] {
+  if (!takesValues(input)) return [];
+  const refused = results.flatMap(({ object, outcome }) => (outcome === 'refused' ? object : []));
+  return findUnreadable(input.objects)
+    .filter(({ object }) => !refused.includes(keyOf(object)))
+    .filter(
+      ({ object }) =>
+        !(isWorkload(object) && refused.includes(templatePodOf(object.metadata.name))),
+    )
+    .map((unreadable) =>
+      fail(`Could not read ${nameUnreadable(unreadable)}, so the change cannot be checked.`, {
+        evidence: ['A field is missing or has the wrong type, or a list has an empty item.'],
+        remedies: [{ text: `Correct ${nameSource(unreadable, input)}.` }],
+      }),
+    );
+}
+
+function nameSource({ object, fields }: Unreadable, input: CheckInput): string {
+  const { layers } = input;
+  const values = fields.flatMap((field) => {
+    const path = layers && findValue(object, field, input);
+    return path ? nameValue(locateValue(path, layers)) : [];
+  });
+  return values.length > 0 ? joinWithAnd([...new Set(values)]) : 'the value behind that field';
+}

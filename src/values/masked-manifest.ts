@@ -1,9 +1,9 @@
-import { parseAllDocuments, stringify } from 'yaml';
 import { maskUrl, secretMask } from '../base/url-credentials.ts';
 import { findCredentials } from './credentials.ts';
+import { formatYaml, styleOf } from './file/format.ts';
 import { maskNode, type PasswordTest, recognisedOrSuspected } from './mask.ts';
 import { areEqual, isList, isTree, setNode, type Tree, type TreeNode } from './tree.ts';
-import { helmYaml } from './yaml.ts';
+import { maxAliasCount, readYaml } from './yaml.ts';
 
 /** Masks the secrets in a manifest. A document without secrets stays as helm rendered it. */
 export function maskManifest(manifest: string, test = recognisedOrSuspected): string {
@@ -14,14 +14,11 @@ export function maskManifest(manifest: string, test = recognisedOrSuspected): st
 }
 
 function maskDocument(text: string, test: PasswordTest): string {
-  const documents = parseAllDocuments(text, { ...helmYaml, uniqueKeys: false, logLevel: 'silent' });
-  const object = (Array.isArray(documents) ? documents[0]?.toJS() : undefined) as
-    | TreeNode
-    | undefined;
+  const object = (readYaml(text, maxAliasCount)[0] ?? null) as TreeNode;
   const masked = isTree(object) ? maskSecrets(maskNode(object, undefined, test)) : object;
   if (areEqual(masked, object)) return text.replace(/(?<=^|\s)#.*/g, maskUrl);
   const comments = text.split('\n').filter((line) => line.startsWith('#'));
-  return [...comments.map(maskUrl), stringify(masked, helmYaml)].join('\n');
+  return [...comments.map(maskUrl), formatYaml(masked, styleOf(''))].join('\n');
 }
 
 /**

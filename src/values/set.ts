@@ -3,6 +3,7 @@ import { maskMessage } from '../base/suspected-passwords.ts';
 import type { Layer } from './layers.ts';
 import { mergeTrees } from './merge.ts';
 import { parsePath, printPath, upToList } from './path.ts';
+import { fitsInt64 } from './plain-scalars.ts';
 import { literalAsString, maskSet } from './set-literal.ts';
 import {
   getNode,
@@ -192,8 +193,8 @@ function parseJson(text: string): TreeNode | undefined {
 function readTyped(text: string): TreeNode {
   const word = text.toLowerCase();
   if (word === 'true' || word === 'false' || word === 'null') return JSON.parse(word) as TreeNode;
-  if (!/^(?:0|[-+]?[1-9]\d*)$/.test(text)) return text;
-  if (Number.isSafeInteger(Number(text))) return Number(text);
+  if (!/^(?:0|[-+]\d+|[1-9]\d*)$/.test(text) || !fitsInt64(BigInt(text))) return text;
+  if (Number.isSafeInteger(Number(text))) return Number(BigInt(text));
   throw new SetProblem(
     'An integer is too large to be passed on exactly.',
     'Set it as text with --set-string.',

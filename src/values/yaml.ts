@@ -1,37 +1,65 @@
-import { type DocumentOptions, parseAllDocuments, type ScalarTag, type SchemaOptions } from 'yaml';
-import type { Tree } from './tree.ts';
+import {
+  type Document,
+  type DocumentOptions,
+  parseAllDocuments,
+  type ScalarTag,
+  type SchemaOptions,
+  type Tags,
+  visit,
+} from 'yaml';
+import { resolveKey, resolveValue } from './plain-scalars.ts';
 
 /** Types of YAML 1.1 that helm does not support; it reads them as text. */
 const unknownToHelm = /:(?:timestamp|binary|omap|pairs|set)$/;
 
-/** Text that only helm reads as a number, and YAML's value key `=`. Writing quotes it. */
+/** Matches text that may be a number only to helm, and YAML's value key `=`. */
 const ambiguousText: ScalarTag = {
-  tag: 'tag:yaml.org,2002:odd',
+  tag: 'tag:yaml.org,2002:int',
   default: true,
-  test: /^(?:[-+]?0(?:[oOXB]|b[-+]).*|[-+]_.*|=)$/,
-  resolve: (text) => text,
+  test: /^(?:[-+]?0(?:[oOXB]|b[-+]).*|(?=.*_)[-+.\d][-+.\da-fA-FoOxX_]*|=)$/,
+  resolve: resolveValue,
 };
+
+/**
+ * Fits a tag of YAML 1.1 to helm. A number's pattern only finds candidates, and helm's rule decides.
+ * Writing quotes every text that matches a pattern, so other parsers read it as text, too.
+ */
+function fitToHelm(tag: Tags[number]): Tags {
+  if (typeof tag === 'string') return [tag];
+  if (unknownToHelm.test(tag.tag) || tag.format === 'TIME') return [];
+  // The yaml package would write the text `<<` without quotes, which makes it a merge.
+  if (tag.tag.endsWith(':merge')) return [{ ...tag, identify: () => false }];
+  if (tag.collection || !tag.test || !/:(?:int|float)$/.test(tag.tag)) return [tag];
+  return [
+    { tag: 'numeric-key', default: 'key', test: tag.test, resolve: resolveKey },
+    { ...tag, resolve: resolveValue },
+  ];
+}
 
 /** Options with which the yaml package reads and writes like helm. */
 export const helmYaml: DocumentOptions & SchemaOptions = {
   version: '1.1',
-  customTags: (tags) => [
-    ...tags.filter(
-      (tag) => typeof tag === 'string' || (!unknownToHelm.test(tag.tag) && tag.format !== 'TIME'),
-    ),
-    ambiguousText,
-  ],
+  customTags: (tags) => [...tags, ambiguousText].flatMap(fitToHelm),
 };
 
 /** The limit for aliases. Only nested aliases exceed it, as in a "billion laughs" attack. */
 export const maxAliasCount = 10_000;
 
-/** Parses machine-written YAML, such as manifests, leniently. */
-export function readYaml(text: string): readonly unknown[] {
+/** Parses machine-written YAML, such as manifests, leniently. By default, aliases have no limit. */
+export function readYaml(text: string, aliasLimit = -1): readonly unknown[] {
   const documents = parseAllDocuments(text, { ...helmYaml, uniqueKeys: false, logLevel: 'silent' });
-  return Array.isArray(documents)
-    ? documents.map((document) => document.toJS({ maxAliasCount: -1 }) as unknown)
-    : [];
+  if (/[\u2028\u2029]/.test(text)) documents.forEach(unindentAfterSeparators);
+  return documents.map((document) => document.toJS({ maxAliasCount: aliasLimit }) as unknown);
+}
+
+/** helm takes Unicode's separators for line breaks, and indents what follows them in single quotes. */
+function unindentAfterSeparators(document: Document): void {
+  visit(document, {
+    Scalar(_, node) {
+      if (node.type === 'QUOTE_SINGLE' && typeof node.value === 'string')
+        node.value = node.value.replace(/([\u2028\u2029]) +/g, '$1');
+    },
+  });
 }
 
 /** Characters that must be escaped, because helm refuses them or reads them as line breaks. */
@@ -47,7 +75,7 @@ export function escapeUnreadable(text: string): string {
   );
 }
 
-/** Values as a file for helm. JSON is valid YAML and avoids all questions of quoting. */
-export function helmJson(values: Tree): string {
-  return escapeUnreadable(JSON.stringify(values));
+/** Data for the YAML parser of helm or Kubernetes. JSON is valid YAML and avoids all questions of quoting. */
+export function helmJson(data: unknown): string {
+  return escapeUnreadable(JSON.stringify(data));
 }

@@ -15,6 +15,8 @@ export interface HelmValues {
   template(defaults: string, args: readonly string[]): Promise<HelmAnswer>;
   /** How each text is read as YAML; all of them in one process. */
   readAll(texts: readonly string[]): Promise<readonly HelmAnswer[]>;
+  /** What `toYaml` writes for each value; all of them in one process. */
+  writeAll(values: readonly unknown[]): Promise<readonly string[]>;
   /** Writes a file beside the charts and returns its path. */
   write(name: string, text: string): string;
 }
@@ -60,16 +62,18 @@ function makeHelm(major: 3 | 4, helm: string, directory: string): HelmValues {
     const json = Buffer.from(/^values: (\S*)$/m.exec(stdout)?.[1] ?? '', 'base64').toString();
     return { ok: true, values: JSON.parse(json) };
   };
+  const callOnEach = async <T>(name: string, inputs: readonly unknown[]): Promise<T[]> => {
+    const template = `{{ $all := dict }}{{ range $i, $one := .Files.Get "inputs.json" | fromJsonArray }}{{ $_ := set $all (toString $i) (${name} $one) }}{{ end }}${encoded('toJson $all')}`;
+    const answer = await render(makeChart(template, { 'inputs.json': JSON.stringify(inputs) }), []);
+    if (!answer.ok) throw new Error(answer.error);
+    return Object.values(answer.values as Record<number, T>);
+  };
   return {
     major,
     template: (defaults, args) =>
       render(makeChart(encoded('toJson .Values'), { 'values.yaml': defaults }), args),
     async readAll(texts) {
-      const files = Object.fromEntries(texts.map((text, index) => [`${index}.txt`, text]));
-      const template = `{{ $all := list }}{{ range $i := until ${texts.length} }}{{ $all = append $all (fromYaml ($.Files.Get (printf "%d.txt" $i))) }}{{ end }}${encoded('toJson $all')}`;
-      const answer = await render(makeChart(template, files), []);
-      if (!answer.ok) throw new Error(answer.error);
-      return (answer.values as Record<string, unknown>[]).map((values) => {
+      return (await callOnEach<Record<string, unknown>>('fromYaml', texts)).map((values) => {
         // helm's fromYaml returns its error as a value.
         const error = values?.Error;
         return typeof error === 'string'
@@ -77,6 +81,7 @@ function makeHelm(major: 3 | 4, helm: string, directory: string): HelmValues {
           : { ok: true, values: values ?? {} };
       });
     },
+    writeAll: (values) => callOnEach('toYaml', values),
     write(name, text) {
       const path = join(directory, `helm${major}-${name}`);
       writeFileSync(path, text);

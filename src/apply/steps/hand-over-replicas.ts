@@ -8,6 +8,7 @@ import {
 } from '../../cluster/objects/manifest.ts';
 import { anyObject, workload } from '../../cluster/objects/objects.ts';
 import { editObjects } from '../../release/record/stored-manifest.ts';
+import { deleteNode, setNode } from '../../values/tree.ts';
 import { freeReplicas, ownFields } from '../field-manager.ts';
 import { stepFailure } from './prepare.ts';
 import type { Attempt, StepEnd } from './step.ts';
@@ -59,7 +60,7 @@ export async function handOverReplicas(attempt: Attempt): Promise<StepEnd | unde
     const removeReplicas = editObjects({
       kind,
       names: [name],
-      edit: (object) => void object.deleteIn(['spec', 'replicas']),
+      edit: (object) => deleteNode(object, ['spec', 'replicas']),
     });
     // helm compares a rollback with the newest revision, and an upgrade with the deployed one if
     // there is one (pkg/action/rollback.go and upgrade.go).
@@ -84,7 +85,7 @@ export function withReplicas(manifest: Manifest, count: number): Manifest {
   const edit = editObjects({
     kind,
     names: [name],
-    edit: (object) => object.setIn(['spec', 'replicas'], count),
+    edit: (object) => setNode(object, ['spec', 'replicas'], count),
   });
   return new Manifest(edit(manifest.text));
 }

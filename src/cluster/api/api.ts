@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 import * as z from 'zod/mini';
+import { helmJson } from '../../values/yaml.ts';
 import { objectMetadata } from '../objects/parts.ts';
 import type { Api, ApiResult, DryRunRequest, Page, PageOptions } from '../types.ts';
 import { parseAnswer, parseValue } from './api-answer.ts';
@@ -117,7 +118,7 @@ export function createApi(
       sendJson({ method: 'PATCH', path, body: JSON.stringify(body), signal }, schema),
     apply: (path, object, signal) =>
       sendJson(
-        { method: 'PATCH', path, body: JSON.stringify(object), contentType: applyPatch, signal },
+        { method: 'PATCH', path, body: helmJson(object), contentType: applyPatch, signal },
         anyJson,
       ),
 
@@ -131,7 +132,7 @@ export function createApi(
       if (method === 'apply') query.set('force', String(force === true));
       const call = {
         path: `${path}?${query}`,
-        body: JSON.stringify(object),
+        body: helmJson(object),
         ...(signal && { signal }),
       };
       const sent = await send(dryRunRequest(method, call));

@@ -2,11 +2,12 @@ import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import * as z from 'zod/mini';
+import { helmYaml } from '../../values/yaml.ts';
 import type { ChartMetadata, ChartSource } from '../types.ts';
 
 const text = z._default(
   z.pipe(
-    z.nullable(z.union([z.string(), z.number()])),
+    z.nullable(z.union([z.string(), z.number(), z.boolean()])),
     z.transform((value) => String(value ?? '')),
   ),
   '',
@@ -22,7 +23,7 @@ const chartSchema = z.looseObject({ name: z.string(), version: text, appVersion:
 export function parseChartMetadata(content: string): ChartMetadata | undefined {
   let plain: unknown;
   try {
-    plain = parse(content, { logLevel: 'silent', uniqueKeys: false });
+    plain = parse(content, { ...helmYaml, logLevel: 'silent', uniqueKeys: false });
   } catch {
     return undefined;
   }

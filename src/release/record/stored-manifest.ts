@@ -1,9 +1,11 @@
-import { type Document, parseDocument } from 'yaml';
 import {
   type ManifestObject,
   parseManifest,
   resourcePolicyAnnotation,
 } from '../../cluster/objects/manifest.ts';
+import { ValuesDocument } from '../../values/file/document.ts';
+import { getNode, isTree, setNode, type Tree } from '../../values/tree.ts';
+import { helmJson, readYaml } from '../../values/yaml.ts';
 
 /** Changes the text of a manifest. */
 export type ManifestEdit = (manifest: string) => string;
@@ -11,10 +13,10 @@ export type ManifestEdit = (manifest: string) => string;
 interface ObjectEdit {
   readonly kind: string;
   readonly names: readonly string[];
-  readonly edit: (object: Document) => void;
+  readonly edit: (object: Tree) => Tree;
 }
 
-/** Changes the named objects, and keeps the text of all others. */
+/** Changes the named objects, and keeps the text of every other value. */
 export const editObjects =
   (edit: ObjectEdit): ManifestEdit =>
   (manifest) =>
@@ -24,7 +26,7 @@ export const editObjects =
 export const addObjects =
   (objects: readonly ManifestObject[]): ManifestEdit =>
   (manifest) =>
-    [manifest.trimEnd(), ...objects.map((object) => `---\n${JSON.stringify(object)}\n`)].join('\n');
+    [manifest.trimEnd(), ...objects.map((object) => `---\n${helmJson(object)}\n`)].join('\n');
 
 /**
  * Sets the keep policy on PVCs. `helm uninstall` only reads the stored manifest (helm 3 and 4,
@@ -34,7 +36,7 @@ export const keepClaimsOf = (names: readonly string[]): ManifestEdit =>
   editObjects({
     kind: 'PersistentVolumeClaim',
     names,
-    edit: (claim) => claim.setIn(['metadata', 'annotations', resourcePolicyAnnotation], 'keep'),
+    edit: (claim) => setNode(claim, ['metadata', 'annotations', resourcePolicyAnnotation], 'keep'),
   });
 
 /** Removes objects. */
@@ -52,13 +54,11 @@ function editManifest(manifest: string, { kind, names, edit }: ObjectEdit): stri
   return documentsOf(manifest)
     .map((text) => {
       if (!text.includes(kind)) return text;
-      const document = parseDocument(text.replace(/^---[^\n]*\n?/, ''));
-      const isNamed =
-        document.get('kind') === kind &&
-        names.includes(String(document.getIn(['metadata', 'name'])));
-      if (!isNamed) return text;
-      edit(document);
-      return `---\n${document.toString({ lineWidth: 0 })}`;
+      const body = text.replace(/^---[^\n]*\n?/, '');
+      const [object] = readYaml(body);
+      if (!isTree(object) || object.kind !== kind) return text;
+      if (!names.includes(String(getNode(object, ['metadata', 'name'])))) return text;
+      return `---\n${new ValuesDocument(body, object).with(edit(object))}`;
     })
     .join('');
 }

@@ -13,7 +13,7 @@ import {
   type YAMLSeq,
 } from 'yaml';
 import { areEqual, getNode, isList, isTree, type Tree, type TreeNode } from '../tree.ts';
-import { escapeUnreadable, helmYaml, maxAliasCount } from '../yaml.ts';
+import { helmJson, helmYaml, maxAliasCount } from '../yaml.ts';
 import { formatYaml, lineBreakOf, type Style, styleOf } from './format.ts';
 import {
   applySplices,
@@ -311,7 +311,7 @@ function appendInFlow(source: Source, collection: Collection, added: TreeNode): 
   const last = collection.items.at(-1);
   const isJson = /^\s*\{\s*"/.test(text.slice(startOf(source.document.contents)));
   const items = withoutBrackets(
-    isJson ? escapeUnreadable(JSON.stringify(added)) : formatYaml(added, style, { flow: true }),
+    isJson ? helmJson(added) : formatYaml(added, style, { flow: true }),
   );
   const end = endOf(last);
   const below = nextLine(text, end);

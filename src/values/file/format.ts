@@ -53,7 +53,9 @@ export function formatYaml(
         width < Infinity &&
         position !== 'key' &&
         lastColumn(node.value, parents, style.indent) > width;
-      if (isLong || mustBeQuoted(node.value) || (flow && hasLines)) node.type = Scalar.QUOTE_DOUBLE;
+      // Within brackets, helm takes any question mark and a leading colon for syntax.
+      const breaksFlow = flow && /[\n?]|^:/.test(node.value);
+      if (isLong || breaksFlow || mustBeQuoted(node.value)) node.type = Scalar.QUOTE_DOUBLE;
       else if (quotes && position !== 'key' && !hasLines) node.type = quotes;
     },
   });
@@ -69,8 +71,6 @@ export function formatYaml(
 
 /** Whether helm would misread the text, or refuse it, without double quotes. */
 function mustBeQuoted(text: string): boolean {
-  // helm drops every underscore before it looks for a number.
-  const mayBeNumber = text.includes('_') && /^[-+.\d][-+.\da-fox_]*$/i.test(text);
   const hasSpaceAtEdge = text.includes('\n') && /^\s|\n\n$/.test(text);
-  return mayBeNumber || hasSpaceAtEdge || unreadableCharacter.test(text);
+  return hasSpaceAtEdge || unreadableCharacter.test(text);
 }

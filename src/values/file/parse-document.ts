@@ -186,8 +186,6 @@ function inspect(document: Document): {
         const offset = isNode(key) ? startOf(key) : 0;
         if (!isScalar(key) || key.value === null)
           mistakes.push({ message: 'A key must be text.', next: 'Quote it.', offset });
-        else if (typeof key.value === 'number' && !Number.isSafeInteger(key.value))
-          key.value = key.source;
         else warnings.push(...warnOfMisreadKey(key));
       }
     },
@@ -197,8 +195,8 @@ function inspect(document: Document): {
       if (typeof value !== 'number' || position === 'key') return;
       const pair = path.at(-1);
       const key = isPair(pair) ? String(pair.key) : '';
-      // Image tags, and numbers that are too large, keep their original text.
-      if (key === 'tag' || !Number.isFinite(value)) node.value = source;
+      // Image tags keep their original text.
+      if (key === 'tag') node.value = source;
       // File modes are octal on purpose.
       else if (looksLikeText(source, value) && !/mode$/i.test(key))
         warnings.push({
@@ -233,7 +231,9 @@ function findOddSpace(node: Scalar): Mistake[] {
 
 /** Whether a number would lose its original form, such as a commit hash or a serial number. */
 function looksLikeText(source: string, value: number): boolean {
-  return /^(?:0\d+|\d+[eE]\d+)$/.test(source) || (/^\d+$/.test(source) && String(value) !== source);
+  return (
+    /^(?:0o?\d+|\d+[eE]\d+)$/.test(source) || (/^\d+$/.test(source) && String(value) !== source)
+  );
 }
 
 /**

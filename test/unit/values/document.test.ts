@@ -249,7 +249,7 @@ describe('values that helm reads differently than they look', () => {
     expect(parsed.ok && parsed.warnings.map((warning) => warning.message)).toEqual([message]);
   });
 
-  it.each(['0417263', '7319e04', '1.10', '12e9999', '20261218'])(
+  it.each(['0417263', '7319e04', '1.10', '1234e99', '20261218'])(
     'are read as written in an image tag: %s',
     (tag) => {
       const document = parse(`image:\n  tag: ${tag}\n`);

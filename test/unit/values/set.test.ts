@@ -28,6 +28,7 @@ describe('--set and its variants', () => {
     ['m[0][1]=x', { m: [[null, 'x']] }],
     ['nodeSelector.kubernetes\\.io/os=linux', { nodeSelector: { 'kubernetes.io/os': 'linux' } }],
     ['a=x\\,y', { a: 'x,y' }],
+    ['a=-007,b=-0,c=9223372036854775808', { a: -7, b: 0, c: '9223372036854775808' }],
     ['a=007,b=-5,c=+5,d=1.5,e=1e3,f=0', { a: '007', b: -5, c: 5, d: '1.5', e: '1e3', f: 0 }],
     ['image.tag=0417263,a=x y', { image: { tag: '0417263' }, a: 'x y' }],
     ['a=1, b.c=2', { a: 1, b: { c: 2 } }],
@@ -148,6 +149,7 @@ const path = fc.constantFrom(
   ...['a\\.b', 'a\\.b/c.d', 'map[0]', 'list.a', ''],
 );
 const text = fc.constantFrom(
+  ...['-007', '-0', '9223372036854775808', '5e63673'],
   ...['1', '0', '-5', '+5', '007', '1.5', '1e3', 'true', 'False', 'null', 'NULL', '', 'x', 'x y'],
   ...['{a,b}', '{}', '{1,true,}', 'a\\,b', 'a=b', 'redis://h:1/0?a=b', 'ö😀', '[x]', '"x"', '10Gi'],
 );

@@ -2,7 +2,11 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { changeRecord } from '../../../../src/cluster/helm/storage/record.ts';
 import { parseManifest } from '../../../../src/cluster/objects/manifest.ts';
-import { keepClaimsOf, withoutObjects } from '../../../../src/release/record/stored-manifest.ts';
+import {
+  addObjects,
+  keepClaimsOf,
+  withoutObjects,
+} from '../../../../src/release/record/stored-manifest.ts';
 
 const manifest = `---
 # Source: xerv/templates/config.yaml
@@ -82,6 +86,22 @@ describe('an edited record', () => {
       expect(await protect(stored)).toBeUndefined();
     },
   );
+});
+
+test('an edit keeps the text of every other value in its object', () => {
+  const claim = (annotations: string) => `---
+kind: PersistentVolumeClaim
+metadata:
+  name: 5e63673
+  annotations:${annotations}
+spec: {commit: 7e12345, mode: 0644, big: 9223372036854775807, switch: yes, text: "no"}
+`;
+  expect(keepClaimsOf(['5e63673'])(claim(''))).toBe(claim('\n    helm.sh/resource-policy: keep'));
+});
+
+test('an added object has escapes for the characters that helm cannot read', () => {
+  const objects = parseManifest('{apiVersion: v1, kind: A, metadata: {name: a}, text: "\\x7f"}');
+  expect(addObjects(objects)('')).toContain('"\\u007f"');
 });
 
 test('removing objects from a manifest keeps the text of the others', () => {

@@ -1,5 +1,9 @@
 import { counted, joinWithAnd } from '../base/text.ts';
-import { describeManualChange, manualChangesCheck } from '../checks/release/manual-changes.ts';
+import {
+  adviseOnSecrets,
+  describeManualChange,
+  manualChangesCheck,
+} from '../checks/release/manual-changes.ts';
 import { type Finding, type Remedy, subjects } from '../checks/types.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import { keyOf } from '../cluster/objects/manifest.ts';
@@ -129,7 +133,7 @@ function describeManualChanges(status: ReleaseStatus, checks: RunningChecks): Fi
       status: 'warn',
       message: `${fields} changed by hand.`,
       evidence: changes.map(describeManualChange),
-      remedies: [...restorePorts(status, checks), ...upgrades],
+      remedies: [...adviseOnSecrets(changes), ...restorePorts(status, checks), ...upgrades],
     },
   ];
 }

@@ -48,8 +48,10 @@ async function askAboutManualChanges(
     (['yes', 'dry-run'] as const).some((name) => flags.isOn(name)) ||
     readManualChoice(flags) !== undefined;
   if (!terminal.interactive || isSettled) return undefined;
+  // The question takes the place of the commands.
+  const remedies = (failure.remedies ?? []).filter(({ command }) => !command);
   // The changes are printed apart from the question, which is redrawn with every key and must fit on the screen.
-  const lines = formatLines(findingLines({ ...failure, remedies: [] }), palette);
+  const lines = formatLines(findingLines({ ...failure, remedies }), palette);
   show(`${lines.join('\n')}\n`);
   return ask.choose<ManualChoice>('Keep or overwrite what was changed by hand?', [
     { value: 'keep', name: 'Keep, as values of the release' },

@@ -167,8 +167,9 @@ export function whyNotYet(
 }
 
 function manualKeys(finding: Finding): readonly KeyAction[] {
-  // The check's own remedies are commands.
-  const does = (text: string): Fix => ({ finding, text, remedy: finding.remedies?.[0] });
+  // The keys take the place of the check's commands.
+  const remedy = finding.remedies?.find(({ command }) => command);
+  const does = (text: string): Fix => ({ finding, text, remedy });
   return [
     {
       id: 'keep',

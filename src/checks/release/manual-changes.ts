@@ -1,13 +1,11 @@
-import { secretMask } from '../../base/url-credentials.ts';
+import { joinWithAnd } from '../../base/text.ts';
 import { typedCommand } from '../../cli/own-command.ts';
 import type { CheckInput, ManualChoice } from '../../facts/check-input.ts';
 import { type ManualChange, manualChanges } from '../../facts/reads/change.ts';
-import { maskNode, recognisedOrSuspected } from '../../values/mask.ts';
-import { isSecretName } from '../../values/secret-name.ts';
-import { findSharedArguments, hideArguments } from '../../values/shared-arguments.ts';
+import { isDataOfSecret, maskField } from '../../values/mask-field.ts';
 import type { TreeNode } from '../../values/tree.ts';
 import { fail, pass, warn } from '../results.ts';
-import type { Check, CheckResult } from '../types.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 
 export const manualChangesCheck: Check = {
   id: 'XV-907',
@@ -37,15 +35,25 @@ function checkManualChanges(
   const choose = (answer: ManualChoice) => typedCommand(target, { 'manual-changes': [answer] });
   const skips = target.typed?.().flags.get('skip-check') ?? [];
 
+  const onSecrets = adviseOnSecrets(changes);
+  const hasOnlySecrets = changes.every(isDataOfSecret);
+  const whyNotKept = hasOnlySecrets
+    ? 'this program never copies a Secret’s data into the values'
+    : `the chart has no value for ${them}`;
+
   switch (choice) {
     case 'overwrite':
-      return warn(`This overwrites what was changed by hand:\n${evidence.join('\n')}`);
+      return warn(
+        `This overwrites what was changed by hand:\n${evidence.join('\n')}`,
+        onSecrets.length > 0 ? { remedies: onSecrets } : {},
+      );
     case 'keep':
       return fail(
-        `${one ? 'A manual change' : `${changes.length} manual changes`} cannot be kept: the chart has no value for ${them}.`,
+        `${one ? 'A manual change' : `${changes.length} manual changes`} cannot be kept: ${whyNotKept}.`,
         {
           evidence,
           remedies: [
+            ...onSecrets,
             {
               text: `Overwrite ${them}, and keep the others:`,
               command: typedCommand(target, {
@@ -61,10 +69,10 @@ function checkManualChanges(
         {
           evidence,
           remedies: [
-            {
-              text: `Keep ${them}, as values of the release:`,
-              command: choose('keep'),
-            },
+            ...onSecrets,
+            ...(hasOnlySecrets
+              ? []
+              : [{ text: `Keep ${them}, as values of the release:`, command: choose('keep') }]),
             { text: `Or overwrite ${them}:`, command: choose('overwrite') },
           ],
         },
@@ -72,25 +80,20 @@ function checkManualChanges(
   }
 }
 
-/** Such as `Deployment/xerv: replicas is 5; the release has 3 (set with kubectl)`. */
-export function describeManualChange({ object, path, by, release, live }: ManualChange): string {
-  const name = path.replace(/^(?:spec\.template\.)?spec\.(?:containers\[xerv\]\.)?/, '');
-  const key = path.split('.').at(-1);
-  const shared = findSharedArguments(release, live, key);
-  const show = (value: TreeNode | undefined) => {
-    if (value === undefined) return 'not set';
-    const masked = hideArguments(maskField(path, value), value, key, shared);
-    return typeof masked === 'string' ? masked : JSON.stringify(masked);
-  };
-  const who = by.length > 0 ? ` (set by ${by.join(', ')})` : '';
-  return `${object}: ${name} is ${show(live)}${who}; the release has ${release === undefined ? 'none' : show(release)}`;
+/** Someone may have rotated a password. The advice has no command, because that would hold the password. */
+export function adviseOnSecrets(changes: readonly ManualChange[]): Remedy[] {
+  const secrets = new Set(changes.filter(isDataOfSecret).map(({ object }) => object));
+  if (secrets.size === 0) return [];
+  const text = `To keep the new content of ${joinWithAnd([...secrets])}, update your values in a file, and upgrade with it. Undoing the change brings the old content back.`;
+  return [{ text }];
 }
 
-/** The value of a field, masked if it may be a secret. */
-export function maskField(path: string, value: TreeNode, test = recognisedOrSuspected): TreeNode {
-  const entries = [...path.matchAll(/\[([^\]]+)\]/g)].map(([, name = '']) => name);
-  if (path.endsWith('].value') && test.isVariable(entries.at(-1) ?? '', value)) return secretMask;
-  return entries.some(isSecretName)
-    ? secretMask
-    : maskNode(value, /([\w-]+)$/.exec(path)?.[1], test);
+/** Such as `Deployment/xerv: replicas is 5; the release has 3 (set with kubectl)`. */
+export function describeManualChange(change: ManualChange): string {
+  const { object, path, by } = change;
+  const name = path.replace(/^(?:spec\.template\.)?spec\.(?:containers\[xerv\]\.)?/, '');
+  const [release = 'none', live = 'not set'] = maskField(change, [change.release, change.live]);
+  const show = (value: TreeNode) => (typeof value === 'string' ? value : JSON.stringify(value));
+  const who = by.length > 0 ? ` (set by ${by.join(', ')})` : '';
+  return `${object}: ${name} is ${show(live)}${who}; the release has ${show(release)}`;
 }

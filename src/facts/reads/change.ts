@@ -99,6 +99,8 @@ export const manualChanges = defineRead({
       release: z.optional(z.json()),
       /** Absent if the field was removed. */
       live: z.optional(z.json()),
+      /** The `name` beside the field, in the release and in the cluster. `maskField` needs it. */
+      namesBeside: z.optional(names),
     }),
   ),
 });

@@ -2,12 +2,20 @@ import { parseQuantity } from '../../values/quantity.ts';
 import { getNode, isList, isTree, type Tree, type TreeNode } from '../../values/tree.ts';
 
 /** Sets the wanted fields in a live object, for when the API server gives no dry run. */
-export function applyLocally(live: Tree, { stringData, ...wanted }: Tree): Tree {
+export const applyLocally = (live: Tree, wanted: Tree): Tree =>
+  merge(live, withEncodedData(wanted)) as Tree;
+
+/** Moves a Secret's `stringData` into its `data`, as the API server does. */
+export function withEncodedData({ stringData, ...object }: Tree): Tree {
   const encoded = Object.entries(isTree(stringData) ? stringData : {}).map(([key, text]) => [
     key,
     Buffer.from(String(text)).toString('base64'),
   ]);
-  return merge(merge(live, wanted), { data: Object.fromEntries(encoded) }) as Tree;
+  if (encoded.length === 0) return object;
+  return {
+    ...object,
+    data: { ...(isTree(object.data) && object.data), ...Object.fromEntries(encoded) },
+  };
 }
 
 function merge(live: TreeNode | undefined, wanted: TreeNode): TreeNode | undefined {

@@ -1,21 +1,16 @@
 import * as z from 'zod/mini';
 import { managedObject } from '../../cluster/objects/objects.ts';
+import { type Segment, segmentsOf } from '../../values/field-segments.ts';
 import { getChild, isList, isTree, type Tree, type TreeNode } from '../../values/tree.ts';
 import { identities } from './fields.ts';
-
-/** A segment of a path in a plan: a key, or the name of a list entry. */
-type Segment = { readonly key: string } | { readonly entry: string };
-
-/** Splits a path such as `spec.template.spec.containers[xerv].image`. */
-export function segmentsOf(path: string): readonly Segment[] {
-  return [...path.matchAll(/\[([^\]]*)\]|"([^"]*)"|([\w-]+)/g)].map(
-    ([, entry, quoted, key = '']) => (entry === undefined ? { key: quoted ?? key } : { entry }),
-  );
-}
 
 /** Reads a field of an object. Returns undefined if the object lacks it. */
 export const readField = (object: Tree, path: string): TreeNode | undefined =>
   segmentsOf(path).reduce<TreeNode | undefined>(follow, object);
+
+/** Reads the map that holds a field. */
+export const readParent = (object: Tree, path: string): TreeNode | undefined =>
+  segmentsOf(path).slice(0, -1).reduce<TreeNode | undefined>(follow, object);
 
 function follow(node: TreeNode | undefined, segment: Segment): TreeNode | undefined {
   if ('key' in segment) return getChild(node, segment.key);

@@ -1,13 +1,7 @@
-import { secretMask } from '../../base/url-credentials.ts';
 import type { FieldChange } from '../../release/preview.ts';
-import { maskNode, recognisedOrSuspected } from '../../values/mask.ts';
-import { isSecretName } from '../../values/secret-name.ts';
-import {
-  findSharedArguments,
-  hideArguments,
-  type SharedArguments,
-} from '../../values/shared-arguments.ts';
-import { areEqual, isList, isTree, type Tree, type TreeNode } from '../../values/tree.ts';
+import { type Field, maskField } from '../../values/mask-field.ts';
+import { findSharedArguments } from '../../values/shared-arguments.ts';
+import { areEqual, getChild, isList, isTree, type Tree, type TreeNode } from '../../values/tree.ts';
 
 /** Metadata that the server writes, which no plan should show. */
 const serverFields: ReadonlySet<string> = new Set([
@@ -51,73 +45,48 @@ function without(tree: Tree, keys: ReadonlySet<string>): Tree {
  * uses, and masks everything that may be secret.
  */
 export function compareObjects(before: Tree, after: Tree): FieldChange[] {
-  const secret = after.kind === 'Secret';
-  return compareTrees(plannable(before), plannable(after), '', {
-    secret,
+  return compareTrees(plannable(before), plannable(after), {
+    object: String(after.kind ?? before.kind),
+    path: '',
     shared: findSharedArguments(before, after),
   });
 }
 
-/** What to hide of a field. */
-interface Masking {
-  /** Whether the whole field is secret. */
-  readonly secret: boolean;
-  readonly shared: SharedArguments;
-}
+/** The `name` of each map that has one. */
+export const namesOf = (maps: readonly (TreeNode | undefined)[]): string[] =>
+  maps.map((map) => getChild(map, 'name')).filter((name) => typeof name === 'string');
 
-function maskField(node: TreeNode, path: string, { secret, shared }: Masking): TreeNode {
-  const key = lastKey(path);
-  return secret ? secretMask : hideArguments(maskNode(node, key), node, key, shared);
-}
-
-function compareTrees(
-  before: Tree,
-  after: Tree,
-  at: string,
-  { secret, shared }: Masking,
-): FieldChange[] {
-  const named = [before, after].some(
-    ({ name, value = '' }) =>
-      typeof name === 'string' && recognisedOrSuspected.isVariable(name, value),
-  );
+function compareTrees(before: Tree, after: Tree, field: Field): FieldChange[] {
+  const namesBeside = namesOf([before, after]);
   const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])].sort();
-  return keys.flatMap((key) => {
-    const hidden =
-      (secret && (at !== '' || key === 'data' || key === 'stringData') && !isPublic(at, key)) ||
-      (named && key === 'value') ||
-      isSecretText(key, before[key], after[key]);
-    return compareNodes(before[key], after[key], join(at, key), { secret: hidden, shared });
-  });
-}
-
-/** Only a Secret's data is secret, not its metadata. */
-function isPublic(at: string, key: string): boolean {
-  return at.startsWith('metadata') || key === 'metadata';
-}
-
-function isSecretText(key: string, ...nodes: readonly (TreeNode | undefined)[]): boolean {
-  return isSecretName(key) && nodes.some((node) => typeof node === 'string');
+  return keys.flatMap((key) =>
+    compareNodes(before[key], after[key], { ...field, path: join(field.path, key), namesBeside }),
+  );
 }
 
 function compareNodes(
   before: TreeNode | undefined,
   after: TreeNode | undefined,
-  path: string,
-  masking: Masking,
+  field: Field,
 ): FieldChange[] {
   if (before === undefined && after === undefined) return [];
   if (before !== undefined && after !== undefined && areEqual(before, after)) return [];
-  if (isTree(before) && isTree(after)) return compareTrees(before, after, path, masking);
+  if (isTree(before) && isTree(after)) return compareTrees(before, after, field);
   const identity = isList(before) && isList(after) ? identityOf([...before, ...after]) : undefined;
   if (identity && isList(before) && isList(after)) {
-    const changes = compareLists(before, after, identity, path, masking);
+    const changes = compareLists(before, after, identity, field);
     if (changes.length > 0) return changes;
-    return [{ kind: 'changed', path, before: 'one order', after: 'another order' }];
+    return [{ kind: 'changed', path: field.path, before: 'one order', after: 'another order' }];
   }
-  const show = (node: TreeNode) => maskField(node, path, masking);
-  if (before === undefined) return [{ kind: 'added', path, after: show(after as TreeNode) }];
-  if (after === undefined) return [{ kind: 'removed', path, before: show(before) }];
-  return [{ kind: 'changed', path, before: show(before), after: show(after) }];
+  return [toMaskedChange(field, before, after)];
+}
+
+function toMaskedChange(field: Field, oldNode?: TreeNode, newNode?: TreeNode): FieldChange {
+  const { path } = field;
+  const [before, after] = maskField(field, [oldNode, newNode]);
+  if (before === undefined) return { kind: 'added', path, after };
+  if (after === undefined) return { kind: 'removed', path, before };
+  return { kind: 'changed', path, before, after };
 }
 
 /** Keys by which Kubernetes merges lists (patchMergeKey in its API types). */
@@ -142,32 +111,23 @@ function compareLists(
   before: readonly TreeNode[],
   after: readonly TreeNode[],
   identity: (item: TreeNode) => string,
-  path: string,
-  masking: Masking,
+  field: Field,
 ): FieldChange[] {
   const [oldItems, newItems] = [before, after].map(
     (list) => new Map(list.map((item) => [identity(item), item])),
   );
   // Duplicate names cannot be matched, so the lists count as one changed field.
   if (!oldItems || !newItems || oldItems.size < before.length || newItems.size < after.length)
-    return [
-      {
-        kind: 'changed',
-        path,
-        before: maskField(before, path, masking),
-        after: maskField(after, path, masking),
-      },
-    ];
+    return [toMaskedChange(field, before, after)];
   return [...new Set([...oldItems.keys(), ...newItems.keys()])].flatMap((name) =>
-    compareNodes(oldItems.get(name), newItems.get(name), `${path}[${name}]`, masking),
+    compareNodes(oldItems.get(name), newItems.get(name), {
+      ...field,
+      path: `${field.path}[${name}]`,
+    }),
   );
 }
 
 function join(at: string, key: string): string {
   const step = /^[\w-]+$/.test(key) ? key : `"${key}"`;
   return at === '' ? step : `${at}.${step}`;
-}
-
-function lastKey(path: string): string {
-  return /([\w-]+)$/.exec(path)?.[1] ?? '';
 }

@@ -7,8 +7,9 @@ import { findUnreadable } from '../../facts/unreadable.ts';
 import type { FieldChange } from '../../release/preview.ts';
 import { restartedAt } from '../../release/rollout/pod-template.ts';
 import { isTree, type Tree } from '../../values/tree.ts';
-import { hasValue } from './apply-locally.ts';
-import { managersOf, readField } from './field-path.ts';
+import { hasValue, withEncodedData } from './apply-locally.ts';
+import { managersOf, readField, readParent } from './field-path.ts';
+import { namesOf, plannable } from './fields.ts';
 import { keepReplicas, type ObjectsInput, planObjects } from './objects.ts';
 import { readLiveObjects } from './read-live.ts';
 
@@ -51,14 +52,17 @@ export async function findManualChanges(
     const object = live.get(name);
     const given = before.get(name);
     if (action !== 'changed' || object?.state !== 'present' || !given) return [];
+    // `plannable` drops kubectl's copy of the object from the annotations.
+    const [inRelease, inCluster] = [plannable(withEncodedData(given)), plannable(object.object)];
     return changes
       .filter((change) => !isRestart(change) && !isOmittedZero(change, given))
       .map(({ path }) => ({
         object: name,
         path,
         by: managersOf(object.object, path).filter((manager) => !isProgram(manager)),
-        release: readField(given, path),
-        live: readField(object.object, path),
+        release: readField(inRelease, path),
+        live: readField(inCluster, path),
+        namesBeside: namesOf([readParent(inRelease, path), readParent(inCluster, path)]),
       }))
       .filter(({ by, release, live: current }) => {
         if (hasValue(current, release)) return false;

@@ -1,14 +1,16 @@
 import type { ServerName } from '../../base/backends.ts';
-import { maskField } from '../../checks/release/manual-changes.ts';
 import { managedVariables } from '../../checks/shared/managed-environment.ts';
 import type { ManualChange } from '../../facts/reads/change.ts';
 import { questions } from '../../questions/catalogue.ts';
 import { bundledPath, bundledServerIn } from '../../values/bundled-server.ts';
 import { typedValues } from '../../values/chart-values.ts';
+import { entriesOf, segmentsOf } from '../../values/field-segments.ts';
 import { type Layer, type Layers, originOf } from '../../values/layers.ts';
 import { recognised } from '../../values/mask.ts';
+import { maskField } from '../../values/mask-field.ts';
 import { mergeTrees } from '../../values/merge.ts';
 import { overlap, upToList } from '../../values/path.ts';
+import { isSecretName } from '../../values/secret-name.ts';
 import {
   areEqual,
   getNode,
@@ -20,7 +22,6 @@ import {
   type Tree,
   type TreeNode,
 } from '../../values/tree.ts';
-import { segmentsOf } from '../compare/field-path.ts';
 
 /**
  * The values that keep manual changes, where the chart has values for them.
@@ -33,14 +34,22 @@ export function valuesToKeep(
   layers: Layers = [],
 ): Tree {
   const typed = layers.flatMap((layer) => layer.typed ?? []);
-  // A password does not belong in values, but a suspicion is no reason to lose a change.
-  const withoutSecrets = changes.filter(({ path, live = null }) =>
-    areEqual(maskField(path, live as TreeNode, recognised), live as TreeNode),
-  );
-  return withoutSecrets.reduce<Tree>(
-    (kept, change) => mergeTrees(kept, valuesFor(change, mergeTrees(effective, kept), typed) ?? {}),
-    {},
-  );
+  return changes
+    .filter(mayBecomeValue)
+    .reduce<Tree>(
+      (kept, change) =>
+        mergeTrees(kept, valuesFor(change, mergeTrees(effective, kept), typed) ?? {}),
+      {},
+    );
+}
+
+/** A password does not belong in values, but a suspicion is no reason to lose a change. */
+function mayBecomeValue(change: ManualChange): boolean {
+  // Such a variable may now come from a Secret, and `valuesForVariable` would remove it.
+  if (entriesOf(change.path).some(isSecretName)) return false;
+  const { live = null } = change;
+  const [, masked] = maskField(change, [undefined, live], recognised);
+  return areEqual(masked, live);
 }
 
 /** Whether the user overrides the field with a dedicated flag. */

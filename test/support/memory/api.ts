@@ -88,14 +88,13 @@ export class MemoryApi implements Transport {
   }
 
   /** Creates or replaces an object. */
-  put({ stringData, ...object }: Stored): Stored {
+  put(given: Stored): Stored {
+    const object = encodeData(given);
     const { kind, metadata } = object;
     const { uid = randomUUID(), creationTimestamp = new Date().toISOString() } =
       this.find(kind, metadata.name)?.metadata ?? {};
     const resourceVersion = String(++this.#version);
     object.metadata = { namespace: 'xerv', uid, creationTimestamp, ...metadata, resourceVersion };
-    for (const [key, text] of Object.entries<string>(stringData ?? {}))
-      object.data = { ...object.data, [key]: Buffer.from(text).toString('base64') };
     this.remove(kind, metadata.name);
     this.objects.push(object);
     return object;
@@ -189,7 +188,7 @@ export class MemoryApi implements Transport {
         : merge(found, body);
     const denial = method === 'POST' && plural === 'pods' && this.admit(changed);
     if (denial) return failure(403, `pods "xerv-" is forbidden: ${denial}`);
-    if (searchParams.has('dryRun') || body.dryRun) return [200, changed];
+    if (searchParams.has('dryRun') || body.dryRun) return [200, encodeData(changed)];
     this.writes.push(request);
     if (method === 'POST') this.onCreate(changed);
     const stored = method === 'DELETE' ? {} : this.put(changed);
@@ -197,6 +196,12 @@ export class MemoryApi implements Transport {
     if (found) this.onChange(found);
     return refusal === 'lost' ? brokenConnection : [200, stored];
   }
+}
+
+function encodeData({ stringData, ...object }: Stored): Stored {
+  for (const [key, text] of Object.entries<string>(stringData ?? {}))
+    object.data = { ...object.data, [key]: Buffer.from(text).toString('base64') };
+  return object;
 }
 
 function describeGroup(groupVersion: string) {

@@ -82,7 +82,7 @@ test('suspected passwords show in no output, and scripts keep working', async ()
   const managedFields = [{ manager: 'kubectl-set', operation: 'Update', fieldsV1 }];
   api.patch('Deployment', 'xerv', { metadata: { managedFields } });
   expect(await masked('upgrade --log-level warn --yes', 3)).toContain('XV-907');
-  await masked('upgrade --log-level warn --manual-changes keep --yes');
+  expect(await masked('upgrade --log-level warn --manual-changes keep --yes')).toContain('XV-207');
   expect(JSON.parse((await run('get values -o json')).stdout).extraEnv).toEqual(
     variables('hunter4'),
   );

@@ -39,6 +39,15 @@ test('manual changes are listed without passwords, with a command for each choic
   });
 });
 
+test('a changed Secret first gets the advice to update the values, and no offer to keep it', async () => {
+  const change = { object: 'Secret/db', path: 'data.url', by: [], release: 'b25l', live: 'dHdv' };
+  const [result] = await judge([change]);
+  expect(printed(result)?.remedies).toEqual([
+    { text: expect.stringMatching(/Secret\/db, update your values.*old content back/) },
+    { text: 'Or overwrite it:', command: expect.stringContaining('--manual-changes overwrite') },
+  ]);
+});
+
 test('nothing stops an upgrade that overwrites no manual change', async () => {
   expect(await judge([])).toMatchObject([{ status: 'pass' }]);
 });

@@ -37,6 +37,12 @@ test('a Service has a section of its own in the values', () => {
   expect(keep('spec.type', 'NodePort', {}, 'Service')).toEqual({ service: { type: 'NodePort' } });
 });
 
+test('a variable that now reads its password from a Secret is not removed from the values', () => {
+  const extraEnv = [{ name: 'DB_PASSWORD', value: 'hunter2' }];
+  const source = { secretKeyRef: { name: 'db', key: 'login' } };
+  expect(keep(`${container}.env[DB_PASSWORD].valueFrom`, source, { extraEnv })).toEqual({});
+});
+
 test('a removed variable is removed from the values', () => {
   const extraEnv = [{ name: 'HTTP_PROXY', value: 'http://proxy:3128' }];
   expect(keep(`${container}.env[HTTP_PROXY]`, undefined, { extraEnv })).toEqual({ extraEnv: [] });

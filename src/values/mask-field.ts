@@ -1,0 +1,65 @@
+import { secretMask } from '../base/url-credentials.ts';
+import { entriesOf, lastKeyOf } from './field-segments.ts';
+import { maskNode, type PasswordTest, recognisedOrSuspected } from './mask.ts';
+import { isSecretName } from './secret-name.ts';
+import { definesSecretData } from './secret-objects.ts';
+import { findSharedArguments, hideArguments, type SharedArguments } from './shared-arguments.ts';
+import { leaves, type TreeNode } from './tree.ts';
+
+/** The place of a field in a Kubernetes object. */
+export interface Field {
+  /** `Kind/name`, or the kind alone. */
+  readonly object: string;
+  /** Such as `spec.template.spec.containers[xerv].image`. */
+  readonly path: string;
+  /** The `name` that stands beside the field, on each side of the change. It can make a `value` secret. */
+  readonly namesBeside?: readonly string[] | undefined;
+  /** The arguments to hide. By default, those that both sides of this field have. */
+  readonly shared?: SharedArguments;
+}
+
+/** What a field holds on the two sides of a change. It is undefined where it is not set. */
+type Sides = readonly [TreeNode | undefined, TreeNode | undefined];
+
+const isSecretObject = (object: string): boolean => object.split('/')[0] === 'Secret';
+
+export const isDataOfSecret = ({ object, path }: Field): boolean =>
+  isSecretObject(object) && /^(?:data|stringData)\b/.test(path);
+
+/** Masks both sides of a changed field. Every description of a change to an object must use this. */
+export function maskField(field: Field, sides: Sides, test = recognisedOrSuspected): Sides {
+  const key = lastKeyOf(field.path);
+  const shared = field.shared ?? findSharedArguments(...sides, key);
+  const isSecret =
+    isSecretPlace(field) ||
+    sides.some((node) => node !== undefined && isSecretContent(field, node, test));
+
+  const mask = (node: TreeNode | undefined): TreeNode | undefined => {
+    if (node === undefined) return undefined;
+    return isSecret ? secretMask : hideArguments(maskNode(node, key, test), node, key, shared);
+  };
+  return [mask(sides[0]), mask(sides[1])];
+}
+
+function isSecretPlace(field: Field): boolean {
+  const { path } = field;
+  // Base64 would hide a password from our tests, but not from a reader.
+  if (isDataOfSecret(field) || path.startsWith('binaryData')) return true;
+  // In a pod, an entry such as `api-key` holds its password in `value`, if at all. Elsewhere, any of its fields may.
+  return !path.startsWith('spec.template.') && entriesOf(path).some(isSecretName);
+}
+
+function isSecretContent(
+  { object, path, namesBeside = entriesOf(path).slice(-1) }: Field,
+  node: TreeNode,
+  test: PasswordTest,
+): boolean {
+  const key = lastKeyOf(path);
+  if (key === 'value' && namesBeside.some((name) => test.isVariable(name, node))) return true;
+  if (typeof node === 'string' && node !== '' && test.isKey(key, node)) return true;
+  // Some tools keep a copy of the whole Secret in one of its annotations.
+  return (
+    isSecretObject(object) &&
+    [...leaves(node)].some((leaf) => typeof leaf.node === 'string' && definesSecretData(leaf.node))
+  );
+}

@@ -1,5 +1,5 @@
 import { ownCommand } from '../cli/own-command.ts';
-import { findExposures } from '../facts/access/exposures.ts';
+import { findXervExposures } from '../facts/access/exposures.ts';
 import { withLeftRoutes } from '../facts/access/left-routes.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { concludeDone, concludeFailed, notice, type Outcome } from '../release/outcome.ts';
@@ -192,7 +192,7 @@ function nextSteps(
 
 /** Suggests the test of the address. Only the user starts it, because it contacts an outside address. */
 function testAddress({ target, manifest }: Change): string[] {
-  if (findExposures(manifest.objects).length === 0) return [];
+  if (findXervExposures(manifest.objects).length === 0) return [];
   return [row('Test the address', ownCommand(target, 'status', '--probe'))];
 }
 

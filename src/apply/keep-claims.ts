@@ -1,9 +1,9 @@
 import { paths } from '../cluster/api/paths.ts';
 import {
+  allWorkloadsOf,
   isKeptByHelm,
   type ManifestObject,
   resourcePolicyAnnotation,
-  workloadsOf,
 } from '../cluster/objects/manifest.ts';
 import { anyObject } from '../cluster/objects/objects.ts';
 import type { Api, ApiResult, ReadApi, Release } from '../cluster/types.ts';
@@ -85,7 +85,7 @@ export async function keepWithStatefulSet(
   namespace: string,
   manifest: readonly ManifestObject[],
 ): Promise<ApiResult<void>> {
-  for (const { kind, name } of workloadsOf(manifest)) {
+  for (const { kind, name } of allWorkloadsOf(manifest)) {
     if (kind !== 'StatefulSet') continue;
     const patched = await deps.api.patch(
       `${paths.statefulSets(namespace)}/${name}`,

@@ -13,6 +13,7 @@ import {
   type ManifestObject,
   workloadsOf,
 } from '../cluster/objects/manifest.ts';
+import { xervRoutes } from '../cluster/objects/xerv-objects.ts';
 import type { ReadApi, StoredRelease } from '../cluster/types.ts';
 import { readScopeOf } from '../facts/read-scope.ts';
 import { type ManualChange, manualChanges } from '../facts/reads/change.ts';
@@ -129,7 +130,7 @@ function withLiveRoutes(values: Tree, objects: readonly ManifestObject[]): Tree 
   let live = values;
   for (const [kind, section, fields] of routeFields) {
     if (getNode(values, [section, 'enabled']) !== true) continue;
-    const route = objects.find((object) => object.kind === kind);
+    const route = xervRoutes(objects).find((object) => object.kind === kind);
     if (!route) live = setNode(live, [section, 'enabled'], false);
     for (const [value, field] of Object.entries(fields))
       live = setNode(live, [section, value], getNode(route, ['spec', field]) ?? null);

@@ -9,6 +9,7 @@ import {
   handOverReplicas,
   replicasBefore,
   startFirstPods,
+  takenFromKeda,
 } from '../apply/steps/hand-over-replicas.ts';
 import { applyTakenObjects, removeCopiedRecord } from '../apply/steps/prepare.ts';
 import { pullAgainSteps } from '../apply/steps/pull-again.ts';
@@ -18,7 +19,6 @@ import { runHelm } from '../apply/steps/run-helm.ts';
 import { findMemberChange, memberCounts, scaleMembers } from '../apply/steps/scale-members.ts';
 import type { MemberEffect, Step } from '../apply/steps/step.ts';
 import { counted } from '../base/text.ts';
-import { type ManifestObject, workloadsOf } from '../cluster/objects/manifest.ts';
 import type { Pod, Workload } from '../cluster/objects/objects.ts';
 import type { PlannedObject } from '../release/preview.ts';
 import { tally } from '../release/preview.ts';
@@ -287,13 +287,8 @@ function membersToMove({ change, live, stops }: StepsInput, interimReplicas: num
 
 /** Whether KEDA has scaled to zero and a HorizontalPodAutoscaler replaces it. */
 function startsFromZero({ change, live }: StepsInput): boolean {
-  const wanted = change.manifest.objects;
-  const has = (objects: readonly ManifestObject[], kind: string) =>
-    objects.some((object) => object.kind === kind);
-  return (
-    has(change.recorded, 'ScaledObject') &&
-    has(wanted, 'HorizontalPodAutoscaler') &&
-    workloadsOf(wanted).some(({ kind, name }) => live(`${kind}/${name}`)?.spec.replicas === 0)
+  return takenFromKeda(change.recorded, change.manifest.objects).some(
+    ({ kind, name }) => live(`${kind}/${name}`)?.spec.replicas === 0,
   );
 }
 

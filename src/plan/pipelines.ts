@@ -1,7 +1,7 @@
 import type { PipelineInput } from '../apply/steps/keep-pipelines.ts';
 import type { Step } from '../apply/steps/step.ts';
 import { commandForValues, typedCommand } from '../cli/own-command.ts';
-import { type ManifestObject, workloadsOf } from '../cluster/objects/manifest.ts';
+import { apiWorkloadsOf, type ManifestObject, workloadsOf } from '../cluster/objects/manifest.ts';
 import type { Pod } from '../cluster/objects/objects.ts';
 import { findAtRisk, findNewPipeline, readPosted } from '../release/pipelines/forgotten.ts';
 import { readHeld } from '../release/pipelines/held.ts';
@@ -115,7 +115,7 @@ function newPods(
   currentCount: number,
   ownPipeline: OwnPipeline | undefined,
 ): CandidatePod[] {
-  const workloads = workloadsOf(wanted);
+  const workloads = apiWorkloadsOf(wanted);
   const total = workloads.reduce(
     (sum, { object }) => sum + (object.spec.replicas ?? Math.max(currentCount, 1)),
     0,

@@ -29,8 +29,8 @@ export function restartStep(
 }
 
 function effectOf(workload: RunningWorkload): MemberEffect | undefined {
-  const { kind, live } = workload;
-  if (kind !== 'StatefulSet' || !live) return undefined;
+  const { kind, live, isExtra } = workload;
+  if (kind !== 'StatefulSet' || !live || isExtra) return undefined;
   return rollsByItself(workload)
     ? { kind: 'apply', replicas: wantedReplicas(live), spec: live.spec }
     : { kind: 'evict' };
@@ -39,7 +39,9 @@ function effectOf(workload: RunningWorkload): MemberEffect | undefined {
 export function describeRestart(running: RunningWorkload): Disruption {
   const workload = `${running.kind}/${running.name}`;
   if (running.live && rollsByItself(running))
-    return describeRolling(workload, running.live, wantedReplicas(running.live), false);
+    return describeRolling(workload, running.live, wantedReplicas(running.live), {
+      isExtra: running.isExtra,
+    });
   return {
     workload,
     restarts: running.pods.length,

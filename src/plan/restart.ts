@@ -16,6 +16,7 @@ import { isWorkload } from '../cluster/objects/manifest.ts';
 import type { ReadApi } from '../cluster/types.ts';
 import type { CommandContext } from '../command-context.ts';
 import { describeUnreadableRecord } from '../facts/unreadable.ts';
+import { apiPodsOf } from '../release/pods/running-pods.ts';
 import { listEndedTrialPods } from '../release/pods/trial-pods.ts';
 import { isInstalled, releaseStateProblems } from '../release/record/release-state.ts';
 import { expectedSeconds } from '../release/rollout/expected-seconds.ts';
@@ -72,7 +73,7 @@ export async function makeRestartPlan(
 
   const pods = restarting.flatMap((workload) => workload.pods);
   const action = 'restart';
-  const running = restarting.flatMap((workload) => (workload.server ? [] : workload.pods));
+  const running = apiPodsOf(restarting);
   const change = { action, target, manifest, running: manifest.objects, secrets } as const;
   const pipelines = await refuseGaps(session, (access) =>
     planPipelines(access, change, { stopping: pods, running }, signal),
@@ -116,7 +117,7 @@ export async function makeRestartPlan(
     data: [],
   });
 
-  const raft = restarting.find(({ kind }) => kind === 'StatefulSet');
+  const raft = restarting.find(({ kind, isExtra }) => kind === 'StatefulSet' && !isExtra);
   const lostMajority = raft && findLostMajority(target, raft, steps);
   return {
     session,

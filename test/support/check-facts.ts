@@ -54,3 +54,9 @@ export const bareObject = (kind: string, spec: Tree): ManifestObject => ({
   metadata: { name: 'xerv', labels: {}, annotations: {} },
   spec,
 });
+
+/** XERV's Deployment, and an autoscaler that targets it. */
+export const scaledBy = (kind: string, spec: Tree): ManifestObject[] => [
+  bareObject('Deployment', {}),
+  bareObject(kind, { scaleTargetRef: { name: 'xerv' }, ...spec }),
+];

@@ -1,12 +1,18 @@
 import { collectionOf, paths } from '../../cluster/api/paths.ts';
 import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
 import {
+  allWorkloadsOf,
   Manifest,
   type ManifestObject,
   type ManifestWorkload,
   workloadsOf,
 } from '../../cluster/objects/manifest.ts';
 import { anyObject, workload } from '../../cluster/objects/objects.ts';
+import {
+  autoscalersOf,
+  scaleTargetOf,
+  xervAutoscalers,
+} from '../../cluster/objects/xerv-objects.ts';
 import { editObjects } from '../../release/record/stored-manifest.ts';
 import { deleteNode, setNode } from '../../values/tree.ts';
 import { freeReplicas, ownFields } from '../field-manager.ts';
@@ -25,8 +31,8 @@ export function findReplicaHandOvers(
   former: readonly ManifestObject[],
   planned: readonly ManifestObject[],
 ): HandOver[] {
-  const before = workloadsOf(former);
-  return workloadsOf(planned).flatMap((current): HandOver[] => {
+  const before = allWorkloadsOf(former);
+  return allWorkloadsOf(planned).flatMap((current): HandOver[] => {
     const previous = before.find(
       ({ kind, name }) => kind === current.kind && name === current.name,
     );
@@ -79,7 +85,7 @@ export async function handOverReplicas(attempt: Attempt): Promise<StepEnd | unde
 export function withReplicas(manifest: Manifest, count: number): Manifest {
   const { objects } = manifest;
   const [main] = workloadsOf(objects);
-  const isScaled = objects.some(({ kind }) => autoscalers.includes(kind));
+  const isScaled = xervAutoscalers(objects).length > 0;
   if (!main || isScaled || typeof main.object.spec.replicas === 'number') return manifest;
   const { kind, name } = main;
   const edit = editObjects({
@@ -89,8 +95,6 @@ export function withReplicas(manifest: Manifest, count: number): Manifest {
   });
   return new Manifest(edit(manifest.text));
 }
-
-const autoscalers = ['HorizontalPodAutoscaler', 'ScaledObject'];
 
 /** Adds the number of pods to helm's record of the revision that a rollback restores. */
 export async function recordReplicas(attempt: Attempt): Promise<StepEnd | undefined> {
@@ -112,9 +116,9 @@ export function autoscalersForKeda(
   former: readonly ManifestObject[],
   planned: readonly ManifestObject[],
 ): string[] {
-  if (!planned.some(({ kind }) => kind === 'ScaledObject')) return [];
+  const targets = planned.filter(({ kind }) => kind === 'ScaledObject').map(scaleTargetOf);
   return former
-    .filter(({ kind }) => kind === 'HorizontalPodAutoscaler')
+    .filter((one) => one.kind === 'HorizontalPodAutoscaler' && targets.includes(scaleTargetOf(one)))
     .map(({ metadata }) => metadata.name);
 }
 
@@ -137,13 +141,25 @@ export async function allowKeda(attempt: Attempt): Promise<StepEnd | undefined> 
   return undefined;
 }
 
+/** Returns the workloads whose ScaledObject a HorizontalPodAutoscaler replaces. */
+export function takenFromKeda(
+  former: readonly ManifestObject[],
+  planned: readonly ManifestObject[],
+): ManifestWorkload[] {
+  return allWorkloadsOf(planned).filter(
+    (one) =>
+      autoscalersOf(former, one, ['ScaledObject']).length > 0 &&
+      autoscalersOf(planned, one, ['HorizontalPodAutoscaler']).length > 0,
+  );
+}
+
 /**
  * Starts the first pod. KEDA may have scaled to zero, and a HorizontalPodAutoscaler never starts
  * from there.
  */
 export async function startFirstPods(attempt: Attempt): Promise<StepEnd | undefined> {
   const { deps, change } = attempt;
-  for (const { kind, name } of workloadsOf(change.manifest.objects)) {
+  for (const { kind, name } of takenFromKeda(change.recorded, change.manifest.objects)) {
     const path = `${collectionOf(kind, change.target.namespace)}/${name}`;
     const live = await deps.api.get(path, workload);
     if (!live.ok) return stepFailure(attempt, live.failure, `read ${kind} ${name}`);

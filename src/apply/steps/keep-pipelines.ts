@@ -1,5 +1,5 @@
 import { ownCommand } from '../../cli/own-command.ts';
-import { workloadsOf } from '../../cluster/objects/manifest.ts';
+import { apiWorkloadsOf } from '../../cluster/objects/manifest.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import { notice } from '../../release/outcome.ts';
 import { listIds } from '../../release/pipelines/forgotten.ts';
@@ -94,7 +94,7 @@ async function deployAgain(
   // The change has no step that saves pipelines if the Secret held only outdated ones at the review.
   const { saved, isStashed } = progress.savedPipelines ?? { saved: [], isStashed: true };
   const running = await Promise.all(
-    workloadsOf(change.manifest.objects).map((workload) =>
+    apiWorkloadsOf(change.manifest.objects).map((workload) =>
       readRunningPods(deps.api, namespace, workload),
     ),
   );

@@ -1,7 +1,7 @@
 import { mayHaveHappened, optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
-import { keyOf, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { keyOf, unbundledWorkloadsOf } from '../../cluster/objects/manifest.ts';
 import { anyObject, workload } from '../../cluster/objects/objects.ts';
 import type { ApiFailure, Release } from '../../cluster/types.ts';
 import type { PlannedObject } from '../../release/preview.ts';
@@ -90,7 +90,7 @@ export async function keepClaims(attempt: Attempt): Promise<StepResult> {
 export async function allowRecreate(attempt: Attempt): Promise<StepResult> {
   const { deps, change } = attempt;
   let result: StepResult;
-  for (const { kind, name, object } of workloadsOf(change.manifest.objects)) {
+  for (const { kind, name, object } of unbundledWorkloadsOf(change.manifest.objects)) {
     if (kind !== 'Deployment' || object.spec.strategy?.type !== 'Recreate') continue;
     const path = `${paths.deployments(change.target.namespace)}/${name}`;
     const found = await optional(deps.api.get(path, workload));

@@ -4,7 +4,7 @@ import { paths } from '../../cluster/api/paths.ts';
 import { metHiccup } from '../../cluster/hiccups/recognise.ts';
 import { fieldManager } from '../../cluster/objects/field-managers.ts';
 import { isReplaceable, workloadDifferences } from '../../cluster/objects/immutable-fields.ts';
-import { workloadsOf } from '../../cluster/objects/manifest.ts';
+import { allWorkloadsOf } from '../../cluster/objects/manifest.ts';
 import { anyObject, type Workload, workload } from '../../cluster/objects/objects.ts';
 import type { ApiFailure, ApiResult } from '../../cluster/types.ts';
 import { disownFields, ownFields } from '../field-manager.ts';
@@ -28,7 +28,7 @@ const deleteAttempts = 5;
 export async function replaceStatefulSets(attempt: Attempt): Promise<StepEnd | undefined> {
   const { deps, change, progress } = attempt;
   const { namespace } = change.target;
-  for (const { kind, name, object } of workloadsOf(change.manifest.objects)) {
+  for (const { kind, name, object } of allWorkloadsOf(change.manifest.objects)) {
     if (kind !== 'StatefulSet') continue;
     const path = `${paths.statefulSets(namespace)}/${name}`;
     const found = await optional(deps.api.get(path, anyTree));

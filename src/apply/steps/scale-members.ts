@@ -2,7 +2,12 @@ import { majorityOf } from '../../base/backends.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
-import { backendOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import {
+  backendOf,
+  type ManifestObject,
+  workloadsOf,
+  xervWorkloadsIn,
+} from '../../cluster/objects/manifest.ts';
 import { anyObject, type Workload, workload } from '../../cluster/objects/objects.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import { changeNote } from '../../release/record/unfinished-change.ts';
@@ -136,7 +141,9 @@ async function* awaitMembers(
     deps,
     {
       target,
-      shape: releaseShape(change.running.filter(({ kind }) => kind === 'StatefulSet')),
+      shape: releaseShape(
+        xervWorkloadsIn(change.running).filter(({ kind }) => kind === 'StatefulSet'),
+      ),
       timeoutSeconds,
       announcedWaits: progress.announcedWaits,
       ...(staying.length > 0 && { isEnough }),

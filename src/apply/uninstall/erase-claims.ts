@@ -1,7 +1,7 @@
 import type { Problem } from '../../base/errors.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import { paths } from '../../cluster/api/paths.ts';
-import { workloadsOf } from '../../cluster/objects/manifest.ts';
+import { allWorkloadsOf } from '../../cluster/objects/manifest.ts';
 import { workload } from '../../cluster/objects/objects.ts';
 import { claimNames, ordinalOf } from '../../cluster/objects/stateful-set-claims.ts';
 import type { Target } from '../../release/target.ts';
@@ -52,7 +52,7 @@ async function findNewClaims(
   const claims = await readReleaseClaims(api, target, release ? manifest : undefined);
   // The StatefulSets are read after the PVCs: if one is missing by now, it does not need them.
   const statefulSets = await api.list(paths.statefulSets(target.namespace), workload);
-  const expected = workloadsOf(manifest).flatMap(({ name, object: { spec } }) =>
+  const expected = allWorkloadsOf(manifest).flatMap(({ name, object: { spec } }) =>
     (spec.volumeClaimTemplates ?? []).flatMap(({ metadata }) =>
       claimNames(metadata.name, name, spec.replicas ?? 1),
     ),

@@ -1,4 +1,6 @@
+import { xervWorkloadsIn } from '../../cluster/objects/manifest.ts';
 import { mapAt, textsAt } from '../../cluster/objects/rendered.ts';
+import { xervServices } from '../../cluster/objects/xerv-objects.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { apis } from '../../facts/reads/apis.ts';
 import { monitors } from '../../facts/reads/monitors.ts';
@@ -7,7 +9,6 @@ import { selects } from '../../facts/reads/selectors.ts';
 import { services } from '../../facts/reads/services.ts';
 import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import { servicesOf } from '../../values/addresses.ts';
-import { bundledServerOf } from '../../values/bundled-server.ts';
 import { scalerOf } from '../../values/scale.ts';
 import { fail, pass, warn } from '../results.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
@@ -94,16 +95,13 @@ async function judgeCollection(input: CheckInput, cluster: ClusterReader): Promi
 
 /** A monitor outside this release that selects its Services or pods. */
 async function findOtherMonitor(
-  { objects: all, target }: CheckInput,
+  { objects, target }: CheckInput,
   cluster: ClusterReader,
 ): Promise<Monitor | undefined> {
-  const objects = all.filter((object) => !bundledServerOf(object));
   const found = await cluster.ifKnown(monitors);
   const labelsOf: Readonly<Record<Monitor['kind'], readonly Readonly<Record<string, string>>[]>> = {
-    ServiceMonitor: objects
-      .filter(({ kind }) => kind === 'Service')
-      .map(({ metadata }) => metadata.labels),
-    PodMonitor: objects.map((object) =>
+    ServiceMonitor: xervServices(objects).map(({ metadata }) => metadata.labels),
+    PodMonitor: xervWorkloadsIn(objects).map((object) =>
       textsAt(mapAt(object, 'spec', 'template'), 'metadata', 'labels'),
     ),
   };

@@ -36,9 +36,10 @@ export function capacityFixes(
   nodes: readonly NodeFact[],
   fits: (change: Change) => boolean,
 ): readonly Remedy[] {
-  // A bundled server only gets the room that XERV leaves, so shrink XERV.
+  // Other workloads only get the room that XERV leaves, so shrink XERV.
   const [main] = scheduledWorkloads(input.objects);
-  const workload = unplaced.workload.server && main ? main : unplaced.workload;
+  const { server, isExtra } = unplaced.workload;
+  const workload = (server || isExtra) && main ? main : unplaced.workload;
   const first = (attempts: readonly Attempt[]) =>
     [...attempts, ...attempts.map((attempt) => andStopFirst(attempt, main))].find(({ change }) =>
       fits(change),
@@ -124,7 +125,7 @@ function withSmallerRequests(
     .sort((one, other) => remainingFraction(other) - remainingFraction(one))
     .map((share) => {
       const change: Change = (one) =>
-        one.server
+        one.server || one.isExtra
           ? one
           : withResources(one, ({ requests, limits }) => ({
               requests: {

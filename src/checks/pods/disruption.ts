@@ -81,7 +81,7 @@ export const disruptionChecks: readonly Check[] = [
       values.podDisruptionBudget.enabled && scheduledWorkloads(objects).length > 0,
     run: async ({ objects, target }, cluster) => {
       const labels = scheduledWorkloads(objects)
-        .filter(({ server }) => !server)
+        .filter(({ server, isExtra }) => !server && !isExtra)
         .map((workload) => workload.labels);
       const own = objects
         .filter(({ kind }) => kind === 'PodDisruptionBudget')

@@ -2,7 +2,7 @@
 // only to PVCs that do not exist yet.
 
 import { counted } from '../../base/text.ts';
-import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { allWorkloadsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
 import { claims } from '../../facts/reads/claims.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
@@ -33,7 +33,7 @@ export async function findKeptSettings(
   objects: readonly ManifestObject[],
   cluster: ClusterReader,
 ): Promise<readonly KeptSetting[]> {
-  const templates = workloadsOf(objects).flatMap(({ name, object: { spec } }) =>
+  const templates = allWorkloadsOf(objects).flatMap(({ name, object: { spec } }) =>
     (spec.volumeClaimTemplates ?? []).map((template) => ({
       statefulSet: name,
       template,

@@ -10,6 +10,7 @@ import {
   workloadsOf,
 } from '../../cluster/objects/manifest.ts';
 import type { Unrecorded } from '../../cluster/objects/owner.ts';
+import { hasXervApi } from '../../cluster/objects/pick-xerv.ts';
 import { isCanary, requiresApiKey, xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { commandOf } from '../../shell/command.ts';
@@ -86,8 +87,10 @@ function findLeftOut({ workloads }: Unrecorded, wanted: readonly ManifestObject[
   return allWorkloadsOf(workloads).filter(({ kind, name }) => !kept.has(`${kind}/${name}`));
 }
 
-const servesRequests = ({ object }: ManifestWorkload): boolean =>
-  !bundledServerOf(object) && object.spec.replicas !== 0;
+const servesRequests = ({ object, isExtra }: ManifestWorkload): boolean =>
+  (!isExtra || hasXervApi(object.spec.template)) &&
+  !bundledServerOf(object) &&
+  object.spec.replicas !== 0;
 
 function refuseLeftOut(
   workload: ManifestWorkload,

@@ -1,3 +1,4 @@
+import { xervScaledObject } from '../../cluster/objects/xerv-objects.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { apiServices } from '../../facts/reads/api-services.ts';
 import { apis } from '../../facts/reads/apis.ts';
@@ -45,7 +46,7 @@ const resourceTypes: ReadonlySet<string> = new Set(['cpu', 'memory']);
 
 /** Whether KEDA's autoscaler would read external metrics. */
 export function usesExternalMetrics({ values, objects }: CheckInput): boolean {
-  const scaled = objects.find(({ kind }) => kind === 'ScaledObject');
+  const scaled = xervScaledObject(objects);
   const triggers = getNode(scaled, ['spec', 'triggers']);
   if (!Array.isArray(triggers)) return valuesUseExternalMetrics(values);
   return triggers.some((one) => !resourceTypes.has(String(getNode(one, ['type']))));

@@ -1,4 +1,5 @@
 import { isInRange } from '../../base/versions.ts';
+import { xervScaledObject } from '../../cluster/objects/xerv-objects.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { keda } from '../../facts/reads/keda.ts';
 import { getNode } from '../../values/tree.ts';
@@ -15,7 +16,7 @@ function thresholdPath({ keda }: CheckInput['values']): readonly string[] {
 }
 
 function hasRedisTrigger({ objects }: CheckInput): boolean {
-  const scaled = objects.find(({ kind }) => kind === 'ScaledObject');
+  const scaled = xervScaledObject(objects);
   const triggers = [getNode(scaled, ['spec', 'triggers'])].flat();
   return triggers.some((one) => getNode(one, ['name']) === 'redisStreams');
 }

@@ -1,10 +1,10 @@
+import { xervWorkloadsIn } from '../../cluster/objects/manifest.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { autoscalers } from '../../facts/reads/autoscalers.ts';
 import { runningXerv } from '../../facts/reads/change.ts';
 import { currentWorkload } from '../../facts/reads/workload.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
-import { bundledServerOf } from '../../values/bundled-server.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
 import { fail, pass, skip, warn } from '../results.ts';
@@ -71,10 +71,9 @@ function wasScaled(live: Tree): boolean {
 }
 
 function judgeOthers(all: readonly Autoscaler[], { values, objects, target }: CheckInput) {
-  const workloads = objects
-    .filter(({ kind }) => kind === 'Deployment' || kind === 'StatefulSet')
-    .filter((object) => !bundledServerOf(object))
-    .map(({ kind, metadata }) => `${kind}/${metadata.name}`);
+  const workloads = xervWorkloadsIn(objects).map(
+    ({ kind, metadata }) => `${kind}/${metadata.name}`,
+  );
   if (workloads.length === 0) return skip('The release has nothing to scale.');
   const ours = all.filter((one) => workloads.includes(one.target));
   const madeByKeda = new Set(

@@ -1,7 +1,8 @@
 import { serverNames } from '../../base/backends.ts';
 import { xervFeatures } from '../../base/xerv-features.ts';
 import { listAt, textAt } from '../../cluster/objects/rendered.ts';
-import { findExposures } from '../../facts/access/exposures.ts';
+import { xervScaledObject } from '../../cluster/objects/xerv-objects.ts';
+import { findXervExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
@@ -82,7 +83,7 @@ export const scalingChecks: readonly Check[] = [
     reads: 'keda.minReplicaCount, compared with what the chart renders',
     applies: ({ values }) => scalerOf(values) === 'keda' && values.keda.minReplicaCount === 0,
     run: ({ objects }) => {
-      const scaled = objects.find(({ kind }) => kind === 'ScaledObject');
+      const scaled = xervScaledObject(objects);
       const min = getNode(scaled, ['spec', 'minReplicaCount']);
       if (!scaled || min === 0) return pass('A schedule or your own trigger can wake XERV.');
       return warn(
@@ -110,12 +111,12 @@ export const scalingChecks: readonly Check[] = [
       'keda.minReplicaCount and idleReplicaCount as rendered; ingress, httpRoute, the Service type',
     applies: ({ values }) => scalerOf(values) === 'keda',
     run: ({ objects }) => {
-      const scaled = objects.find(({ kind }) => kind === 'ScaledObject') as Tree | undefined;
+      const scaled = xervScaledObject(objects);
       const path = (['minReplicaCount', 'idleReplicaCount'] as const).find(
         (key) => getNode(scaled, ['spec', key]) === 0,
       );
       if (path === undefined) return pass('At least one replica stays.');
-      const exposures = findExposures(objects).map(({ kind, name }) => `${kind} ${name}`);
+      const exposures = findXervExposures(objects).map(({ kind, name }) => `${kind} ${name}`);
       return warn(
         'At zero replicas XERV loses queued work and pipelines posted by hand, and API calls fail.',
         {
@@ -166,7 +167,7 @@ export const scalingChecks: readonly Check[] = [
 
 /** Whether KEDA scales on CPU and memory only. */
 function scalesOnResourcesOnly(objects: CheckInput['objects']): boolean {
-  const scaled = objects.find(({ kind }) => kind === 'ScaledObject');
+  const scaled = xervScaledObject(objects);
   const types = listAt(scaled, 'spec', 'triggers').map((trigger) => textAt(trigger, 'type'));
   return types.length > 0 && types.every((type) => type === 'cpu' || type === 'memory');
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { paths } from '../../cluster/api/paths.ts';
-import { workloadsOf } from '../../cluster/objects/manifest.ts';
+import { allWorkloadsOf } from '../../cluster/objects/manifest.ts';
 import { listOf, text } from '../../cluster/objects/parts.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { isInRelease, mountedSecretClasses, type OwnObjects } from '../../facts/own-objects.ts';
@@ -19,7 +19,7 @@ const providerClass = z.object({
 
 /** The classes that the pods mount, without the release's own, which `awaited` covers. */
 export function storeClasses(input: OwnObjects): string[] {
-  return workloadsOf(input.objects)
+  return allWorkloadsOf(input.objects)
     .flatMap(({ object: { spec } }) =>
       spec.template ? mountedSecretClasses(spec.template.spec) : [],
     )

@@ -1,20 +1,22 @@
-import { workloadsOf } from '../../cluster/objects/manifest.ts';
+import { unbundledWorkloadsOf } from '../../cluster/objects/manifest.ts';
 import { textAt } from '../../cluster/objects/rendered.ts';
 import { deploymentLimits } from '../../cluster/objects/rolling-update.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { rollouts } from '../../facts/reads/change.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
 
-/** Whether the change is known to stop a ready pod of XERV, even if no new pod ever starts. */
+/** Whether the change is known to stop a ready pod of XERV or of the user's, even if no new pod ever starts. */
 export async function stopsReadyPod(
   { current, objects }: CheckInput,
   cluster: ClusterReader,
 ): Promise<boolean> {
   const changes = await cluster.hint(rollouts);
-  return workloadsOf(current?.running ?? []).some(({ kind, name, object }) => {
+  return unbundledWorkloadsOf(current?.running ?? []).some(({ kind, name, object }) => {
     const ready = object.status?.readyReplicas ?? 0;
     if (ready === 0) return false;
-    const next = workloadsOf(objects).find((one) => one.kind === kind && one.name === name);
+    const next = unbundledWorkloadsOf(objects).find(
+      (one) => one.kind === kind && one.name === name,
+    );
     if (!next) return true;
     const replicas = next.object.spec.replicas ?? ready;
     if (replicas < ready) return true;

@@ -2,7 +2,7 @@ import type { Problem } from '../../base/errors.ts';
 import { questionFlag } from '../../base/question-id.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
-import { claimsOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { allWorkloadsOf, claimsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import {
   anyObject,
   type PersistentVolume,
@@ -250,7 +250,7 @@ const toWanted = (name: string, claim: PersistentVolumeClaim): WantedClaim => ({
 function wantedClaims(objects: readonly ManifestObject[]): WantedClaim[] {
   return [
     ...claimsOf(objects).map((claim) => toWanted(claim.metadata.name, claim)),
-    ...workloadsOf(objects).flatMap(({ name, object }) =>
+    ...allWorkloadsOf(objects).flatMap(({ name, object }) =>
       (object.spec.volumeClaimTemplates ?? []).flatMap((template) =>
         claimNames(template.metadata.name, name, object.spec.replicas ?? 1).map((claim) =>
           toWanted(claim, template),

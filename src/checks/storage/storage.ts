@@ -1,5 +1,5 @@
 import { hasFeature } from '../../base/xerv-features.ts';
-import { workloadsOf } from '../../cluster/objects/manifest.ts';
+import { workloadsOf, xervWorkloadsIn } from '../../cluster/objects/manifest.ts';
 import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import { deploymentLimits } from '../../cluster/objects/rolling-update.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
@@ -179,7 +179,7 @@ export const storageChecks: readonly Check[] = [
 
 /** Name of the PVC that the Deployment mounts as /data; empty if there is none. */
 function claimOfDeployment(objects: CheckInput['objects']): string {
-  const input = objects.find(({ kind }) => kind === 'Deployment');
+  const input = xervWorkloadsIn(objects).find(({ kind }) => kind === 'Deployment');
   const data = listAt(input, 'spec', 'template', 'spec', 'volumes').find(
     (volume) => textAt(volume, 'name') === 'data',
   );

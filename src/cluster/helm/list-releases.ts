@@ -2,6 +2,7 @@ import { inParallel } from '../../base/in-parallel.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { byLabels } from '../api/paths.ts';
 import { ownerOf } from '../objects/object-owner.ts';
+import { pickXerv } from '../objects/pick-xerv.ts';
 import {
   type BriefWorkload,
   briefWorkload,
@@ -118,7 +119,7 @@ interface Found extends Partial<Pick<FoundRelease, 'chartVersion' | 'managedBy'>
   readonly workloads: readonly BriefWorkload[];
 }
 
-/** XERV's workloads by release, and the releases of other charts. */
+/** The workloads with the chart's label by release, and the releases of other charts. */
 async function findWorkloads(
   { api, signal }: Reader,
   scope: string | undefined,
@@ -158,9 +159,10 @@ async function findWorkloads(
 }
 
 function toRow(
-  { namespace, name, workloads, chartVersion, managedBy }: Found,
+  { namespace, name, workloads: all, chartVersion, managedBy }: Found,
   record: NewestRevision | undefined,
 ): FoundRelease {
+  const workloads = pickXerv(all);
   const container = xervContainerOf(workloads[0]?.spec.template.spec);
   return {
     namespace,
@@ -170,18 +172,18 @@ function toRow(
     ready: workloads.reduce((sum, { status }) => sum + status.readyReplicas, 0),
     wanted: workloads.reduce((sum, { spec }) => sum + spec.replicas, 0),
     revision: record?.revision ?? null,
-    state: stateOf(workloads, record),
-    chartVersion: chartVersion ?? workloads[0]?.metadata.labels[chartLabel]?.replace(/^xerv-/, ''),
+    state: stateOf(all, record),
+    chartVersion: chartVersion ?? all[0]?.metadata.labels[chartLabel]?.replace(/^xerv-/, ''),
     managedBy:
       managedBy ??
-      ownerOf(...workloads.map(({ metadata }) => ({ ...metadata, ownerReferences: [] })))?.name,
+      ownerOf(...all.map(({ metadata }) => ({ ...metadata, ownerReferences: [] })))?.name,
   };
 }
 
 /** helm says `deployed` even if no new pod ever starts. */
 function stateOf(workloads: readonly BriefWorkload[], record: NewestRevision | undefined): string {
   if (record && record.status !== 'deployed') return record.status;
-  if (workloads.every(({ spec }) => spec.replicas === 0)) return 'no-pods';
+  if (pickXerv(workloads).every(({ spec }) => spec.replicas === 0)) return 'no-pods';
   // A pod that keeps dying is ready now and then, so a new revision needs available pods.
   const working = record?.hasRun ? 'readyReplicas' : 'availableReplicas';
   const isRolledOut = workloads.every(({ spec, status }) =>

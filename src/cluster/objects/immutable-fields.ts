@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { parseQuantity } from '../../values/quantity.ts';
-import { type ManifestObject, type WorkloadKind, workloadsOf } from './manifest.ts';
+import { allWorkloadsOf, type ManifestObject, type WorkloadKind } from './manifest.ts';
 import type { PersistentVolumeClaim, Workload } from './objects.ts';
 import { claimNames } from './stateful-set-claims.ts';
 
@@ -30,8 +30,8 @@ export const blocksRollback = (
   before: readonly ManifestObject[],
   after: readonly ManifestObject[],
 ): boolean =>
-  workloadsOf(after).some(({ kind, name, object }) =>
-    workloadsOf(before)
+  allWorkloadsOf(after).some(({ kind, name, object }) =>
+    allWorkloadsOf(before)
       .filter((former) => former.kind === kind && former.name === name)
       .some((former) => !workloadDifferences(kind, object, former.object).every(isReplaceable)),
   );

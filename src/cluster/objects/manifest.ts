@@ -10,7 +10,7 @@ import {
   workload,
 } from './objects.ts';
 import { mapOf, text } from './parts.ts';
-import { pickXerv } from './pick-xerv.ts';
+import { hasXervApi, pickXerv } from './pick-xerv.ts';
 import { readFields } from './read-fields.ts';
 import { isCanary } from './xerv-workloads.ts';
 
@@ -90,6 +90,8 @@ export interface ManifestWorkload {
   readonly kind: WorkloadKind;
   readonly name: string;
   readonly object: Workload;
+  /** Set if it is neither XERV nor a bundled server, such as a worker in `extraObjects`. */
+  readonly isExtra?: boolean | undefined;
 }
 
 /**
@@ -107,28 +109,38 @@ export function xervWorkloadsIn(objects: readonly ManifestObject[]): ManifestObj
   );
 }
 
-/** The workloads that run XERV, the main one first and a canary last. */
+/** Parses the workloads that {@link xervWorkloadsIn} finds. */
 export function workloadsOf(objects: readonly ManifestObject[]): ManifestWorkload[] {
-  return parseWorkloads(objects.filter((object) => !bundledServerOf(object)));
+  return parseWorkloads(xervWorkloadsIn(objects));
 }
 
-/** XERV's workloads, then that of a bundled Redis or NATS. */
+/** XERV's workloads, then the user's. */
+export function unbundledWorkloadsOf(objects: readonly ManifestObject[]): ManifestWorkload[] {
+  const own = xervWorkloadsIn(objects);
+  const extra = parseWorkloads(
+    objects.filter((one) => !own.includes(one) && !bundledServerOf(one)),
+  );
+  return [...parseWorkloads(own), ...extra.map((one) => ({ ...one, isExtra: true }))];
+}
+
+/** XERV's workloads, then the user's, and last that of a bundled Redis or NATS. */
 export function allWorkloadsOf(objects: readonly ManifestObject[]): ManifestWorkload[] {
-  return [...workloadsOf(objects), ...parseWorkloads(objects.filter(bundledServerOf))];
+  return [...unbundledWorkloadsOf(objects), ...parseWorkloads(objects.filter(bundledServerOf))];
+}
+
+/** XERV's workloads, then any of the user's that serves the API, too. It needs protection, and holds pipelines. */
+export function apiWorkloadsOf(objects: readonly ManifestObject[]): ManifestWorkload[] {
+  return unbundledWorkloadsOf(objects).filter(
+    ({ isExtra, object }) => !isExtra || hasXervApi(object.spec.template),
+  );
 }
 
 function parseWorkloads(objects: readonly ManifestObject[]): ManifestWorkload[] {
-  return objects
-    .flatMap((object): ManifestWorkload[] => {
-      if (!isWorkload(object)) return [];
-      const kind = object.kind as WorkloadKind;
-      return [{ kind, name: object.metadata.name, object: readFields(workload, object) }];
-    })
-    .sort(
-      (one, other) =>
-        Number(isCanary(one.object)) - Number(isCanary(other.object)) ||
-        one.name.length - other.name.length,
-    );
+  return objects.flatMap((object): ManifestWorkload[] => {
+    if (!isWorkload(object)) return [];
+    const kind = object.kind as WorkloadKind;
+    return [{ kind, name: object.metadata.name, object: readFields(workload, object) }];
+  });
 }
 
 export function claimsOf(objects: readonly ManifestObject[]): PersistentVolumeClaim[] {
@@ -140,7 +152,7 @@ export function claimsOf(objects: readonly ManifestObject[]): PersistentVolumeCl
 /** PVCs that the pods mount by name but the manifest does not create: they belong to the user. */
 export function foreignClaimNames(objects: readonly ManifestObject[]): string[] {
   const own = new Set(claimsOf(objects).map((claim) => claim.metadata.name));
-  const mounted = workloadsOf(objects).flatMap(({ object }) =>
+  const mounted = allWorkloadsOf(objects).flatMap(({ object }) =>
     (object.spec.template?.spec.volumes ?? []).flatMap(
       (volume) => volume.persistentVolumeClaim?.claimName ?? [],
     ),

@@ -57,6 +57,7 @@ const container = z.object({
   name: text,
   image: text,
   env: listOf(z.object({ name: text, value: optionalText })),
+  ports: listOf(z.object({ name: optionalText })),
 });
 
 /** Only a few fields of a workload: `list` parses hundreds. */

@@ -1,7 +1,8 @@
-import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { apiWorkloadsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { service } from '../../cluster/objects/objects.ts';
 import { readFields } from '../../cluster/objects/read-fields.ts';
 import { listAt, textAt } from '../../cluster/objects/rendered.ts';
+import { xervRoutes, xervServices } from '../../cluster/objects/xerv-objects.ts';
 import { isCanary } from '../../cluster/objects/xerv-workloads.ts';
 import { getNode } from '../../values/tree.ts';
 import type { CheckInput } from '../check-input.ts';
@@ -35,6 +36,12 @@ export function findExposures(objects: CheckInput['objects']): readonly Exposure
   });
 }
 
+/** The exposures that give XERV an address. The checks judge all, because another may lead there through a proxy. */
+export function findXervExposures(objects: readonly ManifestObject[]): readonly Exposure[] {
+  const own = new Set([...xervServices(objects), ...xervRoutes(objects)]);
+  return findExposures(objects).filter(({ object }) => own.has(object));
+}
+
 export const externalIpsOf = (object: unknown): string[] =>
   listAt(object, 'spec', 'externalIPs').map(String);
 
@@ -52,7 +59,7 @@ function serviceExposure(object: ManifestObject): Exposure[] {
 
 /** The ports at which the pods serve the API. */
 export const apiPortsOf = (objects: readonly ManifestObject[]): string[] =>
-  workloadsOf(objects)
+  apiWorkloadsOf(objects)
     .flatMap(({ object }) => listAt(object.spec.template, 'spec', 'containers'))
     .flatMap((container) => listAt(container, 'ports'))
     .filter((port) => textAt(port, 'name') === 'http')
@@ -68,12 +75,11 @@ export interface ApiService {
  * one for metrics. The user may add more, so the Service with the workload's name wins.
  */
 export function findApi(objects: readonly ManifestObject[]): ApiService | undefined {
-  const services = objects.flatMap((object): ApiService[] => {
-    const data = object.kind === 'Service' ? readFields(service, object) : undefined;
-    const port = data?.spec.ports.find(({ name }) => name === 'http')?.port;
-    if (!data || port === undefined || data.spec.clusterIP === 'None' || isCanary(data)) return [];
+  const services = xervServices(objects).flatMap((object): ApiService[] => {
+    const data = readFields(service, object);
+    const port = data.spec.ports.find(({ name }) => name === 'http')?.port;
+    if (port === undefined || data.spec.clusterIP === 'None' || isCanary(data)) return [];
     return [{ name: data.metadata.name, port }];
   });
-  const [main] = workloadsOf(objects);
-  return services.find(({ name }) => name === main?.name) ?? services[0];
+  return services[0];
 }

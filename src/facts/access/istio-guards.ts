@@ -1,9 +1,5 @@
 // Source: https://istio.io/latest/docs/reference/config/security/authorization-policy/
-import {
-  type ManifestObject,
-  type ManifestWorkload,
-  workloadsOf,
-} from '../../cluster/objects/manifest.ts';
+import { apiWorkloadsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { listAt, mapAt, textAt, textsAt } from '../../cluster/objects/rendered.ts';
 import { xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
 import { admitsEveryone, contains } from '../../values/address-ranges.ts';
@@ -49,10 +45,6 @@ export function judgeIstio(
     : guards;
 }
 
-/** `extraObjects` may add other workloads, which a policy need not cover. */
-const xervWorkloadsOf = (objects: readonly ManifestObject[]): ManifestWorkload[] =>
-  workloadsOf(objects).filter(({ object }) => xervContainerOf(object.spec.template?.spec));
-
 /** Whether an object is an AuthorizationPolicy that Istio enforces at XERV's pods. */
 export function isPolicyFor(policy: ManifestObject, objects: readonly ManifestObject[]): boolean {
   const { kind, apiVersion, metadata } = policy;
@@ -61,7 +53,7 @@ export function isPolicyFor(policy: ManifestObject, objects: readonly ManifestOb
   if (targetRef || targetRefs || metadata.annotations['istio.io/dry-run'] === 'true') return false;
 
   const selector = Object.entries(textsAt(policy, 'spec', 'selector', 'matchLabels'));
-  return xervWorkloadsOf(objects).every(
+  return apiWorkloadsOf(objects).every(
     ({ object }) =>
       (!metadata.namespace || metadata.namespace === object.metadata.namespace) &&
       selector.every(([key, value]) => object.spec.template?.metadata.labels[key] === value),
@@ -81,7 +73,7 @@ export function isBehindIstio(
 ): boolean {
   const ports = apiPortsOf(objects);
   const hasApi = (list: string) => list.split(',').some((port) => ports.includes(port.trim()));
-  return xervWorkloadsOf(objects).every(({ object: { spec } }) => {
+  return apiWorkloadsOf(objects).every(({ object: { spec } }) => {
     const labels = textsAt(spec.template, 'metadata', 'labels');
     const annotations = textsAt(spec.template, 'metadata', 'annotations');
     const included = annotations['traffic.sidecar.istio.io/includeInboundPorts'] ?? '*';

@@ -1,7 +1,8 @@
 import { ownLabels } from '../../base/labels.ts';
 import { type CurrentObjects, stayingBehind } from '../../cluster/objects/current-objects.ts';
-import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
-import { listAt, textsAt } from '../../cluster/objects/rendered.ts';
+import { apiWorkloadsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { listAt } from '../../cluster/objects/rendered.ts';
+import { selectsPodsOf } from '../../cluster/objects/xerv-objects.ts';
 import { getNode } from '../../values/tree.ts';
 import { type Exposure, findExposures } from './exposures.ts';
 import { mountsOf } from './mounts.ts';
@@ -53,11 +54,5 @@ export const describeUnlisted = (kinds: readonly string[]): string =>
 function servesApi(object: ManifestObject, wanted: readonly ManifestObject[]): boolean {
   if (object.kind !== 'Service' || object.metadata.labels[ownLabels.service] === 'metrics')
     return false;
-  const selector = Object.entries(textsAt(object, 'spec', 'selector'));
-  return (
-    selector.length > 0 &&
-    workloadsOf(wanted).some(({ object: { spec } }) =>
-      selector.every(([key, value]) => spec.template?.metadata.labels[key] === value),
-    )
-  );
+  return apiWorkloadsOf(wanted).some((workload) => selectsPodsOf(object, workload.object));
 }

@@ -1,6 +1,6 @@
 import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
 import { findClass, ingressClassOf } from '../../cluster/objects/ingress-class.ts';
-import { keyOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { apiWorkloadsOf, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import { requiresApiKey, xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
 import { admitsEveryone } from '../../values/address-ranges.ts';
@@ -24,7 +24,7 @@ export function allRequireApiKey(specs: readonly XervPodSpec[]): boolean {
 }
 
 export const podTemplatesOf = (objects: readonly ManifestObject[]): readonly XervPodSpec[] =>
-  workloadsOf(objects).map(({ object }) => object.spec.template?.spec);
+  apiWorkloadsOf(objects).map(({ object }) => object.spec.template?.spec);
 
 export const hasApiKey = (objects: readonly ManifestObject[]): boolean =>
   allRequireApiKey(podTemplatesOf(objects));

@@ -2,6 +2,7 @@ import * as z from 'zod/mini';
 import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import { gitOwnerOf } from '../../cluster/objects/object-owner.ts';
 import { objectMetadata, text } from '../../cluster/objects/parts.ts';
+import { scaleTargetOf } from '../../cluster/objects/xerv-objects.ts';
 import { isOfXervChart } from '../../cluster/objects/xerv-workloads.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { scalerOf } from '../../values/scale.ts';
@@ -72,7 +73,7 @@ export const autoscalers = defineRead({
       return {
         kind,
         name: metadata.name,
-        target: targetOf(spec),
+        target: scaleTargetOf({ spec }),
         owner: marks.annotations[helmAnnotations.release] ?? '',
         ...(keptBy && { keptBy }),
       };
@@ -96,7 +97,7 @@ export const autoscalers = defineRead({
         .map(({ metadata: { name }, spec }) => ({
           kind,
           name,
-          target: targetOf(spec),
+          target: scaleTargetOf({ spec }),
           owner: release,
           isExtra: true,
         }));
@@ -109,12 +110,6 @@ export const autoscalers = defineRead({
 
 /** A VPA in mode Off only recommends. */
 const isActive = ({ spec }: Autoscaler): boolean => spec.updatePolicy?.updateMode !== 'Off';
-
-function targetOf({ scaleTargetRef, targetRef }: Autoscaler['spec']): string {
-  const scaled = scaleTargetRef ?? targetRef;
-  // KEDA's default kind is Deployment.
-  return scaled ? `${scaled.kind || 'Deployment'}/${scaled.name}` : '';
-}
 
 async function readAll(
   api: ReadApi,

@@ -6,10 +6,11 @@ import {
   type ManifestWorkload,
   type WorkloadKind,
 } from '../../cluster/objects/manifest.ts';
-import { optionalNumber, text } from '../../cluster/objects/parts.ts';
+import { optionalNumber } from '../../cluster/objects/parts.ts';
 import { readFields } from '../../cluster/objects/read-fields.ts';
 import { deploymentLimits } from '../../cluster/objects/rolling-update.ts';
 import { claimName } from '../../cluster/objects/stateful-set-claims.ts';
+import { autoscalersOf } from '../../cluster/objects/xerv-objects.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { type Labels, type PodSpec, schedulingSpec } from './pods.ts';
 
@@ -19,6 +20,8 @@ export interface ScheduledWorkload {
   readonly name: string;
   /** Set if it runs a bundled Redis or NATS instead of XERV. */
   readonly server?: ServerName | undefined;
+  /** Set if it is the user's own, such as a worker in `extraObjects`. */
+  readonly isExtra?: boolean | undefined;
   /**
    * With an autoscaler its minimum, but at least 1: a workload scaled to zero must be able to
    * start.
@@ -41,7 +44,6 @@ export interface ScheduledWorkload {
 
 const scaler = z.object({
   spec: z.object({
-    scaleTargetRef: z.object({ name: text }),
     minReplicas: optionalNumber,
     maxReplicas: optionalNumber,
     minReplicaCount: optionalNumber,
@@ -53,16 +55,15 @@ const scaler = z.object({
 export function scheduledWorkloads(
   objects: readonly ManifestObject[],
 ): readonly ScheduledWorkload[] {
-  const scalers = objects.flatMap((object) => z.safeParse(scaler, object).data?.spec ?? []);
   return allWorkloadsOf(objects).flatMap((one) => {
     const { template } = one.object.spec;
-    const scaled = scalers.find(({ scaleTargetRef }) => scaleTargetRef.name === one.name);
+    const scaled = z.safeParse(scaler, autoscalersOf(objects, one)[0]).data?.spec;
     return template ? [toScheduled(one, readFields(schedulingSpec, template.spec), scaled)] : [];
   });
 }
 
 function toScheduled(
-  { kind, name, object: { metadata, spec } }: ManifestWorkload,
+  { kind, name, isExtra, object: { metadata, spec } }: ManifestWorkload,
   pod: PodSpec,
   scaled: z.infer<typeof scaler>['spec'] | undefined,
 ): ScheduledWorkload {
@@ -76,6 +77,7 @@ function toScheduled(
     kind,
     name,
     server: bundledServerOf({ metadata }),
+    isExtra,
     replicas,
     maxReplicas: Math.max(replicas, scaled?.maxReplicas ?? scaled?.maxReplicaCount ?? 0),
     startsFirst: (count) =>

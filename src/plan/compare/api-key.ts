@@ -9,6 +9,7 @@ import {
   findForeignRoutes,
   findLeftRoutes,
 } from '../../facts/access/left-routes.ts';
+import { apiPodsOf } from '../../release/pods/running-pods.ts';
 import type { Change } from '../../release/types.ts';
 import { apiKeySecretName } from '../../values/api-key.ts';
 import { describeRegenerated } from '../values/generated-secrets.ts';
@@ -34,7 +35,7 @@ export function compareApiKey(
   const running = workloadsOf(change.running);
   const current = [
     ...running.map(({ object }) => object.spec.template),
-    ...workloads.flatMap(({ pods = [] }) => pods),
+    ...apiPodsOf(workloads),
   ].flatMap((pod) => apiKeySourceOf(pod?.spec) ?? []);
 
   const losesKey = !wanted && current.length > 0;

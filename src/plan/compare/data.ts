@@ -1,5 +1,5 @@
 import { isRetained, type TerminatingClaim } from '../../checks/shared/terminating-claims.ts';
-import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { allWorkloadsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { PlannedData } from '../../release/preview.ts';
 import {
   type ClaimSize,
@@ -112,7 +112,7 @@ export function withTerminating(
 /** Returns the retention policy that decides on a PVC which the change no longer uses. */
 function policyFor(claim: string, { running, workloads }: DataInput) {
   const owner = claim.replace(/-\d+$/, '');
-  const set = workloadsOf(running).find(({ name, object }) =>
+  const set = allWorkloadsOf(running).find(({ name, object }) =>
     object.spec.volumeClaimTemplates?.some(({ metadata }) => `${metadata.name}-${name}` === owner),
   );
   const change = workloads.find(({ object }) => object === `StatefulSet/${set?.name}`);

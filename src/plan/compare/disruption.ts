@@ -90,7 +90,7 @@ function describeUpdate(
   const rows: Disruption[] = [];
   if (stops > 0) rows.push(allAtOnce(object, stops, describeStops(stops, after < before)));
   if (rolls && !hasRestartRow && (restarts > 0 || isOnDelete(wanted)))
-    rows.push(describeRolling(object, wanted, restarts, isEstimate));
+    rows.push(describeRolling(object, wanted, restarts, { isEstimate, isExtra: change.isExtra }));
   if (isRollback && starts > 0) rows.push(allAtOnce(object, 0, podsWithVerb(starts, 'start')));
   return rows;
 }
@@ -157,7 +157,7 @@ export function describeRolling(
   object: string,
   { metadata, spec }: Workload,
   count: number,
-  isEstimate: boolean,
+  { isEstimate, isExtra }: Pick<WorkloadChange, 'isExtra'> & { readonly isEstimate?: boolean },
 ): Disruption {
   const qualifier = isEstimate ? 'up to ' : '';
   const restart = (restarts: number, atOnce: number, message: string) => ({
@@ -187,7 +187,11 @@ export function describeRolling(
   if (server)
     return restart(count, count, `${servers[server].product} restarts and loses its data`);
   if (spec.strategy?.type === 'Recreate')
-    return restart(count, count, `${podsWithVerb(count, 'restart')}: XERV is down meanwhile`);
+    return restart(
+      count,
+      count,
+      `${podsWithVerb(count, 'restart')}: ${isExtra ? metadata.name : 'XERV'} is down meanwhile`,
+    );
 
   const down = Math.min(count, deploymentLimits(spec, spec.replicas ?? count).unavailable);
   return restart(

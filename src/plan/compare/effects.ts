@@ -2,11 +2,11 @@ import { findSupersededSecrets } from '../../apply/delete-secrets.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import type { XervAccess } from '../../release/pods/request-xerv.ts';
+import { apiPodsOf } from '../../release/pods/running-pods.ts';
 import type { PlannedObject, Preview } from '../../release/preview.ts';
 import { unfinishedChange } from '../../release/record/unfinished-change.ts';
 import type { Change, ReleaseReader } from '../../release/types.ts';
 import { templateClaims } from '../../release/volumes/claim-sizes.ts';
-import { bundledServerOf } from '../../values/bundled-server.ts';
 import { isSmaller } from '../../values/quantity.ts';
 import { type PipelinePlan, planPipelines } from '../pipelines.ts';
 import { describeRestart } from '../restart-step.ts';
@@ -66,9 +66,7 @@ export async function findEffects(
 
   const pods = findPodEffects(change, workloads, causes);
   const xervPods = {
-    running: workloads
-      .flatMap((workload) => workload.pods ?? [])
-      .filter((pod) => !bundledServerOf(pod)),
+    running: apiPodsOf(workloads),
     stopping: pods.hasUnknownPods ? undefined : pods.stoppingPods,
   };
   const [pipelines, trials, outside] = await Promise.all([

@@ -49,7 +49,7 @@ export async function findPasswordRestarts(
 
   const workloads = allWorkloadsOf(manifest.objects)
     .toReversed()
-    .flatMap(({ kind, name }) => {
+    .flatMap(({ kind, name, isExtra }) => {
       const workload = compared.find(({ object }) => object === `${kind}/${name}`);
       const { after, pods = [], outdated = [] } = workload ?? {};
       const live = asWorkload(after);
@@ -58,7 +58,7 @@ export async function findPasswordRestarts(
       const hasUnknownPods =
         !workload?.pods && !bundledServerOf(live) && secrets.some(({ isReplaced }) => isReplaced);
       return live && wantedReplicas(live) > 0
-        ? [{ kind, name, live, pods, staying, hasUnknownPods }]
+        ? [{ kind, name, isExtra, live, pods, staying, hasUnknownPods }]
         : [];
     });
 

@@ -4,6 +4,7 @@ import { paths } from '../../cluster/api/paths.ts';
 import { allWorkloadsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import { podTemplate } from '../../cluster/objects/pods.ts';
+import { autoscalersOf } from '../../cluster/objects/xerv-objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { ordinalOfPod, readWorkloadPods } from '../../release/pods/running-pods.ts';
 import { claimsOfPod } from '../../release/rollout/pod-state.ts';
@@ -21,6 +22,8 @@ import { type ObjectsInput, objectAfter } from './objects.ts';
 export interface WorkloadChange {
   /** The workload's `Kind/name`. */
   readonly object: string;
+  /** Set if it is the user's own, such as a worker in `extraObjects`. */
+  readonly isExtra?: boolean | undefined;
   readonly before: Tree | undefined;
   /** The workload as the server would store it; undefined if the change removes it. */
   readonly after: Tree | undefined;
@@ -47,7 +50,7 @@ export function readWorkloadChanges(
   input: ObjectsInput,
   signal?: AbortSignal,
 ): Promise<WorkloadChange[]> {
-  const everyWorkload = allWorkloadsOf([...input.wanted, ...input.recorded]);
+  const everyWorkload = [input.wanted, input.recorded].flatMap(allWorkloadsOf);
   const workloads = new Map(
     everyWorkload.map((workload) => [`${workload.kind}/${workload.name}`, workload]),
   );
@@ -57,9 +60,7 @@ export function readWorkloadChanges(
       const live = input.live.get(object);
       const before = live?.state === 'present' ? live.object : undefined;
       const stored = objectAfter(object, input);
-      const scaler = input.wanted.find(
-        (other) => getNode(other, ['spec', 'scaleTargetRef', 'name']) === workload.name,
-      );
+      const [scaler] = autoscalersOf(input.wanted, workload);
       const after = stored && withinMaximum(stored, scaler);
 
       const read = await readWorkloadPods(api, namespace, workload, signal);
@@ -71,7 +72,8 @@ export function readWorkloadChanges(
         z.safeParse(podTemplate, templates.get(pod)).data?.spec ?? pod.spec;
 
       const leftovers = read?.leftovers ?? [];
-      const change = { object, before, after, scaler, pods, templateOf, leftovers };
+      const { isExtra } = workload;
+      const change = { object, isExtra, before, after, scaler, pods, templateOf, leftovers };
       if (!after || !pods) return { ...change, surplus: pods ?? [], outdated: [], upToDate: [] };
       const wanted = comparable(getNode(after, templatePath));
       const upToDate = pods.filter((pod) => areEqual(comparable(templates.get(pod)), wanted));

@@ -1,6 +1,6 @@
 import { optional } from '../../cluster/api/api-result.ts';
 import { collectionOf, paths } from '../../cluster/api/paths.ts';
-import { type WorkloadKind, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { type WorkloadKind, workloadsOf, xervWorkloadsIn } from '../../cluster/objects/manifest.ts';
 import { persistentVolumeClaim, type Workload, workload } from '../../cluster/objects/objects.ts';
 import type { ReadApi, Release } from '../../cluster/types.ts';
 import { countReplicas, unfinishedChange } from '../../release/record/unfinished-change.ts';
@@ -49,7 +49,7 @@ export async function readLiveValueOverrides(
   const { namespace } = release;
   const [live, ...claims] = await Promise.all([
     optional(api.get(`${collectionOf(main.kind, namespace)}/${main.name}`, workload, signal)),
-    ...templateClaims(objects).map(([name]) =>
+    ...templateClaims(xervWorkloadsIn(objects)).map(([name]) =>
       optional(api.get(`${paths.claims(namespace)}/${name}`, persistentVolumeClaim, signal)),
     ),
   ]);

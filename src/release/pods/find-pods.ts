@@ -1,9 +1,9 @@
 import { exitCodes } from '../../base/exit-codes.ts';
 import { throwIfProblems } from '../../base/refuse.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
-import { allWorkloadsOf } from '../../cluster/objects/manifest.ts';
+import { allWorkloadsOf, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { type Pod, pod } from '../../cluster/objects/objects.ts';
-import { releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
+import { releaseLabel, xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
 import type { ApiResult } from '../../cluster/types.ts';
 import { locateRelease } from '../record/context-namespace.ts';
 import type { Target } from '../target.ts';
@@ -19,6 +19,15 @@ export interface ReleasePods extends Pick<ReleaseReader, 'api' | 'access' | 'sle
 
 /** How often `logs --follow` and `port-forward` look for replaced pods. */
 export const refreshMilliseconds = 2000;
+
+/** Whether a pod has a container of XERV's name, but belongs to none of XERV's workloads. */
+function isLookalike({ metadata, spec }: Pod, workloadNames: readonly string[]): boolean {
+  const [owner] = metadata.ownerReferences;
+  if (!owner || !xervContainerOf(spec)) return false;
+  // A ReplicaSet has its Deployment's name, followed by a hash.
+  const name = owner.kind === 'ReplicaSet' ? owner.name.replace(/-[^-]+$/, '') : owner.name;
+  return !workloadNames.includes(name);
+}
 
 /**
  * Finds the pods by their live workloads, because viewers may not read helm's record.
@@ -39,8 +48,12 @@ export async function findPods(
     Object.entries(object.spec.selector?.matchLabels ?? {}),
   );
   if (selectors.length === 0) throw notFoundError(target, 'XERV pods');
-  const isOwn = ({ metadata: { labels } }: Pod) =>
-    selectors.some((selector) => selector.every(([key, value]) => labels[key] === value));
+
+  const names = workloadsOf(state.workloads.value).map(({ name }) => name);
+  const isOwn = (one: Pod) =>
+    selectors.some((selector) =>
+      selector.every(([key, value]) => one.metadata.labels[key] === value),
+    ) && !isLookalike(one, names);
   const path = paths.pods(target.namespace) + labelQuery({ [releaseLabel]: target.release });
   const refresh = async (): Promise<ApiResult<Pod[]>> => {
     const all = await api.list(path, pod, signal);

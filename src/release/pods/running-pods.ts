@@ -1,7 +1,9 @@
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import type { ManifestWorkload } from '../../cluster/objects/manifest.ts';
 import { type Pod, pod } from '../../cluster/objects/objects.ts';
+import { hasXervApi } from '../../cluster/objects/pick-xerv.ts';
 import type { ReadApi } from '../../cluster/types.ts';
+import { bundledServerOf } from '../../values/bundled-server.ts';
 import { isLeftover } from './leftovers.ts';
 
 /**
@@ -31,6 +33,16 @@ export async function readWorkloadPods(
 export const readRunningPods = async (
   ...input: Parameters<typeof readWorkloadPods>
 ): Promise<Pod[] | undefined> => (await readWorkloadPods(...input))?.running;
+
+/** XERV's pods, and those of the user's workloads that serve the API, too. */
+export const apiPodsOf = (
+  workloads: readonly (Pick<ManifestWorkload, 'isExtra'> & {
+    readonly pods: readonly Pod[] | undefined;
+  })[],
+): Pod[] =>
+  workloads.flatMap(({ pods = [], isExtra }) =>
+    pods.filter((one) => (isExtra ? hasXervApi(one) : !bundledServerOf(one))),
+  );
 
 /** The number at the end of the name of a StatefulSet's pod. */
 export const ordinalOfPod = ({ metadata }: Pod): number => Number(metadata.name.split('-').at(-1));

@@ -103,7 +103,7 @@ export async function readSnapshot(
 async function readWorkload(
   api: ReadApi,
   namespace: string,
-  { kind, name, object }: ManifestWorkload,
+  { kind, name, object, isExtra }: ManifestWorkload,
   signal: AbortSignal | undefined,
 ): Promise<ApiResult<{ snapshot: WorkloadSnapshot; claims: PersistentVolumeClaim[] }>> {
   const collection =
@@ -139,6 +139,7 @@ async function readWorkload(
         kind,
         name,
         server: bundledServerOf(object),
+        isExtra,
         live: live.value,
         replicas,
         ...owned,

@@ -31,7 +31,7 @@ export interface RolloutState {
 /** `now` is milliseconds since the epoch. */
 export function rolloutState(snapshot: Snapshot, now: number): RolloutState {
   const waitingFor = snapshot.workloads.flatMap((workload) => pendingWork(workload, now));
-  // The rollout waits for a bundled server, too, but the numbers are about XERV.
+  // The rollout waits for every workload, but the numbers are about XERV.
   const counted = xervWorkloads(snapshot);
 
   return {

@@ -18,6 +18,8 @@ export interface WorkloadSnapshot {
   readonly name: string;
   /** Set if it runs a bundled Redis or NATS instead of XERV. */
   readonly server?: ServerName | undefined;
+  /** Set if it is the user's own, such as a worker in `extraObjects`. */
+  readonly isExtra?: boolean | undefined;
   /** undefined if it does not exist. */
   readonly live: Workload | undefined;
   /** How many pods it should have, according to the live object or else helm's record. */
@@ -32,7 +34,7 @@ export interface WorkloadSnapshot {
 }
 
 /** As much of a workload as its restart needs. */
-export type RunningWorkload = Pick<WorkloadSnapshot, 'kind' | 'name' | 'live' | 'pods'>;
+export type RunningWorkload = Pick<WorkloadSnapshot, 'kind' | 'name' | 'live' | 'pods' | 'isExtra'>;
 
 export interface NodeList {
   readonly items: readonly Node[];
@@ -66,7 +68,7 @@ export interface Snapshot {
 }
 
 export function xervWorkloads({ workloads }: Snapshot): WorkloadSnapshot[] {
-  return workloads.filter(({ server }) => !server);
+  return workloads.filter(({ server, isExtra }) => !server && !isExtra);
 }
 
 export function logKey(pod: string, container: string): string {

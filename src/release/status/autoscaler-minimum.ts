@@ -2,6 +2,7 @@ import * as z from 'zod/mini';
 import { counted } from '../../base/text.ts';
 import { resourcePath } from '../../cluster/api/resources.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { xervAutoscalers } from '../../cluster/objects/xerv-objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { specificationTime } from '../rollout/causes/controller.ts';
@@ -36,7 +37,7 @@ export async function findShortfall(
   { wanted, now }: { readonly wanted: number; readonly now: number },
   signal?: AbortSignal,
 ): Promise<Shortfall | undefined> {
-  const object = objects.find(({ kind }) => kind in plurals);
+  const [object] = xervAutoscalers(objects);
   const stored = z.safeParse(autoscaler, object).data;
   if (!object || !stored || wanted >= minimumOf(stored)) return undefined;
 

@@ -8,6 +8,7 @@ import {
   optionalNumber,
   optionalText,
 } from '../../cluster/objects/parts.ts';
+import { autoscalersOf, scaleTargetOf } from '../../cluster/objects/xerv-objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 
 /** A HorizontalPodAutoscaler or a ScaledObject, live or from a manifest. */
@@ -29,8 +30,8 @@ type AutoscalerKind = typeof scaledObjects | typeof hpas;
 
 type Scaled = { readonly kind: string; readonly name: string };
 
-const scales = ({ spec: { scaleTargetRef: scaled } }: Autoscaler, { kind, name }: Scaled) =>
-  name === scaled?.name && kind === (scaled.kind || 'Deployment');
+const scales = (one: Autoscaler, { kind, name }: Scaled) =>
+  scaleTargetOf(one) === `${kind}/${name}`;
 
 /** Lists the autoscalers of these workloads, whoever made them. Returns undefined if they cannot be read. */
 export async function readAutoscalers(
@@ -53,10 +54,7 @@ export async function readAutoscalers(
 
 /** The autoscaler that a manifest has for a workload. */
 export const autoscalerIn = (objects: readonly ManifestObject[], scaled: Scaled) =>
-  objects
-    .filter(({ kind }) => kind === scaledObjects.kind || kind === hpas.kind)
-    .flatMap((object) => z.safeParse(autoscaler, object).data ?? [])
-    .find((one) => scales(one, scaled));
+  z.safeParse(autoscaler, autoscalersOf(objects, scaled)[0]).data;
 
 export const minimumOf = ({ spec }: Autoscaler): number =>
   spec.minReplicas ?? spec.minReplicaCount ?? 0;

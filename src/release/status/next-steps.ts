@@ -7,7 +7,7 @@ import {
   requiresApiKey,
   xervContainer,
 } from '../../cluster/objects/xerv-workloads.ts';
-import { type Exposure, findApi, findExposures } from '../../facts/access/exposures.ts';
+import { type Exposure, findApi, findXervExposures } from '../../facts/access/exposures.ts';
 import { mountsOf } from '../../facts/access/mounts.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { apiKeySecretName } from '../../values/api-key.ts';
@@ -79,7 +79,7 @@ export function listOutside(
     const where = urls || describeExposure(exposure, objects, target);
     return address.state === 'exists' ? where : `not checked: ${address.why} Try ${where}`;
   };
-  return findExposures(objects).map((exposure) => {
+  return findXervExposures(objects).map((exposure) => {
     const address = addressOf(exposure, reachability);
     return { exposure, address, text: describe(exposure, address) };
   });
@@ -94,14 +94,14 @@ export function newAddresses(
 ): string[] {
   const now = describeAddresses(after, target, reachability);
   const isMissing = (one: Exposure) => addressOf(one, reachability).state === 'missing';
-  const works = !reachability.closed?.Service && !findExposures(after).some(isMissing);
+  const works = !reachability.closed?.Service && !findXervExposures(after).some(isMissing);
   return works && isDeepStrictEqual(routingOf(before), routingOf(after)) ? [] : now;
 }
 
 /** The settings that decide the addresses. The cluster only shows the addresses of today. */
 function routingOf(objects: readonly ManifestObject[]) {
   const api = findApi(objects);
-  const routes = findExposures(objects).map((exposure) => {
+  const routes = findXervExposures(objects).map((exposure) => {
     const { kind, text, object } = exposure;
     const mounts = mountsOf(exposure, api).map(({ host, base }) => ({
       base,
@@ -121,7 +121,7 @@ export function firstCommands(
   target: CommandTarget,
   { hasPipelines, ...reachability }: Reachability & { readonly hasPipelines: boolean },
 ): string[] {
-  const isOpen = findExposures(objects).some(
+  const isOpen = findXervExposures(objects).some(
     (one) => addressOf(one, reachability).state === 'exists',
   );
   return [
@@ -151,7 +151,7 @@ export function firstRequest(
   const api = findApi(objects);
   if (!spec || !api || !requiresApiKey(spec)) return [];
   // Only an address that the cluster chose is known to lead to the API: a host name may have no DNS record yet.
-  const [url] = findExposures(objects)
+  const [url] = findXervExposures(objects)
     .map((one) => addressOf(one, reachability))
     .flatMap((address) => (address.state === 'exists' && address.url) || []);
   const inPod = (...args: string[]) =>

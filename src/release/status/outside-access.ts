@@ -1,5 +1,5 @@
 import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
-import { findExposures } from '../../facts/access/exposures.ts';
+import { findXervExposures } from '../../facts/access/exposures.ts';
 import { allRequireApiKey } from '../../facts/access/protection.ts';
 import { isPodReady, type Snapshot } from '../rollout/snapshot.ts';
 import type { Addresses } from './read-addresses.ts';
@@ -22,7 +22,7 @@ export function outsideAccessOf(
   addresses: Addresses,
   snapshot: Snapshot,
 ): OutsideAccess | undefined {
-  const routes = findExposures(objects).map(({ object, text }) => ({
+  const routes = findXervExposures(objects).map(({ object, text }) => ({
     text,
     urls: addresses.get(keyOf(object))?.served ?? [],
   }));

@@ -11,7 +11,7 @@ import {
   type Exposure,
   externalIpsOf,
   findApi,
-  findExposures,
+  findXervExposures,
 } from '../../facts/access/exposures.ts';
 import { mountsOf } from '../../facts/access/mounts.ts';
 import { listIngressClasses } from '../../facts/reads/ingress-classes.ts';
@@ -40,7 +40,7 @@ export async function readAddresses(
     VirtualService: readVirtualService,
   };
   const reader = { api, namespace, signal, apiService: findApi(objects) };
-  const exposures = findExposures(objects);
+  const exposures = findXervExposures(objects);
   const isStrict = exposures.length > 0 && (await requiresMtls(reader, objects));
   const read = async (exposure: Exposure): Promise<[string, Address]> => {
     const address = await readers[exposure.kind](reader, exposure);

@@ -3,6 +3,7 @@
 import { counted } from '../../base/text.ts';
 import { type CurrentObjects, stayingBehind } from '../../cluster/objects/current-objects.ts';
 import { describeLeftovers } from '../pods/leftovers.ts';
+import { apiPodsOf } from '../pods/running-pods.ts';
 import { describePod } from '../rollout/pod-state.ts';
 import { readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
 import { countPods, type RolloutState } from '../rollout/rollout-state.ts';
@@ -61,8 +62,9 @@ export function toWorkloadStatus({ kind, name, live, replicas }: WorkloadSnapsho
   };
 }
 
-export const runningSpecs = (snapshot: Snapshot) =>
-  podsOf(snapshot).flatMap(({ spec, status }) => (status.phase === 'Running' ? spec : []));
+/** The running pods that serve the API, and so need its protection. */
+export const runningSpecs = ({ workloads }: Snapshot) =>
+  apiPodsOf(workloads).flatMap(({ spec, status }) => (status.phase === 'Running' ? spec : []));
 
 /** Reads the workloads that an unfinished change or a take-over has left. They do not count for the health. */
 export async function readLeftWorkloads(

@@ -1,4 +1,5 @@
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { autoscalerKinds, xervAutoscalers } from '../../cluster/objects/xerv-objects.ts';
 import { xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
 import { getNode } from '../../values/tree.ts';
@@ -42,7 +43,7 @@ export function meshOf({
 
 /** Such as `HPA (2 to 10 replicas)`, or `none`. The fallbacks are the defaults of each API. */
 export function autoscalerOf(objects: readonly ManifestObject[]): string {
-  const found = objects.flatMap(({ kind, spec }) => {
+  const found = xervAutoscalers(objects, autoscalerKinds).flatMap(({ kind, spec }) => {
     const read = (...path: string[]) => getNode(spec, path);
     switch (kind) {
       case 'HorizontalPodAutoscaler':

@@ -1,9 +1,9 @@
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import {
+  allWorkloadsOf,
   claimsOf,
   foreignClaimNames,
   type ManifestObject,
-  workloadsOf,
 } from '../../cluster/objects/manifest.ts';
 import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
@@ -31,7 +31,7 @@ export function chartClaims(objects: readonly ManifestObject[]): ClaimSize[] {
 
 /** PVCs that StatefulSets create, one per claim template and replica. */
 export function templateClaims(objects: readonly ManifestObject[]): ClaimSize[] {
-  return workloadsOf(objects).flatMap(({ kind, name, object }) => {
+  return allWorkloadsOf(objects).flatMap(({ kind, name, object }) => {
     if (kind !== 'StatefulSet') return [];
     return (object.spec.volumeClaimTemplates ?? []).flatMap((claim) => {
       const [template, size] = claimSize(claim);

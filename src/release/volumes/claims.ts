@@ -4,12 +4,12 @@ import { retainVolumes } from '../../checks/shared/released-volumes.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import {
+  allWorkloadsOf,
   claimsOf,
   foreignClaimNames,
   identityLabels,
   isKeptByHelm,
   type ManifestObject,
-  workloadsOf,
 } from '../../cluster/objects/manifest.ts';
 import {
   type PersistentVolume,
@@ -114,7 +114,7 @@ function ownerOfClaim(
   if (madeByChart && (inManifest || labelled))
     return { owner: 'chart', origin: 'made by the chart' };
 
-  const isOfTemplate = workloadsOf(objects).some(({ name, object }) =>
+  const isOfTemplate = allWorkloadsOf(objects).some(({ name, object }) =>
     (object.spec.volumeClaimTemplates ?? []).some(
       (template) => ordinalOf(metadata.name, template.metadata.name, name) !== undefined,
     ),

@@ -48,11 +48,13 @@ export const autoscaler = {
   apiVersion: 'autoscaling/v2',
   kind: 'HorizontalPodAutoscaler',
   metadata: { name: 'xerv' },
+  spec: { scaleTargetRef: { name: 'xerv' } },
 };
 export const scaledObject = {
   apiVersion: 'keda.sh/v1alpha1',
   kind: 'ScaledObject',
   metadata: { name: 'xerv' },
+  spec: { scaleTargetRef: { name: 'xerv' } },
 };
 
 export const plannedSecret = (name: string, exists = false): PlannedSecret => ({

@@ -83,7 +83,7 @@ describe('the number of pods', () => {
   test('is restored with the revision that had it', () => {
     const text = 'apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: xerv}\nspec: {}\n';
     const scaler =
-      '---\napiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: xerv}\n';
+      '---\napiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: xerv}\nspec: {scaleTargetRef: {name: xerv}}\n';
     const { objects } = withReplicas(new Manifest(text), 4);
     expect(objects).toMatchObject([{ spec: { replicas: 4 } }]);
     for (const same of [text + scaler, text.replace('{}', '{replicas: 2}')].map(

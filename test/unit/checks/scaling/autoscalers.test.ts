@@ -5,8 +5,8 @@ import {
   hpaValues as hpa,
   kedaValues as keda,
   makePrometheus,
-  bareObject as object,
   operatorWith,
+  scaledBy,
 } from '../../../support/check-facts.ts';
 import { type CheckSituation, type KnownFacts, runCheck } from '../../../support/check-input.ts';
 import { expectFixWorks, expectStatuses, type Row } from '../../../support/check-table.ts';
@@ -47,7 +47,7 @@ const none = { apiServices: [], apis: ['v1'] };
 const metricsServer = apiService('metrics.k8s.io', 'kube-system/metrics-server');
 const adapter = apiService('custom.metrics.k8s.io', 'monitoring/adapter');
 
-const cpuOnly = [object('ScaledObject', { triggers: [{ type: 'cpu' }] })];
+const cpuOnly = scaledBy('ScaledObject', { triggers: [{ type: 'cpu' }] });
 
 const prometheuses = (address: string): KnownFacts => ({
   prometheusOperator: operatorWith(makePrometheus({ address })),

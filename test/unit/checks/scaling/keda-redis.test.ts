@@ -1,11 +1,11 @@
-import { bareObject, kedaValues } from '../../../support/check-facts.ts';
+import { kedaValues, scaledBy } from '../../../support/check-facts.ts';
 import type { CheckSituation } from '../../../support/check-input.ts';
 import { judgeTable } from '../../../support/check-table.ts';
 import { controller } from '../../../support/mesh-situations.ts';
 
 const onKeda = (version: string, redisStreams = {}): CheckSituation => ({
   values: kedaValues({ triggers: { redisStreams } }),
-  objects: [bareObject('ScaledObject', { triggers: [{ name: 'redisStreams' }] })],
+  objects: scaledBy('ScaledObject', { triggers: [{ name: 'redisStreams' }] }),
   facts: { keda: { served: true, controllers: [{ ...controller('keda-operator'), version }] } },
 });
 

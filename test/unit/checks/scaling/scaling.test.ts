@@ -5,6 +5,7 @@ import {
   kedaValues as keda,
   bareObject as object,
   redisValues as redis,
+  scaledBy,
 } from '../../../support/check-facts.ts';
 import {
   type CheckSituation,
@@ -23,7 +24,7 @@ const raft = (more: Tree): Tree => ({ dispatch: { backend: 'raft' }, ...more });
 const toZero = keda({ minReplicaCount: 0 });
 
 const scaled = (minReplicaCount: number, ...types: string[]) =>
-  object('ScaledObject', { minReplicaCount, triggers: types.map((type) => ({ type })) });
+  scaledBy('ScaledObject', { minReplicaCount, triggers: types.map((type) => ({ type })) });
 
 interface Pod {
   readonly values?: Tree;
@@ -190,20 +191,32 @@ const table: readonly Row[] = [
     },
     ['pass'],
   ],
-  ['XV-407', 'it can wake from zero', { values: toZero, objects: [scaled(0)] }, ['pass']],
-  ['XV-407', 'would not wake', { values: toZero, objects: [scaled(1)] }, ['warn']],
+  ['XV-407', 'it can wake from zero', { values: toZero, objects: scaled(0) }, ['pass']],
+  ['XV-407', 'would not wake', { values: toZero, objects: scaled(1) }, ['warn']],
   ['XV-407', 'one stays by default', { values: keda() }, []],
-  ['XV-408', 'KEDA scales to zero', { values: keda(), objects: [scaled(0)] }, ['warn']],
+  ['XV-408', 'KEDA scales to zero', { values: keda(), objects: scaled(0) }, ['warn']],
   [
     'XV-408',
     'to zero while idle',
     {
       values: keda({ minReplicaCount: 2, idleReplicaCount: 0 }),
-      objects: [object('ScaledObject', { minReplicaCount: 2, idleReplicaCount: 0 })],
+      objects: scaledBy('ScaledObject', { minReplicaCount: 2, idleReplicaCount: 0 }),
     },
     ['warn'],
   ],
-  ['XV-408', 'KEDA keeps one replica', { values: keda(), objects: [scaled(1)] }, ['pass']],
+  [
+    'XV-408',
+    'only a worker scales to zero',
+    {
+      values: keda(),
+      objects: [
+        object('ScaledObject', { scaleTargetRef: { name: 'worker' }, minReplicaCount: 0 }),
+        ...scaled(1),
+      ],
+    },
+    ['pass'],
+  ],
+  ['XV-408', 'KEDA keeps one replica', { values: keda(), objects: scaled(1) }, ['pass']],
   ['XV-411', 'the default fallback', { values: keda() }, ['pass']],
   [
     'XV-411',
@@ -214,14 +227,14 @@ const table: readonly Row[] = [
   [
     'XV-411',
     'on CPU alone',
-    { values: keda({ fallback: { enabled: true } }), objects: [scaled(1, 'cpu', 'memory')] },
+    { values: keda({ fallback: { enabled: true } }), objects: scaled(1, 'cpu', 'memory') },
     ['fail'],
   ],
-  ['XV-411', 'on CPU alone, by default', { values: keda(), objects: [scaled(1, 'cpu')] }, ['pass']],
+  ['XV-411', 'on CPU alone, by default', { values: keda(), objects: scaled(1, 'cpu') }, ['pass']],
   [
     'XV-411',
     'on CPU and another',
-    { values: keda({ fallback: { enabled: true } }), objects: [scaled(1, 'cpu', 'redis')] },
+    { values: keda({ fallback: { enabled: true } }), objects: scaled(1, 'cpu', 'redis') },
     ['pass'],
   ],
   [
@@ -236,8 +249,8 @@ expectStatuses(table);
 
 test('lists the exposures without a backend', async () => {
   const objects = [
-    scaled(0),
-    object('Ingress', {}),
+    ...scaled(0),
+    object('Ingress', { defaultBackend: { service: { name: 'xerv' } } }),
     object('Service', { type: 'NodePort' }),
     object('Service', { type: 'ClusterIP' }),
   ];
@@ -266,7 +279,7 @@ describe('fixes', () => {
     ['XV-407', toZero],
     ['XV-411', keda({ fallback: { enabled: true } })],
   ] as const)('%s, on CPU alone, has no further findings', async (id, values) => {
-    const objects = [scaled(1, 'cpu')];
+    const objects = scaled(1, 'cpu');
     const fixed = fix((await runCheck(id, { values, objects }))[0], values);
     expect(await statusesOf(id, { values: fixed, objects })).toEqual([]);
   });

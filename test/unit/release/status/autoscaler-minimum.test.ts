@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { parseManifest } from '../../../../src/cluster/objects/manifest.ts';
 import { findShortfall } from '../../../../src/release/status/autoscaler-minimum.ts';
+import { scaledBy } from '../../../support/check-facts.ts';
 import { memoryApi } from '../memory-api.ts';
 
 const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined };
@@ -33,9 +33,12 @@ test.each([
   const object = { ...autoscaler, metadata: { name: 'xerv', managedFields: [{ time: made }] } };
   const path = `/apis/${apiVersion}/namespaces/xerv/${kind.toLowerCase()}s/xerv`;
   const { api } = memoryApi({ [path]: object });
+  const objects = scaledBy(kind, autoscaler.spec).map((one) =>
+    one.kind === kind ? { ...one, apiVersion } : one,
+  );
   const now = Date.parse(made) + seconds * 1000;
 
-  const found = await findShortfall(api, target, parseManifest(JSON.stringify(object)), {
+  const found = await findShortfall(api, target, objects, {
     wanted,
     now,
   });

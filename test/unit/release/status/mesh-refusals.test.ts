@@ -16,7 +16,10 @@ const ingress = object('Ingress', {
   ingressClassName: 'own',
   defaultBackend: { service: { name: 'xerv', port: { number: 80 } } },
 });
-const route = object('HTTPRoute', { parentRefs: [{ name: 'edge' }] });
+const route = object('HTTPRoute', {
+  parentRefs: [{ name: 'edge' }],
+  rules: [{ backendRefs: [{ name: 'xerv' }] }],
+});
 const strict = { mtls: { mode: 'STRICT' } };
 
 interface Row {

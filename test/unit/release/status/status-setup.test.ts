@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { parseManifest } from '../../../../src/cluster/objects/manifest.ts';
 import { autoscalerOf, meshOf } from '../../../../src/release/status/status-setup.ts';
+import { scaledBy } from '../../../support/check-facts.ts';
 
 test.each([
   [{ provider: 'linkerd' }, 'none'],
@@ -16,6 +16,5 @@ test.each([
   ['ScaledObject', { maxReplicaCount: 9 }, 'KEDA (0 to 9 replicas)'],
   ['VerticalPodAutoscaler', { updatePolicy: { updateMode: 'Off' } }, 'VPA (mode Off)'],
 ])('status describes a %s', (kind, spec, text) => {
-  const object = { apiVersion: 'v1', kind, metadata: { name: 'xerv' }, spec };
-  expect(autoscalerOf(parseManifest(JSON.stringify(object)))).toBe(text);
+  expect(autoscalerOf(scaledBy(kind, spec))).toBe(text);
 });

@@ -1,0 +1,83 @@
+// No command takes the user's `extraObjects` for XERV.
+import { expect, test } from 'vitest';
+import { openLab, raft } from '../../support/memory/lab.ts';
+
+const own = { 'app.kubernetes.io/name': 'xerv', 'app.kubernetes.io/instance': 'xerv' };
+const labels = { ...own, component: 'worker' };
+
+/** It has the chart's labels, the name of XERV's container, and a shorter name than XERV. */
+const worker = (image = 'worker:7') => ({
+  apiVersion: 'apps/v1',
+  kind: 'Deployment',
+  metadata: { name: 'job', labels: { ...own, 'helm.sh/chart': 'xerv-0.1.0' } },
+  spec: {
+    replicas: 2,
+    selector: { matchLabels: labels },
+    template: { metadata: { labels }, spec: { containers: [{ name: 'xerv', image }] } },
+  },
+});
+
+const extra = (...objects: object[]) => `--set-json extraObjects=${JSON.stringify(objects)}`;
+const install = `install ${extra(worker())}`;
+
+test('the review names XERV’s new version', async () => {
+  const { run } = await openLab(install);
+  expect((await run('upgrade --set image.tag=0.2.0 --dry-run')).text).toMatch(
+    /0\.1\.0 → .*0\.2\.0/,
+  );
+});
+
+test('status and list count only XERV’s pods', async () => {
+  const { api, run } = await openLab(install);
+  expect((await run('status')).text).toContain('1 of 1 pods');
+  api.patch('Deployment', 'xerv', { spec: { replicas: 0 } });
+  const status = await run('status');
+  expect(status.code).not.toBe(0);
+  expect(status.text).toContain('Deployment xerv is scaled to zero');
+
+  api.remove('Deployment', 'xerv');
+  expect((await run('status')).code).not.toBe(0);
+  expect((await run('list -o json')).stdout).toContain('no-pods');
+});
+
+test('logs reads only XERV’s pods', async () => {
+  const { run } = await openLab(install);
+  const { text } = await run('logs --previous');
+  expect(text).toContain('xerv-');
+  expect(text).not.toContain('job-');
+});
+
+test('a change waits for the worker', async () => {
+  const { run } = await openLab();
+  expect((await run(`install --yes ${extra(worker('registry.example/unpullable:1'))}`)).code).toBe(
+    4,
+  );
+});
+
+test('Raft’s volumes are the release’s own', async () => {
+  const { api, run } = await openLab(`${raft} ${extra(worker())}`);
+  expect(api.names('PersistentVolumeClaim')).toHaveLength(3);
+  await run('uninstall --delete-data --confirm=xerv');
+  expect(api.names('PersistentVolumeClaim')).toEqual([]);
+});
+
+test('status shows neither the worker’s autoscaler nor its Ingress as XERV’s', async () => {
+  const metadata = { name: 'job' };
+  const scaleTargetRef = { kind: 'Deployment', name: 'job' };
+  const hpa = {
+    apiVersion: 'autoscaling/v2',
+    kind: 'HorizontalPodAutoscaler',
+    metadata,
+    spec: { scaleTargetRef, minReplicas: 4, maxReplicas: 5 },
+  };
+  const ingress = {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'Ingress',
+    metadata,
+    spec: { defaultBackend: { service: { name: 'job', port: { number: 80 } } } },
+  };
+  const { run } = await openLab(`install --require-api-key ${extra(worker(), hpa, ingress)}`);
+  const { code, text } = await run('status');
+  expect(code).toBe(0);
+  expect(text).not.toMatch(/HPA|HorizontalPodAutoscaler|From outside/);
+});

@@ -67,6 +67,9 @@ export const unreadableCharacter =
   // biome-ignore lint/suspicious/noControlCharactersInRegex: these are the characters looked for
   /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/;
 
+/** The spaces that YAML treats as text. Users paste them from web pages and chats. */
+export const oddSpace = '[\\u00a0\\u1680\\u2000-\\u200f\\u202f\\u205f\\u2060\\u3000]';
+
 /** Escapes the characters that helm cannot read. They must occur only inside double quotes. */
 export function escapeUnreadable(text: string): string {
   return text.replace(

@@ -1,6 +1,6 @@
 import { Document, isCollection, Scalar, visit } from 'yaml';
 import type { TreeNode } from '../tree.ts';
-import { escapeUnreadable, helmYaml, unreadableCharacter } from '../yaml.ts';
+import { escapeUnreadable, helmYaml, oddSpace, unreadableCharacter } from '../yaml.ts';
 import { fold, lastColumn } from './fold.ts';
 
 /** The author's YAML formatting, so that new lines look like the others. */
@@ -69,8 +69,9 @@ export function formatYaml(
   return text.replace(/.+/g, (line) => (line.length > width ? fold(line, width) : line));
 }
 
-/** Whether helm would misread the text, or refuse it, without double quotes. */
+/** Whether helm or this program would misread the text, or refuse it, without double quotes. */
 function mustBeQuoted(text: string): boolean {
   const hasSpaceAtEdge = text.includes('\n') && /^\s|\n\n$/.test(text);
-  return hasSpaceAtEdge || unreadableCharacter.test(text);
+  const isOddLine = !text.includes('\n') && new RegExp(oddSpace).test(text);
+  return hasSpaceAtEdge || isOddLine || unreadableCharacter.test(text);
 }

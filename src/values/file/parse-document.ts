@@ -12,7 +12,7 @@ import {
 } from 'yaml';
 import type { Problem } from '../../base/errors.ts';
 import type { Tree } from '../tree.ts';
-import { helmYaml, maxAliasCount, unreadableCharacter } from '../yaml.ts';
+import { helmYaml, maxAliasCount, oddSpace, unreadableCharacter } from '../yaml.ts';
 import { ValuesDocument } from './document.ts';
 import { startOf } from './source-text.ts';
 
@@ -115,9 +115,6 @@ export function parseDocument(text: string, name: string, linesAbove = 0): Parse
     return { ok: false, problems: [{ ...describeThrown(error), where: name }] };
   }
 }
-
-/** The spaces that YAML treats as text. Users paste them from web pages and chats. */
-const oddSpace = '[\\u00a0\\u1680\\u2000-\\u200f\\u202f\\u205f\\u2060\\u3000]';
 
 /** Finds invisible characters that helm refuses or YAML misinterprets. */
 function findInvisible(text: string, isBroken: boolean): readonly Mistake[] {

@@ -20,6 +20,11 @@ function readValues(yaml: string): unknown {
   return parsed.ok ? parsed.document.toTree() : parsed.problems;
 }
 
+test('we read the texts that we write', () => {
+  for (const values of [{ pasted: 'a\u00a0' }, ...trees])
+    expect(readValues(formatYaml(values, styleOf('')))).toEqual(values);
+});
+
 describe.each(helms)('helm $major', (helm) => {
   /** Compares our reading with helm's, for each document that helm accepts. */
   async function expectSameReading(documents: string[], read: (yaml: string) => unknown) {

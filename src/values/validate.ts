@@ -16,6 +16,7 @@ import {
   getNode,
   hasNode,
   isTree,
+  leaves,
   type Path,
   setNode,
   type Tree,
@@ -68,7 +69,10 @@ export function findUnknownPaths(values: Tree): readonly Path[] {
  */
 export function removeUnknownNulls(layers: Layers): { layers: Layers; warnings: Problem[] } {
   const values = userValues(layers);
-  const paths = findUnknownPaths(values).filter((path) => getNode(values, path) === null);
+  const hasNull = [...leaves(values)].some(({ node }) => node === null);
+  const paths = hasNull
+    ? findUnknownPaths(values).filter((path) => getNode(values, path) === null)
+    : [];
   if (paths.length === 0) return { layers, warnings: [] };
   return {
     layers: layers.map((layer) => ({ ...layer, values: paths.reduce(deleteNode, layer.values) })),

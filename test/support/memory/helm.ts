@@ -3,11 +3,18 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { parse } from 'yaml';
+import { root } from '../../../scripts/setup.mjs';
 import { bundledChartVersion } from '../../../src/base/bundled-chart.ts';
+import { templateArguments } from '../../../src/cluster/helm/arguments.ts';
 import { classifyHelmError, lostServer } from '../../../src/cluster/helm/failures.ts';
 import { repeatChange } from '../../../src/cluster/helm/repeat-change.ts';
 import { isKeptByHelm, keyOf, parseManifest } from '../../../src/cluster/objects/manifest.ts';
-import type { Helm, HelmResult, UninstallOptions } from '../../../src/cluster/types.ts';
+import type {
+  Helm,
+  HelmResult,
+  TemplateOptions,
+  UninstallOptions,
+} from '../../../src/cluster/types.ts';
 import { chartDefaults } from '../../../src/values/chart-values.ts';
 import { testHome } from '../home.ts';
 import { gatewayWords, type MemoryApi, type Stored } from './api.ts';
@@ -52,19 +59,32 @@ export function loseRecord(api: MemoryApi, release = 'xerv'): void {
   for (const { metadata } of recordsOf(api, release)) api.remove('Secret', metadata.name);
 }
 
+/** Most tests render the same few values, so all workers of a run share the results. */
+async function renderOnce(
+  options: TemplateOptions,
+  real: () => Promise<Helm>,
+): Promise<HelmResult<string>> {
+  const key = JSON.stringify([templateArguments(options), options.values]);
+  const file = join(testHome, createHash('sha1').update(key).digest('hex'));
+  if (existsSync(file)) return { ok: true, value: readFileSync(file, 'utf8') };
+
+  const rendered = await (await real()).template(options);
+  // Only the bundled chart is sure to stay the same during a run.
+  if (!rendered.ok || !options.chart.reference.startsWith(join(root, 'charts'))) return rendered;
+  const unfinished = join(testHome, randomUUID());
+  writeFileSync(unfinished, rendered.value);
+  renameSync(unfinished, file);
+  return rendered;
+}
+
 /** The real helm renders the chart. Its changes go into the store, and count as `helm upgrade xerv`. */
 export function memoryHelm(api: MemoryApi, real: () => Promise<Helm>): Helm {
-  // Most tests render the same few values, so all workers of a run share the results.
-  const template: Helm['template'] = async (options) => {
-    const key = [options.release, options.namespace, options.values].join();
-    const file = join(testHome, createHash('sha1').update(key).digest('hex'));
-    if (existsSync(file)) return { ok: true, value: readFileSync(file, 'utf8') };
-    const rendered = await (await real()).template(options);
-    if (!rendered.ok) return rendered;
-    const unfinished = join(testHome, randomUUID());
-    writeFileSync(unfinished, rendered.value);
-    renameSync(unfinished, file);
-    return rendered;
+  // The real helm asks the cluster for its version and APIs. This one takes them from the plan's render.
+  let capabilities: Pick<TemplateOptions, 'kubeVersion' | 'apiVersions'> = {};
+  const template: Helm['template'] = (options) => {
+    const { kubeVersion, apiVersions } = options;
+    if (kubeVersion && apiVersions) capabilities = { kubeVersion, apiVersions };
+    return renderOnce(options, real);
   };
   /** @param lock does all that this helm gets done if `onRequest` cuts its connection, or answers `unclear with lock` */
   const change = (request: string, options: UninstallOptions, act: () => void, lock = () => {}) =>
@@ -95,7 +115,8 @@ export function memoryHelm(api: MemoryApi, real: () => Promise<Helm>): Helm {
     }),
     upgradeInstall: async (options) => {
       const { release: name, namespace, values, keptRevisions, description } = options;
-      const rendered = await template(options);
+      const isUpgrade = recordsOf(api, name).length > 0;
+      const rendered = await template({ ...options, ...capabilities, isUpgrade });
       if (!rendered.ok) return rendered;
       const record = {
         name,

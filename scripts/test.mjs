@@ -2,6 +2,7 @@
 //
 //   npm test                     checks, the quick unit and chart tests, and the journeys
 //   npm run test:slow            the slower tests that `npm test` leaves out
+//   npm run test:slow -- nodes   one of its stages
 //   npm run test:extended        random runs, repeats and the slowest tests
 //   npm test -- test/unit        only these tests, whatever their tags, without the checks
 //   npm run test:quick           the tests that need no cluster
@@ -15,16 +16,17 @@ import { run } from './run.mjs';
 import { root, say, setUp } from './setup.mjs';
 
 const args = process.argv.slice(2);
+const [mode = '', ...names] = args;
 
 /**
  * The projects of `test:slow` and `test:extended`, in the groups that run together. vitest keeps every
  * project's cluster up for a whole run: idle ones still take CPU time, and busy ones starve real containers.
  */
-const stages = [
-  ['chart', 'cluster'],
-  ['histories', 'terminal'],
-  ['nodes', 'unit'],
-];
+const stages = {
+  cluster: ['chart', 'cluster'],
+  terminal: ['histories', 'terminal'],
+  nodes: ['nodes', 'unit'],
+};
 
 // The set-up and the tests read this through `ensureTestedPrograms`.
 if (args.includes('--mode=quick')) process.env.XERV_DEPLOY_TEST_QUICK = '1';
@@ -33,7 +35,7 @@ await setUp({ forTests: true });
 const { ensureTools } = await import('./tools.mjs');
 await ensureTools({ log: say });
 if (args.length === 0) process.exitCode = (await runChecks()) || (await runTests(['--mode=core']));
-else if (['--mode=slow', '--mode=extended'].includes(args.join()))
+else if (['--mode=slow', '--mode=extended'].includes(mode) && names.every((name) => name in stages))
   process.exitCode = await runStages();
 else process.exitCode = await runTests(args);
 
@@ -45,8 +47,9 @@ async function runChecks() {
 
 async function runStages() {
   let code = 0;
-  for (const projects of stages) {
-    code = (await runTests([...args, ...projects.map((name) => `--project=${name}`)])) || code;
+  for (const [stage, projects] of Object.entries(stages)) {
+    if (names.length > 0 && !names.includes(stage)) continue;
+    code = (await runTests([mode, ...projects.map((name) => `--project=${name}`)])) || code;
     // Failed tests end with 1. Anything else, such as Ctrl+C, ends all stages.
     if (code > 1) break;
   }

@@ -39,6 +39,10 @@ test('npm test, test:slow and test:extended run every test file, and split them 
   const script = await readFile(join(root, 'scripts/test.mjs'), 'utf8');
   for (const project of new Set(slow.map((file) => file.split('/')[1])))
     expect(script, 'a stage of test:slow').toContain(`'${project}'`);
+  const workflow = await readFile(join(root, '.github/workflows/test.yml'), 'utf8');
+  expect(workflow.match(/(?<=test:slow -- )\w+/g), 'a job for each stage').toEqual(
+    script.match(/(?<=^ {2})\w+(?=: \[)/gm) ?? [],
+  );
   // `npm test` needs no root and no Rust.
   expect(core.filter((file) => file.startsWith('test/nodes/'))).toEqual([]);
 });

@@ -95,7 +95,7 @@ export interface ManifestWorkload {
 }
 
 /**
- * XERV's workloads, the main one first and a canary last. It also finds those that fail our schema.
+ * XERV's workloads, the main one first and a canary last.
  * @param objects with all workloads of the release, because the choice compares them
  */
 export function xervWorkloadsIn(objects: readonly ManifestObject[]): ManifestObject[] {

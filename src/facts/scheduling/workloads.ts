@@ -57,7 +57,7 @@ export function scheduledWorkloads(
 ): readonly ScheduledWorkload[] {
   return allWorkloadsOf(objects).flatMap((one) => {
     const { template } = one.object.spec;
-    const scaled = z.safeParse(scaler, autoscalersOf(objects, one)[0]).data?.spec;
+    const [scaled] = autoscalersOf(objects, one).map((object) => readFields(scaler, object).spec);
     return template ? [toScheduled(one, readFields(schedulingSpec, template.spec), scaled)] : [];
   });
 }

@@ -1,7 +1,7 @@
-import * as z from 'zod/mini';
 import { counted } from '../../base/text.ts';
 import { resourcePath } from '../../cluster/api/resources.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { readFields } from '../../cluster/objects/read-fields.ts';
 import { xervAutoscalers } from '../../cluster/objects/xerv-objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
@@ -38,7 +38,7 @@ export async function findShortfall(
   signal?: AbortSignal,
 ): Promise<Shortfall | undefined> {
   const [object] = xervAutoscalers(objects);
-  const stored = z.safeParse(autoscaler, object).data;
+  const stored = object && readFields(autoscaler, object);
   if (!object || !stored || wanted >= minimumOf(stored)) return undefined;
 
   const { apiVersion, kind, metadata } = object;

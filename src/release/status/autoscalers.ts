@@ -8,6 +8,7 @@ import {
   optionalNumber,
   optionalText,
 } from '../../cluster/objects/parts.ts';
+import { readFields } from '../../cluster/objects/read-fields.ts';
 import { autoscalersOf, scaleTargetOf } from '../../cluster/objects/xerv-objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 
@@ -54,7 +55,7 @@ export async function readAutoscalers(
 
 /** The autoscaler that a manifest has for a workload. */
 export const autoscalerIn = (objects: readonly ManifestObject[], scaled: Scaled) =>
-  z.safeParse(autoscaler, autoscalersOf(objects, scaled)[0]).data;
+  autoscalersOf(objects, scaled).map((object) => readFields(autoscaler, object))[0];
 
 export const minimumOf = ({ spec }: Autoscaler): number =>
   spec.minReplicas ?? spec.minReplicaCount ?? 0;

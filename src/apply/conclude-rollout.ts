@@ -1,13 +1,7 @@
 import { ownCommand } from '../cli/own-command.ts';
 import { findXervExposures } from '../facts/access/exposures.ts';
 import { withLeftRoutes } from '../facts/access/left-routes.ts';
-import type { ReleaseEvent } from '../release/events.ts';
-import { concludeDone, concludeFailed, notice, type Outcome } from '../release/outcome.ts';
-import { hasPipelines } from '../release/pods/ask-xerv.ts';
-import type { RolloutState } from '../release/rollout/rollout-state.ts';
-import { findOutdated } from '../release/start-inputs/outdated.ts';
-import { findShortfall, type Shortfall } from '../release/status/autoscaler-minimum.ts';
-import { describeCallers, liveObjectsOf, readSurroundings } from '../release/status/callers.ts';
+import { describeCallers, liveObjectsOf, readSurroundings } from '../release/addresses/callers.ts';
 import {
   describeAddresses,
   firstCommands,
@@ -15,9 +9,15 @@ import {
   newAddresses,
   printApiKey,
   row,
-} from '../release/status/next-steps.ts';
-import { objectProblems, readObjectStates } from '../release/status/object-states.ts';
-import { type Addresses, readAddresses } from '../release/status/read-addresses.ts';
+} from '../release/addresses/next-steps.ts';
+import { type Addresses, readAddresses } from '../release/addresses/read-addresses.ts';
+import { findShortfall, type Shortfall } from '../release/autoscalers/autoscaler-minimum.ts';
+import type { ReleaseEvent } from '../release/events.ts';
+import { concludeDone, concludeFailed, notice, type Outcome } from '../release/outcome.ts';
+import { hasPipelines } from '../release/pods/ask-xerv.ts';
+import { objectProblems, readObjectStates } from '../release/record/object-states.ts';
+import type { RolloutState } from '../release/rollout/rollout-state.ts';
+import { findOutdated } from '../release/start-inputs/outdated.ts';
 import type { Change } from '../release/types.ts';
 import { areEqual } from '../values/tree.ts';
 import { describeResult } from './describe-result.ts';

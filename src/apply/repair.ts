@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { Problem } from '../base/errors.ts';
+import { readKind } from '../cluster/api/read-kind.ts';
 import { type KindReference, kindKey } from '../cluster/api/resources.ts';
 import { shareReads } from '../cluster/api/share-reads.ts';
 import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
@@ -21,7 +22,6 @@ import {
 import { isInstalled, isPending } from '../release/record/release-state.ts';
 import { repairCommand } from '../release/record/repair-command.ts';
 import { withoutObjects } from '../release/record/stored-manifest.ts';
-import { readKind } from '../release/status/read-kind.ts';
 import type { Target } from '../release/target.ts';
 import type { ReleaseWriter } from '../release/types.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';

@@ -21,10 +21,10 @@ import type { Command } from '../shell/command.ts';
 import type { Layers } from '../values/layers.ts';
 import type { PlannedSecret } from '../values/secrets.ts';
 import type { Tree } from '../values/tree.ts';
+import type { BlockedPaths } from './addresses/next-steps.ts';
 import type { Action } from './events.ts';
 import type { AtRiskPipelines } from './preview.ts';
 import type { GracePeriods } from './rollout/causes/possible-cause.ts';
-import type { BlockedPaths } from './status/next-steps.ts';
 import type { Target } from './target.ts';
 
 /** A chart reference for helm. */

@@ -2,9 +2,9 @@
 import { expect, test, vi } from 'vitest';
 import { parseManifest, workloadsOf } from '../../src/cluster/objects/manifest.ts';
 import type { StreamKubectl } from '../../src/cluster/process/stream-kubectl.ts';
+import { describeAddresses, firstRequest } from '../../src/release/addresses/next-steps.ts';
 import type { ReleasePods } from '../../src/release/pods/find-pods.ts';
 import { forwardApi } from '../../src/release/pods/forward-api.ts';
-import { describeAddresses, firstRequest } from '../../src/release/status/next-steps.ts';
 import { printed } from '../support/printed.ts';
 import { render } from '../support/render.ts';
 import { makePod } from '../support/snapshots.ts';

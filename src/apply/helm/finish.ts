@@ -1,13 +1,13 @@
 // helm only logs the failure of some of its requests, and exits with 0. This does what they have left undone.
 
 import { optional } from '../../cluster/api/api-result.ts';
+import { findPath } from '../../cluster/api/read-kind.ts';
 import { metHiccup } from '../../cluster/hiccups/recognise.ts';
 import { isKeptByHelm, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
 import { belongsTo } from '../../cluster/objects/owner.ts';
 import type { ApiResult, ReleaseHistory } from '../../cluster/types.ts';
 import { isPending } from '../../release/record/release-state.ts';
-import { findPath } from '../../release/status/read-kind.ts';
 import type { Attempt } from '../steps/step.ts';
 
 const nothingToDo: ApiResult<void> = { ok: true, value: undefined };

@@ -1,4 +1,5 @@
 import { ownCommand } from '../../cli/own-command.ts';
+import { findPath } from '../../cluster/api/read-kind.ts';
 import { repeatIfTransient } from '../../cluster/helm/repeat-change.ts';
 import { fieldManager } from '../../cluster/objects/field-managers.ts';
 import { isKeptOnUninstall } from '../../cluster/objects/manifest.ts';
@@ -11,8 +12,7 @@ import {
   nameObject,
   type ObjectState,
   readObjectStates,
-} from '../../release/status/object-states.ts';
-import { findPath } from '../../release/status/read-kind.ts';
+} from '../../release/record/object-states.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 import { checkPrecondition, concludeConflict, findConflict } from '../find-conflict.ts';
 import { whileServerAnswers } from '../helm/watch-server.ts';

@@ -13,7 +13,7 @@ import {
   nameObject,
   type ObjectState,
   readObjectStates,
-} from '../../release/status/object-states.ts';
+} from '../../release/record/object-states.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 import { deleteUnusedSecrets } from '../delete-secrets.ts';
 import { concludeConflict, findConflict } from '../find-conflict.ts';

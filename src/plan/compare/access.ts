@@ -15,7 +15,7 @@ import {
   podTemplatesOf,
   type Surroundings,
 } from '../../facts/access/protection.ts';
-import { readSurroundings } from '../../release/status/callers.ts';
+import { readSurroundings } from '../../release/addresses/callers.ts';
 import type { Tree } from '../../values/tree.ts';
 import { dropRemoved } from '../dry-run/helm-3-merge.ts';
 import { type ObjectsInput, objectAfter } from './objects.ts';

@@ -1,11 +1,11 @@
 import * as z from 'zod/mini';
+import { readKind } from '../../cluster/api/read-kind.ts';
 import { resourcePath } from '../../cluster/api/resources.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
 import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { type Workload, workload } from '../../cluster/objects/objects.ts';
 import { readFields } from '../../cluster/objects/read-fields.ts';
 import type { ReadApi } from '../../cluster/types.ts';
-import { readKind } from '../../release/status/read-kind.ts';
 import type { Tree } from '../../values/tree.ts';
 import type { LiveObject } from './objects.ts';
 

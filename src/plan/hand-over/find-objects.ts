@@ -3,6 +3,7 @@ import type { ReleaseObject } from '../../apply/hand-over.ts';
 import type { Problem } from '../../base/errors.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { labelQuery } from '../../cluster/api/paths.ts';
+import { readKind } from '../../cluster/api/read-kind.ts';
 import { type KindReference, resourcePath } from '../../cluster/api/resources.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { isPartOfRelease, type ManifestObject } from '../../cluster/objects/manifest.ts';
@@ -11,7 +12,6 @@ import { belongsTo } from '../../cluster/objects/owner.ts';
 import { managedMetadata } from '../../cluster/objects/parts.ts';
 import { releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
 import type { ApiFailure } from '../../cluster/types.ts';
-import { readKind } from '../../release/status/read-kind.ts';
 import type { Session } from '../session.ts';
 import { chartKinds, mayLieElsewhere } from './chart-kinds.ts';
 

@@ -8,7 +8,7 @@ import { hasApiKey, judgeProtection, type Surroundings } from '../../facts/acces
 import { type Settings, withoutRemoved } from '../../questions/describe.ts';
 import { isExposed } from '../../questions/network.ts';
 import { describeRequest } from '../../questions/resources.ts';
-import { readSurroundings } from '../../release/status/callers.ts';
+import { readSurroundings } from '../../release/addresses/callers.ts';
 import type { Chart } from '../../release/types.ts';
 import { coalesce, mergeTrees } from '../../values/merge.ts';
 import { plainQuantity } from '../../values/quantity.ts';

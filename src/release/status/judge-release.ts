@@ -1,6 +1,7 @@
 import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
 import { claimsOf } from '../../cluster/objects/manifest.ts';
 import type { ReleaseHistory } from '../../cluster/types.ts';
+import { isOneOfClaims, type ObjectState, objectProblems } from '../record/object-states.ts';
 import { isPending } from '../record/release-state.ts';
 import type { TargetState } from '../record/target-state.ts';
 import { unfinishedProblems } from '../record/unfinished-change.ts';
@@ -13,7 +14,6 @@ import { findTerminating } from '../volumes/terminating.ts';
 import { findDataFaults } from './data-faults.ts';
 import { type Fault, sortFaults } from './fault.ts';
 import type { Health, ReleaseHealth } from './health.ts';
-import { isOneOfClaims, type ObjectState, objectProblems } from './object-states.ts';
 import { findStoppedServers } from './scaled-down.ts';
 import { findEmptyService } from './service-selector.ts';
 import { describeHiddenFailure, describeRollout } from './status-pods.ts';

@@ -1,8 +1,8 @@
 import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { findXervExposures } from '../../facts/access/exposures.ts';
 import { allRequireApiKey } from '../../facts/access/protection.ts';
+import type { Addresses } from '../addresses/read-addresses.ts';
 import { isPodReady, type Snapshot } from '../rollout/snapshot.ts';
-import type { Addresses } from './read-addresses.ts';
 import { podsOf, runningSpecs } from './status-pods.ts';
 
 /** How callers outside the cluster reach the API. */

@@ -9,14 +9,6 @@ import type { Owner } from '../../cluster/objects/object-owner.ts';
 import type { ReadApi, Release } from '../../cluster/types.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { beyondSync } from '../../shell/command.ts';
-import { unfinishedChange } from '../record/unfinished-change.ts';
-import {
-  isPodReady,
-  type Snapshot,
-  type WorkloadSnapshot,
-  xervWorkloads,
-} from '../rollout/snapshot.ts';
-import type { Target } from '../target.ts';
 import {
   type Autoscaler,
   autoscalerIn,
@@ -25,7 +17,15 @@ import {
   minimumOf,
   readAutoscalers,
   scaledObjects,
-} from './autoscalers.ts';
+} from '../autoscalers/autoscalers.ts';
+import { unfinishedChange } from '../record/unfinished-change.ts';
+import {
+  isPodReady,
+  type Snapshot,
+  type WorkloadSnapshot,
+  xervWorkloads,
+} from '../rollout/snapshot.ts';
+import type { Target } from '../target.ts';
 import type { Fault } from './fault.ts';
 import { podsOf } from './status-pods.ts';
 

@@ -1,6 +1,6 @@
 // The home screen runs the checks when it opens, after an entry and on request. Its polls never do.
-import { checkRunning } from '../../plan/check-running.ts';
-import { withChecks } from '../../plan/status-findings.ts';
+import { checkRunning } from '../../plan/status/check-running.ts';
+import { withChecks } from '../../plan/status/status-findings.ts';
 import type { Checked, ConnectedState, ReleaseOverview } from './overview.ts';
 
 export async function runHomeChecks(

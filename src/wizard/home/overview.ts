@@ -6,7 +6,13 @@ import type { Unrecorded } from '../../cluster/objects/owner.ts';
 import { releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
 import type { ReleaseHistory } from '../../cluster/types.ts';
 import { withLeftRoutes } from '../../facts/access/left-routes.ts';
-import type { RunningChecks } from '../../plan/check-running.ts';
+import type { RunningChecks } from '../../plan/status/check-running.ts';
+import {
+  listAddresses,
+  listOutside,
+  type OutsideAddress,
+} from '../../release/addresses/next-steps.ts';
+import { readAddresses } from '../../release/addresses/read-addresses.ts';
 import {
   type OwnPipeline,
   pipelineSourceOf,
@@ -18,12 +24,6 @@ import { wasStopped } from '../../release/record/describe-state.ts';
 import { readRunning } from '../../release/record/read-running.ts';
 import { readTargetState } from '../../release/record/target-state.ts';
 import { unfinishedChange } from '../../release/record/unfinished-change.ts';
-import {
-  listAddresses,
-  listOutside,
-  type OutsideAddress,
-} from '../../release/status/next-steps.ts';
-import { readAddresses } from '../../release/status/read-addresses.ts';
 import type { ReleaseStatus } from '../../release/status/release-status.ts';
 import { readStatusOf } from '../../release/status/status.ts';
 import { describeOtherData } from '../kept-data.ts';

@@ -7,8 +7,8 @@ import { createObjectStorage } from '../../../src/cluster/helm/storage/objects.t
 import { changeRecord } from '../../../src/cluster/helm/storage/record.ts';
 import { parseManifest } from '../../../src/cluster/objects/manifest.ts';
 import { withServedVersions } from '../../../src/release/record/moved-kinds.ts';
+import { objectProblems, readObjectStates } from '../../../src/release/record/object-states.ts';
 import { repairCommand } from '../../../src/release/record/repair-command.ts';
-import { objectProblems, readObjectStates } from '../../../src/release/status/object-states.ts';
 import type { ReleaseWriter } from '../../../src/release/types.ts';
 import { editRecord } from '../../support/memory/helm.ts';
 import { lockRecord, upgradeAsColleague } from '../../support/memory/others.ts';

@@ -6,7 +6,11 @@ import { runChecks } from '../../../src/checks/run.ts';
 import type { ManifestObject } from '../../../src/cluster/objects/manifest.ts';
 import type { IngressClasses } from '../../../src/facts/reads/ingress-classes.ts';
 import { needsTypedName } from '../../../src/plan/typed-name.ts';
-import { callersOf, describeCallers, liveObjectsOf } from '../../../src/release/status/callers.ts';
+import {
+  callersOf,
+  describeCallers,
+  liveObjectsOf,
+} from '../../../src/release/addresses/callers.ts';
 import type { Tree } from '../../../src/values/tree.ts';
 import { callersLabel } from '../../../src/wizard/questions/ask-callers.ts';
 import { balancerFor, deploymentOf } from '../../support/api-key.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { waitForRemoval } from '../../../../src/apply/uninstall/helm-uninstall.ts';
 import { describeHeld, findHeldObjects } from '../../../../src/cluster/objects/finalizers.ts';
 import { parseManifest } from '../../../../src/cluster/objects/manifest.ts';
-import { leftProblems, objectProblems } from '../../../../src/release/status/object-states.ts';
+import { leftProblems, objectProblems } from '../../../../src/release/record/object-states.ts';
 import { fakeClock } from '../../../support/fake-clock.ts';
 import { printed } from '../../../support/printed.ts';
 import { run } from '../../../support/release.ts';

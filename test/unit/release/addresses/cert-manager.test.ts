@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createApi } from '../../../../src/cluster/api/api.ts';
-import { explainMissingCertificate } from '../../../../src/release/status/cert-manager.ts';
+import { explainMissingCertificate } from '../../../../src/release/addresses/cert-manager.ts';
 import { object } from '../../../support/network-situations.ts';
 import { fakeTransport } from '../../cluster/fake-transport.ts';
 

@@ -1,35 +1,35 @@
 // `status` and the home screen ask the checks about a release as it runs. Nothing is rendered.
-import { withTimeLimit } from '../base/time-limit.ts';
-import { catalogue } from '../checks/catalogue.ts';
-import { byCause } from '../checks/causes.ts';
-import { manualChangesCheck } from '../checks/release/manual-changes.ts';
-import { unread } from '../checks/results.ts';
-import { runChecks } from '../checks/run.ts';
-import type { Finding } from '../checks/types.ts';
-import { shareReads } from '../cluster/api/share-reads.ts';
+import { withTimeLimit } from '../../base/time-limit.ts';
+import { catalogue } from '../../checks/catalogue.ts';
+import { byCause } from '../../checks/causes.ts';
+import { manualChangesCheck } from '../../checks/release/manual-changes.ts';
+import { unread } from '../../checks/results.ts';
+import { runChecks } from '../../checks/run.ts';
+import type { Finding } from '../../checks/types.ts';
+import { shareReads } from '../../cluster/api/share-reads.ts';
 import {
   isPartOfRelease,
   isWorkload,
   type ManifestObject,
   workloadsOf,
-} from '../cluster/objects/manifest.ts';
-import { xervRoutes } from '../cluster/objects/xerv-objects.ts';
-import type { ReadApi, StoredRelease } from '../cluster/types.ts';
-import { readScopeOf } from '../facts/read-scope.ts';
-import { type ManualChange, manualChanges } from '../facts/reads/change.ts';
-import { endingWith, openClusterReader } from '../facts/reads.ts';
-import type { LocatedRelease } from '../release/record/context-namespace.ts';
-import { isInstalled, isPending } from '../release/record/release-state.ts';
-import { withoutPause } from '../release/rollout/pauses.ts';
-import { readSnapshot, releaseShape } from '../release/rollout/read-snapshot.ts';
-import { rolloutState } from '../release/rollout/rollout-state.ts';
-import { getNode, setNode, type Tree } from '../values/tree.ts';
-import { usesServerSideApply } from './check-draft.ts';
-import { findManualChanges } from './compare/find-manual-changes.ts';
-import { dryRunObjects } from './dry-run/dry-run.ts';
-import { liveInputOf, openLiveWorkloads, readAsTheyRun } from './live-input.ts';
-import { checkNextPods } from './next-pod.ts';
-import type { Session } from './session.ts';
+} from '../../cluster/objects/manifest.ts';
+import { xervRoutes } from '../../cluster/objects/xerv-objects.ts';
+import type { ReadApi, StoredRelease } from '../../cluster/types.ts';
+import { readScopeOf } from '../../facts/read-scope.ts';
+import { type ManualChange, manualChanges } from '../../facts/reads/change.ts';
+import { endingWith, openClusterReader } from '../../facts/reads.ts';
+import type { LocatedRelease } from '../../release/record/context-namespace.ts';
+import { isInstalled, isPending } from '../../release/record/release-state.ts';
+import { withoutPause } from '../../release/rollout/pauses.ts';
+import { readSnapshot, releaseShape } from '../../release/rollout/read-snapshot.ts';
+import { rolloutState } from '../../release/rollout/rollout-state.ts';
+import { getNode, setNode, type Tree } from '../../values/tree.ts';
+import { usesServerSideApply } from '../check-draft.ts';
+import { findManualChanges } from '../compare/find-manual-changes.ts';
+import { dryRunObjects } from '../dry-run/dry-run.ts';
+import { liveInputOf, openLiveWorkloads, readAsTheyRun } from '../live-input.ts';
+import { checkNextPods } from '../next-pod.ts';
+import type { Session } from '../session.ts';
 
 /** Whoever runs `status` at night must not wait for a silent webhook. */
 const limitSeconds = 5;

@@ -1,4 +1,7 @@
 import * as z from 'zod/mini';
+import type { ManifestObject } from '../objects/manifest.ts';
+import { apiGroups } from '../objects/objects.ts';
+import type { ReadApi } from '../types.ts';
 import {
   discoverResources,
   findResources,
@@ -9,10 +12,7 @@ import {
   resourcePath,
   servedVersions,
   versionPath,
-} from '../../cluster/api/resources.ts';
-import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import { apiGroups } from '../../cluster/objects/objects.ts';
-import type { ReadApi } from '../../cluster/types.ts';
+} from './resources.ts';
 
 /** Whether the cluster serves a kind, and as which resource. `moved`: only in another version. */
 export type ServedKind =

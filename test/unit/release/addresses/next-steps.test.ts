@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { parseManifest } from '../../../../src/cluster/objects/manifest.ts';
-import { describeCallers } from '../../../../src/release/status/callers.ts';
-import { describeAddresses, firstCommands } from '../../../../src/release/status/next-steps.ts';
-import { type Addresses, readAddresses } from '../../../../src/release/status/read-addresses.ts';
+import { describeCallers } from '../../../../src/release/addresses/callers.ts';
+import { describeAddresses, firstCommands } from '../../../../src/release/addresses/next-steps.ts';
+import { type Addresses, readAddresses } from '../../../../src/release/addresses/read-addresses.ts';
 import { printed } from '../../../support/printed.ts';
 import { memoryApi } from '../memory-api.ts';
 

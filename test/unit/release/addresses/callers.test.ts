@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { callersOf, describeCallers } from '../../../../src/release/status/callers.ts';
+import { callersOf, describeCallers } from '../../../../src/release/addresses/callers.ts';
 import { balancerFor, deploymentOf, podWithKey, podWithoutKey } from '../../../support/api-key.ts';
 import { ingress, object } from '../../../support/network-situations.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ManifestObject } from '../../../../src/cluster/objects/manifest.ts';
+import { readAddresses } from '../../../../src/release/addresses/read-addresses.ts';
 import { rolloutState } from '../../../../src/release/rollout/rollout-state.ts';
-import { readAddresses } from '../../../../src/release/status/read-addresses.ts';
 import { describeRunning } from '../../../../src/release/status/status-running.ts';
 import type { Target } from '../../../../src/release/target.ts';
 import type { Tree } from '../../../../src/values/tree.ts';

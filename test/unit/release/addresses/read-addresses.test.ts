@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { parseManifest } from '../../../../src/cluster/objects/manifest.ts';
-import { readAddresses } from '../../../../src/release/status/read-addresses.ts';
+import { readAddresses } from '../../../../src/release/addresses/read-addresses.ts';
 import { memoryApi } from '../memory-api.ts';
 
 const service = {

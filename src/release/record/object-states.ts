@@ -1,15 +1,15 @@
 import type { Problem } from '../../base/errors.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import { optional } from '../../cluster/api/api-result.ts';
+import { readKind } from '../../cluster/api/read-kind.ts';
 import { resourcePath } from '../../cluster/api/resources.ts';
 import { describeHeld } from '../../cluster/objects/finalizers.ts';
 import { isPartOfRelease, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
-import { describeMoved } from '../record/moved-kinds.ts';
-import { repairCommand } from '../record/repair-command.ts';
-import { readKind } from './read-kind.ts';
+import { describeMoved } from './moved-kinds.ts';
+import { repairCommand } from './repair-command.ts';
 
 /** The live state of an object of the release. */
 export interface ObjectState {

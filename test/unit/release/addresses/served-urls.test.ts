@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ManifestObject } from '../../../../src/cluster/objects/manifest.ts';
-import { listAddresses, newAddresses } from '../../../../src/release/status/next-steps.ts';
-import { readAddresses } from '../../../../src/release/status/read-addresses.ts';
+import { listAddresses, newAddresses } from '../../../../src/release/addresses/next-steps.ts';
+import { readAddresses } from '../../../../src/release/addresses/read-addresses.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { statusesOf } from '../../../support/check-input.ts';
 import { object } from '../../../support/network-situations.ts';

@@ -17,7 +17,7 @@ import {
   type XervPodSpec,
 } from '../../facts/access/protection.ts';
 import { listIngressClasses } from '../../facts/reads/ingress-classes.ts';
-import type { ObjectState } from './object-states.ts';
+import type { ObjectState } from '../record/object-states.ts';
 
 /** Who may call the API of a release. */
 export interface Callers {

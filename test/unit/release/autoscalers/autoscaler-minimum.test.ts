@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findShortfall } from '../../../../src/release/status/autoscaler-minimum.ts';
+import { findShortfall } from '../../../../src/release/autoscalers/autoscaler-minimum.ts';
 import { scaledBy } from '../../../support/check-facts.ts';
 import { memoryApi } from '../memory-api.ts';
 

@@ -1,24 +1,24 @@
-import { counted, joinWithAnd } from '../base/text.ts';
+import { counted, joinWithAnd } from '../../base/text.ts';
 import {
   adviseOnSecrets,
   describeManualChange,
   manualChangesCheck,
-} from '../checks/release/manual-changes.ts';
-import { type Finding, type Remedy, subjects } from '../checks/types.ts';
-import { ownCommand } from '../cli/own-command.ts';
-import { keyOf } from '../cluster/objects/manifest.ts';
-import type { ManualChoice } from '../facts/check-input.ts';
-import type { ManualChange } from '../facts/reads/change.ts';
-import { adviceFor } from '../release/record/advice-under-tool.ts';
-import type { LocatedRelease } from '../release/record/context-namespace.ts';
-import { faults, type ReleaseStatus, reported } from '../release/status/release-status.ts';
-import { kubectlCommand } from '../shell/cluster-commands.ts';
-import { coalesce } from '../values/merge.ts';
-import { getNode, type Tree } from '../values/tree.ts';
+} from '../../checks/release/manual-changes.ts';
+import { type Finding, type Remedy, subjects } from '../../checks/types.ts';
+import { ownCommand } from '../../cli/own-command.ts';
+import { keyOf } from '../../cluster/objects/manifest.ts';
+import type { ManualChoice } from '../../facts/check-input.ts';
+import type { ManualChange } from '../../facts/reads/change.ts';
+import { adviceFor } from '../../release/record/advice-under-tool.ts';
+import type { LocatedRelease } from '../../release/record/context-namespace.ts';
+import { faults, type ReleaseStatus, reported } from '../../release/status/release-status.ts';
+import { kubectlCommand } from '../../shell/cluster-commands.ts';
+import { coalesce } from '../../values/merge.ts';
+import { getNode, type Tree } from '../../values/tree.ts';
+import { skipsCheck } from '../finding-problems.ts';
+import { valuesToKeep } from '../values/manual-values.ts';
+import { withUpgradeFixes } from '../without-values.ts';
 import type { RunningChecks } from './check-running.ts';
-import { skipsCheck } from './finding-problems.ts';
-import { valuesToKeep } from './values/manual-values.ts';
-import { withUpgradeFixes } from './without-values.ts';
 
 /** Adds what the checks have found and the status has not said yet. All of it warns, and the health stays. */
 export function withChecks(

@@ -7,7 +7,7 @@ import type { CommandContext } from '../command-context.ts';
 import { shownPath } from '../files/shown-path.ts';
 import type { Draft } from '../plan/draft.ts';
 import type { ValuesInput } from '../plan/input/values-input.ts';
-import { noticeText } from '../plan/notice.ts';
+import { noticeText } from '../plan/summary/notice.ts';
 import { comparedReleaseOf } from '../plan/values-file/edits.ts';
 import { isStream } from '../plan/values-file/given-files.ts';
 import {

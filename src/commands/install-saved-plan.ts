@@ -9,7 +9,7 @@ import type { FlagValues } from '../cli/flag-values.ts';
 import type { CommandContext } from '../command-context.ts';
 import { readTextFile } from '../files/read-text.ts';
 import { localPath } from '../files/stored-path.ts';
-import { findingProblems } from '../plan/finding-problems.ts';
+import { findingProblems } from '../plan/findings/finding-problems.ts';
 import { chartOf } from '../plan/input/chart.ts';
 import { readSkips } from '../plan/input/skips.ts';
 import { stackLayers } from '../plan/input/stack-layers.ts';

@@ -3,8 +3,8 @@ import { ownCommand } from '../cli/own-command.ts';
 import type { ListedRelease } from '../cluster/helm/list-releases.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import { formatTable } from '../plain/table.ts';
-import { findReleases } from '../plan/find-releases.ts';
 import { openSession } from '../plan/session.ts';
+import { findReleases } from '../plan/target/find-releases.ts';
 import type { Target } from '../release/target.ts';
 import { describeVolumes, type KeptData } from '../release/volumes/kept-data.ts';
 

@@ -7,12 +7,12 @@ import { formatFindings } from '../plain/finding-lines.ts';
 import { formatHeading } from '../plain/heading.ts';
 import { formatLines } from '../plain/line.ts';
 import { formatPreview } from '../plain/preview-lines.ts';
-import { describeFindings } from '../plan/finding-problems.ts';
+import { describeFindings } from '../plan/findings/finding-problems.ts';
 import { keepsLiveValues, readRequest } from '../plan/input/request.ts';
 import { printWarnings } from '../plan/input/values-input.ts';
-import { notesIn, noticeText, type Warning } from '../plan/notice.ts';
 import { type DraftPlan, makePlan, withNotices } from '../plan/plan.ts';
 import { openSession } from '../plan/session.ts';
+import { notesIn, noticeText, type Warning } from '../plan/summary/notice.ts';
 import { warnOfReset } from '../plan/summary/reset.ts';
 import { describeOwnFile } from '../plan/values-file/edits.ts';
 import {

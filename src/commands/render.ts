@@ -15,9 +15,13 @@ import { findUnusedPipeline } from '../plan/input/pipeline-input.ts';
 import { readRequest } from '../plan/input/request.ts';
 import { readTargetFlags } from '../plan/input/target-flags.ts';
 import { printWarnings, type ValuesInput } from '../plan/input/values-input.ts';
-import { describeMissing, findMissingSecrets, type Unapplied } from '../plan/missing-secrets.ts';
 import { openOfflineHelm, renderValues } from '../plan/render.ts';
 import { warnOfIgnoredChoices } from '../plan/values/ignored-choices.ts';
+import {
+  describeMissing,
+  findMissingSecrets,
+  type Unapplied,
+} from '../plan/values/missing-secrets.ts';
 import { planOfflineFile } from '../plan/values-file/offline-file.ts';
 import { describeSuspected } from '../plan/values-file/passwords.ts';
 import { warnOfOtherRelease } from '../plan/values-file/values-owner.ts';

@@ -31,10 +31,10 @@ import { findRollouts } from './compare/rollouts.ts';
 import type { Draft } from './draft.ts';
 import { type DryRunInput, dryRunObjects, type ObjectDryRun } from './dry-run/dry-run.ts';
 import { typedValuesFor } from './input/chart.ts';
-import { isOwnerPaused } from './owned-release.ts';
-import { recordProblems } from './record-problems.ts';
 import { renderValues } from './render.ts';
 import type { Session } from './session.ts';
+import { isOwnerPaused } from './target/owned-release.ts';
+import { recordProblems } from './target/record-problems.ts';
 import { findInherited } from './values/inherited-values.ts';
 import { isOverriddenByFlag } from './values/manual-values.ts';
 

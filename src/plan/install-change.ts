@@ -8,7 +8,7 @@ import type { InstallChange } from '../release/types.ts';
 import { claimsToProtect } from '../release/volumes/claims.ts';
 import type { CheckReport } from './check-draft.ts';
 import type { Draft } from './draft.ts';
-import { recordSkips } from './finding-problems.ts';
+import { recordSkips } from './findings/finding-problems.ts';
 import { readDescription } from './input/description.ts';
 import type { PlannedFiles } from './values-file/plan-files.ts';
 

@@ -28,8 +28,8 @@ import {
 import type { CommandContext } from '../command-context.ts';
 import type { Target } from '../release/target.ts';
 import type { ReleaseReader, ReleaseWriter } from '../release/types.ts';
-import { chooseNamespace } from './helm-namespace.ts';
 import { readTargetFlags } from './input/target-flags.ts';
+import { chooseNamespace } from './target/helm-namespace.ts';
 
 /** An open connection to one cluster, for one release. It only reads until the user consents. */
 export interface Session extends ReleaseReader {

@@ -4,7 +4,7 @@ import type { CommandContext } from '../command-context.ts';
 import { deleteSavedAnswers } from '../files/session-files.ts';
 import { createQuietFormatter } from '../plain/event-lines.ts';
 import type { Plan } from '../plan/plan.ts';
-import { typedNameFor } from '../plan/typed-name.ts';
+import { typedNameFor } from '../plan/summary/typed-name.ts';
 import { conclude } from '../release/outcome.ts';
 import { writesToCluster } from '../release/preview.ts';
 import { askToChange, declined } from './consent.ts';

@@ -7,7 +7,7 @@ import type { CommandContext } from '../command-context.ts';
 import { describeTarget } from '../plain/event-lines.ts';
 import { readTargetFlags } from '../plan/input/target-flags.ts';
 import type { Consent } from '../plan/session.ts';
-import { type PlannedEffects, typedNameFor } from '../plan/typed-name.ts';
+import { type PlannedEffects, typedNameFor } from '../plan/summary/typed-name.ts';
 import type { Action } from '../release/events.ts';
 import { concludeCancelled } from '../release/outcome.ts';
 import type { Target } from '../release/target.ts';

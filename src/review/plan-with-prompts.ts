@@ -7,7 +7,7 @@ import type { CommandContext } from '../command-context.ts';
 import { wantsJson } from '../command-context.ts';
 import type { ManualChoice } from '../facts/check-input.ts';
 import { formatLines } from '../plain/line.ts';
-import { findingProblems, withSkipHint } from '../plan/finding-problems.ts';
+import { findingProblems, withSkipHint } from '../plan/findings/finding-problems.ts';
 import type { Plan } from '../plan/plan.ts';
 import { readManualChoice } from '../plan/values/manual-changes.ts';
 import { failsOnlyOnRecord, offerRepair } from './offer-repair.ts';

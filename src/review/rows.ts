@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { counted, cut } from '../base/text.ts';
 import { type Line, labelled } from '../plain/line.ts';
-import { type Notice, notesIn } from '../plan/notice.ts';
 import type { Plan } from '../plan/plan.ts';
+import { type Notice, notesIn } from '../plan/summary/notice.ts';
 import { pipelineSourceOf } from '../release/pipelines/own.ts';
 import type { ObjectAction, PlannedData, PlanStep } from '../release/preview.ts';
 

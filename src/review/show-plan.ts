@@ -1,9 +1,9 @@
 import { describeTakenSettings } from '../checks/release/take-over.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import type { Reporter } from '../plain/reporter.ts';
-import { describeFindings } from '../plan/finding-problems.ts';
-import { notesIn, noticeText } from '../plan/notice.ts';
+import { describeFindings } from '../plan/findings/finding-problems.ts';
 import type { Plan } from '../plan/plan.ts';
+import { notesIn, noticeText } from '../plan/summary/notice.ts';
 import { mergeNote } from '../plan/values-file/merged-files.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { notice } from '../release/outcome.ts';

@@ -3,8 +3,8 @@ import { byCause, isLimit } from '../checks/causes.ts';
 import { describeRemedy } from '../checks/describe-remedy.ts';
 import { type Finding, type Remedy, suggestsBackend } from '../checks/types.ts';
 import type { Line } from '../plain/line.ts';
-import type { Warning } from '../plan/notice.ts';
 import type { Plan } from '../plan/plan.ts';
+import type { Warning } from '../plan/summary/notice.ts';
 import { blank, cutForScreen, keepsPipeline } from './rows.ts';
 import { opensReview } from './warnings.ts';
 

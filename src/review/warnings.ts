@@ -1,5 +1,5 @@
-import { type Warning, warningsIn } from '../plan/notice.ts';
 import type { Plan } from '../plan/plan.ts';
+import { type Warning, warningsIn } from '../plan/summary/notice.ts';
 import { describeAtRisk } from '../release/pipelines/forgotten.ts';
 import { describeVolumeFates } from './rows.ts';
 

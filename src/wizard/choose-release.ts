@@ -1,5 +1,5 @@
 import { readTextFile } from '../files/read-text.ts';
-import type { FoundReleases } from '../plan/find-releases.ts';
+import type { FoundReleases } from '../plan/target/find-releases.ts';
 import { findFolderReleases } from '../plan/values-file/folder-releases.ts';
 import { describeFileOwner, findOtherRelease } from '../plan/values-file/values-owner.ts';
 import { describeVolumes, type KeptData } from '../release/volumes/kept-data.ts';

@@ -13,10 +13,10 @@ import { type FactName, readFacts } from '../facts/facts.ts';
 import { readScopeOf } from '../facts/read-scope.ts';
 import { openClusterReader } from '../facts/reads.ts';
 import type { Line } from '../plain/line.ts';
-import type { FoundReleases } from '../plan/find-releases.ts';
-import { findInHelmNamespace } from '../plan/helm-namespace.ts';
-import { readLiveState } from '../plan/live-state.ts';
 import { openSession, type Session } from '../plan/session.ts';
+import type { FoundReleases } from '../plan/target/find-releases.ts';
+import { findInHelmNamespace } from '../plan/target/helm-namespace.ts';
+import { readLiveState } from '../plan/target/live-state.ts';
 import { questions } from '../questions/catalogue.ts';
 import {
   type LocatedRelease,

@@ -14,7 +14,7 @@ import {
   unnumbered,
 } from '../checks/types.ts';
 import type { ManualChoice } from '../facts/check-input.ts';
-import { recordedReason } from '../plan/finding-problems.ts';
+import { recordedReason } from '../plan/findings/finding-problems.ts';
 import { readRecords } from '../plan/rollback/history.ts';
 import type { Fix } from '../review/finding-on-screen.ts';
 import { remedyLine } from '../review/warning-lines.ts';

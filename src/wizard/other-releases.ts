@@ -2,8 +2,8 @@
 import { DeployError } from '../base/errors.ts';
 import { withTimeLimit } from '../base/time-limit.ts';
 import type { FoundRelease } from '../cluster/helm/list-releases.ts';
-import { type FoundReleases, findReleases } from '../plan/find-releases.ts';
 import type { Session } from '../plan/session.ts';
+import { type FoundReleases, findReleases } from '../plan/target/find-releases.ts';
 import { describeFileOwner } from '../plan/values-file/values-owner.ts';
 import { isScripted, type WizardState } from './state.ts';
 import type { Banner, ChoiceScreen, KeyAction, Option, Reply } from './ui.ts';

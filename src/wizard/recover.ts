@@ -1,6 +1,6 @@
 import { exitCodes } from '../base/exit-codes.ts';
 import { formatLines } from '../plain/line.ts';
-import { readLiveState } from '../plan/live-state.ts';
+import { readLiveState } from '../plan/target/live-state.ts';
 import { rejectedPipeline } from '../release/events.ts';
 import { problemsOf } from './connect.ts';
 import { noColors } from './evidence.ts';

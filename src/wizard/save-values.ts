@@ -4,9 +4,13 @@ import type { UsedSecret } from '../cluster/objects/secret-references.ts';
 import { deleteSavedAnswers } from '../files/session-files.ts';
 import type { Line } from '../plain/line.ts';
 import { formatLines } from '../plain/line.ts';
-import { describeMissing, findMissingSecrets, type Unapplied } from '../plan/missing-secrets.ts';
-import { type Notice, warningsIn } from '../plan/notice.ts';
 import type { DraftPlan } from '../plan/plan.ts';
+import { type Notice, warningsIn } from '../plan/summary/notice.ts';
+import {
+  describeMissing,
+  findMissingSecrets,
+  type Unapplied,
+} from '../plan/values/missing-secrets.ts';
 import { describeCopy } from '../plan/values-file/describe-copy.ts';
 import { headerFor } from '../plan/values-file/file-text.ts';
 import { isStream } from '../plan/values-file/given-files.ts';

@@ -3,7 +3,7 @@ import { throwIfProblems } from '../base/refuse.ts';
 import { defaultNamespace } from '../cli/flag-table/target.ts';
 import { helmNamespaceWarning } from '../cli/helm/variables.ts';
 import type { CommandContext } from '../command-context.ts';
-import { planUninstall } from '../plan/plan-uninstall.ts';
+import { planUninstall } from '../plan/uninstall/plan-uninstall.ts';
 import type { Choices } from './choices.ts';
 import { chooseRelease, offerFolderRelease } from './choose-release.ts';
 import { connect } from './connect.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Finding } from '../../src/checks/types.ts';
-import { typedNameFor } from '../../src/plan/typed-name.ts';
+import { typedNameFor } from '../../src/plan/summary/typed-name.ts';
 import type { Preview } from '../../src/release/preview.ts';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';

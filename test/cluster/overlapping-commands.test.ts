@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { applyRelease } from '../../src/apply/apply.ts';
 import { uninstallRelease } from '../../src/apply/uninstall/uninstall-release.ts';
-import { planUninstall } from '../../src/plan/plan-uninstall.ts';
+import { planUninstall } from '../../src/plan/uninstall/plan-uninstall.ts';
 import type { ReleaseEvent } from '../../src/release/events.ts';
 import type { Outcome } from '../../src/release/outcome.ts';
 import { SecretMaterial } from '../../src/values/secret-material.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { applyRelease } from '../../src/apply/apply.ts';
 import { anyObject } from '../../src/cluster/objects/objects.ts';
-import { typedNameFor } from '../../src/plan/typed-name.ts';
+import { typedNameFor } from '../../src/plan/summary/typed-name.ts';
 import type { ReleaseWriter } from '../../src/release/types.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import {

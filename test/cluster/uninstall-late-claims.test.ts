@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { uninstallRelease } from '../../src/apply/uninstall/uninstall-release.ts';
-import { planUninstall } from '../../src/plan/plan-uninstall.ts';
+import { planUninstall } from '../../src/plan/uninstall/plan-uninstall.ts';
 import type { ReleaseWriter } from '../../src/release/types.ts';
 import {
   describeCluster,

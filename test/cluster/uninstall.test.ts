@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { uninstallRelease } from '../../src/apply/uninstall/uninstall-release.ts';
-import { planUninstall } from '../../src/plan/plan-uninstall.ts';
+import { planUninstall } from '../../src/plan/uninstall/plan-uninstall.ts';
 import type { ReleaseEvent } from '../../src/release/events.ts';
 import type { ReleaseWriter } from '../../src/release/types.ts';
 import { describeCluster, kubectl, kubectlJson, makeNamespace } from '../support/cluster.ts';

@@ -134,7 +134,7 @@ export type StepResult = StepEnd | typeof unfinished | undefined;
 export const concluded = (outcome: Outcome): StepEnd => ({ kind: 'concluded', outcome });
 export const stepFailed = (problem: Problem): StepEnd => ({ kind: 'step-failed', problem });
 
-/** What a step does to Raft's members. `plan/majority.ts` simulates these. */
+/** What a step does to Raft's members. `plan/steps/majority.ts` simulates these. */
 export type MemberEffect =
   /** Leaves a StatefulSet to its controller, which removes and replaces the step's `stops`. */
   | { readonly kind: 'apply'; readonly replicas: number; readonly spec: Workload['spec'] }

@@ -23,7 +23,7 @@ export const terminatingClaims = defineRead({
 
 /**
  * Only the steps of a change say which pods stop, and they are chosen after the checks. So `run` only
- * warns, and a plan replaces its result: see `plan/terminating-claims.ts`.
+ * warns, and a plan replaces its result: see `plan/steps/terminating-claims.ts`.
  */
 export const terminatingClaimsCheck: Check = {
   id: 'XV-312',

@@ -23,8 +23,8 @@ import {
   nothingInstalled,
   releaseStateProblems,
 } from '../../release/record/release-state.ts';
-import { readLiveState } from '../live-state.ts';
 import type { Session } from '../session.ts';
+import { readLiveState } from '../target/live-state.ts';
 import { type Found, findObjects } from './find-objects.ts';
 import { findRefusedWrites, noToolProblem, unappliedProblem } from './refusals.ts';
 

@@ -16,8 +16,8 @@ import {
 import { readSnapshot, releaseShape } from '../../release/rollout/read-snapshot.ts';
 import { isPodReady, xervWorkloads } from '../../release/rollout/snapshot.ts';
 import { readStatusOf } from '../../release/status/status.ts';
-import type { LiveState } from '../live-state.ts';
 import type { Session } from '../session.ts';
+import type { LiveState } from '../target/live-state.ts';
 
 /**
  * Finds out whether the last upgrade failed without touching a revision that still runs.

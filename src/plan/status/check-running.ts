@@ -27,8 +27,8 @@ import { getNode, setNode, type Tree } from '../../values/tree.ts';
 import { usesServerSideApply } from '../check-draft.ts';
 import { findManualChanges } from '../compare/find-manual-changes.ts';
 import { dryRunObjects } from '../dry-run/dry-run.ts';
-import { liveInputOf, openLiveWorkloads, readAsTheyRun } from '../live-input.ts';
-import { checkNextPods } from '../next-pod.ts';
+import { liveInputOf, openLiveWorkloads, readAsTheyRun } from '../findings/live-input.ts';
+import { checkNextPods } from '../findings/next-pod.ts';
 import type { Session } from '../session.ts';
 
 /** Whoever runs `status` at night must not wait for a silent webhook. */

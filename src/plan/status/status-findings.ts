@@ -15,9 +15,9 @@ import { faults, type ReleaseStatus, reported } from '../../release/status/relea
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { coalesce } from '../../values/merge.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
-import { skipsCheck } from '../finding-problems.ts';
+import { skipsCheck } from '../findings/finding-problems.ts';
+import { withUpgradeFixes } from '../findings/without-values.ts';
 import { valuesToKeep } from '../values/manual-values.ts';
-import { withUpgradeFixes } from '../without-values.ts';
 import type { RunningChecks } from './check-running.ts';
 
 /** Adds what the checks have found and the status has not said yet. All of it warns, and the health stays. */

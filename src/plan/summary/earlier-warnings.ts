@@ -8,8 +8,8 @@ import { versionIn } from '../../release/xerv-version.ts';
 import type { Tree } from '../../values/tree.ts';
 import { checkDraft } from '../check-draft.ts';
 import type { Draft } from '../draft.ts';
-import { needsTypedName } from '../typed-name.ts';
 import { liveSide, type Rendered } from './settings.ts';
+import { needsTypedName } from './typed-name.ts';
 
 /** These warnings only matter when a pod stops or starts. */
 const aboutNewPods: readonly CheckId[] = [

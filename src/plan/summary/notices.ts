@@ -11,9 +11,9 @@ import { versionIn } from '../../release/xerv-version.ts';
 import type { ExtractedSecrets } from '../../values/secrets.ts';
 import { getNode } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
-import type { Notice, Warning } from '../notice.ts';
 import { describeIgnoredChoices } from '../values/ignored-choices.ts';
 import { hasSavedFile } from '../values-file/kept-values.ts';
+import type { Notice, Warning } from './notice.ts';
 import type { Planned } from './planned.ts';
 
 /** Says where the values differ from what the user typed, or from the user's files. */

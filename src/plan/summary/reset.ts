@@ -2,10 +2,10 @@ import { typedCommand } from '../../cli/own-command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { isEmptyFile } from '../../values/layers.ts';
 import { keepsLiveValues, type Request } from '../input/request.ts';
-import type { Warning } from '../notice.ts';
 import type { Plan } from '../plan.ts';
 import { listPaths } from '../values-file/list-paths.ts';
 import { readOwnFile } from '../values-file/written-file.ts';
+import type { Warning } from './notice.ts';
 
 /**
  * Warns if live values are dropped by `install` without values, or by flags without a command, which

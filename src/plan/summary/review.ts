@@ -8,14 +8,13 @@ import { findOutdated } from '../../release/start-inputs/outdated.ts';
 import { type Difference, describeTransition } from '../../values/diff.ts';
 import { typedValuesFor } from '../input/chart.ts';
 import { readDescription, reviewDescription } from '../input/description.ts';
-import type { Notice, Warning } from '../notice.ts';
-import { describeTotals } from '../totals.ts';
 import { otherValues } from '../values/other-values.ts';
 import type { FileMerge } from '../values-file/merged-files.ts';
 import { describeChange } from './change.ts';
 import { findEarlierWarnings } from './earlier-warnings.ts';
 import { describeInstall } from './install.ts';
 import { describeLimits } from './limits.ts';
+import type { Notice, Warning } from './notice.ts';
 import {
   describeMovedPasswords,
   releaseNotices,
@@ -23,6 +22,7 @@ import {
   warnOfKeptData,
 } from './notices.ts';
 import type { Planned } from './planned.ts';
+import { describeTotals } from './totals.ts';
 
 /** What the review says of a change. */
 export interface Review extends InstallRows, ChangeRows {

@@ -2,7 +2,7 @@ import type { CommandContext } from '../../command-context.ts';
 import { shownBackup } from '../../files/shown-path.ts';
 import { nextBackupPath } from '../../files/write-file.ts';
 import type { PlannedFile } from '../../release/types.ts';
-import type { Notice } from '../notice.ts';
+import type { Notice } from '../summary/notice.ts';
 import { listPaths } from './list-paths.ts';
 import { findNewPasswords } from './passwords.ts';
 import { parseWritten, readWritten } from './written-file.ts';

@@ -16,7 +16,7 @@ import { onlyFileFor, pipelineSecretPath } from '../../values/pipeline.ts';
 import { areEqual, deleteNode, type Tree } from '../../values/tree.ts';
 import { findPipelines } from '../input/find-pipelines.ts';
 import type { ValuesInput } from '../input/values-input.ts';
-import { type Notice, notesIn, warningsIn } from '../notice.ts';
+import { type Notice, notesIn, warningsIn } from '../summary/notice.ts';
 import { fileText, headerFor, losesComments } from './file-text.ts';
 import { isStream } from './given-files.ts';
 import { listPaths } from './list-paths.ts';

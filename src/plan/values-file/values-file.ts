@@ -13,7 +13,7 @@ import { noChecksums, parseChecksums } from '../../values/file/header.ts';
 import { overlap } from '../../values/path.ts';
 import { findPlaceholders } from '../../values/template-file.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
-import type { Notice } from '../notice.ts';
+import type { Notice } from '../summary/notice.ts';
 import { compareFile, describeEdits, editsLeft, type LiveValues } from './edits.ts';
 import { describePasswordComments, fileText, headerFor } from './file-text.ts';
 import { includesFile, isStream } from './given-files.ts';

@@ -9,7 +9,7 @@ import { shownPath } from '../../files/shown-path.ts';
 import { nullDevice } from '../../files/write-file.ts';
 import type { ReleaseName, Target } from '../../release/target.ts';
 import { type FileTarget, parseHeader } from '../../values/file/header.ts';
-import type { Note } from '../notice.ts';
+import type { Note } from '../summary/notice.ts';
 
 export const defaultName = 'xerv-values.yaml';
 

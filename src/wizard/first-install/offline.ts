@@ -1,7 +1,7 @@
 import { serverNames, urlKey } from '../../base/backends.ts';
 import { limitsNote } from '../../base/xerv-features.ts';
 import type { UsedSecret } from '../../cluster/objects/secret-references.ts';
-import { warningsIn } from '../../plan/notice.ts';
+import { warningsIn } from '../../plan/summary/notice.ts';
 import { describeIgnoredChoices } from '../../plan/values/ignored-choices.ts';
 import { describeCopy } from '../../plan/values-file/describe-copy.ts';
 import { planOfflineFile } from '../../plan/values-file/offline-file.ts';

@@ -1,7 +1,7 @@
 import { applyRelease } from '../../apply/apply.ts';
 import { byCause } from '../../checks/causes.ts';
-import { makeRestartPlan } from '../../plan/restart.ts';
-import { typedNameFor } from '../../plan/typed-name.ts';
+import { makeRestartPlan } from '../../plan/restart/restart.ts';
+import { typedNameFor } from '../../plan/summary/typed-name.ts';
 import { consentGiven } from '../../review/consent.ts';
 import { reviewScreen } from '../../review/layout.ts';
 import { problemLines, problemsOf } from '../connect.ts';

@@ -4,7 +4,7 @@ import { byCause } from '../../checks/causes.ts';
 import { manualChangesCheck } from '../../checks/release/manual-changes.ts';
 import { typedCommand } from '../../cli/own-command.ts';
 import { makeRollbackPlan } from '../../plan/rollback/rollback.ts';
-import { typedNameFor } from '../../plan/typed-name.ts';
+import { typedNameFor } from '../../plan/summary/typed-name.ts';
 import { consentGiven } from '../../review/consent.ts';
 import { reviewScreen } from '../../review/layout.ts';
 import { problemLines } from '../connect.ts';

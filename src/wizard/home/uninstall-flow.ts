@@ -1,7 +1,7 @@
 import { ownClaims, type UninstallPlan } from '../../apply/uninstall/uninstall-plan.ts';
 import { counted } from '../../base/text.ts';
 import { defaultRelease } from '../../cli/flag-table/target.ts';
-import { typedNameFor } from '../../plan/typed-name.ts';
+import { typedNameFor } from '../../plan/summary/typed-name.ts';
 import { isTerminating } from '../../release/volumes/terminating.ts';
 import { confirmUninstall } from '../../review/confirm-uninstall.ts';
 import { consentGiven } from '../../review/consent.ts';

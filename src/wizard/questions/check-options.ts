@@ -4,7 +4,7 @@ import type { Category, Finding } from '../../checks/types.ts';
 import { endingWith } from '../../facts/reads.ts';
 import { checkDraft, checksFor } from '../../plan/check-draft.ts';
 import { makeDraft } from '../../plan/draft.ts';
-import { type LiveState, readLiveState } from '../../plan/live-state.ts';
+import { type LiveState, readLiveState } from '../../plan/target/live-state.ts';
 import { contextFor } from '../context-for.ts';
 import { planRequest } from '../plan-request.ts';
 import type { WizardState } from '../state.ts';

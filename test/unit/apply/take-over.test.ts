@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { StepsInput } from '../../../src/plan/steps-input.ts';
+import type { StepsInput } from '../../../src/plan/steps/steps-input.ts';
 import { failed, openChange } from '../../support/memory/change.ts';
 import { claim, raftSet } from '../../support/memory/manifests.ts';
 

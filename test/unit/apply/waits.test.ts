@@ -12,7 +12,7 @@ import { createApi } from '../../../src/cluster/api/api.ts';
 import { Manifest } from '../../../src/cluster/objects/manifest.ts';
 import type { PodCommandResult } from '../../../src/cluster/process/run-in-pod.ts';
 import { createWrites } from '../../../src/cluster/writes.ts';
-import { watchStep } from '../../../src/plan/choose-rollout-steps.ts';
+import { watchStep } from '../../../src/plan/steps/choose-rollout-steps.ts';
 import type { ReleaseWriter } from '../../../src/release/types.ts';
 import { run } from '../../support/release.ts';
 import { makePod, makeSet } from '../../support/snapshots.ts';

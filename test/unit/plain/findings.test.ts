@@ -5,7 +5,7 @@ import { formatHeading } from '../../../src/plain/heading.ts';
 import { formatJunit } from '../../../src/plain/junit.ts';
 import { createPalette } from '../../../src/plain/palette.ts';
 import { formatProblems } from '../../../src/plain/problems.ts';
-import { findingProblems } from '../../../src/plan/finding-problems.ts';
+import { findingProblems } from '../../../src/plan/findings/finding-problems.ts';
 import { cmd, inTurn } from '../../../src/shell/command.ts';
 import { printed } from '../../support/printed.ts';
 

@@ -5,7 +5,7 @@ import { catalogue } from '../../../src/checks/catalogue.ts';
 import { runChecks } from '../../../src/checks/run.ts';
 import type { ManifestObject } from '../../../src/cluster/objects/manifest.ts';
 import type { IngressClasses } from '../../../src/facts/reads/ingress-classes.ts';
-import { needsTypedName } from '../../../src/plan/typed-name.ts';
+import { needsTypedName } from '../../../src/plan/summary/typed-name.ts';
 import {
   callersOf,
   describeCallers,

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import type { StoredRelease } from '../../../src/cluster/helm/storage/types.ts';
 import { withLeftObjects } from '../../../src/plan/rollback/rollback-revision.ts';
-import * as typedName from '../../../src/plan/typed-name.ts';
+import * as typedName from '../../../src/plan/summary/typed-name.ts';
 import type { ReleaseReader } from '../../../src/release/types.ts';
 import type { MemoryApi } from '../../support/memory/api.ts';
 import { editRecord, loseRecord, recordsOf } from '../../support/memory/helm.ts';

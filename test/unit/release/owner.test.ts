@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Step } from '../../../src/apply/steps/step.ts';
 import { gitOwnerOf, type Owner, ownerOf } from '../../../src/cluster/objects/object-owner.ts';
 import type { Draft } from '../../../src/plan/draft.ts';
-import { ownedProblems } from '../../../src/plan/owned-release.ts';
+import { ownedProblems } from '../../../src/plan/target/owned-release.ts';
 import { printed } from '../../support/printed.ts';
 
 const marks = { labels: {}, annotations: {}, ownerReferences: [] };

@@ -3,7 +3,7 @@ import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { Finding } from '../../../src/checks/types.ts';
-import { recordSkips } from '../../../src/plan/finding-problems.ts';
+import { recordSkips } from '../../../src/plan/findings/finding-problems.ts';
 import { changeNote } from '../../../src/release/record/unfinished-change.ts';
 import { editRecord } from '../../support/memory/helm.ts';
 import { openLab, raft, unpullable } from '../../support/memory/lab.ts';

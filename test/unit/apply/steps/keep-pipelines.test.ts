@@ -2,7 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { expect, test, vi } from 'vitest';
 import { Xerv } from '../../../../scripts/control-plane/simulation/xerv.mjs';
 import * as saving from '../../../../src/apply/pipelines/save.ts';
-import type { StepsInput } from '../../../../src/plan/steps-input.ts';
+import type { StepsInput } from '../../../../src/plan/steps/steps-input.ts';
 import { failed, openChange } from '../../../support/memory/change.ts';
 import { openLab, raft } from '../../../support/memory/lab.ts';
 import { postPipeline } from '../../../support/memory/others.ts';

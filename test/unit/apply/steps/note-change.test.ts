@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { StepsInput } from '../../../../src/plan/steps-input.ts';
+import type { StepsInput } from '../../../../src/plan/steps/steps-input.ts';
 import { noteKeys, unfinishedChange } from '../../../../src/release/record/unfinished-change.ts';
 import { openChange } from '../../../support/memory/change.ts';
 import { raftSet } from '../../../support/memory/manifests.ts';

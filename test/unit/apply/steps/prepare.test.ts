@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { StepsInput } from '../../../../src/plan/steps-input.ts';
+import type { StepsInput } from '../../../../src/plan/steps/steps-input.ts';
 import { type Change, failed, onlyHelm, openChange } from '../../../support/memory/change.ts';
 import { claim, deployment, plannedSecret, raftSet } from '../../../support/memory/manifests.ts';
 

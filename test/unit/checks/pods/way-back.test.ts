@@ -4,7 +4,7 @@ import { runChecks } from '../../../../src/checks/run.ts';
 import type { CheckId } from '../../../../src/checks/types.ts';
 import { createApi } from '../../../../src/cluster/api/api.ts';
 import { findRollouts } from '../../../../src/plan/compare/rollouts.ts';
-import { checkNextPods } from '../../../../src/plan/next-pod.ts';
+import { checkNextPods } from '../../../../src/plan/findings/next-pod.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { checkInput, clusterOf } from '../../../support/check-input.ts';
 import { quota } from '../../../support/limit-situations.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parseInvocation } from '../../../../src/cli/parse.ts';
 import type { CommandContext } from '../../../../src/command-context.ts';
-import { noticeText } from '../../../../src/plan/notice.ts';
+import { noticeText } from '../../../../src/plan/summary/notice.ts';
 import { compareFile, describeEdits } from '../../../../src/plan/values-file/edits.ts';
 import { findCompleteFiles, isStream } from '../../../../src/plan/values-file/given-files.ts';
 import { planKeptValues } from '../../../../src/plan/values-file/kept-values.ts';

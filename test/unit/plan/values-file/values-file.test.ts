@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parseInvocation } from '../../../../src/cli/parse.ts';
 import type { CommandContext } from '../../../../src/command-context.ts';
-import { noticeText } from '../../../../src/plan/notice.ts';
+import { noticeText } from '../../../../src/plan/summary/notice.ts';
 import { planValuesFile } from '../../../../src/plan/values-file/values-file.ts';
 import type { Target } from '../../../../src/release/target.ts';
 import { cmd } from '../../../../src/shell/command.ts';

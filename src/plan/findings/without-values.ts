@@ -1,0 +1,32 @@
+// A rollback and a restart take no values, so the fixes of their checks cannot be flags.
+import { capitalise } from '../../base/text.ts';
+import { setFlagsOf } from '../../checks/describe-remedy.ts';
+import type { Finding, Remedy } from '../../checks/types.ts';
+import { ownCommand } from '../../cli/own-command.ts';
+import type { CommandTarget } from '../../shell/cluster-commands.ts';
+import { skipsCheck } from './finding-problems.ts';
+
+/** Leaves out the fixes that change values. A revision's values stay as they are. */
+export const withoutValueFixes = (finding: Finding): Finding =>
+  mapRemedies(finding, (remedy) => (needsValues(remedy) ? [] : [remedy]));
+
+/** Turns the fixes that set values into upgrades. */
+export const withUpgradeFixes = (finding: Finding, target: CommandTarget): Finding =>
+  mapRemedies(finding, (remedy) => {
+    if (!needsValues(remedy)) return [remedy];
+    const { text, flags, changes = [] } = remedy;
+    if (changes.some(({ value }) => value === undefined)) return [];
+    const args = flags?.split(' ') ?? changes.flatMap(setFlagsOf);
+    return [{ text, command: ownCommand(target, 'upgrade', ...args) }];
+  });
+
+const needsValues = (remedy: Remedy): boolean =>
+  Boolean(remedy.changes || remedy.flags) && !skipsCheck(remedy);
+
+function mapRemedies(finding: Finding, change: (remedy: Remedy) => readonly Remedy[]): Finding {
+  if (!finding.remedies) return finding;
+  const [first, ...others] = finding.remedies.flatMap(change);
+  // The first fix may have been an alternative to one that is gone.
+  const opening = first && { ...first, text: capitalise(first.text.replace(/^Or,? /, '')) };
+  return { ...finding, remedies: opening ? [opening, ...others] : [] };
+}

@@ -1,0 +1,112 @@
+// Kubernetes keeps a deleted PVC only while a pod mounts it. Every step declares the pods that it may
+// stop, so one rule protects such a PVC in an upgrade, a rollback and a restart.
+import type { Step } from '../../apply/steps/step.ts';
+import { unanswered } from '../../checks/results.ts';
+import {
+  isRetained,
+  type TerminatingClaim,
+  terminatingProblems,
+} from '../../checks/shared/terminating-claims.ts';
+import {
+  judgeTerminating,
+  terminatingClaims,
+  terminatingClaimsCheck,
+} from '../../checks/storage/terminating-claims.ts';
+import type { CheckResult, Finding } from '../../checks/types.ts';
+import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { Pod } from '../../cluster/objects/objects.ts';
+import type { ApiResult } from '../../cluster/types.ts';
+import type { PlannedData } from '../../release/preview.ts';
+import { claimsOfPod } from '../../release/rollout/pod-state.ts';
+import type { Target } from '../../release/target.ts';
+import { claimsInUse } from '../../release/volumes/claim-sizes.ts';
+import { type ReleaseClaim, readReleaseClaims } from '../../release/volumes/claims.ts';
+import { findTerminating } from '../../release/volumes/terminating.ts';
+import { onCluster } from '../../shell/cluster-commands.ts';
+import { withTerminating } from '../compare/data.ts';
+
+interface TerminatingInput {
+  readonly target: Target;
+  readonly running: readonly ManifestObject[];
+  readonly claims: ApiResult<readonly ReleaseClaim[]>;
+  /** The release's pods. An ended pod counts, because it keeps its PVCs, too. */
+  readonly pods: readonly Pod[];
+  /** Whether further pods may stop, which could not be read. */
+  readonly hasUnknownPods?: boolean;
+  readonly steps: readonly Step[];
+  /** What happens to the PVCs if nobody has deleted them. */
+  readonly data: readonly PlannedData[];
+}
+
+interface TerminatingPlan {
+  /** The results of XV-312, for {@link withTerminatingFindings}. */
+  readonly findings: readonly Finding[];
+  readonly data: readonly PlannedData[];
+  /** The same steps. They do not start if someone deletes a PVC after the review. */
+  readonly steps: readonly Step[];
+}
+
+/** Judges what the steps do to the PVCs that are being deleted. */
+export function planTerminatingClaims(input: TerminatingInput): TerminatingPlan {
+  const { target, running, claims, pods, hasUnknownPods, steps, data } = input;
+  const mounted = [...claimsInUse(running), ...pods.flatMap(claimsOfPod)];
+  if (mounted.length === 0) return { findings: [], data, steps };
+  if (!claims.ok) {
+    const results = unanswered(terminatingClaims.words, [claims]);
+    return { findings: results.map((result) => toFinding(result, target)), data, steps };
+  }
+
+  const stops = steps.flatMap(({ stops = [], deletesEnded = [] }) => [...stops, ...deletesEnded]);
+  const unmounted = hasUnknownPods
+    ? mounted
+    : pods.filter(({ metadata }) => stops.includes(metadata.name)).flatMap(claimsOfPod);
+  const terminating = findTerminating(claims.value);
+  const stopping = terminating.filter(({ name }) => unmounted.includes(name));
+  const planned = withTerminating(data, terminating, stopping);
+
+  const announced = planned.filter(({ fate }) => fate === 'deleted').map(({ claim }) => claim);
+  const guarded = unmounted.filter((name) => !announced.includes(name));
+  const claimsPrecondition = noneDeletedSince(input, guarded, stopping);
+  return {
+    findings: judgeTerminating(terminating, stopping).map((result) => toFinding(result, target)),
+    data: planned,
+    steps: guarded.length > 0 ? steps.map((step) => ({ ...step, claimsPrecondition })) : steps,
+  };
+}
+
+/** Puts the results that know the steps in the place of those that XV-312 gave without them. */
+export function withTerminatingFindings(
+  findings: readonly Finding[],
+  judged: readonly Finding[],
+): Finding[] {
+  return [...findings.filter(({ check }) => check !== terminatingClaimsCheck.id), ...judged];
+}
+
+/** @param reviewed the PVCs that the review has named, which stay harmless only while they are retained */
+function noneDeletedSince(
+  { target, running }: TerminatingInput,
+  names: readonly string[],
+  reviewed: readonly TerminatingClaim[],
+): NonNullable<Step['claimsPrecondition']> {
+  const isReviewed = (claim: TerminatingClaim) =>
+    isRetained(claim) && reviewed.some(({ name }) => name === claim.name);
+  return async ({ api, access }) => {
+    const claims = await readReleaseClaims(api, target, running);
+    if (!claims.ok)
+      return { failure: describeApiFailure(claims.failure, { doing: 'read the PVCs', access }) };
+    const deleted = findTerminating(claims.value).filter(
+      (claim) => names.includes(claim.name) && !isReviewed(claim),
+    );
+    return terminatingProblems(deleted, target)[0];
+  };
+}
+
+function toFinding({ remedies, ...result }: CheckResult, target: Target): Finding {
+  const { id, category, title } = terminatingClaimsCheck;
+  const onTarget = remedies?.map(({ text, command }) => ({
+    text,
+    ...(command && { command: onCluster(target, command) }),
+  }));
+  return { check: id, category, title, ...result, ...(onTarget && { remedies: onTarget }) };
+}

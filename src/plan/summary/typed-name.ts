@@ -1,0 +1,118 @@
+import { doomedClaims, type UninstallPlan } from '../../apply/uninstall/uninstall-plan.ts';
+import { catalogue } from '../../checks/catalogue.ts';
+import { looksLikeProduction } from '../../checks/shared/production.ts';
+import { describeRisk, nameTerminating } from '../../checks/shared/terminating-claims.ts';
+import { crashed, type Finding, withoutTypedName } from '../../checks/types.ts';
+import type { PlannedObject, Preview } from '../../release/preview.ts';
+import type { Target } from '../../release/target.ts';
+import { turnsKeyOff } from '../compare/api-key.ts';
+
+/** A word that the user must type to confirm a change. */
+export interface TypedName {
+  readonly word: string;
+  /** What the word is, such as “the release's name”. */
+  readonly what: string;
+  /** Why "y" is not enough, with one text for each reason. */
+  readonly reasons: readonly string[];
+  /** All reasons in one text. */
+  readonly why: string;
+  /**
+   * Whether `--yes` is enough. That is so if the only reason is a cluster that looks like production,
+   * because the command already names that cluster. Otherwise `--confirm` must name the release.
+   */
+  readonly yesIsEnough: boolean;
+}
+
+/** The parts of a plan that decide how the user confirms it. */
+export interface PlannedEffects {
+  readonly data: readonly Pick<Preview['data'][number], 'fate'>[];
+  readonly objects: Preview['objects'];
+  readonly forgotten?: Preview['forgotten'] | undefined;
+  readonly opensApi?: Preview['opensApi'] | undefined;
+  readonly opens?: Preview['opens'];
+  readonly action?: Preview['action'];
+  readonly staysBehind?: Preview['staysBehind'];
+  /** Further reasons for the typed name, one sentence each. */
+  readonly dangers?: readonly string[];
+}
+
+/** Returns the effects of an uninstall that decide how the user confirms it. */
+export function uninstallEffects(
+  plan: Pick<UninstallPlan, 'atRisk' | 'release' | 'claims' | 'namespaceEnds'>,
+  deletesData: boolean,
+): PlannedEffects {
+  const { atRisk, release } = plan;
+  // Without a release, no pod stops.
+  const doomed = release ? doomedClaims(plan) : [];
+  // If XERV withholds the definitions, every uninstall would need the typed name.
+  // So those pipelines only cause a warning.
+  const unsaved = atRisk?.unsaved.filter(({ isWithheld }) => !isWithheld) ?? [];
+  return {
+    data: [{ fate: deletesData ? 'deleted' : 'kept' }],
+    objects: [],
+    forgotten: atRisk && { ...atRisk, unsaved },
+    dangers: doomed.length > 0 ? [`${nameTerminating(doomed)}. ${describeRisk(doomed)}`] : [],
+  };
+}
+
+/**
+ * Returns the word to type, or undefined if "y" is enough. The word is the context's name if the
+ * cluster looks like production, or else the release's name if data would be deleted, an exposed API
+ * loses its key, a protected address opens, or a check demands it (`needsTypedName`).
+ * Every command and the wizard use this rule.
+ * @param preview undefined for a change that does not come from values
+ */
+export function typedNameFor(
+  findings: readonly Finding[],
+  { context, server, namespace, release }: Target,
+  effects: PlannedEffects = { data: [], objects: [] },
+): TypedName | undefined {
+  const { data, forgotten, opensApi, opens = [], action, staysBehind = [] } = effects;
+  // With a record, helm would remove what a take-over leaves behind. So that needs the same consent.
+  const dropped = staysBehind.map(
+    (object): PlannedObject => ({ object, action: 'removed', changes: [] }),
+  );
+  const objects = action === 'install' ? [...effects.objects, ...dropped] : effects.objects;
+  const isProduction = looksLikeProduction([context, server, namespace]);
+  const dangers = [
+    ...(data.some(({ fate }) => fate === 'deleted') ? ['This deletes data.'] : []),
+    ...(effects.dangers ?? []),
+    ...(opensApi ? [turnsKeyOff, 'The API has an outside address.'] : opens),
+    ...new Set(
+      forgotten?.unsaved.map(
+        ({ pipeline }) => `This loses pipeline ${pipeline}, which cannot be saved.`,
+      ),
+    ),
+    ...findings.filter((finding) => needsTypedName(finding, objects)).map(describeDanger),
+  ];
+  if (!isProduction && dangers.length === 0) return undefined;
+  const reasons = [
+    ...new Set([...(isProduction ? ['This looks like production.'] : []), ...dangers]),
+  ];
+  const demand = { reasons, why: reasons.join(' '), yesIsEnough: dangers.length === 0 };
+  return isProduction
+    ? { word: context, what: "the context's name", ...demand }
+    : { word: release, what: "the release's name", ...demand };
+}
+
+const describeDanger = ({ check, message, [crashed]: hasCrashed }: Finding): string =>
+  hasCrashed ? `Check ${check} crashed, so it cannot rule out a dangerous change.` : message;
+
+/** A check that crashed may have missed its danger. A failed read is ordinary, and demands nothing. */
+export function needsTypedName(
+  { check, status, [crashed]: hasCrashed, [withoutTypedName]: isExempt }: Finding,
+  objects: readonly PlannedObject[],
+): boolean {
+  if (status !== 'warn' && status !== 'fail' && !hasCrashed) return false;
+  if (isExempt) return false;
+  const wanted = catalogue.find(({ id }) => id === check)?.needsTypedName;
+  if (!wanted) return false;
+  return wanted === 'always' || objects.some((object) => isChange(object, wanted.changing));
+}
+
+/** Ignores labels: they change with every chart version and affect nobody who uses the object. */
+function isChange({ object, action, changes }: PlannedObject, kinds: readonly string[]): boolean {
+  if (!kinds.includes(object.split('/')[0] ?? '')) return false;
+  if (action === 'unchanged' || action === 'kept') return false;
+  return action !== 'changed' || changes.some(({ path }) => !path.startsWith('metadata.labels'));
+}

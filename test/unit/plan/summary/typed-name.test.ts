@@ -1,0 +1,186 @@
+import { expect, test } from 'vitest';
+import { catalogue } from '../../../../src/checks/catalogue.ts';
+import { runChecks } from '../../../../src/checks/run.ts';
+import type { Check, CheckId, Finding, Status } from '../../../../src/checks/types.ts';
+import { ingressClasses } from '../../../../src/facts/reads/ingress-classes.ts';
+import { typedNameFor, uninstallEffects } from '../../../../src/plan/summary/typed-name.ts';
+import type { PlannedObject } from '../../../../src/release/preview.ts';
+import type { Target } from '../../../../src/release/target.ts';
+import { checkInput, clusterOf } from '../../../support/check-input.ts';
+
+const target: Target = {
+  context: 'kind-dev',
+  server: 'https://127.0.0.1:6443',
+  identity: 'uid',
+  namespace: 'xerv',
+  release: 'flows',
+  flags: undefined,
+};
+const production = { ...target, context: 'eu-prod' };
+const finding = (check: CheckId, status: Status): Finding => ({
+  check,
+  status,
+  category: 'backend',
+  title: 'The title',
+  message: `${check} says so.`,
+});
+const opening = {
+  data: [],
+  objects: [{ object: 'Ingress/xerv', action: 'created', changes: [] } satisfies PlannedObject],
+};
+function object(name: string, path: string): PlannedObject {
+  return { object: name, action: 'changed', changes: [{ kind: 'changed', path }] };
+}
+const change = finding('XV-206', 'warn');
+const open = finding('XV-701', 'warn');
+
+test('y is enough by default', () => {
+  expect(typedNameFor([finding('XV-210', 'warn'), finding('XV-206', 'pass')], target)).toBe(
+    undefined,
+  );
+});
+
+test('a production-like cluster requires the context’s name', () => {
+  expect(typedNameFor([], production)).toEqual({
+    reasons: ['This looks like production.'],
+    word: 'eu-prod',
+    what: "the context's name",
+    why: 'This looks like production.',
+    yesIsEnough: true,
+  });
+  expect(typedNameFor([], { ...target, namespace: 'live' })?.word).toBe('kind-dev');
+});
+
+test.each([
+  ['another backend', [change], 'XV-206 says so.'],
+  ['an exposed API', [open], 'XV-701 says so.'],
+  ['an older chart', [finding('XV-904', 'warn')], 'XV-904 says so.'],
+  ['both', [change, open], 'XV-206 says so. XV-701 says so.'],
+])('%s requires the release’s name', (_, findings, why) => {
+  expect(typedNameFor(findings, target, opening)).toMatchObject({
+    word: 'flows',
+    what: "the release's name",
+    why,
+    yesIsEnough: false,
+  });
+});
+
+test.each<[string, PlannedObject, boolean]>([
+  ['is made', { object: 'Ingress/xerv', action: 'created', changes: [] }, true],
+  ['loses its guard', { object: 'AuthorizationPolicy/xerv', action: 'removed', changes: [] }, true],
+  ['changes', object('Service/xerv', 'spec.type'), true],
+  ['gets other labels', object('Ingress/xerv', 'metadata.labels.helm.sh/chart'), false],
+  ['stays', { object: 'Ingress/xerv', action: 'unchanged', changes: [] }, false],
+  ['is not among what changes', object('Deployment/xerv', 'spec.replicas'), false],
+])('an exposed API that %s: %o requires a name: %s', (_, planned, wants) => {
+  const consent = typedNameFor([open], target, { data: [], objects: [planned] });
+  expect(consent !== undefined).toBe(wants);
+});
+
+test('deleting data requires the release’s name', () => {
+  const claim = { claim: 'data-xerv-0', size: '1Gi', message: 'goes' };
+  const going = (fate: 'kept' | 'deleted') => ({ data: [{ ...claim, fate }], objects: [] });
+  expect(typedNameFor([], target, going('kept'))).toBe(undefined);
+  expect(typedNameFor([], target, going('deleted'))).toMatchObject({
+    word: 'flows',
+    why: 'This deletes data.',
+    yesIsEnough: false,
+  });
+});
+
+test('one typed name covers all reasons', () => {
+  expect(typedNameFor([open], production, opening)).toEqual({
+    reasons: ['This looks like production.', 'XV-701 says so.'],
+    word: 'eu-prod',
+    what: "the context's name",
+    why: 'This looks like production. XV-701 says so.',
+    yesIsEnough: false,
+  });
+});
+
+test('the checks that require a typed name', () => {
+  const typed = catalogue.filter((check) => check.needsTypedName).map(({ id }) => id);
+  expect(typed.sort()).toEqual(['XV-206', 'XV-312', 'XV-701', 'XV-901', 'XV-904', 'XV-906']);
+});
+
+/** Runs every check of the catalogue with another body, and returns those that demand the name. */
+async function demandsOf(run: Check['run']) {
+  const checks = catalogue.map((check) => ({ ...check, applies: () => true, run }));
+  const cluster = clusterOf({ unknown: ['ingressClasses'] });
+  const findings = await runChecks(checks, checkInput({}), cluster);
+  expect(new Set(findings.map(({ status }) => status))).toEqual(new Set(['unknown']));
+  return findings.flatMap((one) => typedNameFor([one], target, opening)?.why ?? []);
+}
+
+test('a check that can demand the name demands it when it crashes', async () => {
+  const demands = await demandsOf(() => {
+    throw new Error('oops');
+  });
+  expect(demands).toEqual(
+    catalogue
+      .filter((check) => check.needsTypedName)
+      .map(({ id }) => `Check ${id} crashed, so it cannot rule out a dangerous change.`),
+  );
+});
+
+test('a failed read demands no name', async () => {
+  const demands = await demandsOf(async (_, cluster) => {
+    await cluster.read(ingressClasses);
+    return [];
+  });
+  expect(demands).toEqual([]);
+});
+
+test.each([
+  { pipeline: 'cannot be read', isWithheld: false, why: expect.stringContaining('orders') },
+  { pipeline: 'is withheld by XERV', isWithheld: true, why: undefined },
+])('an uninstall whose pipeline $pipeline', ({ isWithheld, why }) => {
+  const atRisk = { unsaved: [{ pipeline: 'orders', isWithheld }] } as never;
+  expect(
+    typedNameFor(
+      [],
+      target,
+      uninstallEffects({ atRisk, release: undefined, claims: [], namespaceEnds: false }, false),
+    )?.why,
+  ).toEqual(why);
+});
+
+const { changes: ofLabels } = object('', 'metadata.labels.a');
+const route = object('Ingress/xerv', 'spec.rules');
+
+test.each<{ what: string; effects: object; needsName: boolean }>([
+  {
+    what: 'a take-over leaves a route',
+    effects: { action: 'install', staysBehind: ['Ingress/xerv'] },
+    needsName: true,
+  },
+  {
+    what: 'a route was left earlier',
+    effects: { action: 'upgrade', staysBehind: ['Ingress/xerv'] },
+    needsName: false,
+  },
+  {
+    what: 'an install creates a route',
+    effects: { ...opening, action: 'install' },
+    needsName: true,
+  },
+  {
+    what: 'helm keeps a route',
+    effects: { objects: [{ ...route, action: 'kept' }] },
+    needsName: false,
+  },
+  {
+    what: 'a route changes with its labels',
+    effects: { objects: [{ ...route, changes: [...ofLabels, ...route.changes] }] },
+    needsName: true,
+  },
+])('with an open API, needsName is $needsName if $what', ({ effects, needsName }) => {
+  for (const status of ['warn', 'fail'] as const) {
+    const typed = typedNameFor([finding('XV-701', status)], target, {
+      data: [],
+      objects: [],
+      ...effects,
+    });
+    expect(typed !== undefined).toBe(needsName);
+  }
+});

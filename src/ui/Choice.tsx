@@ -1,7 +1,7 @@
 import { Box, type DOMElement, useBoxMetrics, useWindowSize } from 'ink';
 import { useEffect, useRef, useState } from 'react';
 import { spellKeys } from '../plain/line.ts';
-import { completeFilePath, expandHome, type Folders } from '../wizard/paths.ts';
+import { completeFilePath, expandHome, type Folders } from '../wizard/files/paths.ts';
 import {
   type Advice,
   type ChoiceScreen,

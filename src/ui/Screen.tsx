@@ -3,7 +3,7 @@ import { type ReactNode, useContext, useEffect, useRef, useState } from 'react';
 import { counted } from '../base/text.ts';
 import { minScreenSize } from '../cli/terminal.ts';
 import { type Line, type Sign, spellKey } from '../plain/line.ts';
-import { explainWords } from '../wizard/glossary.ts';
+import { explainWords } from '../wizard/questions/glossary.ts';
 import type { Banner, KeyAction, Trail } from '../wizard/ui.ts';
 import { Help } from './Help.tsx';
 import { keyRows, type ListedKey } from './key-rows.ts';

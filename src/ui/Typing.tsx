@@ -1,6 +1,11 @@
 import { Box } from 'ink';
 import { useRef, useState } from 'react';
-import { completeFilePath, describeFolder, expandHome, type Folders } from '../wizard/paths.ts';
+import {
+  completeFilePath,
+  describeFolder,
+  expandHome,
+  type Folders,
+} from '../wizard/files/paths.ts';
 import { completed, describeCompletions, type Reply, type TextScreen } from '../wizard/ui.ts';
 import { Lines } from './Lines.tsx';
 import { Screen } from './Screen.tsx';

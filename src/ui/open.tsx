@@ -2,7 +2,7 @@ import { type AppProps, Box, render, useApp } from 'ink';
 import { createRef, type ReactNode, type Ref, useImperativeHandle } from 'react';
 import type { ReleaseEvent } from '../release/events.ts';
 import type { Shell } from '../shell/dialects.ts';
-import type { Folders } from '../wizard/paths.ts';
+import type { Folders } from '../wizard/files/paths.ts';
 import type { OpenEditor, Reply, Ui } from '../wizard/ui.ts';
 import { Busy } from './Busy.tsx';
 import { Choice } from './Choice.tsx';

@@ -5,8 +5,8 @@ import { formatLines, type Line, type Sign } from '../plain/line.ts';
 import { type LineInput, openLineReader } from '../plain/line-reader.ts';
 import type { Palette } from '../plain/palette.ts';
 import type { ReleaseEvent } from '../release/events.ts';
-import { explainWords } from '../wizard/glossary.ts';
-import { completeFilePath, expandHome, type Folders } from '../wizard/paths.ts';
+import { completeFilePath, expandHome, type Folders } from '../wizard/files/paths.ts';
+import { explainWords } from '../wizard/questions/glossary.ts';
 import {
   describeStep,
   type OpenEditor,

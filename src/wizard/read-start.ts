@@ -10,8 +10,8 @@ import { readSkips } from '../plan/input/skips.ts';
 import { readTargetFlags } from '../plan/input/target-flags.ts';
 import { readValuesInput } from '../plan/input/values-input.ts';
 import { SecretMaterial } from '../values/secret-material.ts';
-import { answeredBy } from './choices.ts';
-import { editsIn } from './edits.ts';
+import { answeredBy } from './choices/choices.ts';
+import { editsIn } from './choices/edits.ts';
 import type { Start } from './state.ts';
 
 /**

@@ -16,13 +16,22 @@ import { reviewScreen } from '../review/layout.ts';
 import { noteLines } from '../review/rows.ts';
 import { shownWarnings, warningLine } from '../review/warning-lines.ts';
 import { warningsOf } from '../review/warnings.ts';
-import { fixesUndoAll, withoutLiveAnswers, withoutSpareFixes } from './change-of-mind.ts';
-import { chosenCommand, equivalentCommand } from './command.ts';
-import { checkAgain, checkAgainKey, problemLines, problemsOf } from './connect.ts';
-import { contextFor } from './context-for.ts';
-import { describeDroppedChoices } from './dropped-choices.ts';
+import { fixesUndoAll, withoutLiveAnswers, withoutSpareFixes } from './choices/change-of-mind.ts';
+import { describeDroppedChoices } from './choices/dropped-choices.ts';
+import { chosenCommand, equivalentCommand } from './choices/equivalent-command.ts';
+import { recover } from './failure/failure-menu.ts';
+import { openFile, openOption } from './failure/open-file.ts';
+import { afterFailure, describeReplacedAnswers, withCurrentFiles } from './files/reread-files.ts';
+import { savePlannedValues } from './files/save-values.ts';
+import { writesMergedFile } from './files/values-files.ts';
 import { reviewOffline } from './first-install/offline.ts';
-import { describeFewerReplicas, withFewerReplicasFirst } from './fitting-replicas.ts';
+import { follow } from './follow.ts';
+import { askAddress, askDecision } from './questions/ask.ts';
+import { askOption } from './questions/ask-option.ts';
+import { missingAddOns } from './questions/missing-add-ons.ts';
+import { decisionFor, findQuestion, lacksServer } from './questions/path.ts';
+import { changeSetting } from './questions/settings.ts';
+import type { Back, Ending, ReviewResult } from './results.ts';
 import {
   act,
   actionsFor,
@@ -33,20 +42,10 @@ import {
   warningKeys,
   whyNotYet,
   withoutFixesForCordons,
-} from './fixes.ts';
-import { follow } from './follow.ts';
-import { openFile, openOption } from './open-file.ts';
-import { planRequest } from './plan-request.ts';
-import { askAddress, askDecision } from './questions/ask.ts';
-import { askOption } from './questions/ask-option.ts';
-import { missingAddOns } from './questions/missing-add-ons.ts';
-import { decisionFor, findQuestion, lacksServer } from './questions/path.ts';
-import { changeSetting } from './questions/settings.ts';
-import { recover } from './recover.ts';
-import { afterFailure, describeReplacedAnswers, withCurrentFiles } from './reread-files.ts';
-import type { Back, Ending, ReviewResult } from './results.ts';
-import { describeDetails, reviewWithDetails } from './review-details.ts';
-import { savePlannedValues } from './save-values.ts';
+} from './review/check-fixes.ts';
+import { describeFewerReplicas, withFewerReplicasFirst } from './review/fitting-replicas.ts';
+import { planRequest } from './review/plan-request.ts';
+import { describeDetails, reviewWithDetails } from './review/review-details.ts';
 import { serverToAsk } from './sessions/unsaved.ts';
 import {
   currentValues,
@@ -56,8 +55,9 @@ import {
   type WizardState,
   withAnswers,
 } from './state.ts';
+import { checkAgain, checkAgainKey, problemLines, problemsOf } from './target/connect.ts';
+import { contextFor } from './target/context-for.ts';
 import type { KeyAction } from './ui.ts';
-import { writesMergedFile } from './values-files.ts';
 
 /** After this time the review may be outdated, so the plan is made again. */
 const maxPlanAgeMilliseconds = 10 * 60_000;

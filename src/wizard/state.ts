@@ -24,10 +24,10 @@ import type { PresetFile } from '../values/presets.ts';
 import type { Values } from '../values/schema/index.ts';
 import type { SecretMaterial } from '../values/secret-material.ts';
 import { leaves, type Path, type Tree, type TreeNode } from '../values/tree.ts';
-import type { Choices } from './choices.ts';
-import { addEdits, type Edits, giveWay } from './edits.ts';
+import type { Choices } from './choices/choices.ts';
+import { addEdits, type Edits, giveWay } from './choices/edits.ts';
+import { type ChosenValues, type ValueSources, valuesOf } from './choices/values-of.ts';
 import type { Followed, Ui } from './ui.ts';
-import { type ChosenValues, type ValueSources, valuesOf } from './values-of.ts';
 
 /** The cluster that the wizard is connected to, and the release as it was when it connected. */
 export interface ConnectedCluster {

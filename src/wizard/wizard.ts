@@ -4,20 +4,20 @@ import { defaultNamespace } from '../cli/flag-table/target.ts';
 import { helmNamespaceWarning } from '../cli/helm/variables.ts';
 import type { CommandContext } from '../command-context.ts';
 import { planUninstall } from '../plan/uninstall/plan-uninstall.ts';
-import type { Choices } from './choices.ts';
-import { chooseRelease, offerFolderRelease } from './choose-release.ts';
-import { connect } from './connect.ts';
+import type { Choices } from './choices/choices.ts';
+import { recover } from './failure/failure-menu.ts';
 import { installFlow } from './first-install/install.ts';
 import { completeEnding } from './follow.ts';
 import { runHome } from './home/home.ts';
 import { uninstallFlow } from './home/uninstall-flow.ts';
-import { keepingInput } from './keep-input.ts';
+import { keepingInput } from './questions/keep-input.ts';
 import { readStart } from './read-start.ts';
-import { recover } from './recover.ts';
 import { type Ending, type Quit, quit, type ReleaseResult } from './results.ts';
 import { dropSessions, resumeFlags } from './sessions/offer.ts';
 import { resumeAsFlagged } from './sessions/resume.ts';
 import { isScripted, liveOf, type WizardState, withoutChoices } from './state.ts';
+import { chooseRelease, offerFolderRelease } from './target/choose-release.ts';
+import { connect } from './target/connect.ts';
 import type { Ui } from './ui.ts';
 
 /**

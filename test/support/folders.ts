@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { Folders } from '../../src/wizard/paths.ts';
+import type { Folders } from '../../src/wizard/files/paths.ts';
 
 /** Creates a working directory with empty files. Its subfolder `home` is the home directory. */
 export async function foldersWith(...files: readonly string[]): Promise<Folders> {

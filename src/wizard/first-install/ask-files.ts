@@ -7,10 +7,10 @@ import { isContent } from '../../files/is-content.ts';
 import { defaultName } from '../../plan/values-file/values-path.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
 import type { Tree } from '../../values/tree.ts';
-import { expandHome } from '../paths.ts';
+import { expandHome } from '../files/paths.ts';
+import { existingFiles, readValues } from '../files/values-files.ts';
 import { isScripted, type WizardState, withChoices } from '../state.ts';
 import { type Option, type Reply, takeOrAsk } from '../ui.ts';
-import { existingFiles, readValues } from '../values-files.ts';
 
 /** Values by path, from the weakest file to the strongest. */
 type Files = ReadonlyMap<string, Tree>;

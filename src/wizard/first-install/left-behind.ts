@@ -2,12 +2,12 @@ import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { describeDuration } from '../../base/text.ts';
 import { isOnlySaved, readOwnFile, readUnownedFile } from '../../plan/values-file/written-file.ts';
-import type { OwnData } from '../kept-data.ts';
+import { readValues } from '../files/values-files.ts';
 import { findOffers } from '../sessions/offer.ts';
 import { isScripted, type WizardState } from '../state.ts';
 import type { Option } from '../ui.ts';
-import { readValues } from '../values-files.ts';
 import { startFrom } from './ask-files.ts';
+import type { OwnData } from './kept-data.ts';
 import { asReinstall, withFittingAnswers, withPresets } from './starting-points.ts';
 
 /** A row that continues from something that the user has left behind. */

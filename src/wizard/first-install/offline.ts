@@ -12,18 +12,18 @@ import { noteLines } from '../../review/rows.ts';
 import { userValues } from '../../values/layers.ts';
 import { extractSecrets } from '../../values/secrets.ts';
 import { removeUnknownNulls, validateLayers } from '../../values/validate.ts';
-import { problemLines } from '../connect.ts';
-import { contextFor } from '../context-for.ts';
-import { describeDroppedChoices } from '../dropped-choices.ts';
+import { describeDroppedChoices } from '../choices/dropped-choices.ts';
+import { typedLayers } from '../choices/values-of.ts';
+import { recover } from '../failure/failure-menu.ts';
+import { findPasswordRefusal, saveValues, savingTitle } from '../files/save-values.ts';
 import { follow } from '../follow.ts';
-import { readTopmostFile } from '../plan-request.ts';
 import { changeSetting } from '../questions/settings.ts';
-import { recover } from '../recover.ts';
 import type { Back, Ending } from '../results.ts';
-import { findPasswordRefusal, saveValues, savingTitle } from '../save-values.ts';
+import { readTopmostFile } from '../review/plan-request.ts';
 import { warningsOf } from '../sessions/unsaved.ts';
 import { currentValues, targetOf, type WizardState } from '../state.ts';
-import { typedLayers } from '../values-of.ts';
+import { problemLines } from '../target/connect.ts';
+import { contextFor } from '../target/context-for.ts';
 
 /** Reviews an install without a cluster. It ends with a values file and the commands to run later. */
 export async function reviewOffline(state: WizardState): Promise<Ending | Back> {

@@ -1,16 +1,21 @@
 import { limitsNote } from '../../base/xerv-features.ts';
-import type { Choices } from '../choices.ts';
-import { askName, chooseRelease, openOtherRelease, switchRelease } from '../choose-release.ts';
-import { connect } from '../connect.ts';
-import { describeOtherData, findOwnData, type OwnData } from '../kept-data.ts';
-import { chooseBesideReleases, hasReleasesKey, releasesKey } from '../other-releases.ts';
+import type { Choices } from '../choices/choices.ts';
 import { summarise, topics } from '../questions/topics.ts';
 import { acceptOffer } from '../sessions/offer.ts';
 import { describeUnsaved } from '../sessions/unsaved.ts';
 import { currentValues, isScripted, liveOf, type WizardState, withoutChoices } from '../state.ts';
-import { canSwitchContext, contextKey, switchContext } from '../switch-context.ts';
+import {
+  askName,
+  chooseRelease,
+  openOtherRelease,
+  switchRelease,
+} from '../target/choose-release.ts';
+import { connect } from '../target/connect.ts';
+import { chooseBesideReleases, hasReleasesKey, releasesKey } from '../target/other-releases.ts';
+import { canSwitchContext, contextKey, switchContext } from '../target/switch-context.ts';
 import type { ChoiceScreen, KeyAction, Option, Reply, TopicRow } from '../ui.ts';
 import { askFiles } from './ask-files.ts';
+import { describeOtherData, findOwnData, type OwnData } from './kept-data.ts';
 import { findLeftBehind, type LeftBehind } from './left-behind.ts';
 import { askMorePresets } from './more-presets.ts';
 import { withFittingAnswers, withPresets } from './starting-points.ts';

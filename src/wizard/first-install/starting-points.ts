@@ -1,5 +1,5 @@
 import { entriesIn, idsIn } from '../../base/question-id.ts';
-import { type Choices, pick } from '../choices.ts';
+import { type Choices, pick } from '../choices/choices.ts';
 import { forgetAnswers, type WizardState, withAnswers, withChoices } from '../state.ts';
 
 export function withPresets(state: WizardState, presets: readonly string[]): WizardState {

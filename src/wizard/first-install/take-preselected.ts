@@ -1,7 +1,7 @@
 import { idsIn } from '../../base/question-id.ts';
 import { areEqual } from '../../values/tree.ts';
-import { originOfReplicas } from '../fitting-replicas.ts';
 import type { Stop } from '../questions/walk.ts';
+import { originOfReplicas } from '../review/fitting-replicas.ts';
 import { currentValues, isScripted, type WizardState, withChoices } from '../state.ts';
 import { indexOfValue, type Ui } from '../ui.ts';
 

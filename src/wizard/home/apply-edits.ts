@@ -4,12 +4,12 @@ import type { UnfinishedChange } from '../../release/record/unfinished-change.ts
 import type { Difference } from '../../values/diff.ts';
 import { valueAfter } from '../../values/file/drift.ts';
 import { printPath } from '../../values/path.ts';
-import { contextFor } from '../context-for.ts';
-import { compareValuesFile, withOwnFile } from '../reread-files.ts';
+import { compareValuesFile, withOwnFile } from '../files/reread-files.ts';
+import { readValues } from '../files/values-files.ts';
 import type { ReviewResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { isScripted, type WizardState, withChoices } from '../state.ts';
-import { readValues } from '../values-files.ts';
+import { contextFor } from '../target/context-for.ts';
 
 /** Says for the home screen that the values file has edits that do not run yet. */
 export async function findEdits(

@@ -8,10 +8,10 @@ import { readPipelineFile } from '../../plan/input/pipeline-input.ts';
 import type { OwnPipeline } from '../../release/pipelines/own.ts';
 import { pipelineLayer } from '../../values/layers.ts';
 import type { Pipeline } from '../../values/pipeline.ts';
-import { problemLines } from '../connect.ts';
 import type { Ending, UpToDate } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { currentValues, type WizardState, withChoices } from '../state.ts';
+import { problemLines } from '../target/connect.ts';
 import { type Option, takeOrAsk } from '../ui.ts';
 
 /** These values cannot collide with a listed file, because each file's path includes a folder. */

@@ -2,8 +2,7 @@ import { deleteSavedAnswers } from '../../files/session-files.ts';
 import type { Line } from '../../plain/line.ts';
 import { describeCopies } from '../../release/file-copies.ts';
 import { isInstalled } from '../../release/record/release-state.ts';
-import { checkAgain } from '../connect.ts';
-import { recover } from '../recover.ts';
+import { recover } from '../failure/failure-menu.ts';
 import { type Ending, type Failure, quit, type ReleaseResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { acceptOffer, findOffers, type SessionOffer } from '../sessions/offer.ts';
@@ -15,7 +14,8 @@ import {
   withChoices,
   withoutChoices,
 } from '../state.ts';
-import { contextKey, switchContext } from '../switch-context.ts';
+import { checkAgain } from '../target/connect.ts';
+import { contextKey, switchContext } from '../target/switch-context.ts';
 import { detailsKey, type Followed } from '../ui.ts';
 import { runHomeChecks, withChecked } from './checked.ts';
 import { explainDenial } from './denied.ts';

@@ -15,9 +15,9 @@ import { type LogLine, readLogs } from '../../release/pods/logs.ts';
 import { notFoundError } from '../../release/pods/read-errors.ts';
 import { readTargetState } from '../../release/record/target-state.ts';
 import type { ReleaseStatus } from '../../release/status/release-status.ts';
-import { problemsOf } from '../connect.ts';
-import { noColors as palette } from '../evidence.ts';
+import { noColors as palette } from '../failure/evidence.ts';
 import type { WizardState } from '../state.ts';
+import { problemsOf } from '../target/connect.ts';
 
 /** The number of log lines to read from each pod. */
 const tail = 50;

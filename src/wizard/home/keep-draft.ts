@@ -7,8 +7,9 @@ import { coalesce } from '../../values/merge.ts';
 import { overlap } from '../../values/path.ts';
 import { pipelineSecretPath } from '../../values/pipeline.ts';
 import { areEqual, getNode, type Path } from '../../values/tree.ts';
-import { pick } from '../choices.ts';
-import { pathOf } from '../edits.ts';
+import { pick } from '../choices/choices.ts';
+import { pathOf } from '../choices/edits.ts';
+import { answersOf } from '../choices/values-of.ts';
 import { findQuestion } from '../questions/path.ts';
 import { changesNothing } from '../sessions/saved-session.ts';
 import {
@@ -19,7 +20,6 @@ import {
   withoutAnswers,
   writtenPaths,
 } from '../state.ts';
-import { answersOf } from '../values-of.ts';
 
 /**
  * Carries unapplied answers and edits past another change, such as an upgrade or a restart. It drops

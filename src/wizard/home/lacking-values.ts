@@ -4,7 +4,7 @@ import { listPaths } from '../../plan/values-file/list-paths.ts';
 import { choosesImage, readUserFiles } from '../../plan/values-file/user-files.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
 import type { Tree } from '../../values/tree.ts';
-import { pathOf } from '../edits.ts';
+import { pathOf } from '../choices/edits.ts';
 import { liveOf, type WizardState } from '../state.ts';
 
 /**

@@ -13,14 +13,14 @@ import type { Target } from '../../release/target.ts';
 import { coalesce } from '../../values/merge.ts';
 import { overlap } from '../../values/path.ts';
 import { areEqual, getNode, type Tree } from '../../values/tree.ts';
-import { contextFor } from '../context-for.ts';
-import { type Edits, pathOf, toEdits } from '../edits.ts';
-import { planRequest } from '../plan-request.ts';
-import { withCurrentFiles } from '../reread-files.ts';
+import { type Edits, pathOf, toEdits } from '../choices/edits.ts';
+import { withCurrentFiles } from '../files/reread-files.ts';
+import { deployedFiles, existingFiles } from '../files/values-files.ts';
 import type { ReviewResult } from '../results.ts';
+import { planRequest } from '../review/plan-request.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { type WizardState, withChoices, withoutChoices } from '../state.ts';
-import { deployedFiles, existingFiles } from '../values-files.ts';
+import { contextFor } from '../target/context-for.ts';
 
 /** Reviews the files of the last deploy on top of the release's values, as `upgrade -f` does. */
 export async function mergeFiles(state: WizardState): Promise<ReviewResult | undefined> {

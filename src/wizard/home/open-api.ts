@@ -2,7 +2,7 @@ import { createStreamKubectl } from '../../cluster/process/stream-kubectl.ts';
 import type { Line } from '../../plain/line.ts';
 import { findPods } from '../../release/pods/find-pods.ts';
 import { cannotListen, forwardApi, type OpenPort } from '../../release/pods/forward-api.ts';
-import { problemLines, problemsOf } from '../connect.ts';
+import { problemLines, problemsOf } from '../target/connect.ts';
 import type { ChoiceScreen } from '../ui.ts';
 import type { ConnectedState } from './overview.ts';
 

@@ -26,7 +26,7 @@ import { readTargetState } from '../../release/record/target-state.ts';
 import { unfinishedChange } from '../../release/record/unfinished-change.ts';
 import type { ReleaseStatus } from '../../release/status/release-status.ts';
 import { readStatusOf } from '../../release/status/status.ts';
-import { describeOtherData } from '../kept-data.ts';
+import { describeOtherData } from '../first-install/kept-data.ts';
 import type { ConnectedCluster, WizardState } from '../state.ts';
 import { findEdits, findFileError } from './apply-edits.ts';
 import { type Denied, findDenied } from './denied.ts';

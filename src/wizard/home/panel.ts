@@ -17,7 +17,7 @@ import { countRestarts, describeReason, type PodState } from '../../release/roll
 import type { Health } from '../../release/status/health.ts';
 import { faults, podSummary, type ReleaseStatus } from '../../release/status/release-status.ts';
 import { parseQuantity } from '../../values/quantity.ts';
-import { errorLineOf } from '../evidence.ts';
+import { errorLineOf } from '../failure/evidence.ts';
 import type { Note, Panel, PodRow } from '../ui.ts';
 import { hasUnnamedFile } from './merge-files.ts';
 import { isStopped, type ReleaseOverview } from './overview.ts';

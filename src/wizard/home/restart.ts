@@ -4,11 +4,11 @@ import { makeRestartPlan } from '../../plan/restart/restart.ts';
 import { typedNameFor } from '../../plan/summary/typed-name.ts';
 import { consentGiven } from '../../review/consent.ts';
 import { reviewScreen } from '../../review/layout.ts';
-import { problemLines, problemsOf } from '../connect.ts';
-import { act, actionsFor, whyNotYet } from '../fixes.ts';
 import { follow } from '../follow.ts';
 import type { Ending, Failure } from '../results.ts';
+import { act, actionsFor, whyNotYet } from '../review/check-fixes.ts';
 import type { WizardState } from '../state.ts';
+import { problemLines, problemsOf } from '../target/connect.ts';
 
 const verb = 'restart';
 

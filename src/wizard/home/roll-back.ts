@@ -7,14 +7,14 @@ import { makeRollbackPlan } from '../../plan/rollback/rollback.ts';
 import { typedNameFor } from '../../plan/summary/typed-name.ts';
 import { consentGiven } from '../../review/consent.ts';
 import { reviewScreen } from '../../review/layout.ts';
-import { problemLines } from '../connect.ts';
-import { contextFor } from '../context-for.ts';
-import { act, actionsFor, whyNotYet } from '../fixes.ts';
+import { writesMergedFile } from '../files/values-files.ts';
 import { follow } from '../follow.ts';
 import type { Ending, Failure } from '../results.ts';
-import { describeDetails, reviewWithDetails } from '../review-details.ts';
+import { act, actionsFor, whyNotYet } from '../review/check-fixes.ts';
+import { describeDetails, reviewWithDetails } from '../review/review-details.ts';
 import { isScripted, type WizardState } from '../state.ts';
-import { writesMergedFile } from '../values-files.ts';
+import { problemLines } from '../target/connect.ts';
+import { contextFor } from '../target/context-for.ts';
 
 const verb = 'roll back';
 

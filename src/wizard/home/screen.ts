@@ -3,7 +3,7 @@ import type { Line } from '../../plain/line.ts';
 import type { SessionOffer } from '../sessions/offer.ts';
 import { hasChoices } from '../sessions/resume.ts';
 import { isScripted, type WizardState } from '../state.ts';
-import { canSwitchContext, contextKey } from '../switch-context.ts';
+import { canSwitchContext, contextKey } from '../target/switch-context.ts';
 import { type ChoiceScreen, detailsKey, type KeyAction, type Reply } from '../ui.ts';
 import { runHomeChecks, withChecked } from './checked.ts';
 import { firstChoice, menuOptions } from './entries.ts';

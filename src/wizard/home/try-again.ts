@@ -1,10 +1,10 @@
 import { userValues } from '../../values/layers.ts';
-import { addEdits, giveWay } from '../edits.ts';
-import { compareValuesFile, withOwnFile } from '../reread-files.ts';
+import { addEdits, giveWay } from '../choices/edits.ts';
+import { compareValuesFile, withOwnFile } from '../files/reread-files.ts';
+import { deployedFiles } from '../files/values-files.ts';
 import type { ReviewResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { currentValues, isScripted, type WizardState, withChoices } from '../state.ts';
-import { deployedFiles } from '../values-files.ts';
 import { findUnmergedFiles, hasUnnamedFile, undoDeletedLines } from './merge-files.ts';
 
 /** Reviews a failing release again, with what the user has corrected in its files. */

@@ -5,11 +5,11 @@ import { typedNameFor } from '../../plan/summary/typed-name.ts';
 import { isTerminating } from '../../release/volumes/terminating.ts';
 import { confirmUninstall } from '../../review/confirm-uninstall.ts';
 import { consentGiven } from '../../review/consent.ts';
-import { problemLines } from '../connect.ts';
+import { filesInPlaceOfMerged } from '../files/values-files.ts';
 import { follow } from '../follow.ts';
 import type { Ending, Failure } from '../results.ts';
 import type { WizardState } from '../state.ts';
-import { filesInPlaceOfMerged } from '../values-files.ts';
+import { problemLines } from '../target/connect.ts';
 
 /** Removes the release, and its data only if the user chooses that. @returns undefined to go back */
 export async function uninstallFlow(state: WizardState): Promise<Ending | Failure | undefined> {

@@ -5,7 +5,7 @@ import { parsePath, printPath } from '../../values/path.ts';
 import { applySets } from '../../values/set.ts';
 import { getNode, isTree, leaves, type Tree } from '../../values/tree.ts';
 import { listOfValues, validateValues } from '../../values/validate.ts';
-import { editsIn } from '../edits.ts';
+import { editsIn } from '../choices/edits.ts';
 import { currentValues, type WizardState, withEdits } from '../state.ts';
 
 /** Asks for any value of the chart, in the syntax of `--set`. */

@@ -1,7 +1,6 @@
 import { type Answers, entriesIn, idsIn, type QuestionId } from '../../base/question-id.ts';
 import { knownFact } from '../../questions/options.ts';
 import type { Values } from '../../values/schema/index.ts';
-import { checkAgain, checkAgainKey } from '../connect.ts';
 import {
   currentValues,
   forgetAnswers,
@@ -9,6 +8,7 @@ import {
   type WizardState,
   withAnswers,
 } from '../state.ts';
+import { checkAgain, checkAgainKey } from '../target/connect.ts';
 import { addOnNote, awaitAddOns, describeBlocked } from './add-ons.ts';
 import { askOption } from './ask-option.ts';
 import { failuresWith } from './blocked-options.ts';

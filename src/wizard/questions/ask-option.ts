@@ -3,8 +3,7 @@ import type { Finding } from '../../checks/types.ts';
 import type { Question } from '../../questions/question.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import type { Values } from '../../values/schema/index.ts';
-import { checkAgain, checkAgainKey, refreshFacts } from '../connect.ts';
-import { act, addressKey } from '../fixes.ts';
+import { act, addressKey } from '../review/check-fixes.ts';
 import {
   currentValues,
   forgetAnswers,
@@ -12,6 +11,7 @@ import {
   type WizardState,
   withAnswers,
 } from '../state.ts';
+import { checkAgain, checkAgainKey, refreshFacts } from '../target/connect.ts';
 import { awaitAddOns, describeBlocked } from './add-ons.ts';
 import { askText } from './ask-text.ts';
 import { ruledOut, whyBlocked } from './blocked-options.ts';

@@ -4,7 +4,7 @@ import { findServerHosts } from '../../facts/reads/server-services.ts';
 import { bundledLimit } from '../../questions/connection.ts';
 import { answerOf } from '../../questions/describe.ts';
 import { addressIn } from '../../questions/pasted-url.ts';
-import { checkAgain, checkAgainKey, refreshFacts } from '../connect.ts';
+import type { ChosenValues } from '../choices/values-of.ts';
 import { describeUnsavedUrl, missingUrl, serverToAsk } from '../sessions/unsaved.ts';
 import {
   currentValues,
@@ -13,8 +13,8 @@ import {
   withAnswers,
   withoutAnswers,
 } from '../state.ts';
+import { checkAgain, checkAgainKey, refreshFacts } from '../target/connect.ts';
 import type { Option, TextScreen } from '../ui.ts';
-import type { ChosenValues } from '../values-of.ts';
 import { askOption } from './ask-option.ts';
 import { askPassword, askUnsaved, askWhetherPassword } from './ask-password.ts';
 import { askText, withText } from './ask-text.ts';

@@ -5,9 +5,9 @@ import { endingWith } from '../../facts/reads.ts';
 import { checkDraft, checksFor } from '../../plan/check-draft.ts';
 import { makeDraft } from '../../plan/draft.ts';
 import { type LiveState, readLiveState } from '../../plan/target/live-state.ts';
-import { contextFor } from '../context-for.ts';
-import { planRequest } from '../plan-request.ts';
+import { planRequest } from '../review/plan-request.ts';
 import type { WizardState } from '../state.ts';
+import { contextFor } from '../target/context-for.ts';
 
 /**
  * Returns the checks that would fail with an option. The signal aborts when the cursor leaves the

@@ -1,5 +1,5 @@
 import type { QuestionId } from '../../base/question-id.ts';
-import { dropAnswer } from '../dropped-choices.ts';
+import { dropAnswer } from '../choices/dropped-choices.ts';
 import { currentValues, forgetAnswers, isOwnAnswer, type WizardState } from '../state.ts';
 import { keyQuestion } from './ask-callers.ts';
 import { findingsOf, ruledOut } from './blocked-options.ts';

@@ -11,8 +11,8 @@ import { questions } from '../../questions/catalogue.ts';
 import type { Question, QuestionOption, Section } from '../../questions/question.ts';
 import { originOf } from '../../values/layers.ts';
 import { getNode } from '../../values/tree.ts';
+import type { ChosenValues } from '../choices/values-of.ts';
 import { isOwnAnswer, type WizardState } from '../state.ts';
-import type { ChosenValues } from '../values-of.ts';
 
 /** An option of a decision, with the answers that choosing it gives. */
 export interface DecisionOption extends Pick<QuestionOption, 'saysDefault'> {

@@ -5,9 +5,13 @@ import { answerOf } from '../../questions/describe.ts';
 import type { Question } from '../../questions/question.ts';
 import { findingOnScreen } from '../../review/finding-on-screen.ts';
 import { originOf } from '../../values/layers.ts';
-import { checkAgainKey } from '../connect.ts';
-import { originOfReplicas, replicasOf } from '../fitting-replicas.ts';
-import { actionsFor, addressKey, questionKeys, withoutFixesForCordons } from '../fixes.ts';
+import {
+  actionsFor,
+  addressKey,
+  questionKeys,
+  withoutFixesForCordons,
+} from '../review/check-fixes.ts';
+import { originOfReplicas, replicasOf } from '../review/fitting-replicas.ts';
 import {
   currentValues,
   isScripted,
@@ -17,6 +21,7 @@ import {
   withoutAnswers,
   writtenPaths,
 } from '../state.ts';
+import { checkAgainKey } from '../target/connect.ts';
 import type { ChoiceScreen, KeyAction, Option, Reply } from '../ui.ts';
 import { addOnNote, addOnsToShow, postponedAddOns } from './add-ons.ts';
 import { findingsOf } from './blocked-options.ts';

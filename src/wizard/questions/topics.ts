@@ -5,8 +5,8 @@ import { describeUnexposed } from '../../questions/network.ts';
 import { words } from '../../questions/options.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import type { Values } from '../../values/schema/index.ts';
+import type { ChosenValues } from '../choices/values-of.ts';
 import type { TopicRow } from '../ui.ts';
-import type { ChosenValues } from '../values-of.ts';
 import { observabilityIds, tickedItems } from './ask-observability.ts';
 import { findQuestion, lacksAddress } from './path.ts';
 

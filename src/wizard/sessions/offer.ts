@@ -9,9 +9,9 @@ import {
   type SessionFile,
 } from '../../files/session-files.ts';
 import { describeFileOwner } from '../../plan/values-file/values-owner.ts';
-import type { Choices } from '../choices.ts';
-import { connect } from '../connect.ts';
+import type { Choices } from '../choices/choices.ts';
 import { isScripted, liveOf, type WizardState } from '../state.ts';
+import { connect } from '../target/connect.ts';
 import type { Option } from '../ui.ts';
 import { enterFolder } from './folder.ts';
 import { hasChoices, isAnyChosen, readSavedFiles, sessionsFor, withProgressOf } from './resume.ts';

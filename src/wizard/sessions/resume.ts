@@ -4,9 +4,10 @@ import { exitCodes } from '../../base/exit-codes.ts';
 import type { QuestionId } from '../../base/question-id.ts';
 import { throwIfProblems } from '../../base/refuse.ts';
 import { readSessions, type SessionFile } from '../../files/session-files.ts';
-import { answeredBy, type Choices, pick } from '../choices.ts';
-import { addEdits } from '../edits.ts';
-import { readSavedPipeline } from '../pipeline.ts';
+import { answeredBy, type Choices, pick } from '../choices/choices.ts';
+import { addEdits } from '../choices/edits.ts';
+import { readSavedPipeline } from '../files/pipeline.ts';
+import { readFiles } from '../files/values-files.ts';
 import { decisionFor, findQuestion, idsOf, lacksAddress } from '../questions/path.ts';
 import {
   currentValues,
@@ -16,7 +17,6 @@ import {
   withChoices,
   withoutAnswers,
 } from '../state.ts';
-import { readFiles } from '../values-files.ts';
 import { enterFolder } from './folder.ts';
 import { isAnswered } from './unsaved.ts';
 

@@ -8,7 +8,7 @@ import { mayHoldPassword } from '../../values/credentials.ts';
 import { type Known, leadsToSecret, maskNode } from '../../values/mask.ts';
 import { parsePath } from '../../values/path.ts';
 import { areEqual, setNode, type Tree, type TreeNode } from '../../values/tree.ts';
-import type { Choices } from '../choices.ts';
+import type { Choices } from '../choices/choices.ts';
 import { currentValues, liveValuesOf, type WizardState } from '../state.ts';
 import { describeUnsaved, listOf, missingUrl, missingValues, withoutLogin } from './unsaved.ts';
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { byCause } from '../../../src/checks/causes.ts';
 import { orElse } from '../../../src/checks/results.ts';
 import { type CheckId, type Finding, subjects } from '../../../src/checks/types.ts';
-import { actionsFor } from '../../../src/wizard/fixes.ts';
+import { actionsFor } from '../../../src/wizard/review/check-fixes.ts';
 
 const failure = (check: CheckId, fields: Partial<Finding> = {}): Finding => ({
   check,

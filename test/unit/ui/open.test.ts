@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { withoutColours } from '../../../src/base/printable.ts';
 import { openInkUi } from '../../../src/ui/open.tsx';
-import { keepingInput } from '../../../src/wizard/keep-input.ts';
+import { keepingInput } from '../../../src/wizard/questions/keep-input.ts';
 import type { Ui } from '../../../src/wizard/ui.ts';
 import { foldersWith, noFolders } from '../../support/folders.ts';
 

@@ -5,8 +5,8 @@ import { lacksDefaultImage } from '../../../../src/release/rollout/causes/image.
 import type { FailingValues } from '../../../../src/release/rollout/causes/possible-cause.ts';
 import { unpack } from '../../../../src/shell/command.ts';
 import { applySets, type SetExpression } from '../../../../src/values/set.ts';
-import { changeValue } from '../../../../src/wizard/change-value.ts';
-import { recover } from '../../../../src/wizard/recover.ts';
+import { changeValue } from '../../../../src/wizard/failure/change-value.ts';
+import { recover } from '../../../../src/wizard/failure/failure-menu.ts';
 import type { Failure } from '../../../../src/wizard/results.ts';
 import { currentValues, withChoices } from '../../../../src/wizard/state.ts';
 import type { ChoiceScreen, TextScreen, Ui } from '../../../../src/wizard/ui.ts';

@@ -3,7 +3,7 @@ import { stringify } from 'yaml';
 import { probeVolume } from '../../../../src/apply/probe-volume.ts';
 import type { Diagnosis } from '../../../../src/release/events.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
-import { repairs } from '../../../../src/wizard/repairs.ts';
+import { repairs } from '../../../../src/wizard/failure/rollout-fixes.ts';
 import { diagnose } from '../../../support/diagnose.ts';
 import { printed } from '../../../support/printed.ts';
 import { makePod, makeSnapshot, type PodOptions } from '../../../support/snapshots.ts';

@@ -7,7 +7,7 @@ import type { Api } from '../../../../src/cluster/types.ts';
 import { releaseShape } from '../../../../src/release/rollout/read-snapshot.ts';
 import { type WatchOptions, watchRollout } from '../../../../src/release/rollout/watch.ts';
 import { getNode, type Tree } from '../../../../src/values/tree.ts';
-import { namedPaths } from '../../../../src/wizard/change-value.ts';
+import { namedPaths } from '../../../../src/wizard/failure/change-value.ts';
 import { printed } from '../../../support/printed.ts';
 import { readSlip, slips } from '../../../support/slips.ts';
 import { makeSet } from '../../../support/snapshots.ts';

@@ -1,0 +1,64 @@
+import { environmentVariable } from '../../base/environment-variable.ts';
+import { typedCommand } from '../../cli/own-command.ts';
+import { questions } from '../../questions/catalogue.ts';
+import { yesNo } from '../../questions/question.ts';
+import { withVariables } from '../../shell/command.ts';
+import type { TypedCommand } from '../../shell/typed-command.ts';
+import { setKinds } from '../../values/set.ts';
+import { currentValues, replacesApiKey, targetOf, type WizardState } from '../state.ts';
+
+/**
+ * The command that does the same without the wizard. A URL with a password is passed in a
+ * variable, whose value the user adds.
+ * @param needsName whether consent needs the release's name
+ */
+export function equivalentCommand(state: WizardState, needsName: boolean): string {
+  const { chosen, given } = currentValues(state);
+  const variables = questions
+    .filter(({ id }) => id in chosen.answers && id in state.secrets)
+    .map(({ flag }) => [environmentVariable({ name: flag }), '...']);
+  const target = { ...targetOf(state), typed: () => chosenCommand(state), values: () => given };
+  const command = typedCommand(target, needsName ? { confirm: [state.choices.release] } : {});
+  return withVariables(Object.fromEntries(variables), command);
+}
+
+/** No screen asks about these flags, so the command repeats them as they were given. */
+const repeatedFlags = ['timeout', 'history-max'];
+
+/** Returns the choices as a typed command. URLs with a password are left out. */
+export function chosenCommand(state: WizardState): TypedCommand {
+  const { choices, context } = state;
+  const isChange = choices.intent === 'change';
+  const { answers, sets } = currentValues(state).chosen;
+  const pairs = (record: Readonly<Record<string, string>>) =>
+    Object.entries(record).map(([name, text]) => `${name}=${text}`);
+
+  return {
+    command: isChange ? 'upgrade' : 'install',
+    operands: [],
+    flags: new Map<string, readonly (string | boolean)[]>([
+      ['preset', choices.presets],
+      ['values', choices.files],
+      ['reset-values', isChange && choices.resetValues ? [true] : []],
+      ...questions.flatMap(({ id, flag, choices }) => {
+        const text = id in state.secrets ? undefined : answers[id];
+        return text === undefined
+          ? []
+          : [[flag, [choices === yesNo ? text !== 'false' : text]] as const];
+      }),
+      ...setKinds.map(
+        (name) =>
+          [
+            name,
+            sets.flatMap(({ kind, expression }) => (kind === name ? expression : [])),
+          ] as const,
+      ),
+      ['skip-check', pairs(choices.skips)],
+      ['manual-changes', state.manualChanges ? [state.manualChanges] : []],
+      ['new-api-key', replacesApiKey(state) ? [true] : []],
+      ['pipeline', choices.pipeline ? [choices.pipeline] : []],
+      ['no-pipeline', choices.pipeline === false ? [true] : []],
+      ...repeatedFlags.map((name) => [name, context.flags.list(name)] as const),
+    ]),
+  };
+}

@@ -1,0 +1,81 @@
+import {
+  containerValues,
+  type Diagnosis,
+  nodeArchitecture,
+  readyFix,
+  uncordon,
+} from '../../release/events.ts';
+import { isAboutImage, lacksDefaultImage } from '../../release/rollout/causes/image.ts';
+import { type WizardState, withChoices } from '../state.ts';
+import { buildImage } from './build-image.ts';
+import { changeImage, changeMemory } from './change-container.ts';
+import { changeValue, namedPaths } from './change-value.ts';
+
+/** A change of the values that removes the cause of a failed rollout. */
+export interface Repair {
+  readonly value: string;
+  readonly label: string;
+  readonly hint?: string;
+  /** Set if the repair is newer than users' piped answers. Line mode lists it last, so their numbers stay. */
+  readonly isNewer?: true;
+  readonly isFor: (diagnosis: Diagnosis, isScripted: boolean) => boolean;
+  /** @returns undefined if the user goes back */
+  readonly ask: (
+    state: WizardState,
+    diagnosis: Diagnosis | undefined,
+  ) => Promise<WizardState | undefined>;
+}
+
+export const isOutOfMemory = ({ cause }: Diagnosis): boolean => cause === 'out-of-memory';
+
+/** Whether the pods only wait for cordoned nodes, so that neither a value nor a rollback helps. */
+export const awaitsUncordon = (diagnoses: readonly Diagnosis[]): boolean =>
+  diagnoses.length > 0 && diagnoses.every((diagnosis) => uncordon in diagnosis);
+
+/** Whether the values make the container, unlike an injected sidecar. */
+export const isChangeable = (diagnosis: Diagnosis): boolean =>
+  diagnosis[containerValues] !== undefined;
+
+/** The failure screen and the home of a failed release offer these, in this order. */
+export const repairs: readonly Repair[] = [
+  {
+    value: 'build',
+    label: 'Build XERV’s image',
+    hint: 'Shows the commands.',
+    isFor: lacksDefaultImage,
+    ask: (state, diagnosis) =>
+      buildImage(state, diagnosis?.[nodeArchitecture], diagnosis?.[containerValues]),
+  },
+  {
+    value: 'image',
+    label: 'Choose another image',
+    isFor: (diagnosis) => isAboutImage(diagnosis) && isChangeable(diagnosis),
+    ask: changeImage,
+  },
+  {
+    value: 'memory',
+    label: 'Allow it more memory',
+    isFor: (diagnosis) => isOutOfMemory(diagnosis) && isChangeable(diagnosis),
+    ask: changeMemory,
+  },
+  {
+    value: 'own-volume',
+    label: 'Make XERV the owner of its volume',
+    isFor: (diagnosis) => diagnosis.cause === 'unwritable-data' && readyFix in diagnosis,
+    ask: async (state) =>
+      withChoices(state, {
+        edits: { ...state.choices.edits, 'volumePermissions.enabled': 'true' },
+      }),
+  },
+  {
+    value: 'value',
+    label: 'Correct the values',
+    hint: 'Only those named above.',
+    isNewer: true,
+    isFor: (diagnosis, isScripted) =>
+      namedPaths(diagnosis, isScripted).length > 0 &&
+      !isAboutImage(diagnosis) &&
+      !isOutOfMemory(diagnosis),
+    ask: changeValue,
+  },
+];

@@ -1,0 +1,166 @@
+import { writeValuesFile } from '../../apply/steps/write-values.ts';
+import { ownCommand } from '../../cli/own-command.ts';
+import type { UsedSecret } from '../../cluster/objects/secret-references.ts';
+import { deleteSavedAnswers } from '../../files/session-files.ts';
+import type { Line } from '../../plain/line.ts';
+import { formatLines } from '../../plain/line.ts';
+import type { DraftPlan } from '../../plan/plan.ts';
+import { type Notice, warningsIn } from '../../plan/summary/notice.ts';
+import {
+  describeMissing,
+  findMissingSecrets,
+  type Unapplied,
+} from '../../plan/values/missing-secrets.ts';
+import { describeCopy } from '../../plan/values-file/describe-copy.ts';
+import { headerFor } from '../../plan/values-file/file-text.ts';
+import { isStream } from '../../plan/values-file/given-files.ts';
+import { listPaths } from '../../plan/values-file/list-paths.ts';
+import { describeSuspected, findNewPasswords } from '../../plan/values-file/passwords.ts';
+import { namedPath } from '../../plan/values-file/values-path.ts';
+import { readWritten } from '../../plan/values-file/written-file.ts';
+import { row } from '../../release/addresses/next-steps.ts';
+import type { ReleaseEvent } from '../../release/events.ts';
+import { withCopies } from '../../release/file-copies.ts';
+import { concludeDone, concludeFailed, type Outcome } from '../../release/outcome.ts';
+import type { Change, PlannedFile } from '../../release/types.ts';
+import { noteLines } from '../../review/rows.ts';
+import { updateHeader } from '../../values/file/header.ts';
+import type { Tree } from '../../values/tree.ts';
+import { endingOf } from '../follow.ts';
+import type { Ending } from '../results.ts';
+import type { WizardState } from '../state.ts';
+import { problemLines } from '../target/connect.ts';
+
+/**
+ * Saves the values of a review without applying them, which ends the wizard.
+ * @returns undefined if the user goes back
+ */
+export async function savePlannedValues(
+  state: WizardState,
+  plan: DraftPlan,
+): Promise<Ending | undefined> {
+  const { ui, context, ended } = state;
+  const { draft } = plan;
+  const { target, manifest } = plan.change;
+  const file = fileToSave(plan);
+  const refusal =
+    (await findPasswordRefusal(state, draft.values, file)) ??
+    (file ? undefined : whyNoFile(plan.change.notes));
+
+  const pending = draft.secrets
+    .filter(({ exists, pending }) => !exists && !pending.isGenerated)
+    .map(({ name, pending }) => ({ ...pending, name }));
+  const release = { target, values: draft.values, objects: manifest.objects, pending };
+  const secrets = findMissingSecrets(release).filter(({ name }) =>
+    pending.some((secret) => secret.name === name),
+  );
+
+  const lines = describeSaving(plan, await describeCopy(context, file));
+  let problems: readonly Line[] = [];
+  for (;;) {
+    const reply = await ui.review({
+      title: `Save the values without ${plan.change.action === 'install' ? 'installing' : 'upgrading'}?`,
+      lines: refusal ? [{ text: refusal, sign: 'failed' }] : [...lines, ...problems],
+      verb: 'save',
+      refusal: refusal && 'The values cannot be saved.',
+    });
+    if (reply.kind !== 'chosen' || !file) return undefined;
+
+    const saved = await ui.follow(
+      savingTitle,
+      withCopies(saveValues(state, file, release, secrets)),
+    );
+    if (saved.event.outcome === 'done') {
+      await deleteSavedAnswers(context, target);
+      // `completeEnding` reports all changes but the last, so this ending must report the last.
+      const lastChange = ended.slice(-1).flatMap((change) => endingOf(context, change).lines);
+      const { exitCode, lines } = endingOf(context, saved);
+      const reminder = formatLines(failedLines(plan), context.palette);
+      return { kind: 'ended', exitCode, lines: [...lastChange, ...lines, ...reminder] };
+    }
+    problems = saved.event.problems.flatMap(problemLines);
+  }
+}
+
+/** The file of a first install loses its checksums, which would say that these values ran. */
+function fileToSave({ change }: DraftPlan): PlannedFile | undefined {
+  const { valuesFile: file, target, action } = change;
+  if (!file || isStream(file.path)) return undefined;
+  if (action !== 'install') return file;
+  return { ...file, text: updateHeader(file.text, headerFor(target, file.shown)) };
+}
+
+function describeSaving(plan: DraftPlan, copy: readonly Notice[]): Line[] {
+  const { valuesFile } = plan.change;
+  return [
+    ...noteLines([{ label: 'Values file', text: valuesFile?.shown ?? '' }, ...copy]),
+    { label: 'Cluster', text: 'stays as it is' },
+    { label: 'Afterwards', text: 'the wizard ends, and prints how to apply the file' },
+    ...[
+      ...warningsIn(copy).map(({ text }) => text),
+      ...describeSuspected('The file', plan.draft.values),
+    ].map((text): Line => ({ text, sign: 'warning' })),
+    ...failedLines(plan),
+  ];
+}
+
+function failedLines({ findings }: DraftPlan): Line[] {
+  const failed = findings.filter(({ status }) => status === 'fail').map(({ check }) => check);
+  if (failed.length === 0) return [];
+  const text = `These values fail ${[...new Set(failed)].join(', ')} on this cluster.`;
+  return [{ text: '' }, { text, sign: 'warning' }];
+}
+
+const whyNoFile = ({ editFiles = [] }: Change['notes']) =>
+  editFiles.length > 0
+    ? `There is nothing to save: the values are those of ${editFiles.join(' and ')}.`
+    : 'This run has no values file that it may write. Start again with --values-out FILE.';
+
+/** Refuses to copy a password into a file, unless the user has named that file. */
+export async function findPasswordRefusal(
+  { context }: WizardState,
+  values: Tree,
+  file: PlannedFile | undefined,
+): Promise<string | undefined> {
+  if (namedPath(context) !== undefined) return undefined;
+  const old = file && (await readWritten(context, file.path)).document?.toTree();
+  const passwords = findNewPasswords(values, old);
+  if (passwords.length === 0) return undefined;
+  return `The values hold a password at ${listPaths(passwords)}, and the file is meant for Git. Refer to a Secret there instead, or start again with --values-out FILE.`;
+}
+
+export const savingTitle = 'Writing the values file';
+
+/**
+ * Writes the file, and says what to do next.
+ * @param secrets the Secrets that the file names in place of a URL or a pipeline that the user gave
+ */
+export async function* saveValues(
+  { context, choices }: WizardState,
+  file: PlannedFile,
+  release: Unapplied,
+  secrets: readonly UsedSecret[],
+): AsyncGenerator<ReleaseEvent, Outcome> {
+  const { target } = release;
+  const problems = yield* writeValuesFile(context, { valuesFile: file });
+  if (problems)
+    return yield* concludeFailed(false, {
+      message: 'The values file could not be written.',
+      state: 'Nothing was changed.',
+      problems,
+    });
+  const skips = Object.entries(choices.skips).flatMap(([id, why]) => [
+    '--skip-check',
+    `${id}=${why}`,
+  ]);
+  const secretsIntro = 'The file only names its Secrets. First create what the cluster lacks:';
+  return yield* concludeDone({
+    message: `The values are in ${file.shown}`,
+    state: context.writes.any() ? 'They are not applied.' : 'No cluster was changed.',
+    next: [
+      ...(secrets.length > 0 ? [secretsIntro, ...describeMissing(release, secrets), ''] : []),
+      row('Apply them', ownCommand(target, 'install', '-f', file.shown, ...skips)),
+      row('Render for GitOps', ownCommand(target, 'render', '-f', file.shown)),
+    ],
+  });
+}

@@ -1,0 +1,227 @@
+import { readTextFile } from '../../files/read-text.ts';
+import type { FoundReleases } from '../../plan/target/find-releases.ts';
+import { findFolderReleases } from '../../plan/values-file/folder-releases.ts';
+import { describeFileOwner, findOtherRelease } from '../../plan/values-file/values-owner.ts';
+import { describeVolumes, type KeptData } from '../../release/volumes/kept-data.ts';
+import { parseHeader } from '../../values/file/header.ts';
+import { correctName, explainBadName } from '../../values/target-names.ts';
+import {
+  isScripted,
+  liveOf,
+  targetOf,
+  type WizardState,
+  withChoices,
+  withoutChoices,
+} from '../state.ts';
+import { takeOrAsk } from '../ui.ts';
+import { connect } from './connect.ts';
+import { folderOptions, type ReleaseOption } from './folder-options.ts';
+import {
+  likeliestFirst,
+  lookForReleases,
+  optionFor,
+  optionValueOf,
+  releaseOption,
+} from './other-releases.ts';
+
+/**
+ * Asks which release the user means, if the chosen values files belong to another one.
+ * @returns undefined if the user goes back
+ */
+export async function chooseRelease(
+  state: WizardState,
+  backLabel: string,
+): Promise<WizardState | undefined> {
+  const { context, choices } = state;
+  const files = await Promise.all(
+    choices.files.map(async (path) => ({
+      path,
+      owner: parseHeader(await readTextFile(path, context).catch(() => '')),
+    })),
+  );
+  const fileOwner = findOtherRelease(context, files, targetOf(state));
+  if (!fileOwner) return state;
+  const ownerOption = {
+    place: fileOwner.place,
+    label: describeFileOwner(fileOwner.place),
+    hint: 'as the file says',
+  };
+  const targetOption = {
+    label: describeFileOwner(targetOf(state)),
+    hint: describeTargetForFile(state),
+  };
+  return askWhich(
+    state,
+    fileOwner.message,
+    fileOwner.isReachable ? [ownerOption, targetOption] : [targetOption],
+    backLabel,
+  );
+}
+
+function describeTargetForFile(state: WizardState): string {
+  if (liveOf(state)) return 'installed: the file changes its values';
+  if (state.cluster?.isViewOnly) return 'installed';
+  return state.cluster?.unrecorded ? 'installed without a helm record' : 'a new release';
+}
+
+/**
+ * Offers the releases of the folder's values files, unless they name only the target.
+ * @returns undefined if the user quits
+ */
+export async function offerFolderRelease(
+  state: WizardState,
+  keptData: readonly KeptData[],
+): Promise<WizardState | undefined> {
+  const { ui, context, cluster } = state;
+  if (!cluster) return state;
+  const releases = await findFolderReleases(context, cluster.session.target);
+  if (releases.every(({ isTarget }) => isTarget)) return state;
+  const isInstalled = Boolean(liveOf(state) ?? cluster.unrecorded ?? cluster.isViewOnly);
+  const options = await ui.busy('Looking for releases', () =>
+    folderOptions(context, cluster.session, releases, isInstalled, keptData),
+  );
+  const count = releases.length === 1 ? 'another release' : `${releases.length} releases`;
+  return askWhich(state, `This folder holds the values of ${count}.`, options, 'quit');
+}
+
+/** Asks which release the user means, and connects to it. @returns undefined if the user goes back */
+async function askWhich(
+  state: WizardState,
+  why: string,
+  releases: readonly ReleaseOption[],
+  backLabel: string,
+): Promise<WizardState | undefined> {
+  for (;;) {
+    const reply = await state.ui.choose({
+      title: 'Which release do you mean?',
+      backLabel,
+      lines: [{ text: why }],
+      options: releases.map(({ label, hint }, index) => ({ value: String(index), label, hint })),
+    });
+    if (reply.kind !== 'chosen') return undefined;
+    const place = releases[Number(reply.value)]?.place;
+    if (!place) return state;
+    const moved = withChoices(state, { ...place, context: place.context || undefined });
+    const connected = state.cluster ? await connect(moved, 'back') : moved;
+    if (connected) return connected;
+  }
+}
+
+const newRelease = '(new)';
+
+/** Opens the only other release, or else lets the user choose. @returns undefined if the user stays */
+export async function openOtherRelease(
+  state: WizardState,
+  known: FoundReleases | undefined,
+): Promise<WizardState | undefined> {
+  if (!state.cluster) return undefined;
+  const found = known ?? (await lookForReleases(state, state.cluster.session));
+  const [only, ...more] = likeliestFirst(found, state.cluster.session);
+  if (!only || more.length > 0) return switchRelease(state, found);
+  const chosen = withChoices(state, { namespace: only.namespace, release: only.name });
+  return connect(withoutChoices(chosen), 'back');
+}
+
+/**
+ * Lets the user go to another release of this cluster, to kept data, or to a new release.
+ * @returns the state for that release, with the old session closed, or undefined if the user stays
+ */
+export async function switchRelease(
+  state: WizardState,
+  known?: FoundReleases,
+): Promise<WizardState | undefined> {
+  const { ui, cluster, choices } = state;
+  if (!cluster) return undefined;
+
+  const found = known ?? (await lookForReleases(state, cluster.session));
+  const currentValue = `${choices.namespace}/${choices.release}`;
+  const options = [
+    ...found.releases.map(releaseOption),
+    ...found.keptData.map((data) => optionFor(data, `uninstalled, kept ${describeVolumes(data)}`)),
+  ].map((option) => ({ ...option, note: option.value === currentValue ? 'current' : undefined }));
+
+  const [likeliest] = isScripted(state) ? [] : likeliestFirst(found, cluster.session);
+  const first = options.find(({ value }) => value !== currentValue)?.value ?? newRelease;
+  let selected = likeliest ? optionValueOf(likeliest) : first;
+  for (;;) {
+    const reply = await ui.choose({
+      title: 'Which release?',
+      options: [
+        ...options,
+        { value: newRelease, label: 'A new release…', hint: 'type its name', isField: true },
+      ],
+      footer: found.notices.map((text) => ({ text, sign: 'warning' })),
+      selected,
+    });
+    if (reply.kind !== 'chosen' || reply.value === currentValue) return undefined;
+
+    selected = reply.value;
+    const [namespace = '', release = ''] = selected.split('/');
+    const chosen =
+      selected === newRelease
+        ? await askNewTarget(state, found, reply.typed)
+        : withChoices(state, { namespace, release });
+    const connected = chosen && (await connect(withoutChoices(chosen), 'back'));
+    if (connected) return connected;
+  }
+}
+
+/** Asks for the name, as the list has promised, and then for the namespace. */
+async function askNewTarget(
+  start: WizardState,
+  { releases }: FoundReleases,
+  typedName: string | undefined,
+): Promise<WizardState | undefined> {
+  // Piped answers give the namespace first.
+  const [first, second]: [NamePart, NamePart] = isScripted(start)
+    ? ['namespace', 'release']
+    : ['release', 'namespace'];
+  let state = start;
+  let typed: Partial<Record<NamePart, string | undefined>> = { release: typedName };
+  for (;;) {
+    const partial = await askName(state, first, { typed: typed[first] });
+    if (!partial) return undefined;
+    const complete = await askName(partial, second, { typed: typed[second], taken: releases });
+    if (complete) return complete;
+    state = partial;
+    typed = { ...typed, [first]: undefined };
+  }
+}
+
+type NamePart = 'namespace' | 'release';
+
+interface NameOptions {
+  readonly taken?: FoundReleases['releases'];
+  /** The name that the user has already typed on a list. */
+  readonly typed?: string | undefined;
+}
+
+const adviceIfTaken: Readonly<Record<NamePart, string>> = {
+  namespace: 'Choose another namespace, or go back for another name.',
+  release: 'Choose another name, or go back for another namespace.',
+};
+
+/** Asks for the namespace or the name of the release, without connecting to it. */
+export async function askName(
+  state: WizardState,
+  what: NamePart,
+  { taken = [], typed }: NameOptions = {},
+): Promise<WizardState | undefined> {
+  const reply = await takeOrAsk(state.ui, typed, {
+    title: what === 'namespace' ? 'Which namespace?' : 'What is the release called?',
+    value: state.choices[what],
+    check: (text) => {
+      const name = text.trim();
+      const { namespace, release } = withChoices(state, { [what]: name }).choices;
+      if (taken.some((other) => other.namespace === namespace && other.name === release))
+        return {
+          message: `Namespace ${namespace} already has a release called ${release}.`,
+          next: adviceIfTaken[what],
+        };
+      const message = explainBadName(what, name);
+      const valid = correctName(what, name);
+      return message ? { message, ...(valid && { next: `Try ${valid}.` }) } : undefined;
+    },
+  });
+  return reply.kind === 'chosen' ? withChoices(state, { [what]: reply.value.trim() }) : undefined;
+}

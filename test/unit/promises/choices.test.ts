@@ -1,30 +1,32 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { openLab, raft } from '../../support/memory/lab.ts';
+import { describeIgnoredChoices } from '../../../src/plan/values/ignored-choices.ts';
+import { userValues } from '../../../src/values/layers.ts';
+import { extractSecrets } from '../../../src/values/secrets.ts';
+import { openLab } from '../../support/memory/lab.ts';
+import { readLine } from '../../support/typed-line.ts';
 
 const warningsIn = (text: string) => text.match(/No effect: .*/g) ?? [];
 const withVolume = 'install --persistence';
 const forPolicy = 'No effect: --api-clients is for a NetworkPolicy. It needs --network-policy.';
 
-test.each([
-  { line: 'install --yes', history: [] },
-  { line: 'upgrade --yes', history: [raft] },
-  { line: 'plan', history: [] },
-  { line: 'check', history: [] },
-  { line: 'render', history: [] },
-])('$line warns once of a flag without effect, and continues', async ({ line, history }) => {
-  const { code, text } = await (await openLab(...history)).run(`${line} --api-clients shop`);
-  expect(warningsIn(text)).toEqual([forPolicy]);
-  expect(code).toBe(0);
+async function warningsFor(flags: string) {
+  const files = { 'unused.yaml': 'storage: {size: 30Gi}' };
+  const { context, request } = await readLine(`render ${flags}`, files);
+  const { chart, layers } = request;
+  const values = userValues(extractSecrets(layers, (backend) => backend).layers);
+  return describeIgnoredChoices(context, { chart, layers, values });
+}
+
+test('an install warns once of a flag without effect, and continues', async () => {
+  const { code, text } = await (await openLab()).run('install --yes --api-clients shop');
+  expect([code, warningsIn(text)]).toEqual([0, [forPolicy]]);
 });
 
-test('a command without a review prints the warning on standard error', async () => {
-  const { run } = await openLab();
-  for (const line of ['render', 'plan', 'check -o json']) {
-    const { stdout, stderr } = await run(`${line} --api-clients shop`);
-    expect([stdout, stderr].map(warningsIn)).toEqual([[], [forPolicy]]);
-  }
+test.each(['render', 'plan', 'check -o json'])('%s warns on standard error', async (line) => {
+  const { code, stdout, stderr } = await (await openLab()).run(`${line} --api-clients shop`);
+  expect([code, warningsIn(stdout), warningsIn(stderr)]).toEqual([0, [], [forPolicy]]);
 });
 
 test.each([
@@ -48,9 +50,9 @@ test.each([
   { flags: '--replicas 3 --set replicaCount=1', warns: /--set replicaCount overrides --replicas/ },
   { flags: 'XERV_DEPLOY_REDIS_URL=redis://:hunter22@redis', warns: /XERV_DEPLOY_REDIS_URL/ },
 ])('$flags gets one line, without a password', async ({ flags, warns }) => {
-  const { text } = await (await openLab()).run(`render ${flags}`);
-  expect(warningsIn(text)).toEqual([expect.stringMatching(warns)]);
-  expect(text).not.toContain('hunter22');
+  const warnings = await warningsFor(flags);
+  expect(warnings).toEqual([expect.stringMatching(warns)]);
+  expect(warnings.join()).not.toContain('hunter22');
 });
 
 test.each([
@@ -65,11 +67,7 @@ test.each([
   '--set dispatch.backend=redis --set dispatch.redis.url=redis://redis:6379',
   '--set dispatch.backend=nats --set dispatch.nats.url=nats://nats:4222',
 ])('%s gets no warning', async (flags) => {
-  const { run, directory } = await openLab();
-  const file = join(directory, 'unused.yaml');
-  await writeFile(file, 'storage: {size: 30Gi}');
-  const { code, text } = await run(`render ${flags.replace('unused.yaml', file)}`);
-  expect({ code, warnings: warningsIn(text) }).toEqual({ code: 0, warnings: [] });
+  expect(await warningsFor(flags)).toEqual([]);
 });
 
 test('a check’s warning is not repeated', async () => {
@@ -78,7 +76,7 @@ test('a check’s warning is not repeated', async () => {
   const { text } = await run(`check ${flags}`);
   expect(text).toContain('XV-303');
   expect(warningsIn(text)).toEqual([]);
-  expect(warningsIn((await run(`render ${flags}`)).text)).toHaveLength(1);
+  expect(await warningsFor(flags)).toHaveLength(1);
 });
 
 test('a value without effect is stored, and nothing calls it a change', async () => {

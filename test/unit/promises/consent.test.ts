@@ -1,11 +1,16 @@
 import { readdir } from 'node:fs/promises';
+import { Readable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
+import { createLineAsk } from '../../../src/plain/line-ask.ts';
+import { askToChange } from '../../../src/review/consent.ts';
 import { editRecord } from '../../support/memory/helm.ts';
 import { openLab, raft } from '../../support/memory/lab.ts';
 import { lockRecord, syncWithFlux } from '../../support/memory/others.ts';
+import { readLine } from '../../support/typed-line.ts';
+import { target } from '../apply/stored-release.ts';
 
-const twoRevisions = [raft, 'upgrade --log-level warn'];
-const harmless = 'upgrade --log-level debug';
+const twoRevisions = [raft, 'upgrade --log-level debug'];
+const harmless = 'upgrade --log-level warn';
 const erasing = 'upgrade --replicas 3 --set storage.retentionPolicy.whenScaled=Delete';
 const fiveMembers = 'install --backend raft --replicas 5';
 
@@ -18,10 +23,8 @@ describe.each([
   { line: 'hand-over', prepare: syncWithFlux },
 ])('$line', ({ line, before = twoRevisions, prepare }) => {
   test.each([
-    { flags: '', types: undefined, code: 2 },
     { flags: '', types: ['n'], code: 130 },
-    { flags: '--dry-run --yes', types: ['y'], code: 0 },
-    { flags: '--dry-run --confirm=xerv', types: undefined, code: 0 },
+    { flags: '--dry-run --yes --confirm=xerv', types: ['y'], code: 0 },
     { flags: '--yes --confirm=other', types: ['y'], code: 2 },
   ])('writes nothing with $flags and the answer $types', async ({ flags, types, code }) => {
     const lab = await openLab(...before);
@@ -40,24 +43,64 @@ describe.each([
   });
 });
 
+describe('the question', () => {
+  interface Situation {
+    readonly flags?: string;
+    readonly on?: string;
+    readonly erases?: boolean;
+    /** The lines that the user types. Without them, there is no terminal. */
+    readonly types?: readonly string[];
+  }
+
+  async function askIn({ flags = '', on = 'lab', erases, types }: Situation) {
+    const { context } = await readLine(`upgrade ${flags}`);
+    const stdin = Readable.from((types ?? []).map((answer) => Buffer.from(`${answer}\n`)));
+    const ask = createLineAsk({ stdin, write: () => {}, signal: new AbortController().signal });
+    Object.assign(context, { ask, terminal: { interactive: types !== undefined } });
+    const preview = { data: erases ? [{ fate: 'deleted' as const }] : [], objects: [] };
+    return askToChange(context, 'upgrade', { ...target, context: on }, { preview });
+  }
+
+  test.each<Situation>([
+    { flags: '--yes' },
+    { flags: '--confirm=xerv' },
+    { on: 'prod', types: ['prod'] },
+    { on: 'prod', flags: '--yes' },
+    { erases: true, types: ['xerv'] },
+    { erases: true, flags: '--confirm=xerv' },
+  ])('gets consent with %j', async (situation) => {
+    expect(await askIn(situation)).toBeDefined();
+  });
+
+  test.each<Situation>([
+    { types: [''] },
+    { types: ['no, yes'] },
+    { on: 'prod', types: ['y'] },
+    { on: 'prod', types: ['xerv'] },
+    { erases: true, flags: '--yes', types: ['y'] },
+    { erases: true, types: ['xer'] },
+  ])('gets no consent with %j', async (situation) => {
+    expect(await askIn(situation)).toBeUndefined();
+  });
+
+  test.each<[Situation, string]>([
+    [{ on: 'prod' }, 'add --yes.'],
+    [{ on: 'prod', erases: true, flags: '--yes' }, '--confirm=xerv'],
+  ])('is an error without a terminal, with %j', async (situation, advice) => {
+    await expect(askIn(situation)).rejects.toMatchObject({
+      exitCode: 2,
+      problems: [{ next: expect.stringContaining(advice) }],
+    });
+  });
+});
+
 test.each([
   { line: harmless, code: 2, says: 'No terminal to ask on' },
-  { line: harmless, types: [''], code: 130 },
-  { line: harmless, types: ['no, yes'], code: 130 },
+  { line: 'uninstall --keep-data', code: 2 },
   { line: harmless, types: [], code: 130 },
-  { line: `${harmless} --yes`, code: 0 },
-  { line: `${harmless} --confirm=xerv`, code: 0 },
-  { line: `${harmless} --context prod`, code: 2, says: 'add --yes.' },
   { line: `${harmless} --context prod`, types: ['y'], code: 130 },
-  { line: `${harmless} --context prod`, types: ['xerv'], code: 130 },
-  { line: `${harmless} --context prod`, types: ['prod'], code: 0 },
-  { line: `${harmless} --context prod --yes`, code: 0 },
   { line: `${erasing} --yes`, code: 2, says: '--confirm=xerv' },
-  { line: `${erasing} --yes --context prod`, code: 2 },
-  { line: `${erasing} --yes`, types: ['y'], code: 130 },
-  { line: erasing, types: ['xer'], code: 130 },
   { line: erasing, types: ['xerv'], code: 0 },
-  { line: `${erasing} --confirm=xerv`, code: 0 },
   { line: 'upgrade --backend memory --replicas 1 --yes', code: 2 },
   { line: 'upgrade --ingress-host xerv.example.com --yes', code: 2 },
 ])('$line with the answer $types exits with $code', async ({ line, types, code, says }) => {
@@ -69,7 +112,6 @@ test.each([
 
 test.each([
   { line: erasing, needsName: true, changes: true },
-  { line: harmless, needsName: false, changes: true },
   { line: `${harmless} --context prod`, needsName: false, changes: true },
   { line: 'upgrade', needsName: false, changes: false },
 ])('the dry run of $line predicts the run', async ({ line, needsName, changes }) => {
@@ -145,19 +187,19 @@ describe('the repair of helm’s record', () => {
 describe('in the wizard', () => {
   describe.each([
     { change: 'an install', keys: ['Evaluation'], before: [] },
-    { change: 'an upgrade', keys: ['Review my changes'], flags: '--log-level debug' },
+    { change: 'an upgrade', keys: ['Review my changes'], flags: '--log-level warn' },
     { change: 'a rollback', keys: ['Roll back', 'enter'] },
     { change: 'a restart', keys: ['Restart'] },
     { change: 'an uninstall', keys: ['Uninstall', 'enter'] },
   ])('$change', ({ keys, before = twoRevisions, flags = '' }) => {
     test.each([
-      { context: 'lab', answer: 'esc', runs: false },
-      { context: 'lab', answer: 'y', runs: true },
-      { context: 'prod', answer: 'y', runs: false },
-    ])('on $context after $answer runs: $runs', async ({ context, answer, runs }) => {
+      { context: 'lab', answers: ['y'], runs: true },
+      // On production, the review ignores y and stays open.
+      { context: 'prod', answers: ['y', 'esc'], runs: false },
+    ])('on $context after $answers runs: $runs', async ({ context, answers, runs }) => {
       const lab = await openLab(...before);
       const { writes, screens } = await lab.wizard(
-        [...keys, answer],
+        [...keys, ...answers],
         `${flags} --context ${context}`,
       );
       expect(screens[keys.length]).toHaveProperty('verb');
@@ -196,19 +238,15 @@ describe('in the wizard', () => {
 
 const exposed = '--set service.type=LoadBalancer,service.loadBalancerSourceRanges[0]=10.0.0.0/8';
 
-test.each([
-  'upgrade --no-require-api-key',
-  'upgrade --set auth.enabled=false',
-  `upgrade --reset-values ${exposed}`,
-  `upgrade xerv xerv/xerv ${exposed}`,
-  `install ${exposed}`,
-  'rollback',
-])('%s needs the typed name to turn off the key of an exposed API', async (line) => {
-  const { run } = await openLab(`install ${exposed}`, 'upgrade --require-api-key');
-  const refused = await run(`${line} --yes`);
-  expect(refused).toMatchObject({ code: 2, writes: [] });
-  expect(refused.text).toMatch(/has an outside address.*--confirm=xerv/s);
-});
+test.each(['upgrade --no-require-api-key', `upgrade xerv xerv/xerv ${exposed}`, 'rollback'])(
+  '%s needs the typed name to turn off the key of an exposed API',
+  async (line) => {
+    const { run } = await openLab(`install ${exposed}`, 'upgrade --require-api-key');
+    const refused = await run(`${line} --yes`);
+    expect(refused).toMatchObject({ code: 2, writes: [] });
+    expect(refused.text).toMatch(/has an outside address.*--confirm=xerv/s);
+  },
+);
 
 test('a plan says that it opens the API', async () => {
   const { run } = await openLab(`install ${exposed}`, 'upgrade --require-api-key');

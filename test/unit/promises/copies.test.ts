@@ -2,6 +2,8 @@ import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:f
 import { chmod, realpath, rename, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { diffTrees, removesValue } from '../../../src/values/diff.ts';
+import { cacheLab } from '../../support/cached-lab.ts';
 import { expectMode } from '../../support/file-mode.ts';
 import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
 import type { Seen } from '../../support/memory/user.ts';
@@ -10,27 +12,40 @@ const file = 'xerv-values.yaml';
 const here = '--context lab';
 const label = 'podLabels: {team: orders}\n';
 const slip = 'image: {repository: registry.example/unpullable}\n';
+const variable = (name: string) => `extraEnv: [{name: ${name}, value: a}]\n`;
 const inReview = (number = 1) => `A copy stays in ./${file}.${number}.`;
 const inOutcome = (number = 1) => `The old content of ./${file} is kept in ./${file}.${number}.`;
 const outcomeOf = (stdout: string) => JSON.parse(stdout.trim().split('\n').at(-1) ?? '');
 
-/** Installs XERV, and adds lines to the values file. */
-async function withEdit(lines: string, install = 'install --log-level warn') {
-  const lab = await openLab();
-  await lab.run(`${install} --yes`);
+function withFiles(lab: Lab) {
   const path = join(lab.directory, file);
-  appendFileSync(path, lines);
   const read = (suffix = '') => readFileSync(path + suffix, 'utf8');
   const copies = () => readdirSync(lab.directory).filter((name) => /\.\d+$/.test(name));
   return { ...lab, path, read, copies };
 }
 
-async function withAppliedEdit(lines = label + slip) {
-  const lab = await withEdit(lines);
+const openInstalled = cacheLab(async (install: string) => {
+  const lab = await openLab();
+  await lab.run(`${install} --yes`);
+  return lab;
+});
+
+/** Installs XERV, and adds lines to the values file. */
+async function withEdit(lines: string, install = 'install --log-level warn') {
+  const lab = withFiles(await openInstalled(install));
+  appendFileSync(lab.path, lines);
+  return lab;
+}
+
+const openApplied = cacheLab(async (lines: string, install?: string) => {
+  const lab = await withEdit(lines, install);
   const { code, text } = await lab.run(`install -f ${file} --yes`);
   expect(code, text).toBe(lines.includes(slip) ? 4 : 0);
   return lab;
-}
+});
+
+const withAppliedEdit = async (lines = label + slip, install?: string) =>
+  withFiles(await openApplied(lines, install));
 
 describe('a rollback', () => {
   test('keeps the lines that it takes out in a private copy, after the older copies', async () => {
@@ -213,7 +228,6 @@ describe('an install from other files', () => {
     expect(lab.read('.1')).toContain(label);
   });
 
-  const variable = (name: string) => `extraEnv: [{name: ${name}, value: a}]\n`;
   const toleration = (key: string) => `tolerations: [{key: ${key}, operator: Exists}]\n`;
   const install = 'install -f team.yaml --yes';
   const merge = 'upgrade -f team.yaml --yes';
@@ -223,34 +237,29 @@ describe('an install from other files', () => {
   ];
 
   test.each([
-    { way: 'an install after a merge', mine: variable, team: label, lines: [merge, install] },
-    { way: 'a saved reset after a merge', mine: variable, team: label, lines: [merge, ...reset] },
+    { way: 'an install after a merge', team: label, lines: [merge, install] },
+    { way: 'a saved reset after a merge', team: label, lines: [merge, ...reset] },
     {
       way: 'a saved reset after an install',
-      mine: variable,
       team: level + label + variable('MINE'),
       lines: [install, ...reset],
     },
-    {
-      way: 'an item of another name',
-      mine: variable,
-      team: level + variable('TEAM'),
-      lines: [install],
-    },
-    {
-      way: 'another item without a name',
-      mine: toleration,
-      team: level + toleration('TEAM'),
-      lines: [install],
-    },
-    { way: 'a null', mine: variable, team: `${level}extraEnv: null`, lines: [install] },
-  ])('keeps a copy of a list item that $way removes', async ({ mine, team, lines }) => {
-    const { run, read, directory } = await withEdit(mine('MINE'), 'install');
-    await run(`install -f ${file} --yes`);
+    { way: 'an item of another name', team: level + variable('TEAM'), lines: [install] },
+    { way: 'a null', team: `${level}extraEnv: null`, lines: [install] },
+  ])('keeps a copy of a list item that $way removes', async ({ team, lines }) => {
+    const { run, read, directory } = await withAppliedEdit(variable('MINE'), 'install');
     writeFileSync(join(directory, 'team.yaml'), team);
     for (const line of lines) expect(await run(line)).toMatchObject({ code: 0 });
     expect(read()).not.toContain('MINE');
     expect(read('.1')).toContain('MINE');
+  });
+
+  test.each([
+    { after: [{ key: 'TEAM' }], removes: true },
+    { after: [{ key: 'TEAM' }, { key: 'MINE' }], removes: false },
+  ])('knows an item without a name by its content: $after', ({ after, removes }) => {
+    const changes = diffTrees({ tolerations: [{ key: 'MINE' }] }, { tolerations: after });
+    expect(changes.map(removesValue)).toEqual([removes]);
   });
 
   test('makes no copy if the team swaps its own list items, also through a saved plan', async () => {
@@ -278,13 +287,18 @@ describe('an install from other files', () => {
     expect(copies()).toEqual([]);
   });
 
+  const openWithTwoFiles = cacheLab(async () => {
+    const lab = await withEdit('', 'install');
+    await deploy(lab, { 'a.yaml': level, 'b.yaml': level + label });
+    return lab;
+  });
+
   test.each([
     { cause: 'a deleted line', next: { 'a.yaml': level, 'b.yaml': level }, count: 0 },
     { cause: 'a forgotten file', next: { 'a.yaml': level }, count: 1 },
     { cause: 'emptied files', next: { 'a.yaml': '', 'b.yaml': '' }, count: 1 },
   ])('makes $count copies after $cause', async ({ next, count }) => {
-    const lab = await withEdit('', 'install');
-    await deploy(lab, { 'a.yaml': level, 'b.yaml': level + label });
+    const lab = withFiles(await openWithTwoFiles());
     await deploy(lab, next);
     expect(lab.read()).not.toContain('orders');
     expect(lab.copies()).toHaveLength(count);
@@ -292,7 +306,7 @@ describe('an install from other files', () => {
 });
 
 test('an install from the values file makes no copy for a list that a flag shortens', async () => {
-  const { run, copies } = await withAppliedEdit('extraEnv: [{name: A, value: a}]\n');
+  const { run, copies } = await withAppliedEdit(variable('MINE'), 'install');
   const { code } = await run(`install -f ${file} --set-json extraEnv=[] --yes`);
   expect([code, copies()]).toEqual([0, []]);
 });

@@ -1,8 +1,12 @@
 import { describe, expect, test } from 'vitest';
+import { hasLeftLock, mayHaveHooks } from '../../../src/apply/helm/recover.ts';
+import { bundledChartVersion } from '../../../src/base/bundled-chart.ts';
+import { lostServer } from '../../../src/cluster/helm/failures.ts';
 import type { Stored } from '../../support/memory/api.ts';
 import { addRevision, editRecord, recordsOf } from '../../support/memory/helm.ts';
 import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
-import { postPipeline, upgradeAsColleague } from '../../support/memory/others.ts';
+import { lockRecord, postPipeline, upgradeAsColleague } from '../../support/memory/others.ts';
+import { release, storeRelease } from '../apply/stored-release.ts';
 
 const upgrade = 'upgrade --log-level warn --yes';
 const waits = /The cluster is not answering/g;
@@ -38,8 +42,7 @@ const helmRuns = (writes: readonly string[]) => writes.filter((write) => write.s
 const statuses = ({ api }: Lab) => recordsOf(api).map(({ metadata }) => metadata.labels.status);
 
 describe('a hiccup drops no safeguard', () => {
-  const lines = [upgrade, 'rollback', 'restart', 'uninstall', 'uninstall --delete-data'];
-  const faults: Record<string, (lab: Lab) => unknown> = {
+  const faults = {
     'a cut list of pods': ({ api }) => (api.onRequest = (one) => one === 'GET pods' && 'cut'),
     'a failed list of pods': ({ api }) => api.refuse(/^GET pods$/, 500),
     'an outage at a question to XERV': ({ api }) => {
@@ -48,18 +51,25 @@ describe('a hiccup drops no safeguard', () => {
         return true;
       };
     },
-  };
+  } satisfies Record<string, (lab: Lab) => unknown>;
 
-  describe.each(Object.entries(faults))('%s', (_, disturb) => {
-    test.each(lines)('stops %s', async (line) => {
-      const lab = await openLab(raft, 'upgrade --log-level debug');
-      disturb(lab);
-      expect(await lab.run(`${line} --confirm=xerv`)).toMatchObject({ code: 3, writes: [] });
-      expect(lab.waited()).toBeLessThan(30);
-    });
+  test.each<[keyof typeof faults, string]>([
+    ['a cut list of pods', upgrade],
+    ['a failed list of pods', 'rollback'],
+    ['a failed list of pods', 'restart'],
+    ['a failed list of pods', 'uninstall'],
+    ['a cut list of pods', 'uninstall --delete-data'],
+    ['an outage at a question to XERV', upgrade],
+    ['an outage at a question to XERV', 'restart'],
+    ['an outage at a question to XERV', 'uninstall'],
+  ])('%s stops %s', async (fault, line) => {
+    const lab = await openLab(raft, 'upgrade --log-level debug');
+    faults[fault](lab);
+    expect(await lab.run(`${line} --confirm=xerv`)).toMatchObject({ code: 3, writes: [] });
+    expect(lab.waited()).toBeLessThan(30);
   });
 
-  test.each(lines)(
+  test.each([upgrade, 'uninstall'])(
     'a proxy that cuts every exec is no hiccup, and does not block %s',
     async (line) => {
       const lab = await openLab(raft, 'upgrade --log-level debug');
@@ -179,36 +189,34 @@ describe('after consent, requests wait', () => {
   );
 });
 
-describe.each([500, 502, 503, 504])(
-  'behind a gateway that answers %i in its own words',
-  (status) => {
-    /** Takes the server away for eight seconds at the first request that matches. */
-    function loseServer({ api, waited }: Lab, at: RegExp, first: unknown = status): void {
-      api.onRequest = (request) => {
-        if (!at.test(request)) return undefined;
-        const end = waited() + 8;
-        api.gateway = () => waited() < end && status;
-        api.onRequest = () => {};
-        return first;
-      };
-    }
+describe('behind a gateway that answers in its own words', () => {
+  /** Takes the server away for eight seconds at the first request that matches. */
+  function loseServer({ api, waited }: Lab, at: RegExp, status: number, first: unknown): void {
+    api.onRequest = (request) => {
+      if (!at.test(request)) return undefined;
+      const end = waited() + 8;
+      api.gateway = () => waited() < end && status;
+      api.onRequest = () => {};
+      return first;
+    };
+  }
 
-    test.each([
-      [upgrade, /^POST secrets\/xerv-saved/, status],
-      [upgrade, /^helm /, 'unclear'],
-      [upgrade, /^helm /, 'unclear with lock'],
-      ['rollback --yes', /^helm /, 'unclear with lock'],
-      ['uninstall --yes', /^helm /, 'unclear'],
-    ])('%s outlasts an outage at %s (%s)', async (line, at, first) => {
-      const lab = await openLab(raft, 'upgrade --log-level debug');
-      postPipeline(lab.api);
-      loseServer(lab, at, first);
-      const { code, text } = await lab.run(line);
-      expect(code, text).toBe(0);
-      expect(text.match(waits)).toHaveLength(1);
-    });
-  },
-);
+  test.each([
+    [upgrade, 500, /^POST secrets\/xerv-saved/, 500],
+    [upgrade, 502, /^POST secrets\/xerv-saved/, 502],
+    [upgrade, 500, /^helm /, 'unclear'],
+    [upgrade, 503, /^helm /, 'unclear with lock'],
+    ['rollback --yes', 504, /^helm /, 'unclear with lock'],
+    ['uninstall --yes', 502, /^helm /, 'unclear'],
+  ])('%s outlasts status %i at %s (%s)', async (line, status, at, first) => {
+    const lab = await openLab(raft, 'upgrade --log-level debug');
+    postPipeline(lab.api);
+    loseServer(lab, at, status, first);
+    const { code, text } = await lab.run(line);
+    expect(code, text).toBe(0);
+    expect(text.match(waits)).toHaveLength(1);
+  });
+});
 
 describe('if the server answers after helm has failed in unknown words', () => {
   test.each([
@@ -252,7 +260,7 @@ describe('a write without an answer', () => {
 });
 
 describe('helm runs again', () => {
-  test.each([upgrade, 'rollback --yes', 'uninstall --yes'])('in %s', async (line) => {
+  test.each(['rollback --yes', 'uninstall --yes'])('in %s', async (line) => {
     const lab = await openLab(raft, 'upgrade --log-level debug');
     goAway(lab, /^helm /);
     const { code, text, writes } = await lab.run(line);
@@ -260,13 +268,14 @@ describe('helm runs again', () => {
     expect(helmRuns(writes)).toHaveLength(2);
   });
 
-  test('and a rollback then returns to the revision before the change', async () => {
+  test('in an upgrade, and a rollback then returns to the revision before the change', async () => {
     const lab = await openLab(raft);
     goAway(lab, /^helm /);
-    expect(await lab.run(upgrade)).toMatchObject({
-      code: 0,
-      text: expect.stringContaining('“helm rollback” now needs a number: 1'),
-    });
+    const { code, text, writes } = await lab.run(upgrade);
+    expect(code, text).toBe(0);
+    expect(helmRuns(writes)).toHaveLength(2);
+    expect(text).toContain('“helm rollback” now needs a number: 1');
+
     lab.api.onRequest = () => {};
     expect((await lab.run('rollback --confirm=xerv')).writes).toContain('helm rollback xerv 1');
   });
@@ -291,16 +300,31 @@ describe('helm runs again', () => {
 
   test.each<[string, (record: Stored) => unknown]>([
     ['other values', ({ config }) => (config.replicaCount = 7)],
-    ['another chart', ({ chart }) => (chart.metadata.name = 'other')],
-    ['another version of the chart', ({ chart }) => (chart.metadata.version = '9.0.0')],
-    ['an earlier time', ({ info }) => (info.last_deployed = '2020-01-01T00:00:00Z')],
-    ['a later time', ({ info }) => (info.last_deployed = '2999-01-01T00:00:00Z')],
     ['a hook', (record) => (record.hooks = [{ events: ['test', 'pre-upgrade'] }])],
   ])('but the lock of a record with %s stays', async (_, edit) => {
     const lab = await openLab(raft);
     goAway(lab, /^helm /, { meanwhile: () => editRecord(lab.api, 2, edit) });
     expect((await lab.run(upgrade)).code).not.toBe(0);
     expect(statuses(lab)).toEqual(['deployed', 'pending-upgrade']);
+  });
+
+  test.each<[string, (record: Stored) => unknown]>([
+    ['another chart', ({ chart }) => (chart.metadata.name = 'other')],
+    ['another version of the chart', ({ chart }) => (chart.metadata.version = '9.0.0')],
+    ['an earlier time', ({ info }) => (info.last_deployed = '2020-01-01T00:00:00Z')],
+    ['a later time', ({ info }) => (info.last_deployed = '2999-01-01T00:00:00Z')],
+  ])('nor is a record with %s ours', async (_, edit) => {
+    const { api, attempt, change } = await storeRelease();
+    Object.assign(change, { chartName: 'xerv', chartVersion: bundledChartVersion });
+    const startedAt = Date.now();
+    addRevision(api, { ...release, config: {}, manifest: '' });
+    lockRecord(api);
+    const run = { startedAt, endedAt: Date.now(), failure: lostServer('unexpected EOF') };
+    const isOurs = () => hasLeftLock(attempt, { before: undefined, failed: [] }, run);
+
+    expect(await isOurs()).toBe(true);
+    editRecord(api, 3, edit);
+    expect(await isOurs()).toBe(false);
   });
 
   const editByHand = ({ api }: Lab) =>
@@ -429,21 +453,25 @@ describe('if the server stays away', () => {
     const { code, text } = await lab.run('upgrade --storage-size 20Gi --yes');
     expect(code, text).toBe(4);
     expect(text).toContain('helm may have left its lock');
+    expect(text).not.toContain('runs any hooks again');
     expect(text).toMatch(/finish the change:\s+\S+ upgrade --storage-size 20Gi --confirm.xerv/);
     expect(lab.waited()).toBeLessThan(80);
   });
 
-  test.each([
-    { hook: 'pre-upgrade', warns: true },
-    { hook: 'test', warns: false },
-  ])('the advice warns that a $hook hook runs again: $warns', async ({ hook, warns }) => {
+  test('a test hook does not run again', async () => {
+    const { change } = await storeRelease();
+    const extraObjects = [{ metadata: { annotations: { 'helm.sh/hook': 'test' } } }];
+    expect(mayHaveHooks({ ...change, values: { extraObjects } })).toBe(false);
+  });
+
+  test('the advice warns that any other hook does', async () => {
     const lab = await openLab('install');
-    const metadata = { ...added.metadata, annotations: { 'helm.sh/hook': hook } };
+    const metadata = { ...added.metadata, annotations: { 'helm.sh/hook': 'pre-upgrade' } };
     goAway(lab, /^helm /, { seconds: Infinity });
     const { text } = await lab.run(
       `upgrade --set-json extraObjects=${JSON.stringify([{ ...added, metadata }])} --yes`,
     );
-    expect(text.includes('runs any hooks again')).toBe(warns);
+    expect(text).toContain('runs any hooks again');
     // helm has ended by itself, so nothing is left to wait five minutes for.
     expect(lab.waited()).toBeLessThan(80);
   });

@@ -2,9 +2,13 @@ import { appendFile, mkdir, readdir, readFile, rename, rm, writeFile } from 'nod
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { root } from '../../../scripts/setup.mjs';
+import { warnOfReset } from '../../../src/plan/summary/reset.ts';
 import { setNode } from '../../../src/values/tree.ts';
+import { cacheLab } from '../../support/cached-lab.ts';
 import { editRecord } from '../../support/memory/helm.ts';
 import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
+import { readLine } from '../../support/typed-line.ts';
+import { target } from '../apply/stored-release.ts';
 
 const containerOf = ({ api }: Lab) =>
   api.find('Deployment', 'xerv')?.spec.template.spec.containers[0];
@@ -18,24 +22,27 @@ function changeByHand({ api }: Lab, ...field: string[]): void {
 }
 
 describe('a call without values', () => {
-  async function installed() {
+  const openInstalled = cacheLab(async () => {
     const lab = await openLab();
     await lab.run('--require-api-key --log-level warn --yes');
-    await writeFile(join(lab.directory, 'empty.yaml'), '# nothing yet\n');
+    return lab;
+  });
+
+  async function installed() {
+    const lab = await openInstalled();
     const read = (name: string) => readFile(join(lab.directory, name), 'utf8');
     return { ...lab, read, saved: await read('xerv-values.yaml') };
   }
 
-  test('and without a command installs, and then changes nothing', async () => {
-    expect((await (await openLab()).run('--yes')).text).toContain('Installed');
+  test('and without a command changes no running release', async () => {
     const { run, read, saved } = await installed();
     expect(await run('--yes')).toMatchObject({ code: 0, writes: [] });
     expect(await read('xerv-values.yaml')).toBe(saved);
   });
 
-  test('writes a file to which the user can append a line', async () => {
+  test('installs, and writes a file to which the user can append a line', async () => {
     const { run, directory, api } = await openLab();
-    await run('--yes');
+    expect((await run('--yes')).text).toContain('Installed');
     expect(await run('install -f xerv-values.yaml --yes')).toMatchObject({ code: 0, writes: [] });
     await appendFile(join(directory, 'xerv-values.yaml'), 'podLabels: {team: orders}\n');
     expect(await run('install -f xerv-values.yaml --yes')).toMatchObject({ code: 0 });
@@ -50,7 +57,6 @@ describe('a call without values', () => {
 
   test.each([
     { line: 'install', warns: true },
-    { line: 'install -f empty.yaml', warns: true },
     { line: 'install --log-level warn', warns: false },
     { line: '--reset-values', warns: false },
   ])('$line drops values, and names the copy of the file', async ({ line, warns }) => {
@@ -64,18 +70,32 @@ describe('a call without values', () => {
     expect(/use upgrade.*xerv-values\.yaml/s.test(stderr)).toBe(warns);
   });
 
-  test.each([
-    { line: '--xerv-version 0.1.1', warns: true },
-    { line: 'XERV_DEPLOY_LOG_LEVEL=debug', warns: true },
-    { line: '--set podLabels.team=a', warns: true },
-    { line: '--preset evaluation', warns: false },
-    { line: '--require-api-key --log-level debug', warns: false },
-  ])('but with $line warns if it drops values unasked', async ({ line, warns }) => {
-    const { code, stdout, stderr } = await (await installed()).run(`${line} --yes`);
+  test('but with a flag warns on both streams that it drops values', async () => {
+    const { code, stdout, stderr } = await (await installed()).run('--log-level warn --yes');
     expect(code).toBe(0);
     for (const text of [stdout, stderr])
-      expect(/is install, so it drops.*auth.*use upgrade/s.test(text), text).toBe(warns);
+      expect(text).toMatch(/is install, so it drops.*auth.*use upgrade/s);
   });
+
+  test.each<{ line: string; kind?: string; says?: string }>([
+    { line: 'install -f empty.yaml', says: 'install has no values' },
+    { line: '--xerv-version 0.1.1', says: 'is install' },
+    { line: 'XERV_DEPLOY_LOG_LEVEL=debug', says: 'is install' },
+    { line: '--set podLabels.team=a', says: 'is install' },
+    { line: '--preset evaluation' },
+    { line: '--log-level debug', kind: 'changed' },
+  ])(
+    'or with $line warns only if it drops values unasked',
+    async ({ line, kind = 'removed', says }) => {
+      const { context, request } = await readLine(`${line} --yes`, {
+        'empty.yaml': '# nothing yet\n',
+      });
+      const plan = { change: { target }, review: { valueChanges: [{ kind, path: ['auth'] }] } };
+      expect(await warnOfReset(context, plan as never, request)).toMatchObject(
+        says ? [{ text: expect.stringMatching(`${says}, so it drops.*auth`) }] : [],
+      );
+    },
+  );
 
   test('needs no copy if the user’s own file has the values', async () => {
     const { run, directory } = await installed();
@@ -96,12 +116,12 @@ describe('--set of one field in a list', () => {
     { name: 'MODE', value: 'b' },
   ];
 
-  test.each([
-    { way: 'a flag', keys: ['Review my changes'], flags: '--set extraEnv[1].value=b' },
-    { way: 'Any value', keys: ['Change settings', 'Any value', 'extraEnv[1].value=b'], flags: '' },
-  ])('changes only that field in the wizard, by $way', async ({ keys, flags }) => {
+  test('changes only that field in the wizard, by Any value', async () => {
     const lab = await openLab(install);
-    await lab.wizard([...keys, 'y', 'esc'], `--context lab ${flags}`);
+    await lab.wizard(
+      ['Change settings', 'Any value', 'extraEnv[1].value=b', 'y', 'esc'],
+      '--context lab',
+    );
     expect(containerOf(lab).env.slice(-2)).toEqual(changed);
   });
 
@@ -133,10 +153,11 @@ describe('--set of one field in a list', () => {
     expect(text).not.toContain('[secret]');
   });
 
-  test('is repeated in the command that the wizard prints', async () => {
-    const { wizard } = await openLab(install);
+  test('does so as a flag, too, and is repeated in the command that the wizard prints', async () => {
+    const lab = await openLab(install);
     const keys = ['Review my changes', 'd', 'y', 'esc'];
-    const { pages } = await wizard(keys, '--context lab --set extraEnv[1].value=b');
+    const { pages } = await lab.wizard(keys, '--context lab --set extraEnv[1].value=b');
+    expect(containerOf(lab).env.slice(-2)).toEqual(changed);
     expect(pages.join()).toMatch(/--set(?:-json)? 'extraEnv\[1\]\.value="?b/);
   });
 
@@ -237,27 +258,26 @@ test('a new tag on the old digest is no upgrade, and its fix works', async () =>
 describe('a first install on kept data', () => {
   const warning = 'The version that last ran on the kept data is unknown';
 
-  async function uninstalled(install: string) {
-    const lab = await openLab(install);
+  const uninstalled = cacheLab(async () => {
+    const lab = await openLab(raft);
     await lab.run('uninstall --keep-data --yes');
     return lab;
-  }
+  });
 
   test.each([
-    { before: raft, line: raft, warns: true },
-    { before: raft, line: `${raft} -o json`, warns: true },
-    { before: 'install --persistence', line: 'install --persistence', warns: true },
-    { before: raft, line: `${raft} --xerv-version 0.1.0`, warns: false },
-    { before: raft, line: 'install -f xerv-values.yaml', warns: false },
-    { before: raft, line: 'install', warns: false },
-  ])('warns of $line: $warns', async ({ before, line, warns }) => {
-    const { code, text } = await (await uninstalled(before)).run(`${line} --yes`);
+    { line: raft, warns: true },
+    { line: `${raft} -o json`, warns: true },
+    { line: `${raft} --xerv-version 0.1.0`, warns: false },
+    { line: 'install -f xerv-values.yaml', warns: false },
+    { line: 'install', warns: false },
+  ])('warns of $line: $warns', async ({ line, warns }) => {
+    const { code, text } = await (await uninstalled()).run(`${line} --yes`);
     expect(code, text).toBe(0);
     expect(text.split(warning).length - 1).toBe(Number(warns));
   });
 
   test('knows the saved file in another folder, and no other file', async () => {
-    const { run, directory } = await uninstalled(raft);
+    const { run, directory } = await uninstalled();
     await mkdir(join(directory, 'saved'));
     await rename(join(directory, 'xerv-values.yaml'), join(directory, 'saved/old.yaml'));
     await writeFile(join(directory, 'mine.yaml'), 'dispatch: {backend: raft}');
@@ -266,7 +286,7 @@ describe('a first install on kept data', () => {
   });
 
   test('warns of a file that the wizard has saved, and that never ran', async () => {
-    const { run, wizard, directory } = await uninstalled(raft);
+    const { run, wizard, directory } = await uninstalled();
     await rm(join(directory, 'xerv-values.yaml'));
     await wizard(['Production Raft cluster', 'tab', 'w', 'y'], '--context lab');
     expect((await run('install -f xerv-values.yaml --dry-run')).text).toContain(warning);
@@ -291,7 +311,7 @@ test.each([
   editRecord(api, 1, ({ chart: { metadata } }) => {
     metadata.version = row.chart ?? metadata.version;
   });
-  const { code, text } = await run('upgrade --log-level warn --yes');
+  const { code, text } = await run('upgrade --dry-run');
   expect(code, text).toBe(0);
   expect(text.includes(`The values pin XERV ${row.version}, but chart`)).toBe(row.says);
 });

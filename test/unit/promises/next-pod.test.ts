@@ -1,6 +1,7 @@
 // No command stops a ready pod if its successor cannot start. `test/cluster` lets the real controllers judge.
 import { describe, expect, test } from 'vitest';
 import { istio, linkerd } from '../../support/add-ons.ts';
+import { cacheLab } from '../../support/cached-lab.ts';
 import { openLabWithAddOns } from '../../support/memory/add-on-lab.ts';
 import type { MemoryApi, Stored } from '../../support/memory/api.ts';
 import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
@@ -97,24 +98,34 @@ const podWebhook = {
   rules: [{ apiGroups: [''], resources: ['pods'], operations: ['CREATE'] }],
 };
 
-describe.each(commands)('%s', (command) => {
-  const open = () => openLab('install --persistence', secondRevision);
+const open = () => openLab('install --persistence', secondRevision);
 
-  test.each(doomed)('stops for %s, unless the user skips %s', async (_, check, change, advice) => {
+async function expectAdvice(lab: Lab, command: string, check: string, advice: string) {
+  const text = await expectRefusal(lab, command, check);
+  expect(text).toContain(advice);
+  expect(text).not.toMatch(/--set|Ask for less|Change what/);
+}
+
+const openMeshed = cacheLab(async (flags: string) => {
+  const lab = await openLabWithAddOns();
+  for (const line of [`install ${flags}`, secondRevision])
+    expect((await lab.run(`${line} --confirm=xerv`)).code).toBe(0);
+  return lab;
+});
+
+// A restart and a rollback share `checkNextPods`, so each situation needs only one of them.
+describe('a restart', () => {
+  test.each(doomed)('stops for %s with %s', async (_, check, change, advice) => {
     const lab = await open();
     change(lab.api);
-    const text = await expectRefusal(lab, command, check);
-    expect(text).toContain(advice);
-    expect(text).not.toMatch(/--set|Ask for less|Change what/);
-    await expectReview(lab, `${command} --skip-check ${check}=known`);
+    await expectAdvice(lab, 'restart', check, advice);
   });
 
-  test.each(doomed)('only warns of %s if no pod is ready', async (_, check, change) => {
+  test('only warns if no pod is ready', async () => {
     const lab = await open();
-    change(lab.api);
+    patchNodes(cordon)(lab.api);
     makeUnready(lab);
-    const text = await expectReview(lab, `${command}${command === 'rollback' ? ' 1' : ''}`);
-    expect(text).toContain(check);
+    expect(await expectReview(lab, 'restart')).toContain('XV-801');
   });
 
   test.each<[string, (api: MemoryApi) => unknown]>([
@@ -143,19 +154,19 @@ describe.each(commands)('%s', (command) => {
   ])('runs beside %s', async (_, change) => {
     const lab = await open();
     change(lab.api);
-    await expectReview(lab, command);
+    await expectReview(lab, 'restart');
   });
 
   test('only warns of full nodes', async () => {
     const lab = await open();
     fillNodes(lab.api);
-    expect(await expectReview(lab, command)).toContain('may lack room');
+    expect(await expectReview(lab, 'restart')).toContain('may lack room');
   });
 
   test('only warns of cordoned nodes in a group that may grow', async () => {
     const lab = await open();
     patchNodes({ ...cordon, metadata: { labels: { 'karpenter.sh/nodepool': 'all' } } })(lab.api);
-    expect(await expectReview(lab, command)).toContain('No node would take');
+    expect(await expectReview(lab, 'restart')).toContain('No node would take');
   });
 
   test('stops if only a cordoned node can use the volume of one Raft member', async () => {
@@ -164,20 +175,43 @@ describe.each(commands)('%s', (command) => {
     lab.api.patch('PersistentVolume', 'pv-data-xerv-1', {
       spec: { nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [host] }] } } },
     });
-    await expectReview(lab, command);
+    await expectReview(lab, 'restart');
     lab.api.patch('Node', 'node-1', cordon);
     // This node could not take a pod anyway, so its maintenance can continue.
     const taints = [{ key: 'team', effect: 'NoSchedule' }];
     lab.api.patch('Node', 'node-0', { spec: { ...cordon.spec, taints } });
-    expect(await expectRefusal(lab, command, 'XV-801')).toContain('Node node-1 is cordoned');
+    expect(await expectRefusal(lab, 'restart', 'XV-801')).toContain('Node node-1 is cordoned');
   });
 
-  async function openMeshed(flags: string): Promise<Lab> {
-    const lab = await openLabWithAddOns();
-    for (const line of [`install ${flags}`, secondRevision])
-      expect((await lab.run(`${line} --confirm=xerv`)).code).toBe(0);
-    return lab;
-  }
+  test('stops if the injector no longer adds the proxy that the pods have', async () => {
+    const lab = await openMeshed('--mesh linkerd');
+    const inject = (pod: Stored) => {
+      pod.spec.containers = [
+        ...pod.spec.containers,
+        { name: 'linkerd-proxy', image: 'proxy:1.0.0' },
+      ];
+      return undefined;
+    };
+    for (const pod of lab.api.all('Pod')) inject(pod);
+    expect(await expectRefusal(lab, 'restart', 'XV-520')).toContain('would lack linkerd-proxy');
+    lab.api.admit = inject;
+    for (const { kind, metadata } of linkerd())
+      if (kind === 'Deployment') lab.api.remove(kind, metadata.name);
+    await expectRefusal(lab, 'restart', 'XV-520');
+  });
+});
+
+describe.each(commands)('%s', (command) => {
+  test('stops for a refused pod and for cordoned nodes, unless the user skips the checks', async () => {
+    const lab = await open();
+    refusePods("ValidatingAdmissionPolicy 'team' denied")(lab.api);
+    await expectAdvice(lab, command, 'XV-102', 'exemption');
+
+    const skipping = `${command} --skip-check XV-102=known`;
+    patchNodes(cordon)(lab.api);
+    await expectAdvice(lab, skipping, 'XV-801', 'uncordon node-0');
+    await expectReview(lab, `${skipping} --skip-check XV-801=known`);
+  });
 
   test('stops if the Istio revision of the pods is gone', async () => {
     const lab = await openMeshed('--mesh istio --istio-revision canary');
@@ -195,23 +229,13 @@ describe.each(commands)('%s', (command) => {
     patchTemplate(lab.api, { metadata: { labels: { 'istio.io/rev': 'next' } } });
     await expectReview(lab, 'restart');
   });
+});
 
-  test('stops if the injector no longer adds the proxy that the pods have', async () => {
-    const lab = await openMeshed('--mesh linkerd');
-    const inject = (pod: Stored) => {
-      pod.spec.containers = [
-        ...pod.spec.containers,
-        { name: 'linkerd-proxy', image: 'proxy:1.0.0' },
-      ];
-      return undefined;
-    };
-    for (const pod of lab.api.all('Pod')) inject(pod);
-    expect(await expectRefusal(lab, command, 'XV-520')).toContain('would lack linkerd-proxy');
-    lab.api.admit = inject;
-    for (const { kind, metadata } of linkerd())
-      if (kind === 'Deployment') lab.api.remove(kind, metadata.name);
-    await expectRefusal(lab, command, 'XV-520');
-  });
+test.each(doomed)('a rollback only warns of %s if no pod is ready', async (_, check, change) => {
+  const lab = await open();
+  change(lab.api);
+  makeUnready(lab);
+  expect(await expectReview(lab, 'rollback 1')).toContain(check);
 });
 
 test('a rollback that replaces no pod only warns of cordoned nodes', async () => {

@@ -1,10 +1,14 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
-import { CRDS } from '../../../scripts/control-plane/add-ons/install.mjs';
+import { describe, expect, test } from 'vitest';
+import { createApi } from '../../../src/cluster/api/api.ts';
+import type { ManifestObject } from '../../../src/cluster/objects/manifest.ts';
+import { compareAccess } from '../../../src/plan/compare/access.ts';
 import type { Tree } from '../../../src/values/tree.ts';
-import { istio, openCrd } from '../../support/add-ons.ts';
+import { balancerFor, deploymentOf, podWithKey, podWithoutKey } from '../../support/api-key.ts';
+import { cacheLab } from '../../support/cached-lab.ts';
 import { type Lab, openLab } from '../../support/memory/lab.ts';
+import { object } from '../../support/network-situations.ts';
 
 // No change opens a protected outside address without the typed name, whatever settings remain.
 
@@ -19,38 +23,29 @@ const middleware = { 'traefik.ingress.kubernetes.io/router.middlewares': 'login@
 const ingress = (className: string, annotations: Tree = both) => ({
   ingress: { enabled: true, className, hosts: ['a.example'], annotations },
 });
-const balancer = (settings: Tree = {}) => ({
-  service: { type: 'LoadBalancer', loadBalancerSourceRanges: [office], ...settings },
-});
-const routeFor = (source: Tree) => ({
-  httpRoute: { enabled: true, parentRefs: [{ name: 'public', namespace: 'edge' }] },
-  serviceMesh: {
-    enabled: true,
-    provider: 'istio',
-    istio: {
-      authorizationPolicy: { enabled: true, action: 'ALLOW', rules: [{ from: [{ source }] }] },
-    },
-  },
-});
-const forUsers = routeFor({ requestPrincipals: ['https://login.example/*'] });
 const [nginx, traefik] = [ingress('nginx'), ingress('traefik')];
 const key = { auth: { enabled: true } };
-const externalIPs = ['192.0.2.10'];
-const status = { readyReplicas: 1, conditions: [{ type: 'Available', status: 'True' }] };
-const routes = openCrd('gateway.networking.k8s.io', 'HTTPRoute', { version: 'v1' });
-const withoutGateway = '--skip-check XV-704=later';
-const upgrade = `upgrade --reset-values -f after.yaml ${withoutGateway}`;
+const upgrade = 'upgrade --reset-values -f after.yaml';
+
+const nginxClass = {
+  kind: 'IngressClass',
+  metadata: { name: 'nginx' },
+  spec: { controller: 'k8s.io/ingress-nginx' },
+};
+
+const openInstalled = cacheLab(async (values: Tree) => {
+  const lab = await openLab();
+  lab.api.put(nginxClass);
+  await writeFile(join(lab.directory, 'before.yaml'), JSON.stringify(values));
+  const { code, text } = await lab.run('install -f before.yaml --confirm=xerv');
+  expect(code, text).toBe(0);
+  return lab;
+});
 
 /** Installs `before`, and writes `after` to after.yaml. The default IngressClass is Traefik's. */
 async function labWith(before: Tree, after: Tree): Promise<Lab> {
-  const lab = await openLab();
-  const spec = { controller: 'k8s.io/ingress-nginx' };
-  lab.api.put({ kind: 'IngressClass', metadata: { name: 'nginx' }, spec });
-  for (const object of [...CRDS, routes, ...istio()]) lab.api.put({ ...object, status });
-  for (const [name, values] of Object.entries({ before, after }))
-    await writeFile(join(lab.directory, `${name}.yaml`), JSON.stringify(values));
-  const { code, text } = await lab.run(`install -f before.yaml --confirm=xerv ${withoutGateway}`);
-  expect(code, text).toBe(0);
+  const lab = await openInstalled(before);
+  await writeFile(join(lab.directory, 'after.yaml'), JSON.stringify(after));
   return lab;
 }
 
@@ -63,71 +58,113 @@ async function expectRefusal({ run }: Lab, line: string): Promise<string> {
   return flat(text);
 }
 
-test.each<[string, Tree, Tree]>([
-  ['another controller', nginx, traefik],
-  ['half of a login', nginx, ingress('nginx', { [authUrl]: ' ' })],
-  ['a removed login', nginx, ingress('nginx', {})],
-  [
-    'a login that any address may skip',
-    nginx,
-    ingress('nginx', {
-      ...login,
-      [allowList]: '0.0.0.0/0',
-      'nginx.ingress.kubernetes.io/satisfy': 'any',
-    }),
-  ],
-  ['a removed middleware', ingress('traefik', { ...both, ...middleware }), traefik],
-  [
-    'a policy that admits the gateway of an HTTPRoute',
-    forUsers,
-    routeFor({ namespaces: ['edge'] }),
-  ],
-  ['external IPs beside source ranges', balancer(), balancer({ externalIPs })],
-  ['an open Ingress instead of source ranges', balancer(), traefik],
-  ['an open Ingress beside source ranges', balancer(), { ...balancer(), ...traefik }],
-  [
-    'another controller beside an open address',
-    { ...nginx, service: { externalIPs } },
-    { ...traefik, service: { externalIPs } },
-  ],
-])('%s needs the typed name', async (_, before, after) => {
-  const lab = await labWith(before, after);
-  await expectRefusal(lab, upgrade);
-  expect(await lab.run(`${upgrade} --confirm=xerv`)).toMatchObject({ code: 0 });
+describe('the comparison', () => {
+  type Objects = ManifestObject | ManifestObject[];
+
+  const via = (
+    ingressClassName: string,
+    annotations: Record<string, string> = both,
+    host = 'a.example',
+  ) => object('Ingress', { ingressClassName, rules: [{ host }] }, annotations);
+  const [guarded, open] = [via('nginx'), via('traefik')];
+  const withMiddleware = via('traefik', { ...both, ...middleware });
+  const balancer = balancerFor(office);
+  const external = (spec: Tree = {}) => object('Service', { externalIPs: ['192.0.2.10'], ...spec });
+  const metadata = { labels: { 'sidecar.istio.io/inject': 'true' } };
+  const routeFor = (source: Tree) => [
+    object('Deployment', { selector: {}, template: { metadata, spec: podWithoutKey } }),
+    object('HTTPRoute', { parentRefs: [{ name: 'public', namespace: 'edge' }] }),
+    {
+      ...object('AuthorizationPolicy', { action: 'ALLOW', rules: [{ from: [{ source }] }] }),
+      apiVersion: 'security.istio.io/v1',
+    },
+  ];
+  const forUsers = routeFor({ requestPrincipals: ['https://login.example/*'] });
+
+  async function compare(before: Objects, after: Objects, refused?: RegExp) {
+    const { api } = await openLab();
+    api.put(nginxClass);
+    if (refused) api.refuse(refused);
+    const [recorded, wanted] = [[before].flat(), [after].flat()];
+    const change = { running: recorded, recorded };
+    const state = { objects: { wanted, recorded, dryRuns: [], live: new Map() }, workloads: [] };
+    return compareAccess(createApi(api, 1_000), change as never, state as never);
+  }
+
+  test.each<[string, Objects, Objects]>([
+    ['another controller', guarded, open],
+    ['half of a login', guarded, via('nginx', { [authUrl]: ' ' })],
+    ['a removed login', guarded, via('nginx', {})],
+    [
+      'a login that any address may skip',
+      guarded,
+      via('nginx', {
+        ...login,
+        [allowList]: '0.0.0.0/0',
+        'nginx.ingress.kubernetes.io/satisfy': 'any',
+      }),
+    ],
+    ['a removed middleware', withMiddleware, open],
+    [
+      'a policy that admits the gateway of an HTTPRoute',
+      forUsers,
+      routeFor({ namespaces: ['edge'] }),
+    ],
+    [
+      'external IPs beside source ranges',
+      balancer,
+      external({ type: 'LoadBalancer', loadBalancerSourceRanges: [office] }),
+    ],
+    ['an open Ingress instead of source ranges', balancer, [object('Service'), open]],
+    ['an open Ingress beside source ranges', balancer, [balancer, open]],
+    ['another controller beside an open address', [guarded, external()], [open, external()]],
+  ])('finds an opening in %s', async (_, before, after) => {
+    expect((await compare(before, after)).opens).toEqual([
+      expect.stringContaining('This opens the API at'),
+    ]);
+  });
+
+  test.each<[string, Objects, Objects]>([
+    ['another host behind a login', guarded, via('nginx', both, 'b.example')],
+    ['an allow-list removed beside a login', guarded, via('nginx', login)],
+    ['a change to an Ingress that was open', open, via('traefik', { ...both, a: 'b' })],
+    ['a controller that reads the annotations', open, guarded],
+    [
+      'a policy for other users',
+      forUsers,
+      routeFor({ requestPrincipals: ['https://b.example/*'] }),
+    ],
+    ['a removed Ingress', guarded, []],
+    ['a release’s first address', object('Service'), [object('Service'), open]],
+    ['other source ranges', balancer, balancerFor('198.51.100.0/24')],
+  ])('says nothing of %s', async (_, before, after) => {
+    expect(await compare(before, after)).toEqual({ opens: [], notices: [] });
+  });
+
+  test.each([
+    { when: 'the API key protects the API', after: [open, deploymentOf(podWithKey)] },
+    { when: 'a middleware protects the API', after: withMiddleware },
+    {
+      when: 'the IngressClasses are unreadable',
+      after: open,
+      refused: /ingressclasses/,
+      says: 'is unknown, and may ignore',
+    },
+  ])('names the lost annotations once if $when', async ({ after, refused, says = 'ignores' }) => {
+    expect(await compare(guarded, after, refused)).toEqual({
+      opens: [],
+      notices: [`The new controller of Ingress xerv ${says} ${authUrl} and ${allowList}.`],
+    });
+    expect((await compare(after, after, refused)).notices).toEqual([]);
+  });
 });
 
-test.each<[string, Tree, Tree]>([
-  ['another host behind a login', nginx, { ingress: { ...nginx.ingress, hosts: ['b.example'] } }],
-  ['an allow-list removed beside a login', nginx, ingress('nginx', login)],
-  ['a change to an Ingress that was open', traefik, ingress('traefik', { ...both, a: 'b' })],
-  ['a controller that reads the annotations', traefik, nginx],
-  ['a policy for other users', forUsers, routeFor({ requestPrincipals: ['https://b.example/*'] })],
-  ['a removed Ingress', nginx, {}],
-  ['a release’s first address', {}, traefik],
-  ['other source ranges', balancer(), balancer({ loadBalancerSourceRanges: ['198.51.100.0/24'] })],
-])('--yes is enough for %s', async (_, before, after) => {
-  const { run } = await labWith(before, after);
-  const { code, text } = await run(`${upgrade} --yes`);
-  expect(code, text).toBe(0);
-  expect(flat(text)).not.toMatch(/This opens|The new controller/);
-});
-
-test('the refusal names every annotation that stops working', async () => {
-  const text = await expectRefusal(await labWith(nginx, traefik), upgrade);
+test('an opening needs the typed name, and the refusal names every annotation that stops working', async () => {
+  const lab = await labWith(nginx, traefik);
+  const text = await expectRefusal(lab, upgrade);
   expect(text.split('This opens').at(-1)).toContain(`ignores ${authUrl} and ${allowList}`);
   expect(text).not.toContain('The new controller');
-});
-
-test.each<[string, Tree, Tree]>([
-  ['the API key', { ...nginx, ...key }, { ...traefik, ...key }],
-  ['a middleware', nginx, ingress('traefik', { ...both, ...middleware })],
-])('the review names those annotations, too, if %s protects the API', async (_, before, after) => {
-  const { run } = await labWith(before, after);
-  const { code, text } = await run(`${upgrade} --yes`);
-  expect(code, text).toBe(0);
-  expect(flat(text)).toContain(`Ingress xerv ignores ${authUrl} and ${allowList}.`);
-  const next = await run(`${upgrade} --set podLabels.a=b --yes`);
-  expect(flat(next.text)).not.toContain('The new controller');
+  expect(await lab.run(`${upgrade} --confirm=xerv`)).toMatchObject({ code: 0 });
 });
 
 test('with unreadable IngressClasses, another class only gets a warning', async () => {
@@ -136,8 +173,6 @@ test('with unreadable IngressClasses, another class only gets a warning', async 
   const { code, text } = await run(`${upgrade} --yes`);
   expect(code, text).toBe(0);
   expect(flat(text)).toContain(`is unknown, and may ignore ${authUrl} and ${allowList}.`);
-  const next = await run(`${upgrade} --set podLabels.a=b --yes`);
-  expect(flat(next.text)).not.toContain('The new controller');
 });
 
 test('a rollback that opens an address needs the typed name', async () => {

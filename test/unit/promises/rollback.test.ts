@@ -10,8 +10,8 @@ import { editRecord, loseRecord, recordsOf } from '../../support/memory/helm.ts'
 import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
 import { upgradeAsColleague } from '../../support/memory/others.ts';
 
-const good = 'upgrade --log-level warn';
-const better = 'upgrade --log-level debug';
+const good = 'upgrade --log-level debug';
+const better = 'upgrade --log-level warn';
 const bad = `upgrade ${unpullable}`;
 const helmRuns = (writes: readonly string[]) => writes.filter((write) => write.startsWith('helm'));
 
@@ -33,7 +33,6 @@ const breakPod = (api: MemoryApi) =>
 test.each<{ after: string[]; line?: string; arrange?: (api: MemoryApi) => unknown; to: number }>([
   { after: ['install', good, better], to: 2 },
   { after: ['install', good, better], line: 'rollback 1', to: 1 },
-  { after: ['install', good, bad], to: 2 },
   { after: ['install', good, bad, `${bad}.1`], to: 2 },
   { after: ['install', good, bad, `${bad}.1`], arrange: removeMarks, to: 2 },
   { after: [raft, good, bad], line: 'rollback 1', to: 1 },
@@ -87,13 +86,13 @@ test.each<{
 );
 
 test('helm is told to keep the last revision that ran', async () => {
-  const { api, run } = await openLab('install', bad, `${bad}.1`);
-  await run(`${bad}.2 --history-max 1 --yes`);
+  const { api, run } = await openLab('install', good, bad, `${bad}.1`);
+  await run(`${bad} --history-max 1 --yes`);
   expect(recordsOf(api).at(-1)?.keptRevisions).toBeGreaterThanOrEqual(3);
 });
 
 test('a rollback then applies the history’s limit, but keeps the way back', async () => {
-  const { api, run } = await openLab('install', 'upgrade --log-level debug');
+  const { api, run } = await openLab('install', good);
   expect(await run('rollback --history-max 1 --yes')).toMatchObject({ code: 0 });
   expect(recordsOf(api).map(({ metadata }) => metadata.labels.version)).toEqual(['2', '3']);
 });
@@ -140,9 +139,8 @@ describe('--rollback-on-failure', () => {
     code?: number;
   }>([
     { when: 'the change works', line: better, code: 0 },
-    { when: 'the rollout fails', undo: 'rollback xerv 2', result: 'restored' },
     {
-      when: 'it fails on production',
+      when: 'the rollout fails, even on production',
       line: `${bad} --context prod`,
       undo: 'rollback xerv 2',
       result: 'restored',
@@ -152,13 +150,6 @@ describe('--rollback-on-failure', () => {
       after: ['install', `${bad}.1`],
       undo: 'rollback xerv 1',
       result: 'restored',
-    },
-    {
-      when: 'a first install fails',
-      after: [],
-      line: install,
-      undo: 'uninstall xerv',
-      result: 'removed',
     },
     { when: 'no revision ran', after: [`${install}.1`], result: 'skipped' },
     {

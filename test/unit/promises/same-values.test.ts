@@ -6,8 +6,10 @@ import { parse } from 'yaml';
 import { environmentVariable } from '../../../src/base/environment-variable.ts';
 import { parseInvocation } from '../../../src/cli/parse.ts';
 import { questions } from '../../../src/questions/catalogue.ts';
+import { userValues } from '../../../src/values/layers.ts';
 import { arbitraryAnswers, toFlags } from '../../support/arbitrary-flags.ts';
 import { type Lab, openLab } from '../../support/memory/lab.ts';
+import { readLine } from '../../support/typed-line.ts';
 import { wholeNumber } from '../../support/whole-number.ts';
 
 const redis = '--backend redis --redis-bundled';
@@ -79,11 +81,8 @@ test.each([
   { bound: '--min-replicas 2', range: { minReplicas: 2 } },
   { bound: '--set autoscaling.maxReplicas=5', range: { minReplicas: 5, maxReplicas: 5 } },
 ])('--replicas 12 starts the autoscaler at $range with "$bound"', async ({ bound, range }) => {
-  const values = await plannedValues(
-    await openLab(),
-    `${redis} --replicas 12 --autoscaling hpa ${bound}`,
-  );
-  expect(values.autoscaling).toEqual({ enabled: true, ...range });
+  const { request } = await readLine(`plan ${redis} --replicas 12 --autoscaling hpa ${bound}`);
+  expect(userValues(request.layers).autoscaling).toEqual({ enabled: true, ...range });
 });
 
 describe('a typed flag in the wizard', () => {

@@ -42,6 +42,14 @@ async function readHome(lab: Lab, keys: readonly string[] = []) {
 }
 
 describe('status', () => {
+  test.each(['install', exposed])(
+    'checks everything, and finds nothing after %s',
+    async (install) => {
+      const { code, checks, unchecked } = await readStatus(await openLab(install));
+      expect([code, checks, unchecked]).toEqual([0, [], undefined]);
+    },
+  );
+
   test.each<[string, string, (api: MemoryApi) => unknown, string, string]>([
     ['cordoned nodes', 'install', cordonAll, 'XV-801', 'uncordon node-0'],
     ['a manual change', 'install', changePause, 'XV-907', 'upgrade --manual-changes keep'],
@@ -55,7 +63,6 @@ describe('status', () => {
     ],
   ])('warns of %s, and keeps its exit code', async (_, install, change, check, advice) => {
     const lab = await openLab(install);
-    expect(await readStatus(lab)).toMatchObject({ code: 0, checks: [] });
     change(lab.api);
     expect(await readStatus(lab)).toMatchObject({ code: 0, findings: [{ check, status: 'warn' }] });
     const { text } = await lab.run('status');
@@ -166,7 +173,6 @@ describe('status', () => {
     [/GET secrets/, 'Without helm’s record'],
   ])('says in one line what it could not check without %s', async (refused, line) => {
     const lab = await openLab('install');
-    expect((await readStatus(lab)).unchecked).toBeUndefined();
     lab.api.refuse(refused);
     expect(await readStatus(lab)).toMatchObject({
       checks: [],

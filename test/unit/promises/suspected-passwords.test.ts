@@ -1,7 +1,7 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { recognised } from '../../../src/values/mask.ts';
+import { maskExpression, maskNode, recognised } from '../../../src/values/mask.ts';
 import { maskManifest } from '../../../src/values/masked-manifest.ts';
 import { setNode } from '../../../src/values/tree.ts';
 import { openLab, unpullable } from '../../support/memory/lab.ts';
@@ -100,11 +100,19 @@ test('advice masks a new value for a variable that only the release names', asyn
   expect(text).toContain('extraEnv[0].value=[secret]');
 });
 
-test.each(['args', 'command'])('a password after a flag in %s shows in no output', async (key) => {
+test('a password after a flag is masked in command as in args', () => {
+  const command = ['run', '--password', 'hunter1'];
+  const values = { extraContainers: [{ command }] };
+  const path = 'extraContainers[0].command[2]';
+  expect(maskNode(values)).toEqual({ extraContainers: [{ command: command.with(2, '[secret]') }] });
+  expect(maskExpression(`${path}=hunter2`, [values])).toBe(`${path}=[secret]`);
+});
+
+test('a password after a flag in args shows in no output', async () => {
   const { run, wizard, directory, env } = await openLab();
-  const sidecar = { name: 'side', image: 'side:1', [key]: ['run', '--password', 'hunter1'] };
+  const sidecar = { name: 'side', image: 'side:1', args: ['run', '--password', 'hunter1'] };
   await writeFile(join(directory, 'secrets.yaml'), JSON.stringify({ extraContainers: [sidecar] }));
-  const set = `--set extraContainers[0].${key}[2]=hunter2`;
+  const set = '--set extraContainers[0].args[2]=hunter2';
   const texts = [];
   for (const line of [
     'install -f secrets.yaml --yes',
@@ -115,13 +123,13 @@ test.each(['args', 'command'])('a password after a flag in %s shows in no output
   ])
     texts.push((await run(line)).text);
   expect(texts[0]).toContain('XV-207');
-  expect(texts[3]).toContain(`${key}[2]=[secret]`);
+  expect(texts[3]).toContain('args[2]=[secret]');
   expect(texts[4]).toContain('Update extraContainers, which may hold a password.');
   expect((await run('get values')).stdout).toContain('hunter1');
 
-  const keys = ['Change settings', 'Any value', `extraContainers[0].${key}[2]=hunter2`, 'd'];
+  const keys = ['Change settings', 'Any value', 'extraContainers[0].args[2]=hunter2', 'd'];
   const { pages } = await wizard(keys, '--context lab --set podLabels.team=a');
-  expect(pages.join()).toContain(`${key}[2]=[secret]`);
+  expect(pages.join()).toContain('args[2]=[secret]');
   const sessions = await readSessions(env.HOME ?? '');
   expect(sessions.join()).toContain('podLabels.team');
   expectNoSecret([texts, pages, sessions], 'hunter');

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { cacheLab } from '../../support/cached-lab.ts';
 import type { MemoryApi } from '../../support/memory/api.ts';
 import { loseRecord } from '../../support/memory/helm.ts';
 import { openLab, raft, unpullable } from '../../support/memory/lab.ts';
@@ -66,6 +67,7 @@ describe('an Ingress that a take-over leaves behind', () => {
     loseRecord(lab.api);
     return { ...lab, review: (await lab.run(`${keyed} --yes`)).text };
   }
+  const openTakenOver = cacheLab(takeOver);
   const turnOff = 'upgrade --no-require-api-key';
 
   test('counts as exposure from then on', async () => {
@@ -101,7 +103,7 @@ describe('an Ingress that a take-over leaves behind', () => {
       says: 'Could not list Ingress',
     },
   ])('changes no exit code if it $when', async ({ arrange, says = 'inside the cluster' }) => {
-    const { api, run } = await takeOver();
+    const { api, run } = await openTakenOver();
     arrange(api);
     expect(await run(`${turnOff} --yes`)).toMatchObject({
       code: 0,
@@ -111,7 +113,7 @@ describe('an Ingress that a take-over leaves behind', () => {
   });
 
   test('needs the typed name to be opened, even if it is another release’s', async () => {
-    const { api, run } = await takeOver();
+    const { api, run } = await openTakenOver();
     api.patch('Ingress', 'xerv', {
       metadata: { annotations: { 'meta.helm.sh/release-name': 'two' } },
     });

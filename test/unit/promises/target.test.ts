@@ -5,6 +5,7 @@ import {
   helmAccessArguments,
   kubectlAccessArguments,
 } from '../../../src/cluster/process/access-arguments.ts';
+import { cacheLab } from '../../support/cached-lab.ts';
 import { editRecord, loseRecord, recordsOf } from '../../support/memory/helm.ts';
 import { openLab, raft } from '../../support/memory/lab.ts';
 import { fluxLabels, syncWithFlux } from '../../support/memory/others.ts';
@@ -48,9 +49,13 @@ describe('a values file', () => {
       text.replace(/(context:) lab/, '$1 prod').replace(/\w{8}-\w{4}-/, '00000000-0000-'),
     'a cluster of the same name': (text: string) => text.replace(/\w{8}-\w{4}-/, '00000000-0000-'),
   };
-  async function openWithFile(of: keyof typeof edits) {
+  const openSaved = cacheLab(async () => {
     const lab = await openLab('install');
     await lab.run('upgrade');
+    return lab;
+  });
+  async function openWithFile(of: keyof typeof edits) {
+    const lab = await openSaved();
     const file = join(lab.directory, 'xerv-values.yaml');
     await writeFile(file, edits[of](await readFile(file, 'utf8')));
     await writeFile(join(lab.directory, 'extra.yaml'), 'podLabels: {team: a}');
@@ -120,7 +125,7 @@ describe('a hand-over', () => {
     controller,
   }));
 
-  test.each([
+  const objects = [
     { object: 'with helm’s annotations', metadata: ofHelm('xerv', 'xerv'), isOurs: true },
     { object: 'with the chart’s labels', metadata: { labels }, isOurs: true },
     {
@@ -141,16 +146,22 @@ describe('a hand-over', () => {
       object: 'that is being deleted',
       metadata: { labels, deletionTimestamp: '2026-01-01T00:00:00Z' },
     },
-  ])('changes an object $object: $isOurs', async ({ metadata, isOurs = false }) => {
+  ];
+
+  test('changes only the release’s own objects', async () => {
     const { api, run } = await openLab(raft);
     syncWithFlux(api);
     loseRecord(api);
-    api.put({
-      kind: 'ConfigMap',
-      metadata: { name: 'it', managedFields: [{ manager: 'helm' }], ...metadata },
-    });
+    for (const [index, { metadata }] of objects.entries())
+      api.put({
+        kind: 'ConfigMap',
+        metadata: { name: `it-${index}`, managedFields: [{ manager: 'helm' }], ...metadata },
+      });
+
     const { code, writes, text } = await run('hand-over --yes');
-    expect([code, writes.includes('PATCH configmaps/it')]).toEqual([0, isOurs]);
+
+    const changed = objects.filter((_, index) => writes.includes(`PATCH configmaps/it-${index}`));
+    expect([code, changed]).toEqual([0, objects.filter(({ isOurs }) => isOurs)]);
     expect(text).not.toMatch(/Could not list|HELM_DRIVER/);
   });
 
@@ -219,7 +230,7 @@ test.each([
   { line: 'uninstall xerv --context lab', server: 'https://other.invalid', code: 0 },
   { line: 'uninstall --release xerv', server: 'https://other.invalid', code: 0 },
 ])('$line exits with $code if HELM_KUBEAPISERVER is $server', async ({ line, server, code }) => {
-  const { run, env } = await openLab('install', 'upgrade --log-level warn');
+  const { run, env } = await openLab('install', 'upgrade --log-level debug');
   env.HELM_KUBEAPISERVER = server;
   const result = await run(`${line} --yes`);
   expect(result.code, result.text).toBe(code);

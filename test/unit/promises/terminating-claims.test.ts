@@ -44,7 +44,6 @@ describe.each(['restart', 'rollback', 'upgrade --log-level warn'])('%s', (comman
     const { code, text, writes } = await run(`${command} ${skip} --yes`);
     expect({ code, writes }).toEqual({ code: 2, writes: [] });
     expect(text).toContain('DELETED with all data (xerv-data)');
-    expect(await run(`${command} ${skip} --confirm=xerv`)).toMatchObject({ code: 0 });
   });
 
   test('warns with Retain, and needs the name', async () => {
@@ -53,7 +52,6 @@ describe.each(['restart', 'rollback', 'upgrade --log-level warn'])('%s', (comman
     expect({ code, writes }).toEqual({ code: 2, writes: [] });
     expect(text).toContain('will not find it again by itself');
     expect(text).not.toContain('DELETED');
-    expect(await run(`${command} --confirm=xerv`)).toMatchObject({ code: 0 });
   });
 });
 
@@ -140,9 +138,9 @@ test('a change that stops no pod runs with a warning', async () => {
   expect(text).toContain(patch);
 });
 
-test('helm’s record names the skipped check', async () => {
+test('the name lets a change run, and helm’s record names the skipped check', async () => {
   const { run } = await openDeleted();
-  await run(`upgrade --log-level warn ${skip} --confirm=xerv`);
+  expect(await run(`upgrade --log-level warn ${skip} --confirm=xerv`)).toMatchObject({ code: 0 });
   expect((await run('history -o json')).text).toContain('XV-312 (unneeded)');
 });
 

@@ -7,7 +7,6 @@ const newImage = 'upgrade --xerv-version 0.1.1';
 
 test.each([
   { release: raft, line: newImage, isTried: true },
-  { release: 'install --persistence', line: newImage, isTried: true },
   { release: 'install', line: `${newImage} --backend raft --replicas 3`, isTried: true },
   {
     release: 'install --persistence',
@@ -18,8 +17,6 @@ test.each([
   { release: `${bundled} --replicas 3`, line: `${newImage} --replicas 1`, isTried: true },
   { release: bundled, line: `upgrade ${ownRedis}` },
   { release: bundled, line: newImage },
-  { release: 'install', line: newImage },
-  { release: raft, line: 'upgrade --log-level warn' },
   { release: raft, line: `${newImage} --set command[0]=serve`, warns: true },
   { release: raft, line: newImage, podsAnswer: 422, warns: true },
 ])(

@@ -2,62 +2,70 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { planOutput } from '../../../src/release/preview-schema.ts';
+import { cacheLab } from '../../support/cached-lab.ts';
 import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
 import { postPipeline } from '../../support/memory/others.ts';
 
 interface Situation {
   readonly name: string;
-  readonly history?: readonly string[];
+  readonly open?: () => Promise<Lab>;
   readonly prepare?: (lab: Lab) => unknown;
   readonly line: string;
   readonly warns: string;
   /** Where the text of `plan` has the warning. */
   readonly stream?: 'stdout' | 'stderr';
+  /** JSON prints the same list, so one situation for each source of warnings compares it, too. */
+  readonly comparesJson?: true;
 }
 
 const write = ({ directory }: Lab, text: string) => writeFile(join(directory, 'team.yaml'), text);
 
-async function deployFile(lab: Lab): Promise<void> {
+const openDeployed = cacheLab(async () => {
+  const lab = await openLab();
   await write(lab, 'podLabels: {team: orders, tier: gold}\n');
-  expect(await lab.run('install -f team.yaml --yes')).toMatchObject({ code: 0 });
-}
+  expect(await lab.run('install -f team.yaml --values-out /dev/null --yes')).toMatchObject({
+    code: 0,
+  });
+  return lab;
+});
 
 const newer = 'install --persistence --xerv-version 0.1.1';
 const situations: readonly Situation[] = [
   {
     name: 'the default version on kept data',
-    history: [newer, 'uninstall'],
+    open: () => openLab(newer, 'uninstall'),
     line: 'install --persistence',
     warns: 'The version that last ran on the kept data is unknown',
   },
   {
     name: 'a downgrade on a volume',
-    history: [newer],
+    open: () => openLab(newer),
     line: 'upgrade --xerv-version 0.1.0',
     warns: 'may not read',
   },
   {
     name: 'a change after a failed upgrade',
-    history: ['install', `upgrade ${unpullable}`],
+    open: () => openLab('install', `upgrade ${unpullable}`),
     line: 'upgrade --memory 2Gi',
     warns: 'Revision 2 failed',
   },
   {
     name: 'a forgotten name of the release',
-    history: ['install --release shop'],
+    open: () => openLab('install --release shop'),
     line: 'install',
     warns: 'another one',
   },
   {
     name: 'the loss of Raft’s majority',
-    history: [raft],
+    open: () => openLab(raft),
     prepare: ({ api }) => api.patch('Pod', 'xerv-0', { status: { conditions: [] } }),
     line: 'upgrade --log-level warn',
     warns: 'majority',
+    comparesJson: true,
   },
   {
     name: 'a pipeline in a pod that stops',
-    history: [raft],
+    open: () => openLab(raft),
     prepare: ({ api }) => postPipeline(api),
     line: 'upgrade --log-level warn',
     warns: 'clears the deployed pipelines',
@@ -66,40 +74,42 @@ const situations: readonly Situation[] = [
     name: 'a check that warns',
     line: 'install --backend raft --replicas 1',
     warns: 'XV-205',
+    comparesJson: true,
   },
   {
     name: 'an empty file that drops the live values',
-    history: ['install --log-level warn'],
+    open: () => openLab('install --log-level warn'),
     prepare: (lab) => write(lab, ''),
     line: 'install -f team.yaml',
     warns: 'drops these values',
+    comparesJson: true,
   },
   {
     name: 'an empty file',
     prepare: (lab) => write(lab, ''),
     line: 'install -f team.yaml',
     warns: 'team.yaml is empty',
+    comparesJson: true,
     stream: 'stderr',
   },
   {
     name: 'a forgotten file',
-    prepare: deployFile,
+    open: openDeployed,
     line: 'install --log-level warn',
     warns: 'The last deploy used',
   },
   {
     name: 'a flag beside a file',
-    prepare: deployFile,
+    open: openDeployed,
     line: 'install -f team.yaml --log-level warn',
     warns: 'lacks this change',
+    comparesJson: true,
     stream: 'stderr',
   },
   {
     name: 'a deleted line that changes nothing',
-    prepare: async (lab) => {
-      await deployFile(lab);
-      await write(lab, 'podLabels: {team: orders}\n');
-    },
+    open: openDeployed,
+    prepare: (lab) => write(lab, 'podLabels: {team: orders}\n'),
     line: 'upgrade -f team.yaml',
     warns: 'The release keeps 1 value',
     stream: 'stderr',
@@ -111,23 +121,25 @@ const warningsIn = (review: string): string[] =>
   [...review.matchAll(/^ ! (.*?)(?: \(XV-\d+\))?$/gm)].map(([, text = '']) => text);
 
 test.each(situations)('plan has every warning of a dry run: $name', async (situation) => {
-  const { history = [], prepare, line, warns, stream = 'stdout' } = situation;
-  const lab = await openLab(...history);
+  const { open = openLab, prepare, line, warns, stream = 'stdout' } = situation;
+  const lab = await open();
   lab.env.XERV_DEPLOY_VALUES_OUT = '/dev/null';
   await prepare?.(lab);
   const planLine = line.replace('install', 'plan').replace('upgrade', 'plan --reuse-values');
 
   const review = (await lab.run(`${line} --dry-run`)).stdout;
-  const events = (await lab.run(`${line} --dry-run -o json`)).stdout;
   const plan = await lab.run(planLine);
-  const json = await lab.run(`${planLine} -o json`);
 
   const expected = warningsIn(review);
   expect(review).toContain(warns);
-  expect(events).toMatch(new RegExp(`"level":"warning".*${warns}`));
   expect(expected).not.toEqual([]);
   for (const warning of expected) expect(plan.text.split(warning), warning).toHaveLength(2);
   expect(plan[stream]).toContain(warns);
+  if (!situation.comparesJson) return;
+
+  const events = (await lab.run(`${line} --dry-run -o json`)).stdout;
+  const json = await lab.run(`${planLine} -o json`);
+  expect(events).toMatch(new RegExp(`"level":"warning".*${warns}`));
   expect(json.stderr.includes(warns)).toBe(stream === 'stderr');
   expect(planOutput.parse(JSON.parse(json.stdout)).warnings).toEqual(
     expected.map((warning) => expect.stringContaining(warning)),
@@ -156,8 +168,7 @@ test.each(['plan', 'plan --reset-values', 'plan --reuse-values --memory 2Gi'])(
 test.each(['install', 'upgrade', 'install -o json'])(
   '%s reminds only once of a flag beside a file',
   async (command) => {
-    const lab = await openLab();
-    await deployFile(lab);
+    const lab = await openDeployed();
     const { code, text } = await lab.run(`${command} -f team.yaml --log-level warn --yes`);
     expect([code, text.match(/lacks this change/g)?.length]).toEqual([0, 1]);
   },

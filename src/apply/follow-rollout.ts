@@ -4,6 +4,7 @@ import type { ReleaseEvent } from '../release/events.ts';
 import { concludeCancelled, concludeFailed, notice, type Outcome } from '../release/outcome.ts';
 import { askXerv } from '../release/pods/ask-xerv.ts';
 import { finishRollback, rollBackTo } from '../release/record/describe-state.ts';
+import type { AdviceContext } from '../release/rollout/causes/possible-cause.ts';
 import { releaseShape } from '../release/rollout/read-snapshot.ts';
 import { countPods, type RolloutState } from '../release/rollout/rollout-state.ts';
 import { type WatchOptions, type WatchResult, watchRollout } from '../release/rollout/watch.ts';
@@ -15,25 +16,36 @@ import {
   noRollback,
   ownRevision,
 } from './own-revision.ts';
-import { probeVolume, type VolumeProbe } from './probe-volume.ts';
+import { probeVolume } from './probe-volume.ts';
 import { type Attempt, concluded, helmMayHaveChangedRelease, type StepEnd } from './steps/step.ts';
 import { mustStayUp, readAdviceContext } from './watched-pods.ts';
 
+interface WaitOptions extends Pick<WatchOptions, 'act'> {
+  /**
+   * False if a later step waits for the pods again. Only the last wait requires containers to stay up,
+   * probes the volume, and marks the revision as one that ran.
+   */
+  readonly isLast?: boolean;
+}
+
+type Ready = Extract<WatchResult, { kind: 'ready' }>;
+
+/** Returns the end of the change, or undefined if the next step may run. */
+type StepRun = AsyncGenerator<ReleaseEvent, StepEnd | undefined>;
+
 /**
- * Watches the rollout until all pods are ready. It never rolls back.
- * @param isLast false if another watch follows. Only the last watch waits for containers to stay up,
- *   and marks the revision as one that ran.
+ * The step that waits until all pods are ready. It ends the change if they fail, or if another command
+ * replaces our revision meanwhile. It never rolls back.
  */
-export async function* watchPods(
+export async function* awaitReadyPods(
   attempt: Attempt,
-  { isLast = true, act }: Pick<WatchOptions, 'act'> & { readonly isLast?: boolean } = {},
-): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
+  { isLast = true, act }: WaitOptions = {},
+): StepRun {
   const { deps, change, signal, progress } = attempt;
-  const { target } = change;
   const adviceContext = await readAdviceContext(attempt);
-  const guard = guardRevision(attempt);
+  const findReplacementIn = guardRevision(attempt);
   let replacement: string | undefined;
-  const watched = yield* watchRollout(
+  const result = yield* watchRollout(
     deps,
     {
       ...adviceContext,
@@ -43,44 +55,62 @@ export async function* watchPods(
       act,
       mustStayUp: (pod, status) => isLast && mustStayUp(attempt, pod, status),
       isReplaced: async (snapshot) => {
-        replacement = await guard(snapshot);
+        replacement = await findReplacementIn(snapshot);
         return replacement !== undefined;
       },
     },
     signal,
   );
 
-  const isComplete = watched.kind === 'ready' && isLast;
-  // XERV is asked in parallel with the volume probe, because a pod that does not answer costs seconds.
-  const answers = isComplete ? askXerv(deps, target.namespace, watched.pods, signal) : undefined;
-  const checkRevision = async () => {
-    if (watched.kind !== 'unwatchable') replacement ??= await findReplacement(attempt);
-  };
-  const [probe] = await Promise.all([
-    isComplete ? probeVolume(deps, adviceContext, watched.pods, signal) : undefined,
-    checkRevision(),
-  ]);
-  // The probe may have failed because someone replaced the revision while it ran.
-  if (probe && probe.kind !== 'writable') await checkRevision();
-  const result = isComplete && probe ? yield* failIfUnwritable(watched, probe, signal) : watched;
+  if (result.kind === 'ready' && isLast && !replacement)
+    return yield* confirmRevisionRuns(attempt, result, adviceContext);
 
+  // If another command has replaced our revision, the pods say nothing about this change.
+  if (result.kind !== 'unwatchable') replacement ??= await findReplacement(attempt);
   if (replacement) return concluded(yield* concludeReplaced(attempt, replacement));
-  if (result.kind !== 'ready') {
-    const mark = watched.kind === 'ready' ? 'unwritable' : 'failed';
-    return concluded(yield* concludeUnready(attempt, result, mark));
-  }
+  if (result.kind !== 'ready') return concluded(yield* concludeUnready(attempt, result, 'failed'));
 
-  if (isLast) progress.marking = markRevision(attempt, 'ran');
   progress.rollout = result.state;
   progress.pods = result.pods;
-  if (answers) progress.xervAnswers = await answers;
+  return undefined;
+}
+
+/** Ready pods are not enough: the revision must still be ours, and XERV becomes ready even if it cannot write its data. */
+async function* confirmRevisionRuns(
+  attempt: Attempt,
+  { state, pods }: Ready,
+  adviceContext: AdviceContext,
+): StepRun {
+  const { deps, change, signal, progress } = attempt;
+
+  // XERV is asked in parallel with the volume probe, because a pod that does not answer costs seconds.
+  const answers = askXerv(deps, change.target.namespace, pods, signal);
+  let [probe, replacement] = await Promise.all([
+    probeVolume(deps, adviceContext, pods, signal),
+    findReplacement(attempt),
+  ]);
+  // The probe may have failed because someone replaced the revision while it ran.
+  if (probe.kind !== 'writable') replacement ??= await findReplacement(attempt);
+
+  if (probe.kind === 'unknown' && !signal.aborted)
+    yield notice(`Could not check whether XERV can write its data: ${probe.why}`);
+  if (replacement) return concluded(yield* concludeReplaced(attempt, replacement));
+  if (probe.kind === 'unwritable') {
+    const failure = { kind: 'failing', state, diagnoses: [probe.diagnosis] } as const;
+    return concluded(yield* concludeUnready(attempt, failure, 'unwritable'));
+  }
+
+  progress.marking = markRevision(attempt, 'ran');
+  progress.rollout = state;
+  progress.pods = pods;
+  progress.xervAnswers = await answers;
   return undefined;
 }
 
 /** @param failureMark the mark that the revision gets if its rollout has failed or timed out */
 async function* concludeUnready(
   attempt: Attempt,
-  result: Exclude<WatchResult, { kind: 'ready' }>,
+  result: Exclude<WatchResult, Ready>,
   failureMark: RevisionMark,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   const { deps, change } = attempt;
@@ -118,11 +148,8 @@ async function* concludeUnready(
 /** Returns the record that this change may mark. A command that changes nothing has no consent to write. */
 export function writableRecord(attempt: Attempt): RevisionName | undefined {
   const changeRevision = ownRevision(attempt);
-  if (
-    !changeRevision ||
-    !(helmMayHaveChangedRelease(attempt.progress) || attempt.deps.writes.any())
-  )
-    return undefined;
+  const hasWritten = helmMayHaveChangedRelease(attempt.progress) || attempt.deps.writes.any();
+  if (!changeRevision || !hasWritten) return undefined;
   const { namespace, release: name } = attempt.change.target;
   return { namespace, name, revision: changeRevision.revision };
 }
@@ -131,19 +158,6 @@ async function markRevision(attempt: Attempt, mark: RevisionMark): Promise<void>
   const record = writableRecord(attempt);
   // A restart keeps manual changes, so its pods say nothing about the revision.
   if (record && attempt.change.action !== 'restart') await attempt.deps.releases.mark(record, mark);
-}
-
-/** XERV becomes ready even if it cannot write its data, so the probe of its volume has the last word. */
-function* failIfUnwritable(
-  ready: Extract<WatchResult, { kind: 'ready' }>,
-  probe: VolumeProbe,
-  signal: AbortSignal,
-): Generator<ReleaseEvent, WatchResult> {
-  if (probe.kind === 'unwritable')
-    return { kind: 'failing', state: ready.state, diagnoses: [probe.diagnosis] };
-  if (probe.kind === 'unknown' && !signal.aborted)
-    yield notice(`Could not check whether XERV can write its data: ${probe.why}`);
-  return ready;
 }
 
 /** Says whether XERV still serves. The earlier events have already shown the state of each pod. */
@@ -165,14 +179,18 @@ function failureMessage(
   return `The rollout did not finish within ${timeoutSeconds} s: ${diagnosis?.message ?? waiting}`;
 }
 
+/** Advises a rollback to the last revision that ran, where that helps. Without such a revision, it advises an uninstall. */
 function rollbackAdvice(attempt: Attempt): string[] {
   const { action, target, live, workingRevision } = attempt.change;
-  // If the change made no new revision, the revision that ran before is the one that fails now.
-  if (workingRevision !== undefined && workingRevision === ownRevision(attempt)?.revision)
-    return [];
-  if (action === 'restart' || (action === 'rollback' && workingRevision !== live?.revision))
-    return [];
-  if (workingRevision !== undefined) return [rollBackTo(target, workingRevision)];
+  if (action === 'restart') return [];
+  // Undoing a rollback helps only if the revision that it left had run.
+  if (action === 'rollback' && workingRevision !== live?.revision) return [];
+
+  if (workingRevision !== undefined) {
+    // If the change made no new revision, the revision that ran before is the one that fails now.
+    const failsNow = workingRevision === ownRevision(attempt)?.revision;
+    return failsNow ? [] : [rollBackTo(target, workingRevision)];
+  }
   return [
     ...(live
       ? [`No earlier revision is known to have run. See them all: ${ownCommand(target, 'history')}`]

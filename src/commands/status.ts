@@ -5,7 +5,7 @@ import { probeLines } from '../plain/probe-lines.ts';
 import { formatStatus } from '../plain/status-lines.ts';
 import { openSession } from '../plan/session.ts';
 import { checkRunning } from '../plan/status/check-running.ts';
-import { withChecks } from '../plan/status/status-findings.ts';
+import { addWarningsToStatus } from '../plan/status/status-findings.ts';
 import { describeOwnFile } from '../plan/values-file/edits.ts';
 import { warnOfFolderRelease } from '../plan/values-file/values-owner.ts';
 import { probeAddresses } from '../release/probe/probe.ts';
@@ -34,7 +34,7 @@ export async function status(context: CommandContext): Promise<ExitCode> {
       checkRunning(session, found, context.signal),
       describeOwnFile(context, { ...session, target: found.target }),
     ]);
-    const seen = withChecks(plain, checks, found);
+    const seen = addWarningsToStatus(plain, checks, found);
     const fitAdvice = adviceFor(found);
     const read = { ...seen, notices: [...seen.notices, ...edits.map(fitAdvice)] };
     const probe = context.flags.isOn('probe')

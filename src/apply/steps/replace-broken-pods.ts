@@ -11,7 +11,7 @@ import {
 } from '../../release/rollout/snapshot.ts';
 import { isBetweenCrashes } from '../../release/rollout/staying-up.ts';
 import type { WatchOptions } from '../../release/rollout/watch.ts';
-import { watchPods } from '../follow-rollout.ts';
+import { awaitReadyPods } from '../follow-rollout.ts';
 import { evict } from './restart-pods.ts';
 import { type Attempt, type Step, type StepResult, unfinished } from './step.ts';
 
@@ -54,7 +54,7 @@ async function* unblock(
 ): AsyncGenerator<ReleaseEvent, StepResult> {
   const left: Pod[] = [];
   const act = deleteWhenBlocking(attempt, broken, left);
-  const end = yield* watchPods(attempt, { isLast: false, act });
+  const end = yield* awaitReadyPods(attempt, { isLast: false, act });
   return end ?? (left.length > 0 ? unfinished : undefined);
 }
 

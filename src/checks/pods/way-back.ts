@@ -77,7 +77,7 @@ export async function judgeDryRun(
  * For a rollback or restart: the check fails only for a workload whose new pods replace a ready one.
  * Elsewhere there is nothing to lose, and the change may be the only way back.
  */
-export const onlyForReadyPods =
+export const failOnlyIfReadyPodsStop =
   (run: Check['run']): Check['run'] =>
   async (input, cluster) => {
     const results = [await run(input, cluster)].flat();

@@ -8,7 +8,7 @@ import { replicaRange } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
 import { fail, orElse, pass, skip, warn } from '../results.ts';
 import { bytesText } from '../shared/amounts.ts';
-import type { Check, CheckResult } from '../types.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 import { isWithin, possibleSizes } from './possible-volumes.ts';
 
 /** The size of the volumes. */
@@ -22,7 +22,7 @@ export const volumeSizeChecks: readonly Check[] = [
     reads:
       'executor.maxConcurrentTraces; the size of the volume or the existing PVC, or resources.limits.ephemeral-storage',
     applies: () => true,
-    run: judgeTraces,
+    run: judgeDiskSpace,
   },
   {
     id: 'XV-307',
@@ -32,55 +32,21 @@ export const volumeSizeChecks: readonly Check[] = [
     fix: 'Keep the size, or set allowVolumeExpansion in the StorageClass if its driver supports that.',
     reads: 'PVC sizes, live and requested; their StorageClasses',
     applies: ({ live }) => live !== undefined,
-    run: async (input, cluster) => {
-      const existing = await cluster.read(claims);
-      // XV-203 sends the memory backend back to one replica, which then uses the volume.
-      const runsAlone =
-        input.values.dispatch.backend === 'memory' && !input.skipped?.includes('XV-203');
-      const { path, size } = dataVolume(input, runsAlone ? 1 : undefined) ?? {};
-      if (!path || !size) return pass('There is no volume.');
-      const growing = existing.filter((claim) => parseQuantity(claim.size) < parseQuantity(size));
-      if (growing.length === 0) return pass('No volume grows.');
-
-      const classes = await cluster.read(storageClasses);
-      const stuck = growing.flatMap((claim) => {
-        const found = classes.find(({ name }) => name === claim.storageClass);
-        return found?.allowVolumeExpansion ? [] : [{ claim, isKnown: found !== undefined }];
-      });
-      const [first] = stuck;
-      if (!first) return pass('Their classes let them grow.');
-
-      const largest = growing.reduce((one, other) =>
-        parseQuantity(one.size) >= parseQuantity(other.size) ? one : other,
-      );
-      return fail(`The volumes cannot grow to ${size}.`, {
-        evidence: stuck.map(
-          ({ claim, isKnown }) =>
-            `PVC ${claim.name}: ${claim.size}, StorageClass ${claim.storageClass || '(none)'}: ${isKnown ? 'allowVolumeExpansion: false' : 'not there'}`,
-        ),
-        remedies: [
-          {
-            text: `Leave them at ${largest.size}.`,
-            changes: [{ path, value: largest.size }],
-          },
-          {
-            text: 'Or allow it in the class, if its driver supports it:',
-            command: cmd`kubectl patch storageclass ${first.claim.storageClass} -p ${'allowVolumeExpansion: true'}`,
-          },
-        ],
-      });
-    },
+    run: judgeGrowth,
   },
 ];
 
-/** Size of the file that each workflow run takes. Source: arena/writer.rs of XERV 0.1.0. */
-const bytesOfTrace = 16 * 2 ** 20;
+interface DataVolume {
+  /** The path of the value that sets the size. */
+  readonly path: readonly string[];
+  readonly size: string;
+}
 
-/** The value that sets the size of /data; undefined for scratch space or an existing PVC. */
+/** The volume that the chart creates for /data. Undefined if the pods use scratch space or an existing PVC. */
 export function dataVolume(
   { values }: Pick<CheckInput, 'values'>,
   maxReplicas = replicaRange(values).max,
-) {
+): DataVolume | undefined {
   if (values.dispatch.backend === 'raft')
     return { path: ['storage', 'size'], size: String(values.storage.size) };
   const { enabled, existingClaim, accessMode, size } = values.persistence;
@@ -89,73 +55,123 @@ export function dataVolume(
   return { path: ['persistence', 'size'], size: String(size) };
 }
 
-interface Storage {
-  readonly words: string;
-  /** Path of the value that sets the size; undefined if none does. */
-  readonly path: readonly string[] | undefined;
-  readonly of: string;
+/** Size of the file that each workflow run takes. Source: arena/writer.rs of XERV 0.1.0. */
+const bytesPerRun = 16 * 2 ** 20;
+/** Both fixes leave space to spare: a larger disk gets a quarter more, and fewer runs fill nine tenths. */
+const growthFactor = 1.25;
+const usableShare = 0.9;
+
+/** The space that the pods have for /data. */
+interface Disk {
+  readonly kind: 'chart-volume' | 'existing-pvc' | 'scratch';
+  /** The value or PVC that sets the size, as a message names it. */
+  readonly name: string;
+  /** The path of that value. An existing PVC has none. */
+  readonly path?: readonly string[];
+  readonly size: string;
+  /** How many replicas write to it. */
+  readonly writers: number;
+}
+
+async function judgeDiskSpace(input: CheckInput, cluster: ClusterReader): Promise<CheckResult> {
+  const claim = existingClaimOf(input.values);
+  const disk = claim ? await readExistingDisk(claim, cluster) : diskFromValues(input);
+  if (claim && !disk) return skip(`PVC ${claim} was not found.`);
+
+  const runs = input.values.executor.maxConcurrentTraces;
+  const bytesPerReplica = runs * bytesPerRun;
+  const arithmetic = `executor.maxConcurrentTraces: ${runs} × 16Mi = ${bytesText(bytesPerReplica)}`;
+  if (!disk) return pass('Scratch space is limited only by the node.', { evidence: [arithmetic] });
+
+  const needed = bytesPerReplica * disk.writers;
+  const evidence = [arithmetic, `${disk.name}: ${disk.size}`];
+  if (needed < parseQuantity(disk.size)) return pass('They do.', { evidence });
+
+  const larger = needed * growthFactor;
+  const isPossible =
+    disk.kind !== 'chart-volume' || isWithin(await possibleSizes(input, cluster), larger);
+  return warn(
+    `${runs} workflow runs take ${bytesText(needed)}, and ${disk.name} is ${disk.size}.`,
+    {
+      evidence,
+      remedies: fixesForFullDisk(disk, isPossible ? bytesText(larger) : undefined),
+    },
+  );
 }
 
 /** Name of the user's existing PVC that becomes /data; empty if there is none. */
 function existingClaimOf(values: CheckInput['values']): string {
   const { enabled, existingClaim } = values.persistence;
-  return values.dispatch.backend !== 'raft' && enabled && replicaRange(values).max <= 1
-    ? existingClaim
-    : '';
+  const isMounted = values.dispatch.backend !== 'raft' && enabled && replicaRange(values).max <= 1;
+  return isMounted ? existingClaim : '';
 }
 
-async function judgeTraces(input: CheckInput, cluster: ClusterReader): Promise<CheckResult> {
-  const { values, effective } = input;
-  const traces = values.executor.maxConcurrentTraces;
-  const needed = traces * bytesOfTrace;
-  const volume = dataVolume(input);
-  const limit = getNode(effective, ['resources', 'limits', 'ephemeral-storage']);
-  const claim = existingClaimOf(values);
-  const existing = claim === '' ? [] : await cluster.read(claims);
-  const size = existing.find(({ name }) => name === claim)?.size;
-  if (claim !== '' && size === undefined) return skip(`PVC ${claim} was not found.`);
+async function readExistingDisk(claim: string, cluster: ClusterReader): Promise<Disk | undefined> {
+  const found = (await cluster.read(claims)).find(({ name }) => name === claim);
+  return found && { kind: 'existing-pvc', name: `PVC ${claim}`, size: found.size, writers: 1 };
+}
 
-  const findRoom = (): Storage | undefined => {
-    if (volume) {
-      const words = `${volume.path.join('.')}: ${volume.size}`;
-      return { words, path: volume.path, of: volume.size };
-    }
-    if (size !== undefined) return { words: `PVC ${claim}: ${size}`, path: undefined, of: size };
-    if (limit === undefined || limit === null) return undefined;
-    const path = ['resources', 'limits', 'ephemeral-storage'];
-    return { words: `${path.join('.')}: ${limit}`, path, of: String(limit) };
-  };
-  const room = findRoom();
-  const arithmetic = `executor.maxConcurrentTraces: ${traces} × 16Mi = ${bytesText(needed)}`;
-  if (!room) return pass('Scratch space is limited only by the node.', { evidence: [arithmetic] });
+/** Returns the chart's volume, or else the scratch space if that has a limit. */
+function diskFromValues({ values, effective }: CheckInput): Disk | undefined {
+  const volume = dataVolume({ values });
+  if (volume) {
+    const { path, size } = volume;
+    // Each Raft member has its own volume. With any other backend, all replicas share one.
+    const writers = values.dispatch.backend === 'raft' ? 1 : replicaRange(values).max;
+    return { kind: 'chart-volume', name: path.join('.'), path, size, writers };
+  }
 
-  const bytes = parseQuantity(room.of);
-  // With ReadWriteMany all replicas write to one volume.
-  const sharing = volume?.path[0] === 'persistence' ? replicaRange(values).max : 1;
-  if (needed * sharing < bytes) return pass('They do.', { evidence: [arithmetic, room.words] });
+  const path = ['resources', 'limits', 'ephemeral-storage'];
+  const limit = getNode(effective, path);
+  if (limit === undefined || limit === null) return undefined;
+  return { kind: 'scratch', name: path.join('.'), path, size: String(limit), writers: 1 };
+}
 
-  const fitting = Math.max(1, Math.floor((bytes * 0.9) / sharing / bytesOfTrace));
-  const fewer = `at most ${fitting} workflows at once.`;
-  const larger = needed * sharing * 1.25;
-  const canGrow = room.path && (!volume || isWithin(await possibleSizes(input, cluster), larger));
-  return warn(
-    `${traces} workflow runs take ${bytesText(needed * sharing)}, and ${room.path?.join('.') ?? `PVC ${claim}`} is ${room.of}.`,
-    {
-      evidence: [arithmetic, room.words],
-      remedies: [
-        ...(canGrow
-          ? [
-              {
-                text: `Make room for ${bytesText(larger)}.`,
-                changes: [{ path: room.path, value: bytesText(larger) }],
-              },
-            ]
-          : []),
-        {
-          ...(canGrow ? orElse(`run ${fewer}`) : { text: `Run ${fewer}` }),
-          changes: [{ path: ['executor', 'maxConcurrentTraces'], value: fitting }],
-        },
-      ],
-    },
+/** @param largerSize a size that is enough; undefined if the cluster cannot provide it */
+function fixesForFullDisk({ path, size, writers }: Disk, largerSize: string | undefined): Remedy[] {
+  const runs = Math.max(1, Math.floor((parseQuantity(size) * usableShare) / writers / bytesPerRun));
+  const fewer = `at most ${runs} workflows at once.`;
+  const changes = [{ path: ['executor', 'maxConcurrentTraces'], value: runs }];
+  if (!path || !largerSize) return [{ text: `Run ${fewer}`, changes }];
+  return [
+    { text: `Make room for ${largerSize}.`, changes: [{ path, value: largerSize }] },
+    { ...orElse(`run ${fewer}`), changes },
+  ];
+}
+
+async function judgeGrowth(input: CheckInput, cluster: ClusterReader): Promise<CheckResult> {
+  const existing = await cluster.read(claims);
+  // Several replicas may get no volume. But XV-203 allows the memory backend only one, so judge the volume of that one.
+  const runsAlone =
+    input.values.dispatch.backend === 'memory' && !input.skipped?.includes('XV-203');
+  const { path, size } = dataVolume(input, runsAlone ? 1 : undefined) ?? {};
+  if (!path || !size) return pass('There is no volume.');
+
+  const growing = existing.filter((claim) => parseQuantity(claim.size) < parseQuantity(size));
+  if (growing.length === 0) return pass('No volume grows.');
+
+  const classes = await cluster.read(storageClasses);
+  const findClass = (name: string) => classes.find((one) => one.name === name);
+  const stuck = growing.filter(
+    ({ storageClass }) => !findClass(storageClass)?.allowVolumeExpansion,
   );
+  const [first] = stuck;
+  if (!first) return pass('Their classes let them grow.');
+
+  const largest = growing.reduce((one, other) =>
+    parseQuantity(one.size) >= parseQuantity(other.size) ? one : other,
+  );
+  return fail(`The volumes cannot grow to ${size}.`, {
+    evidence: stuck.map((claim) => {
+      const why = findClass(claim.storageClass) ? 'allowVolumeExpansion: false' : 'not there';
+      return `PVC ${claim.name}: ${claim.size}, StorageClass ${claim.storageClass || '(none)'}: ${why}`;
+    }),
+    remedies: [
+      { text: `Leave them at ${largest.size}.`, changes: [{ path, value: largest.size }] },
+      {
+        text: 'Or allow it in the class, if its driver supports it:',
+        command: cmd`kubectl patch storageclass ${first.storageClass} -p ${'allowVolumeExpansion: true'}`,
+      },
+    ],
+  });
 }

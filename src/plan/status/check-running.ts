@@ -1,4 +1,5 @@
-// `status` and the home screen ask the checks about a release as it runs. Nothing is rendered.
+// `status` and the home screen ask three questions about a running release: could its next pod start, can
+// callers reach its API, and has someone changed it by hand? The checks judge live objects, so helm renders nothing.
 import { withTimeLimit } from '../../base/time-limit.ts';
 import { catalogue } from '../../checks/catalogue.ts';
 import { byCause } from '../../checks/causes.ts';
@@ -34,7 +35,7 @@ import type { Session } from '../session.ts';
 /** Whoever runs `status` at night must not wait for a silent webhook. */
 const limitSeconds = 5;
 
-/** What the checks say of a running release. `withChecks` adds it to the status. */
+/** What the checks say of a running release. `addWarningsToStatus` adds it to the status. */
 export interface RunningChecks {
   /** The revision that they judged; undefined without helm's record. */
   readonly record: StoredRelease | undefined;
@@ -48,87 +49,106 @@ export interface RunningChecks {
   readonly isOutOfTime: boolean;
 }
 
-type Access = Pick<Session, 'api' | 'helmVersion' | 'now'>;
-
 /** Runs the checks for up to five seconds. Returns undefined if no XERV runs there. Writes nothing. */
 export async function checkRunning(
-  session: Access,
-  found: LocatedRelease,
+  session: Pick<Session, 'api' | 'helmVersion' | 'now'>,
+  { target, state }: LocatedRelease,
   signal: AbortSignal,
 ): Promise<RunningChecks | undefined> {
-  const { history, workloads } = found.state;
-  const record = isInstalled(history) ? history.newest : undefined;
-  const objects = record?.manifest.objects ?? (workloads.ok ? workloads.value : []);
+  const record = isInstalled(state.history) ? state.history.newest : undefined;
+  const objects = record?.manifest.objects ?? (state.workloads.ok ? state.workloads.value : []);
   if (workloadsOf(objects).length === 0 || record?.status === 'uninstalling') return undefined;
 
   // The checks get their own cache, so that their time limit ends none of the status's requests.
   const limit = withTimeLimit(limitSeconds, signal);
   const api = shareReads(endingWith(limit, session.api));
-  const subject = { ...found, ...session, api, record, objects, signal: limit };
+  const connection: Connection = { api, target, signal: limit };
   const [nextPod, paths, manual] = await Promise.all([
-    checkNextPod(subject),
-    checkPaths(subject),
-    readManualChanges(subject),
+    simulateRestart(connection, record, objects, session.now),
+    record ? checkAccessPaths(connection, record) : [],
+    // A GitOps tool corrects manual changes itself.
+    record && !state.owner?.gitTool
+      ? compareWithRecord(connection, record, state.namespace, session.helmVersion)
+      : { manualChanges: [], unknown: [] },
   ]);
 
   const results = [...(nextPod ?? []), ...paths];
   const unknown = [...results.filter(({ status }) => status === 'unknown'), ...manual.unknown];
-  const isOutOfTime = limit.aborted && unknown.length > 0;
-  return { record, nextPod: nextPod && byCause(nextPod), paths, ...manual, unknown, isOutOfTime };
+  return {
+    record,
+    nextPod: nextPod && byCause(nextPod),
+    paths,
+    manualChanges: manual.manualChanges,
+    unknown,
+    isOutOfTime: limit.aborted && unknown.length > 0,
+  };
 }
 
-interface Subject extends LocatedRelease, Omit<Access, 'api'> {
+/** Where the checks read, and until when. */
+interface Connection {
   readonly api: ReadApi;
-  readonly record: StoredRelease | undefined;
-  /** The objects of helm's record, or else the live workloads. */
-  readonly objects: readonly ManifestObject[];
+  readonly target: LocatedRelease['target'];
   readonly signal: AbortSignal;
 }
 
-async function checkNextPod(subject: Subject): Promise<readonly Finding[] | undefined> {
-  const { api, target, record, objects, now, signal } = subject;
-  const { namespace } = target;
-  const [read, live] = await Promise.all([
-    readSnapshot(api, namespace, releaseShape(objects), signal),
-    readAsTheyRun(api, namespace, objects.filter(isWorkload), signal),
+/**
+ * Finds out whether the pods would come back if they restarted now. Returns undefined during a rollout.
+ * @param objects those of helm's record, or else the live workloads
+ */
+async function simulateRestart(
+  { api, target, signal }: Connection,
+  record: StoredRelease | undefined,
+  objects: readonly ManifestObject[],
+  now: () => number,
+): Promise<readonly Finding[] | undefined> {
+  // The snapshot has the state of the pods, but only the whole workloads have their complete templates.
+  const [snapshot, whole] = await Promise.all([
+    readSnapshot(api, target.namespace, releaseShape(objects), signal),
+    readAsTheyRun(api, target.namespace, objects.filter(isWorkload), signal),
   ]);
-  const isRolling = read.ok && !rolloutState(withoutPause(read.value), now()).done;
+  const isRolling = snapshot.ok && !rolloutState(withoutPause(snapshot.value), now()).done;
   if (isRolling || isPending(record?.status ?? '')) return undefined;
 
-  const workloads = read.ok ? read.value.workloads.filter(({ replicas }) => replicas > 0) : [];
-  const unreadWhy = read.ok ? live.unreadWhy : read.failure.message;
-  const judged = { target, record, workloads, secrets: [], live: { ...live, unreadWhy } };
-  const { input, cluster } = openLiveWorkloads(api, judged, signal);
+  const workloads = snapshot.ok
+    ? snapshot.value.workloads.filter(({ replicas }) => replicas > 0)
+    : [];
+  const unreadWhy = snapshot.ok ? whole.unreadWhy : snapshot.failure.message;
+  const { input, cluster } = openLiveWorkloads(
+    api,
+    { target, record, workloads, live: { objects: whole.objects, unreadWhy }, secrets: [] },
+    signal,
+  );
   return checkNextPods(input, cluster);
 }
 
-async function checkPaths({ api, target, record, signal }: Subject): Promise<readonly Finding[]> {
-  if (!record) return [];
+/** Finds out whether callers can still reach the API through its Service, Ingress or HTTPRoute. */
+async function checkAccessPaths(
+  { api, target, signal }: Connection,
+  record: StoredRelease,
+): Promise<readonly Finding[]> {
   const recorded = record.manifest.objects.filter(isPartOfRelease);
   const { objects } = await readAsTheyRun(api, target.namespace, recorded, signal);
-  const input = liveInputOf(
-    target,
-    record,
-    objects,
-    withLiveRoutes(record.values as Tree, objects),
-  );
-  const cluster = openClusterReader({ api, subject: readScopeOf(input), signal });
-  return runChecks(
-    catalogue.filter(({ mayClose }) => mayClose),
-    input,
-    cluster,
-  );
+  const values = withLiveRoutes(record.values as Tree, objects);
+
+  const checks = catalogue.filter(({ mayClose }) => mayClose);
+  const input = liveInputOf(target, record, objects, values);
+  return runChecks(checks, input, openClusterReader({ api, subject: readScopeOf(input), signal }));
 }
 
-/** The values that the checks read for a route, and the fields in which someone may have changed them. */
-const routeFields = [
-  ['Ingress', 'ingress', { className: 'ingressClassName' }],
-  ['HTTPRoute', 'httpRoute', { parentRefs: 'parentRefs', hostnames: 'hostnames' }],
+/** For each kind of route: its section of the values, and the field of its `spec` that each value sets. */
+const routeKinds = [
+  { kind: 'Ingress', section: 'ingress', fields: { className: 'ingressClassName' } },
+  {
+    kind: 'HTTPRoute',
+    section: 'httpRoute',
+    fields: { parentRefs: 'parentRefs', hostnames: 'hostnames' },
+  },
 ] as const;
 
+/** The checks read values, but someone may have edited or deleted a route. So the values follow the live routes. */
 function withLiveRoutes(values: Tree, objects: readonly ManifestObject[]): Tree {
   let live = values;
-  for (const [kind, section, fields] of routeFields) {
+  for (const { kind, section, fields } of routeKinds) {
     if (getNode(values, [section, 'enabled']) !== true) continue;
     const route = xervRoutes(objects).find((object) => object.kind === kind);
     if (!route) live = setNode(live, [section, 'enabled'], false);
@@ -138,33 +158,41 @@ function withLiveRoutes(values: Tree, objects: readonly ManifestObject[]): Tree 
   return live;
 }
 
-/** Asks what an upgrade to the same objects would overwrite. A GitOps tool corrects such changes itself. */
-async function readManualChanges({
-  api,
-  target,
-  state,
-  record,
-  helmVersion,
-  signal,
-}: Subject): Promise<Pick<RunningChecks, 'manualChanges' | 'unknown'>> {
-  const none = { manualChanges: [], unknown: [] };
-  if (!record || state.owner?.gitTool) return none;
-
+/** Finds the manual changes: the fields that an upgrade to the recorded objects would overwrite. */
+async function compareWithRecord(
+  { api, target, signal }: Connection,
+  record: StoredRelease,
+  namespaceState: LocatedRelease['state']['namespace'],
+  helmVersion: Session['helmVersion'],
+): Promise<Pick<RunningChecks, 'manualChanges' | 'unknown'>> {
   const { namespace, release } = target;
   const recorded = record.manifest.objects.filter(isPartOfRelease);
   const serverSide = usesServerSideApply(helmVersion, record);
-  const compared = { namespace, recorded, serverSide };
-  const sent = { ...compared, release, objects: recorded, state: state.namespace };
-  const dryRuns = dryRunObjects(api, { ...sent, leavesOutPods: true }, signal);
   const isDeployed = record.status === 'deployed';
-  const find = () =>
-    findManualChanges(api, { ...compared, wanted: recorded, dryRuns, isDeployed }, signal);
+
+  const dryRuns = dryRunObjects(
+    api,
+    {
+      namespace,
+      release,
+      state: namespaceState,
+      recorded,
+      objects: recorded,
+      serverSide,
+      leavesOutPods: true,
+    },
+    signal,
+  );
+  const comparison = { namespace, recorded, wanted: recorded, serverSide, dryRuns, isDeployed };
+
+  // The reader reports a failure in the same words as it does for a check.
   const cluster = openClusterReader(
     { api, subject: readScopeOf({ target, objects: [], effective: {} }), signal },
-    { manualChanges: find },
+    { manualChanges: () => findManualChanges(api, comparison, signal) },
   );
-  return cluster.read(manualChanges).then(
-    (changes) => ({ ...none, manualChanges: changes }),
-    (error) => ({ ...none, unknown: [{ check: manualChangesCheck.id, ...unread(error) }] }),
-  );
+  try {
+    return { manualChanges: await cluster.read(manualChanges), unknown: [] };
+  } catch (error) {
+    return { manualChanges: [], unknown: [{ check: manualChangesCheck.id, ...unread(error) }] };
+  }
 }

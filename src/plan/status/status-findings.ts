@@ -21,7 +21,7 @@ import { valuesToKeep } from '../values/manual-values.ts';
 import type { RunningChecks } from './check-running.ts';
 
 /** Adds what the checks have found and the status has not said yet. All of it warns, and the health stays. */
-export function withChecks(
+export function addWarningsToStatus(
   status: ReleaseStatus,
   checks: RunningChecks | undefined,
   found: LocatedRelease,
@@ -35,7 +35,7 @@ export function withChecks(
   const findings = [
     ...nextPod.filter((one) => one.status === 'fail').map(aboutNextPod),
     ...checks.paths.filter(({ closes }) => closes),
-    ...describeManualChanges(status, checks),
+    ...warnOfManualChanges(status, checks),
   ]
     .filter((finding) => !finding[subjects]?.some((subject) => known.includes(subject)))
     .map((finding) => withUpgradeFixes(finding, target))
@@ -114,7 +114,7 @@ export function manualChoicesOf(
   return canKeep ? ['keep', 'overwrite'] : ['overwrite'];
 }
 
-function describeManualChanges(status: ReleaseStatus, checks: RunningChecks): Finding[] {
+function warnOfManualChanges(status: ReleaseStatus, checks: RunningChecks): Finding[] {
   const changes = checks.manualChanges.filter((change) => !isFault(status, change));
   if (changes.length === 0) return [];
   const [fields, them] =

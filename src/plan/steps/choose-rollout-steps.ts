@@ -1,4 +1,4 @@
-import { watchPods } from '../../apply/follow-rollout.ts';
+import { awaitReadyPods } from '../../apply/follow-rollout.ts';
 import { changePodsFirst, findInterimReplicas } from '../../apply/steps/change-pods-first.ts';
 import { recordDescription } from '../../apply/steps/describe-rollback.ts';
 import { awaitVolumes, growVolumes } from '../../apply/steps/grow-volumes.ts';
@@ -83,7 +83,7 @@ function* twoRevisionSteps(
     doneText: replicas === 1 ? 'this pod is ready' : `these ${replicas} pods are ready`,
     writes: false,
     members: { kind: 'wait' },
-    run: (attempt) => watchPods(attempt, { isLast: false }),
+    run: (attempt) => awaitReadyPods(attempt, { isLast: false }),
   };
 
   yield* scaling;
@@ -253,7 +253,7 @@ export const watchStep = (seconds: number): Step => ({
   doneText: 'the rollout is complete',
   writes: false,
   members: { kind: 'wait' },
-  run: watchPods,
+  run: awaitReadyPods,
 });
 
 const podNames = (pods: readonly Pod[]): string[] => [

@@ -6,10 +6,11 @@ import { findContainerCauses } from './causes/container.ts';
 import { findControllerCauses } from './causes/controller.ts';
 import { endedCause, findForbiddenSysctl, findRepeatedEnds } from './causes/ended.ts';
 import { findImageCauses } from './causes/image.ts';
+import { findBlockedUpdates, findStuckPods } from './causes/old-pods.ts';
 import type { AdviceContext, CauseContext, PossibleCause } from './causes/possible-cause.ts';
 import { findPreparationCauses } from './causes/preparation.ts';
 import { findSchedulingCauses } from './causes/scheduling.ts';
-import { findBlockedUpdates, findStuckPods, unreadyCause } from './causes/unready.ts';
+import { unreadyCause } from './causes/unready.ts';
 import { withPodsAhead } from './movement.ts';
 import { nameValues } from './name-values.ts';
 import {

@@ -60,7 +60,7 @@ export interface ReleaseStatus {
   readonly next: readonly string[];
   /** The release's objects that are missing in the cluster, as `Kind/name`. */
   readonly missing?: readonly string[];
-  /** The warnings of the checks. `withChecks` in `plan/` adds them. */
+  /** The warnings of the checks. `addWarningsToStatus` in `plan/` adds them. */
   readonly findings?: readonly Finding[];
   /** Says in one line which checks could not tell. */
   readonly unchecked?: string | undefined;

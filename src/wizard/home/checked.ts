@@ -1,33 +1,39 @@
-// The home screen runs the checks when it opens, after an entry and on request. Its polls never do.
+// The home screen keeps reading its overview. The checks cost more, so they run only when the screen opens,
+// after a menu entry and on request. Their last answer may therefore be older than the overview.
 import { checkRunning } from '../../plan/status/check-running.ts';
-import { withChecks } from '../../plan/status/status-findings.ts';
-import type { Checked, ConnectedState, ReleaseOverview } from './overview.ts';
+import { addWarningsToStatus } from '../../plan/status/status-findings.ts';
+import type { CheckAnswer, ConnectedState, ReleaseOverview } from './overview.ts';
 
 export async function runHomeChecks(
   { cluster }: ConnectedState,
   { found }: ReleaseOverview,
   signal: AbortSignal,
-): Promise<Checked> {
+): Promise<CheckAnswer> {
   return { checks: await checkRunning(cluster.session, found, signal) };
 }
 
-/** Adds an answer of the checks to an overview, which may be newer. */
-export function withChecked(
+/**
+ * Adds the checks' warnings to the overview, as far as they still apply.
+ * @param answer undefined while the checks run
+ */
+export function addAnswerToOverview(
   overview: ReleaseOverview,
-  checked: Checked | undefined,
+  answer: CheckAnswer | undefined,
 ): ReleaseOverview {
-  if (!checked) return overview;
+  if (!answer) return overview;
   const { status, found } = overview;
-  const { checks } = checked;
-  const isOtherRevision = checks?.record?.revision !== status.release?.revision;
-  // Checks during a rollout leave out the next pod.
-  const hasSettled = checks && !checks.nextPod && status.health === 'healthy';
+  const { checks } = answer;
+
+  const isAboutOtherRevision = checks?.record?.revision !== status.release?.revision;
+  if (isAboutOtherRevision)
+    return { ...overview, checkAnswer: { checks: undefined, isOutdated: true } };
+
+  // During a rollout, the checks leave out the next pod. Afterwards their warnings still hold, but may be incomplete.
+  const ranDuringRollout = checks !== undefined && checks.nextPod === undefined;
+  const isOutdated = ranDuringRollout && status.health === 'healthy';
   return {
     ...overview,
-    status: isOtherRevision ? status : withChecks(status, checks, found),
-    checked: {
-      checks: isOtherRevision ? undefined : checks,
-      ...((isOtherRevision || hasSettled) && { isOutdated: true }),
-    },
+    status: addWarningsToStatus(status, checks, found),
+    checkAnswer: { checks, isOutdated },
   };
 }

@@ -98,7 +98,7 @@ const manualEntry = (choice: ManualChoice, label: string, hint: string): Entry =
   hint,
   isOffered: (situation) =>
     mayRepairByName(situation) &&
-    manualChoicesOf(situation.status, situation.checked?.checks).includes(choice),
+    manualChoicesOf(situation.status, situation.checkAnswer?.checks).includes(choice),
   blocked: whyNoChange,
   run: (state) => reviewPlan({ ...state, manualChanges: choice }),
 });

@@ -17,13 +17,13 @@ import {
 import { checkAgain } from '../target/connect.ts';
 import { contextKey, switchContext } from '../target/switch-context.ts';
 import { detailsKey, type Followed } from '../ui.ts';
-import { runHomeChecks, withChecked } from './checked.ts';
+import { addAnswerToOverview, runHomeChecks } from './checked.ts';
 import { explainDenial } from './denied.ts';
 import { deniedFor, type Entry, type EntryResult, entries, suggestedRepair } from './entries.ts';
 import { showStatus } from './inspect.ts';
 import { describeDropped, keepDraft } from './keep-draft.ts';
 import {
-  type Checked,
+  type CheckAnswer,
   type ConnectedState,
   type ReleaseOverview,
   readOverview,
@@ -46,7 +46,7 @@ interface Home {
   /** The overview of the last round, which lets the screen open at once. A change clears it. */
   readonly cachedOverview?: ReleaseOverview | undefined;
   /** The last answer of the checks. An entry or the refresh key clears it. */
-  readonly checked?: Checked | undefined;
+  readonly checkAnswer?: CheckAnswer | undefined;
   /** The report of the last change, if it succeeded. */
   readonly news: readonly Line[];
   /** Shown instead of the news if the last entry found nothing to change. */
@@ -88,7 +88,7 @@ async function runRound(home: Home): Promise<Home | ReleaseResult> {
   const { reply, shown } = await showHome(state, {
     overview: opening,
     // A drawn screen adds the answer when it comes. Numbered lines must wait for it.
-    checked: draws ? home.checked : await waitForChecks(state, opening),
+    checkAnswer: draws ? home.checkAnswer : await waitForChecks(state, opening),
     offers: home.offers,
     isStale: home.cachedOverview !== undefined,
     selected: repair ?? home.selected,
@@ -104,7 +104,8 @@ async function runRound(home: Home): Promise<Home | ReleaseResult> {
     selected: reply.value,
     // Numbered lines cannot refresh themselves, so they read the overview in every round.
     cachedOverview: draws ? overview : undefined,
-    checked: reply.kind === 'action' && reply.id !== refreshKey.id ? shown.checked : undefined,
+    checkAnswer:
+      reply.kind === 'action' && reply.id !== refreshKey.id ? shown.checkAnswer : undefined,
     hasFailed: false,
     ending: undefined,
   };
@@ -120,7 +121,7 @@ function lookAtRelease(state: ConnectedState): Promise<ReleaseOverview> {
   return state.ui.busy('Looking at the release', () => readOverview(state, state.context.signal));
 }
 
-function waitForChecks(state: ConnectedState, overview: ReleaseOverview): Promise<Checked> {
+function waitForChecks(state: ConnectedState, overview: ReleaseOverview): Promise<CheckAnswer> {
   return runHomeChecks(state, overview, state.context.signal);
 }
 
@@ -140,12 +141,15 @@ async function handleKey(
   }
   if (id === detailsKey.id) {
     const state = { ...home.draft, cluster: home.cluster };
-    const checked =
-      home.checked ??
+    const checkAnswer =
+      home.checkAnswer ??
       (await state.ui.busy('Checking the release', () => waitForChecks(state, overview)));
-    const status = { ...withChecked(overview, checked).status, notices: noticesOf(overview) };
+    const status = {
+      ...addAnswerToOverview(overview, checkAnswer).status,
+      notices: noticesOf(overview),
+    };
     await showStatus(home.draft, status, home.upToDateNews ?? home.news, factsOf(overview));
-    return { ...home, checked };
+    return { ...home, checkAnswer };
   }
   return home;
 }

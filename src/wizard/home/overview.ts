@@ -37,8 +37,8 @@ import { findUnmergedFiles, hasUnnamedFile } from './merge-files.ts';
 export interface ReleaseOverview {
   readonly status: ReleaseStatus;
   readonly found: LocatedRelease;
-  /** What the checks have said. `withChecked` adds it. */
-  readonly checked?: Checked | undefined;
+  /** What the checks have said. `addAnswerToOverview` adds it. */
+  readonly checkAnswer?: CheckAnswer | undefined;
   readonly history: ReleaseHistory | undefined;
   /** Set if the release has objects but no helm record. */
   readonly unrecorded: Unrecorded | undefined;
@@ -63,10 +63,10 @@ export interface ReleaseOverview {
 }
 
 /** The answer of the checks. Its `checks` are undefined if there was nothing to check. */
-export interface Checked {
+export interface CheckAnswer {
   readonly checks: RunningChecks | undefined;
-  /** Set if the release has changed since, so that the answer no longer counts. */
-  readonly isOutdated?: true;
+  /** Whether the release has changed since, so that the checks should run again. */
+  readonly isOutdated?: boolean;
 }
 
 /** Whether Ctrl+C has stopped the last change, so that there is no cause to look for. */

@@ -144,11 +144,11 @@ function noteOf({ check, message, evidence = [] }: Finding): Line {
 }
 
 /** Stands where there is no note. It is calm only if everything was checked, and works. */
-function lastWord({ status, checked, outside }: ReleaseOverview): Line {
+function lastWord({ status, checkAnswer, outside }: ReleaseOverview): Line {
   if (status.health !== 'healthy')
     return { text: status.summary, sign: healthSigns[status.health] };
-  if (!checked) return { text: 'Checking…', tone: 'faint' };
-  if (checked.isOutdated)
+  if (!checkAnswer) return { text: 'Checking…', tone: 'faint' };
+  if (checkAnswer.isOutdated)
     return { text: 'The release has changed. Press r to check it.', tone: 'faint' };
   const calm = outside.some(({ address }) => address.state === 'unknown')
     ? 'Apart from an outside address, everything was checked.'

@@ -5,10 +5,10 @@ import { hasChoices } from '../sessions/resume.ts';
 import { isScripted, type WizardState } from '../state.ts';
 import { canSwitchContext, contextKey } from '../target/switch-context.ts';
 import { type ChoiceScreen, detailsKey, type KeyAction, type Reply } from '../ui.ts';
-import { runHomeChecks, withChecked } from './checked.ts';
+import { addAnswerToOverview, runHomeChecks } from './checked.ts';
 import { firstChoice, menuOptions } from './entries.ts';
 import {
-  type Checked,
+  type CheckAnswer,
   type ConnectedState,
   type ReleaseOverview,
   readOverview,
@@ -28,7 +28,7 @@ interface Shown {
   /** Whether the overview comes from an earlier round and has not been read again yet. */
   readonly isStale: boolean;
   /** Undefined until the checks have answered. */
-  readonly checked: Checked | undefined;
+  readonly checkAnswer: CheckAnswer | undefined;
 }
 
 interface Opening extends Shown {
@@ -58,11 +58,11 @@ export async function showHome(
   const selected =
     opening.selected ??
     unfinished?.option.value ??
-    firstChoice({ ...withChecked(opening.overview, opening.checked), ...local });
+    firstChoice({ ...addAnswerToOverview(opening.overview, opening.checkAnswer), ...local });
 
   const contextKeys = canSwitchContext(state) ? [contextKey] : [];
-  const screenOf = ({ overview, checked }: Shown, news: readonly Line[]) =>
-    layOut(withChecked(overview, checked), news);
+  const screenOf = ({ overview, checkAnswer }: Shown, news: readonly Line[]) =>
+    layOut(addAnswerToOverview(overview, checkAnswer), news);
   const layOut = (overview: ReleaseOverview, news: readonly Line[]): ChoiceScreen => ({
     title: describeRelease(overview.status),
     sign: healthSigns[overview.status.health],
@@ -90,10 +90,13 @@ export async function showHome(
     };
     const reportOverview = (overview: ReleaseOverview) => report({ overview, isStale: false });
     const check = async () =>
-      report({ checked: await runHomeChecks(state, shown.overview, signal) });
+      report({ checkAnswer: await runHomeChecks(state, shown.overview, signal) });
     try {
       if (opening.isStale) reportOverview(await readOverview(state, signal));
-      await Promise.all([opening.checked ?? check(), watchOverview(state, reportOverview, signal)]);
+      await Promise.all([
+        opening.checkAnswer ?? check(),
+        watchOverview(state, reportOverview, signal),
+      ]);
     } catch (error) {
       const text = `This screen no longer updates: ${error}`;
       show(screenOf(shown, [{ text, sign: 'failed' }]));

@@ -116,6 +116,7 @@ async function* failInTrial(attempt: Attempt, diagnoses: readonly Diagnosis[]): 
     message: `The trial failed: ${diagnoses[0]?.message}`,
     state: [untouched, ...describeSecrets(secrets)].join(' '),
     diagnoses,
+    brief: { quotedCause: diagnoses[0]?.message },
   });
 }
 

@@ -62,7 +62,7 @@ export async function* awaitReadyPods(
     signal,
   );
 
-  if (result.kind === 'ready' && isLast && !replacement)
+  if (result.kind === 'ready' && isLast)
     return yield* confirmRevisionRuns(attempt, result, adviceContext);
 
   // If another command has replaced our revision, the pods say nothing about this change.
@@ -140,6 +140,7 @@ async function* concludeUnready(
         message: failureMessage(result, change),
         state: `${describeServing(result.state)}${noRollback(change)}`,
         diagnoses: result.diagnoses,
+        brief: { quotedCause: result.diagnoses[0]?.message },
         next: [status, ...rollbackAdvice(attempt)],
       });
   }

@@ -48,6 +48,11 @@ export async function* reportOutages(
     yield event;
     return { outcome: event.outcome, exitCode };
   }
-  yield { ...event, outcome: 'cancelled', message: 'Cancelled while waiting for the cluster.' };
+  yield {
+    ...event,
+    outcome: 'cancelled',
+    message: 'Cancelled while waiting for the cluster.',
+    ...(event.brief && { brief: { ...event.brief, quotedCause: undefined } }),
+  };
   return { outcome: 'cancelled', exitCode: exitCodes.cancelled };
 }

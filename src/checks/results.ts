@@ -2,7 +2,13 @@ import type { Problem } from '../base/errors.ts';
 import { capitalise } from '../base/text.ts';
 import type { ApiResult } from '../cluster/types.ts';
 import { ReadError, toReadError } from '../facts/reads.ts';
-import { type CheckResult, type Remedy, type Status, standaloneText } from './types.ts';
+import {
+  type CheckResult,
+  type Finding,
+  type Remedy,
+  type Status,
+  standaloneText,
+} from './types.ts';
 
 type Details = Omit<CheckResult, 'status' | 'message'>;
 
@@ -18,8 +24,18 @@ export const unknown = result('unknown');
 
 export const describeAbsent = (addOn: string): string => `${capitalise(addOn)} is not installed.`;
 
-/** The text of a fix that changes values and follows another one: `orElse('turn it off.')`. */
+/** The text of a fix that follows another one: `orElse('turn it off.')`. It can also stand alone, without its "Or". */
 export const orElse = (text: string): Remedy => ({ text: `Or ${text}`, [standaloneText]: text });
+
+/** Like `orElse`, for a fix with a condition: `orIf('it is unused, delete it.')`. */
+export const orIf = (text: string): Remedy => ({
+  text: `Or, if ${text}`,
+  [standaloneText]: `if ${text}`,
+});
+
+/** The text of a fix that only sometimes follows another one. */
+export const fixText = (followsAnother: boolean, text: string): Remedy =>
+  followsAnother ? orElse(text) : { text: capitalise(text) };
 
 /**
  * The result of a check that could not read the cluster. For the `catch` of one of several results.
@@ -35,6 +51,9 @@ export function unanswered(words: string, answers: readonly ApiResult<unknown>[]
   const failed = answers.find((answer) => !answer.ok);
   return failed ? [unread(toReadError(failed.failure, words))] : [];
 }
+
+/** A finding as JSON shows it, without the text that is only for screens. */
+export const findingForJson = ({ shortEvidence: _, ...finding }: Finding): Finding => finding;
 
 /** Passes if there is nothing else to say. */
 export function orPass(results: readonly CheckResult[], message: string): readonly CheckResult[] {

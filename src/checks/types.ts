@@ -41,7 +41,10 @@ export const asksAddress = Symbol('asksAddress');
 export interface Remedy {
   /** A sentence that starts with a verb, without flags: the wizard has keys instead. */
   readonly text: string;
-  /** Flags that make the changes, or whose value only the user knows: `--image REPOSITORY:TAG`. */
+  /**
+   * Flags that make the changes, or whose value only the user knows: `--image REPOSITORY:TAG`.
+   * Make them with `commandOf('', …)` if `restart` or `status` runs the check, so that they can join an `upgrade`.
+   */
   readonly flags?: string;
   /**
    * Can be pasted as it is; several lines are several commands. It installs only what is known to be
@@ -49,7 +52,7 @@ export interface Remedy {
    */
   readonly command?: Command;
   readonly changes?: readonly ValueChange[];
-  /** The text without its leading "Or", for the wizard's key. `orElse` sets it. */
+  /** The text without its leading "Or", for the wizard's key, or if the fixes before it are left out. `orElse` sets it. */
   readonly [standaloneText]?: string;
   /** Set if a `--set` that is added to the typed command would replace the live values. */
   readonly [needsReuse]?: true;
@@ -75,6 +78,8 @@ export interface CheckResult {
   readonly message: string;
   /** Objects and fields that were read, with their content. */
   readonly evidence?: readonly string[];
+  /** Replaces the evidence of a warning on a screen, if the message says the rest. JSON leaves it out. */
+  readonly shortEvidence?: string;
   readonly remedies?: readonly Remedy[];
   /** The access path that is blocked until this is fixed. `Service` blocks all of them. */
   readonly closes?: AccessPath;

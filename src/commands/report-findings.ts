@@ -1,4 +1,5 @@
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
+import { findingForJson } from '../checks/results.ts';
 import type { Finding } from '../checks/types.ts';
 import type { CommandContext } from '../command-context.ts';
 import { formatFindings } from '../plain/finding-lines.ts';
@@ -27,7 +28,7 @@ function format(
   const { target, takenAt } = about;
   switch (flags.text('output')) {
     case 'json':
-      return `${JSON.stringify({ version: 1, target, ...(takenAt && { takenAt }), findings })}\n`;
+      return `${JSON.stringify({ version: 1, target, ...(takenAt && { takenAt }), findings: findings.map(findingForJson) })}\n`;
     case 'junit':
       return formatJunit(findings, target);
     default: {

@@ -1,4 +1,5 @@
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
+import { findingForJson } from '../checks/results.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import { formatLines } from '../plain/line.ts';
 import { probeLines } from '../plain/probe-lines.ts';
@@ -41,7 +42,10 @@ export async function status(context: CommandContext): Promise<ExitCode> {
       ? await probeAddresses(read.outside, read.target, context.signal, fitAdvice)
       : undefined;
     context.signal.throwIfAborted();
-    if (wantsJson(context)) context.print(`${JSON.stringify({ ...read, probe })}\n`);
+    if (wantsJson(context))
+      context.print(
+        `${JSON.stringify({ ...read, findings: read.findings?.map(findingForJson), probe })}\n`,
+      );
     else {
       const probed = probe ? ['', ...formatLines(probeLines(probe), context.palette)] : [];
       context.show(`${[...formatStatus(read, context.palette), ...probed].join('\n')}\n`);

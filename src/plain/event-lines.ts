@@ -120,7 +120,9 @@ function formatOutcome(
     ...(state ? indented(state, 2) : []),
     ...summariseXerv(event.xerv ?? []).flatMap((line) => indented(line, 2)),
     ...describeCopies(event).flatMap((line) => indented(line, 2)),
-    ...diagnoses.flatMap((diagnosis) => formatDiagnosis(diagnosis, palette, event.message)),
+    ...diagnoses.flatMap((diagnosis) =>
+      formatDiagnosis(diagnosis, palette, event.brief?.quotedCause),
+    ),
     ...formatProblems(problems, palette),
     ...(next.length > 0 ? ['', ...next.flatMap((line) => indented(line, 2))] : []),
   ];
@@ -148,13 +150,17 @@ export function formatCause(
 
 /**
  * The cause in one sentence, then the evidence, then the next step.
- * @param headline what the reader knows already; if it ends with the cause, only the object is named
+ * @param quotedCause the cause that the headline has stated. Its diagnosis names only the object.
  */
-export function formatDiagnosis(diagnosis: Diagnosis, palette: Palette, headline = ''): string[] {
+export function formatDiagnosis(
+  diagnosis: Diagnosis,
+  palette: Palette,
+  quotedCause?: string,
+): string[] {
   const { object, message, next } = diagnosis;
   return [
     '',
-    `  ${palette.strong(headline.endsWith(message) ? object : message)}`,
+    `  ${palette.strong(message === quotedCause ? object : message)}`,
     ...briefEvidence(diagnosis).map((line) => palette.faint(`    | ${line}`)),
     ...indented(next, 4),
   ];

@@ -95,6 +95,11 @@ export interface Diagnosis {
   readonly next: string;
 }
 
+interface QuotedCause {
+  /** The message of the diagnosis that the event's own message quotes. Text output does not repeat it. */
+  readonly quotedCause?: string | undefined;
+}
+
 /** A step that is `unfinished` has ended without doing all that it names. */
 export type StepState = 'started' | 'done' | 'unfinished';
 
@@ -135,6 +140,7 @@ export type ReleaseEvent =
       readonly message: string;
       readonly diagnoses: readonly Diagnosis[];
       readonly problems: readonly Problem[];
+      readonly brief?: QuotedCause;
     }
   | { readonly type: 'removed'; readonly object: string }
   | {
@@ -152,7 +158,7 @@ export type ReleaseEvent =
       readonly diagnoses: readonly Diagnosis[];
       readonly problems: readonly Problem[];
       readonly next: readonly string[];
-      readonly brief?: {
+      readonly brief?: QuotedCause & {
         readonly message?: string;
         /** What the change has done, without the count of pods that follows in `message`. */
         readonly result?: string;

@@ -1,4 +1,3 @@
-// A screen may cut a finding at its lower edge. So the way out comes before the evidence of a failure.
 import { byCause } from '../checks/causes.ts';
 import type { Finding, Remedy } from '../checks/types.ts';
 import type { Line } from '../plain/line.ts';
@@ -7,6 +6,7 @@ import { evidenceLines, messageLine, remedyLine } from './warning-lines.ts';
 
 /** What a key does about a finding. */
 export interface Fix {
+  /** May be a copy, in which the wizard has reordered the remedies. */
   readonly finding: Finding;
   /** A sentence that begins with a verb. */
   readonly text: string;
@@ -17,38 +17,38 @@ export interface Fix {
 /** The keys of a screen, some of which fix a finding. */
 export type FixKeys = readonly { readonly key: string; readonly fix?: Fix }[];
 
-/** Returns a check's message, its first remedy, and the sentence of each key that fixes it. */
+/** Lays out a finding for the wizard: its message, what to do about it, and its evidence. */
 export function findingOnScreen(finding: Finding, keys: FixKeys): readonly Line[] {
-  // The wizard reorders the remedies in a copy of the finding.
-  const fixes = keys.flatMap(({ key, fix }) =>
-    fix?.finding.check === finding.check && fix.finding.message === finding.message
-      ? { ...fix, key }
-      : [],
-  );
-  const [first] = (fixes[0]?.finding ?? finding).remedies ?? [];
-  const advice = [
-    ...(first && !fixes.some(({ remedy }) => remedy === first) ? [remedyLine(first)] : []),
-    ...fixes.map(({ key, text }) => ({ key, text })),
-  ];
-
   const message = messageLine(finding, maxOnScreen);
+  const advice = adviceLines(finding, keys);
   const evidence = evidenceLines(finding, maxOnScreen);
-  // The evidence of a warning is one line, which names its subject.
-  if (finding.status !== 'fail')
-    return [message, ...evidence.map((line) => withoutEcho(line, finding)), ...advice];
-  // Without colours, only the bar tells the evidence from the end of the advice.
-  return [
-    message,
-    ...advice,
-    ...evidence.map((line) => ({ ...line, text: line.text.replace(/^/gm, '│ ') })),
-  ];
+
+  // A failure's evidence may be long. It comes last, so that the screen's lower edge cannot hide the advice.
+  if (finding.status === 'fail') return [message, ...advice, ...evidence.map(withBar)];
+
+  // A warning's evidence is at most one line, which says what the message is about.
+  const subject = evidence.map((line) => ({ ...line, text: finding.shortEvidence ?? line.text }));
+  return [message, ...subject, ...advice];
 }
 
-/** Shortens evidence such as `Ingress xerv: no protection` to its subject, if the message says the rest. */
-function withoutEcho(line: Line, { message }: Finding): Line {
-  const [, subject, rest = ''] = /^([^:]+): ([^:]+ [^:]+)$/.exec(line.text) ?? [];
-  return subject && message.includes(rest) ? { ...line, text: subject } : line;
+/** Returns the finding's first remedy, unless a key carries it out, and a line for each key that fixes the finding. */
+function adviceLines(finding: Finding, keys: FixKeys): readonly Line[] {
+  const ownKeys = keys.flatMap(({ key, fix }) =>
+    fix && isSameFinding(fix.finding, finding) ? [{ key, fix }] : [],
+  );
+  const keyLines = ownKeys.map(({ key, fix }) => ({ key, text: fix.text }));
+
+  const reordered = ownKeys[0]?.fix.finding ?? finding;
+  const firstRemedy = reordered.remedies?.[0];
+  const hasKey = ownKeys.some(({ fix }) => fix.remedy === firstRemedy);
+  return firstRemedy && !hasKey ? [remedyLine(firstRemedy), ...keyLines] : keyLines;
 }
+
+const isSameFinding = (one: Finding, other: Finding): boolean =>
+  one.check === other.check && one.message === other.message;
+
+/** Without colours, only the bar tells the evidence from the end of the advice. */
+const withBar = (line: Line): Line => ({ ...line, text: line.text.replace(/^/gm, '│ ') });
 
 /** Shows the first failed check in full, and only the message of the others, so that they fit on a screen. */
 export function failuresOnScreen(findings: readonly Finding[], keys: FixKeys): readonly Line[] {

@@ -104,7 +104,13 @@ async function* undoChange(
   const { change } = failed.plan;
   const restored = action.action === 'rollback' ? change.valuesFile?.before : undefined;
   const causes = withLinesAfterUndo(diagnoses, change, restored);
-  yield { type: 'failure', message, diagnoses: causes.map(withoutPodAdvice), problems };
+  yield {
+    type: 'failure',
+    message,
+    diagnoses: causes.map(withoutPodAdvice),
+    problems,
+    brief: { quotedCause: ended.event.brief?.quotedCause },
+  };
 
   const undo = await planUndo(failed, action);
   if (undo.kind === 'cancelled') return cancelledBeforeUndo(ended);

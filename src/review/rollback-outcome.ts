@@ -110,6 +110,7 @@ export function afterUndo(
       rollback: { result, ...revisionOf(undo) },
       brief: {
         message: headline,
+        quotedCause: failure.brief?.quotedCause,
         state: sentences(summary, state),
         diagnoses: event.diagnoses,
         problems: event.problems,

@@ -2,6 +2,7 @@ import { paths } from '../../cluster/api/paths.ts';
 import { secret } from '../../cluster/objects/objects.ts';
 import { isInRelease } from '../../facts/own-objects.ts';
 import { unwrapOptional } from '../../facts/reads.ts';
+import { commandOf } from '../../shell/command.ts';
 import { apiKeySecretIn, findApiKeyFault, minApiKeyLength } from '../../values/api-key.ts';
 import { fail, orElse, pass, skip } from '../results.ts';
 import type { Check } from '../types.ts';
@@ -37,7 +38,7 @@ export const apiKeySecretCheck: Check = {
     return fail(`The API key in Secret ${name} ${fault}, so the pods would not start.`, {
       evidence: [`Secret ${name}, key ${key}`],
       remedies: isGenerated
-        ? [{ text: 'Replace it.', flags: '--new-api-key' }]
+        ? [{ text: 'Replace it.', flags: commandOf('', '--new-api-key') }]
         : [
             { text: `Put a key of ${usable} into it.` },
             {

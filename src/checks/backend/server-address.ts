@@ -25,7 +25,7 @@ import {
 import { getNode, type Path } from '../../values/tree.ts';
 import { isUnservedLoopback, warnOfLoopback } from '../network/loopback.ts';
 import { withFound } from '../network/service-address.ts';
-import { fail, orPass, report, skip, unknown, warn } from '../results.ts';
+import { fail, orElse, orPass, report, skip, unknown, warn } from '../results.ts';
 import { awaited, skipIfLater } from '../shared/coming-later.ts';
 import { asksAddress, type Check, type CheckResult, type Remedy } from '../types.ts';
 import { findServices, judgePort } from './named-services.ts';
@@ -226,7 +226,7 @@ function adviseAddress(server: ServerName, hosts: readonly string[]): Remedy[] {
       [asksAddress]: true,
     },
     {
-      text: `Or let the release run a ${product}, for evaluation.${bundledLoginNote(server)}`,
+      ...orElse(`let the release run a ${product}, for evaluation.${bundledLoginNote(server)}`),
       flags: questionFlag(`${server}-bundled`),
     },
   ];

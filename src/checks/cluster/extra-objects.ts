@@ -3,6 +3,7 @@ import { isOfXervChart } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { cmd } from '../../shell/command.ts';
 import { getNode, isList, type TreeNode } from '../../values/tree.ts';
+import { orElse } from '../results.ts';
 import type { Remedy } from '../types.ts';
 
 function itemsOf({ effective: { extraObjects } }: CheckInput): readonly TreeNode[] {
@@ -61,9 +62,9 @@ export function adviseOnImmutable(
     ];
   return [
     { text: 'Rename the Job in extraObjects, so that helm replaces it.' },
-    {
-      text: 'Or make it a hook that runs with each upgrade: give it the annotation helm.sh/hook: post-install,pre-upgrade.',
-    },
-    { text: 'Or delete it once it has finished, then run this again.', command },
+    orElse(
+      'make it a hook that runs with each upgrade: give it the annotation helm.sh/hook: post-install,pre-upgrade.',
+    ),
+    { ...orElse('delete it once it has finished, then run this again.'), command },
   ];
 }

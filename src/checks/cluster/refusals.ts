@@ -18,7 +18,7 @@ import type { ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { bundledServerIn } from '../../values/bundled-server.ts';
 import { correctName } from '../../values/target-names.ts';
-import { fail, orElse } from '../results.ts';
+import { fail, fixText, orElse } from '../results.ts';
 import { type CheckResult, type Remedy, subjects } from '../types.ts';
 import { adviseOnImmutable, findExtraObject } from './extra-objects.ts';
 
@@ -162,7 +162,7 @@ function replicaRemedies(
   return [
     ...(canKeep ? [keep] : []),
     {
-      text: `${canKeep ? 'Or set' : 'Set'} it to the number in the values:`,
+      ...fixText(canKeep, 'set it to the number in the values:'),
       command: cmd`kubectl -n ${target.namespace} scale ${kind.toLowerCase()}/${name} --replicas=${values.replicaCount}`,
     },
   ];

@@ -8,7 +8,7 @@ import { cmd, inTurn } from '../../shell/command.ts';
 import { getNode } from '../../values/tree.ts';
 import { unlessAdmitted } from '../pods/admitted-pods.ts';
 import { judgePredictions } from '../pods/way-back.ts';
-import { fail, pass, unknown, warn } from '../results.ts';
+import { fail, orIf, pass, unknown, warn } from '../results.ts';
 import type { Check, CheckResult } from '../types.ts';
 
 type Webhook = ValueOf<typeof webhooks>[number];
@@ -103,13 +103,11 @@ function judgeWebhook(webhook: Webhook, namespace: string): CheckResult[] {
           ),
         },
         webhook.keptBy
-          ? {
-              text: `Or, if its program was removed, remove it from the Git repository of ${webhook.keptBy}.`,
-            }
+          ? orIf(`its program was removed, remove it from the Git repository of ${webhook.keptBy}.`)
           : // No command: its pods may be down for a moment, and it may guard the whole cluster.
-            {
-              text: `Or, if its program was removed, ask a cluster admin to delete ${kind} ${configuration}.`,
-            },
+            orIf(
+              `its program was removed, ask a cluster admin to delete ${kind} ${configuration}.`,
+            ),
       ],
     }),
   ];

@@ -6,7 +6,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { getNode, setNode, type Tree } from '../../values/tree.ts';
 import { stopFirstChanges, withStopFirst } from '../pods/rollouts.ts';
-import { orElse } from '../results.ts';
+import { fixText } from '../results.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 import {
   type MeshDefault,
@@ -129,7 +129,7 @@ function withOptOut(
   const { message, remedies = [] } = result;
   const proxies = defaults.map(({ mode }) => meshModes[mode].words).join(' and ');
   const text = `${proxies} out of the pods${more.length > 0 ? ', and correct XERV’s container' : ''}.`;
-  const fix = remedies.length > 0 ? orElse(`keep ${text}`) : { text: `Keep ${text}` };
+  const fix = fixText(remedies.length > 0, `keep ${text}`);
   const optOut = { ...fix, changes: [...optOutsOf(defaults), ...more] };
   return {
     ...result,

@@ -4,7 +4,7 @@ import { joinWithAnd } from '../../base/text.ts';
 import { listAt, mapAt, textAt } from '../../cluster/objects/rendered.ts';
 import { isPolicyFor } from '../../facts/access/istio-guards.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
-import { warn } from '../results.ts';
+import { orElse, warn } from '../results.ts';
 import type { CheckResult } from '../types.ts';
 
 type Input = Pick<CheckInput, 'values' | 'objects'>;
@@ -27,9 +27,9 @@ export function warnOfWaypoint({ values }: Input, waypoint: string): CheckResult
         {
           text: 'Guard the waypoint itself: add an AuthorizationPolicy whose targetRefs name XERV’s Service, and let the pods admit the waypoint.',
         },
-        {
-          text: 'Or bypass the waypoint and its rules: set istio.io/use-waypoint to none in service.labels.',
-        },
+        orElse(
+          'bypass the waypoint and its rules: set istio.io/use-waypoint to none in service.labels.',
+        ),
       ],
     }),
   ];
@@ -63,7 +63,7 @@ export function warnOfHttpFields({ objects }: Input): CheckResult[] {
           evidence: [effect],
           remedies: [
             { text: 'Use only principals, namespaces, ipBlocks and ports in its rules.' },
-            { text: 'Or use sidecars, which read HTTP.', flags: '--istio-mode sidecar' },
+            { ...orElse('use sidecars, which read HTTP.'), flags: '--istio-mode sidecar' },
           ],
         },
       );

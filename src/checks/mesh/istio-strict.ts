@@ -7,7 +7,7 @@ import { istio } from '../../facts/reads/istio.ts';
 import { namespaces } from '../../facts/reads/namespaces.ts';
 import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
 import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
-import { fail, pass, unknown, warn } from '../results.ts';
+import { fail, orElse, pass, unknown, warn } from '../results.ts';
 import { inSetupOf } from '../shared/add-ons.ts';
 import {
   effectiveMode,
@@ -141,9 +141,9 @@ export const istioStrictChecks: readonly Check[] = [
       const closed = exposures.filter(({ kind }) => kind === 'Service');
       const remedies = [
         acceptPlaintext(values, port),
-        {
-          text: 'Or publish the API through an Istio gateway: serviceMesh.istio.virtualService.gateways and hosts.',
-        },
+        orElse(
+          'publish the API through an Istio gateway: serviceMesh.istio.virtualService.gateways and hosts.',
+        ),
       ];
       if (closed.length > 0)
         return (closed.every(({ onlyWarns }) => onlyWarns) ? warn : fail)(strictRefusals.Service, {
@@ -191,9 +191,11 @@ async function judgeAmbientScrape(
     evidence: [mode, ...outside.map((name) => `namespace ${name}: no label ${label}=ambient`)],
     remedies: [
       acceptPlaintext(values, port),
-      ...outside.map((name) => ({
-        text: `Or ask the owner of Prometheus to add its pods in namespace ${name} to the mesh: label ${label}=ambient.`,
-      })),
+      ...outside.map((name) =>
+        orElse(
+          `ask the owner of Prometheus to add its pods in namespace ${name} to the mesh: label ${label}=ambient.`,
+        ),
+      ),
     ],
   });
 }

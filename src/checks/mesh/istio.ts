@@ -222,9 +222,9 @@ function judgeInjection(
           text: 'Leave it to the namespace.',
           changes: [{ path: ['serviceMesh', 'istio', 'injection', 'revision'], value: '' }],
         },
-        {
-          text: `Or ask the owner of ${namespace} to move all its pods to ${own}: label istio.io/rev=${own}, without istio-injection.`,
-        },
+        orElse(
+          `ask the owner of ${namespace} to move all its pods to ${own}: label istio.io/rev=${own}, without istio-injection.`,
+        ),
       ],
     });
   return pass(`Revision ${revision.revision} of Istio adds the sidecar.`, { evidence });

@@ -6,7 +6,7 @@ import { inboundPolicyAnnotation, linkerd } from '../../facts/reads/linkerd.ts';
 import { awaitAll, type ClusterReader, type ValueOf } from '../../facts/reads.ts';
 import { chain, cmd, inTurn } from '../../shell/command.ts';
 import { getNode } from '../../values/tree.ts';
-import { describeAbsent, fail, pass, skip, warn } from '../results.ts';
+import { describeAbsent, fail, orElse, pass, skip, warn } from '../results.ts';
 import { controllerText, inspectCommand, restore } from '../shared/add-ons.ts';
 import { hasGatewayApi, installGatewayApi } from '../shared/gateway-api.ts';
 import { type Check, type CheckResult, type Remedy, unnumbered } from '../types.ts';
@@ -175,7 +175,7 @@ function judgePolicy(input: CheckInput, found: Linkerd): CheckResult {
           text: 'Let in callers from this cluster’s mesh.',
           changes: policyChange('cluster-authenticated'),
         },
-        { text: 'Or allow callers with a Linkerd Server and AuthorizationPolicy.' },
+        orElse('allow callers with a Linkerd Server and AuthorizationPolicy.'),
       ],
     });
 

@@ -212,9 +212,9 @@ function judgePodSecurity(
           ? `Add Istio’s CNI plugin ${inSetupOf('Istio')}: components.cni.enabled for istioctl, or the chart cni and istiod’s pilot.cni.enabled for helm.`
           : `Add Linkerd’s CNI plugin (the chart linkerd2-cni), then set cniEnabled to true ${inSetupOf('Linkerd')}.`,
       },
-      {
-        text: `Or use a namespace whose label ${enforceLabel} is privileged. That level applies to all its pods.`,
-      },
+      orElse(
+        `use a namespace whose label ${enforceLabel} is privileged. That level applies to all its pods.`,
+      ),
       {
         ...orElse('run the pods without a proxy.'),
         changes: [withoutProxy],

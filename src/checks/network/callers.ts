@@ -29,7 +29,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { type IngressClasses, ingressClasses } from '../../facts/reads/ingress-classes.ts';
 import { type ClusterReader, unwrap } from '../../facts/reads.ts';
 import { admitsEveryone } from '../../values/address-ranges.ts';
-import { pass, unknown, warn } from '../results.ts';
+import { orElse, pass, unknown, warn } from '../results.ts';
 import {
   type Check,
   type CheckResult,
@@ -129,7 +129,7 @@ async function judgeAccess(input: CheckInput, cluster: ClusterReader): Promise<C
         evidence: [describeProtection(route)],
         remedies: [
           requireKey,
-          { text: 'Or make sure that this route has a login, or admits only known addresses.' },
+          orElse('make sure that this route has a login, or admits only known addresses.'),
         ],
         // The change does not make this route, and its protection may be out of sight.
         // If the change opens it, the plan demands the name.
@@ -173,7 +173,7 @@ function judgeWithoutKey(
   const open = protections.filter(({ level }) => level === 'open');
   const unverified = protections.filter(({ level }) => level === 'unverified');
   const probe: Remedy = {
-    text: 'Or test the address once XERV runs.',
+    ...orElse('test the address once XERV runs.'),
     command: ownCommand(target, 'status', '--probe'),
   };
 
@@ -196,8 +196,11 @@ function judgeWithoutKey(
     ? admitsEveryone(ranges) && `The known addresses ${ranges.join(', ')} include everyone.`
     : ranges.length > 0 && 'Known addresses protect only a load balancer.';
   const anyone = `The API has ${noProtection}. Anyone outside the cluster who reaches it has full access.`;
+  const [first, ...others] = [...open, ...unverified];
+  const repeatsMessage = first?.text === noProtection && others.length === 0;
   return warn([anyone, ofRanges, isDeclared && offerProbe(unverified)].filter(Boolean).join(' '), {
     evidence: [...open, ...unverified].map(describeProtection),
+    ...(repeatsMessage && { shortEvidence: first.exposure.text }),
     remedies: [requireKey, fixWithoutKey(services, isBalanced), ...(isDeclared ? [probe] : [])],
     ...marks,
   });
@@ -216,11 +219,11 @@ const azureRanges = 'service.beta.kubernetes.io/azure-allowed-ip-ranges';
 /** @param services those that are open */
 function fixWithoutKey(services: readonly ManifestObject[], isBalanced: boolean): Remedy {
   if (services.some((service) => externalIpsOf(service).length > 0))
-    return { text: 'Or remove the Service’s externalIPs.' };
+    return orElse('remove the Service’s externalIPs.');
   if (!isBalanced || services.some(({ metadata }) => azureRanges in metadata.annotations))
-    return { text: 'Or put your own login in front of XERV, such as oauth2-proxy.' };
+    return orElse('put your own login in front of XERV, such as oauth2-proxy.');
   return {
-    text: 'Or ask the load balancer to admit only known addresses. Some clouds ignore that.',
+    ...orElse('ask the load balancer to admit only known addresses. Some clouds ignore that.'),
     flags: `${questionFlag('known-addresses')} CIDR`,
   };
 }

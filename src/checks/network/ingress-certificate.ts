@@ -15,7 +15,7 @@ import { secrets } from '../../facts/reads/secrets.ts';
 import { servedVersion } from '../../facts/reads/served.ts';
 import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
-import { pass, warn } from '../results.ts';
+import { orElse, pass, warn } from '../results.ts';
 import { awaited } from '../shared/coming-later.ts';
 import { type Check, type CheckResult, subjects } from '../types.ts';
 import { controllerOf } from './ingress.ts';
@@ -147,9 +147,7 @@ async function judgeSecret(
           text: 'Create the Secret from your certificate.',
           command: cmd`kubectl -n ${input.target.namespace} create secret tls ${name} --cert=FILE --key=FILE`,
         },
-        {
-          text: 'Or let cert-manager issue it: ingress.annotations cert-manager.io/cluster-issuer.',
-        },
+        orElse('let cert-manager issue it: ingress.annotations cert-manager.io/cluster-issuer.'),
       ],
     })
   );

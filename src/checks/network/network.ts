@@ -8,6 +8,7 @@ import { selector } from '../../facts/reads/common-schemas.ts';
 import { labelSelector, selects } from '../../facts/reads/selectors.ts';
 import { defineRead, unwrap } from '../../facts/reads.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
+import { commandOf } from '../../shell/command.ts';
 import { isInjected, isIstioInjected } from '../mesh/selected-mesh.ts';
 import { pass, warn } from '../results.ts';
 import type { Check, CheckResult } from '../types.ts';
@@ -64,7 +65,12 @@ export const networkChecks: readonly Check[] = [
           remedies: [
             {
               text: 'Give XERV a NetworkPolicy of its own, which allows what it needs, and name the namespaces of its clients.',
-              flags: `${questionFlag('network-policy')} ${questionFlag('api-clients')} NAMESPACE`,
+              flags: commandOf(
+                '',
+                questionFlag('network-policy'),
+                questionFlag('api-clients'),
+                'NAMESPACE',
+              ),
               changes: [{ path: ['networkPolicy', 'enabled'], value: true }],
             },
           ],

@@ -60,7 +60,11 @@ export function judgeService(
     // A name with two parts, such as `redis.example`, may also be an outside host.
     const isCertain = wanted.namespace === target.namespace || /\.svc\b/.test(address);
     return isCertain
-      ? warn(`${who} does not exist: there is no Service ${name}.`, { evidence, remedies })
+      ? warn(`${who} does not exist: there is no Service ${name}.`, {
+          evidence,
+          shortEvidence: setting,
+          remedies,
+        })
       : unknown(`There is no Service ${name}; the address may be outside the cluster.`, {
           evidence,
         });
@@ -78,6 +82,7 @@ export function judgeService(
   if (found.readyEndpoints === 0)
     return warn(`Service ${name} has no ready endpoint.`, {
       evidence,
+      shortEvidence: setting,
       remedies: [
         {
           text: 'See why its pods are not ready:',

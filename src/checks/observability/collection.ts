@@ -10,7 +10,7 @@ import { services } from '../../facts/reads/services.ts';
 import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import { servicesOf } from '../../values/addresses.ts';
 import { scalerOf } from '../../values/scale.ts';
-import { fail, pass, warn } from '../results.ts';
+import { fail, orIf, pass, warn } from '../results.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 import {
   isCollected,
@@ -86,9 +86,9 @@ async function judgeCollection(input: CheckInput, cluster: ClusterReader): Promi
     ],
     remedies: [
       collect,
-      {
-        text: 'Or, if your Prometheus collects them some other way, set the labels it adds in metrics.matchers.',
-      },
+      orIf(
+        'your Prometheus collects them some other way, set the labels it adds in metrics.matchers.',
+      ),
     ],
   });
 }

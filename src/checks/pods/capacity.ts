@@ -4,7 +4,7 @@ import { limitRanges } from '../../facts/reads/limit-ranges.ts';
 import { awaitAll } from '../../facts/reads.ts';
 import { afterPreemption, type Unplaced } from '../../facts/scheduling/place.ts';
 import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
-import { fail, pass, unknown, warn } from '../results.ts';
+import { fail, fixText, orElse, pass, unknown, warn } from '../results.ts';
 import { withCordons } from '../shared/cordons.ts';
 import { describeLostVolume, lostVolumeRemedies } from '../shared/lost-volumes.ts';
 import { explainTaints, explainWithoutWorkers, isControlPlane } from '../shared/taints.ts';
@@ -168,9 +168,10 @@ function describeUnplaced(
   const remedies = [
     ...fixes,
     ...(lacksWorkers ? explainWithoutWorkers(taints, total) : explainTaints(taints)),
-    {
-      text: `${fixes.length > 0 || lacksWorkers ? 'Or add' : 'Add'} nodes that the pods can use: each replica requests ${requestText(workload)}.`,
-    },
+    fixText(
+      fixes.length > 0 || lacksWorkers,
+      `add nodes that the pods can use: each replica requests ${requestText(workload)}.`,
+    ),
   ];
 
   const message =
@@ -229,7 +230,7 @@ function judgeMaxReplicas(
     `Only ${placed} of up to ${workload.replicas} replicas of ${workload.name} fit on your nodes. The autoscaler may want more, and those would stay Pending.`,
     {
       evidence: evidenceOf(unplaced, room),
-      remedies: [...scaleTo(values, placed), { text: 'Or add nodes that the pods can use.' }],
+      remedies: [...scaleTo(values, placed), orElse('add nodes that the pods can use.')],
     },
   );
   return withCordons(

@@ -8,7 +8,7 @@ import { type Amounts, amountsOf, sumOf } from '../../facts/scheduling/pods.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import { getNode } from '../../values/tree.ts';
-import { fail, orElse, pass, warn } from '../results.ts';
+import { fail, fixText, orElse, pass, warn } from '../results.ts';
 import { amountText, bytesText, roundAmount } from '../shared/amounts.ts';
 import {
   hasPods,
@@ -116,9 +116,9 @@ function checkLimitRanges(
     ...stayWithin(changes),
     ...(others.size > 0 ? [{ text: `Set the resources of ${[...others].join(', ')}.` }] : []),
   ];
-  remedies.push({
-    text: `${remedies.length > 0 ? 'Or ask' : 'Ask'} the namespace’s owner to change the LimitRange.`,
-  });
+  remedies.push(
+    fixText(remedies.length > 0, 'ask the namespace’s owner to change the LimitRange.'),
+  );
 
   // An upgrade that brings the LimitRange may leave the running pods alone.
   const isNewRange = ({ range }: Breach) =>

@@ -8,7 +8,7 @@ import type { Container } from '../../facts/scheduling/pods.ts';
 import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
 import { getNode } from '../../values/tree.ts';
-import { fail, pass, unknown, warn } from '../results.ts';
+import { fail, orElse, pass, unknown, warn } from '../results.ts';
 import {
   amountForPods,
   asGroups,
@@ -61,7 +61,7 @@ export const podQuotaCheck: Check = {
   },
 };
 
-export const raiseQuota: Remedy = { text: 'Or ask the namespace’s owner to raise the quota.' };
+export const raiseQuota: Remedy = orElse('ask the namespace’s owner to raise the quota.');
 
 async function checkPodQuota(
   input: CheckInput,

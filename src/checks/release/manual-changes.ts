@@ -4,7 +4,7 @@ import type { CheckInput, ManualChoice } from '../../facts/check-input.ts';
 import { type ManualChange, manualChanges } from '../../facts/reads/change.ts';
 import { isDataOfSecret, maskField } from '../../values/mask-field.ts';
 import type { TreeNode } from '../../values/tree.ts';
-import { fail, pass, warn } from '../results.ts';
+import { fail, orElse, pass, warn } from '../results.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 
 export const manualChangesCheck: Check = {
@@ -73,7 +73,7 @@ function checkManualChanges(
             ...(hasOnlySecrets
               ? []
               : [{ text: `Keep ${them}, as values of the release:`, command: choose('keep') }]),
-            { text: `Or overwrite ${them}:`, command: choose('overwrite') },
+            { ...orElse(`overwrite ${them}:`), command: choose('overwrite') },
           ],
         },
       );

@@ -98,7 +98,7 @@ export const autoscalerChecks: readonly Check[] = [
       const remedies = [
         { text: `Upgrade ${describeUpgrade('KEDA', takesOverSince)}` },
         keepHpa,
-        { text: 'Or upgrade twice: first without an autoscaler, then with KEDA.' },
+        orElse('upgrade twice: first without an autoscaler, then with KEDA.'),
       ];
       if (isNewEnough === undefined)
         return unknown('Could not see which version of KEDA is installed.', { remedies });

@@ -3,7 +3,7 @@ import { xervScaledObject } from '../../cluster/objects/xerv-objects.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { keda } from '../../facts/reads/keda.ts';
 import { getNode } from '../../values/tree.ts';
-import { pass, unknown, warn } from '../results.ts';
+import { orElse, pass, unknown, warn } from '../results.ts';
 import { describeUpgrade } from '../shared/add-ons.ts';
 import type { Check } from '../types.ts';
 
@@ -47,7 +47,7 @@ export const kedaRedisCheck: Check = {
           text: 'Set it to 1. From zero replicas, XERV then starts at the second waiting entry.',
           changes: [{ path, value: 1 }],
         },
-        { text: `Or upgrade ${describeUpgrade('KEDA', '2.17')}` },
+        orElse(`upgrade ${describeUpgrade('KEDA', '2.17')}`),
       ],
     };
     return refuses

@@ -271,5 +271,5 @@ function withoutAdapter(input: CheckInput, hasKeda: boolean): readonly Remedy[] 
 
   return hasKeda
     ? [useKeda, off]
-    : [off, { text: 'Or install KEDA, which queries Prometheus itself, and scale with it.' }];
+    : [off, orElse('install KEDA, which queries Prometheus itself, and scale with it.')];
 }

@@ -6,7 +6,7 @@ import { findXervExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
-import { fail, pass, warn } from '../results.ts';
+import { fail, orElse, pass, warn } from '../results.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 
 const off = (section: 'keda' | 'autoscaling'): Remedy => ({
@@ -36,7 +36,7 @@ export const scalingChecks: readonly Check[] = [
             text: `Turn ${on.map((section) => `${section}.enabled`).join(' and ')} off.`,
             changes: on.map((section) => ({ path: [section, 'enabled'], value: false })),
           },
-          { text: `Or use a backend that can scale: ${serverNames.join(' or ')}.` },
+          orElse(`use a backend that can scale: ${serverNames.join(' or ')}.`),
         ],
       });
     },
@@ -95,7 +95,7 @@ export const scalingChecks: readonly Check[] = [
               text: 'Set the values to match.',
               changes: [{ path: ['keda', 'minReplicaCount'], value: 1 }],
             },
-            { text: 'Or add a schedule: keda.triggers.cron.' },
+            orElse('add a schedule: keda.triggers.cron.'),
           ],
         },
       );

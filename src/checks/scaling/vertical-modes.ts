@@ -119,7 +119,7 @@ export async function judgeMode(
   if (isInRange(version, `>=${inPlaceSince[mode]}`) === false)
     return fail(`The Vertical Pod Autoscaler ${version} does not know ${mode}.`, {
       evidence,
-      remedies: [instead, { text: `Or upgrade ${describeUpgrade(vpaName, inPlaceSince[mode])}` }],
+      remedies: [instead, orElse(`upgrade ${describeUpgrade(vpaName, inPlaceSince[mode])}`)],
     });
   if (api && api.minor < inPlaceMinor) {
     const effect = mode === 'InPlace' ? 'running pods never change' : 'pods are recreated';

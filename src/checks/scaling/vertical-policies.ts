@@ -1,7 +1,7 @@
 import type { CheckInput } from '../../facts/check-input.ts';
 import { sidecars } from '../../facts/reads/controllers.ts';
 import { getNode } from '../../values/tree.ts';
-import { fail, pass, warn } from '../results.ts';
+import { fail, orElse, pass, warn } from '../results.ts';
 import type { Check, CheckResult } from '../types.ts';
 import { resourcesScaledOn } from './scaled-resources.ts';
 
@@ -74,7 +74,7 @@ function judgeOverlap({ values, given }: CheckInput): CheckResult {
       evidence,
       remedies: [
         { text: 'Turn it off.', changes: [{ path: ['vpa', 'enabled'], value: false }] },
-        { text: 'Or scale horizontally on one resource only.' },
+        orElse('scale horizontally on one resource only.'),
       ],
     });
 

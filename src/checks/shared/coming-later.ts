@@ -1,7 +1,7 @@
 import { groupOf } from '../../cluster/api/resources.ts';
 import { findMaker, type OwnObjects, type Wanted } from '../../facts/own-objects.ts';
 import { cmd } from '../../shell/command.ts';
-import { warn } from '../results.ts';
+import { orIf, warn } from '../results.ts';
 import type { CheckId, CheckResult, Remedy } from '../types.ts';
 
 /**
@@ -30,6 +30,6 @@ export function awaited(
 
 /** The fix if something outside the release creates what is missing. */
 export const skipIfLater = (id: CheckId): Remedy => ({
-  text: 'Or, if something else creates it later, skip this check.',
+  ...orIf('something else creates it later, skip this check.'),
   flags: `--skip-check ${id}=later`,
 });

@@ -1,5 +1,6 @@
 import type { VolumeTopology } from '../../facts/scheduling/place.ts';
 import { cmd } from '../../shell/command.ts';
+import { orIf } from '../results.ts';
 import type { Remedy } from '../types.ts';
 
 /** The volume of a PVC that no node of the cluster can use: its node or its whole zone is gone. */
@@ -46,7 +47,9 @@ export function lostVolumeRemedies(
           : `Add a node in zone ${names(volume)}.`,
     },
     {
-      text: `Or, if the node is gone for good, its data is lost. Delete the PVC to start with an empty volume${pod ? '' : ', then install or upgrade again'}:`,
+      ...orIf(
+        `the node is gone for good, its data is lost. Delete the PVC to start with an empty volume${pod ? '' : ', then install or upgrade again'}:`,
+      ),
       command,
     },
   ];

@@ -8,7 +8,7 @@ import {
 import type { ReadApi } from '../../cluster/types.ts';
 import { type Command, cmd } from '../../shell/command.ts';
 import { isSmaller } from '../../values/quantity.ts';
-import { unanswered, warn } from '../results.ts';
+import { orElse, unanswered, warn } from '../results.ts';
 import type { CheckResult, Remedy } from '../types.ts';
 
 /** A PVC that needs a PersistentVolume which someone has made. */
@@ -148,7 +148,7 @@ export function releasedRemedies(blockedClaims: readonly ReleasedVolumes[]): Rem
       text: 'Free the volume for the new PVC. XERV then finds its old data, unless you erase that on the storage first:',
       command: freeVolumes(ownVolumes),
     },
-    { text: 'Or create another PersistentVolume of this class.' },
+    orElse('create another PersistentVolume of this class.'),
   ];
 }
 

@@ -19,7 +19,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { isInRelease, ownOfKind } from '../../facts/own-objects.ts';
 import { isDefaultClass } from '../../facts/reads/storage-classes.ts';
 import { awaitAll, toReadError, unwrap } from '../../facts/reads.ts';
-import { orPass, report, unanswered, unread } from '../results.ts';
+import { orIf, orPass, report, unanswered, unread } from '../results.ts';
 import { skipIfLater } from '../shared/coming-later.ts';
 import { adviseDeleting, findEmptyStatefulSet, isUnbound } from '../shared/empty-claims.ts';
 import {
@@ -131,7 +131,7 @@ function withOwnClasses(existing: readonly StorageClass[], input: Input): Storag
 const outageRisk = 'This change stops a ready pod, and the PersistentVolumes could not be listed.';
 
 const skipIfVolumeFits: Remedy = {
-  text: 'Or, if you know that a free PersistentVolume fits, skip this check.',
+  ...orIf('you know that a free PersistentVolume fits, skip this check.'),
   flags: '--skip-check XV-301=static',
 };
 

@@ -9,7 +9,7 @@ import { storageClasses } from '../../facts/reads/storage-classes.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
 import { replicaRange } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
-import { fail, orElse, pass, warn } from '../results.ts';
+import { fail, fixText, orElse, pass, warn } from '../results.ts';
 import { looksLikeProduction } from '../shared/production.ts';
 import type { Check, Remedy } from '../types.ts';
 import { storageClassPath } from './claims.ts';
@@ -168,9 +168,10 @@ export const storageChecks: readonly Check[] = [
         evidence: usual.map((name) => `StorageClass ${name}: is-default-class: true`),
         remedies: [
           ...(canName ? [name] : []),
-          {
-            text: `${canName ? 'Or ask' : 'Ask'} a cluster admin to keep the annotation storageclass.kubernetes.io/is-default-class on only one.`,
-          },
+          fixText(
+            canName,
+            'ask a cluster admin to keep the annotation storageclass.kubernetes.io/is-default-class on only one.',
+          ),
         ],
       });
     },

@@ -6,7 +6,7 @@ import { quotas } from '../../facts/reads/quotas.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
 import { awaitAll } from '../../facts/reads.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
-import { fail, orElse, pass } from '../results.ts';
+import { fail, fixText, orElse, pass } from '../results.ts';
 import { bytesText } from '../shared/amounts.ts';
 import {
   type Quota,
@@ -112,9 +112,7 @@ function describe(
       });
   }
 
-  remedies.push({
-    text: `${remedies.length > 0 ? 'Or ask' : 'Ask'} the namespace’s owner to raise the quota.`,
-  });
+  remedies.push(fixText(remedies.length > 0, 'ask the namespace’s owner to raise the quota.'));
   return fail('The namespace’s quota has no room for all volumes.', {
     evidence: short.map(shortageText),
     remedies,

@@ -169,7 +169,7 @@ async function judgeGrowth(input: CheckInput, cluster: ClusterReader): Promise<C
     remedies: [
       { text: `Leave them at ${largest.size}.`, changes: [{ path, value: largest.size }] },
       {
-        text: 'Or allow it in the class, if its driver supports it:',
+        ...orElse('allow it in the class, if its driver supports it:'),
         command: cmd`kubectl patch storageclass ${first.storageClass} -p ${'allowVolumeExpansion: true'}`,
       },
     ],

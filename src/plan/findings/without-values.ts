@@ -1,9 +1,11 @@
 // A rollback and a restart take no values, so the fixes of their checks cannot be flags.
+
 import { capitalise } from '../../base/text.ts';
 import { setFlagsOf } from '../../checks/describe-remedy.ts';
-import type { Finding, Remedy } from '../../checks/types.ts';
+import { type Finding, type Remedy, standaloneText } from '../../checks/types.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
+import { unpack } from '../../shell/command.ts';
 import { skipsCheck } from './finding-problems.ts';
 
 /** Leaves out the fixes that change values. A revision's values stay as they are. */
@@ -12,13 +14,17 @@ export const withoutValueFixes = (finding: Finding): Finding =>
 
 /** Turns the fixes that set values into upgrades. */
 export const withUpgradeFixes = (finding: Finding, target: CommandTarget): Finding =>
-  mapRemedies(finding, (remedy) => {
-    if (!needsValues(remedy)) return [remedy];
-    const { text, flags, changes = [] } = remedy;
-    if (changes.some(({ value }) => value === undefined)) return [];
-    const args = flags?.split(' ') ?? changes.flatMap(setFlagsOf);
-    return [{ text, command: ownCommand(target, 'upgrade', ...args) }];
-  });
+  mapRemedies(finding, (remedy) => (needsValues(remedy) ? asUpgrade(remedy, target) : [remedy]));
+
+function asUpgrade({ flags, changes = [], ...remedy }: Remedy, target: CommandTarget): Remedy[] {
+  const removesValue = changes.some(({ value }) => value === undefined);
+  if (removesValue) return [];
+
+  const args = flags ? unpack(flags).calls[0]?.args : changes.flatMap(setFlagsOf);
+  const command = ownCommand(target, 'upgrade', ...(args ?? []));
+  // Flags that are only text, such as a choice between two, stay below the command.
+  return [flags && !args ? { ...remedy, command, flags } : { ...remedy, command }];
+}
 
 const needsValues = (remedy: Remedy): boolean =>
   Boolean(remedy.changes || remedy.flags) && !skipsCheck(remedy);
@@ -27,6 +33,6 @@ function mapRemedies(finding: Finding, change: (remedy: Remedy) => readonly Reme
   if (!finding.remedies) return finding;
   const [first, ...others] = finding.remedies.flatMap(change);
   // The first fix may have been an alternative to one that is gone.
-  const opening = first && { ...first, text: capitalise(first.text.replace(/^Or,? /, '')) };
+  const opening = first && { ...first, text: capitalise(first[standaloneText] ?? first.text) };
   return { ...finding, remedies: opening ? [opening, ...others] : [] };
 }

@@ -4,6 +4,7 @@ import {
   describeManualChange,
   manualChangesCheck,
 } from '../../checks/release/manual-changes.ts';
+import { orElse } from '../../checks/results.ts';
 import { type Finding, type Remedy, subjects } from '../../checks/types.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { keyOf } from '../../cluster/objects/manifest.ts';
@@ -119,9 +120,12 @@ function warnOfManualChanges(status: ReleaseStatus, checks: RunningChecks): Find
   if (changes.length === 0) return [];
   const [fields, them] =
     changes.length === 1 ? ['A field was', 'it'] : [`${changes.length} fields were`, 'them'];
-  const advice = { keep: `Keep ${them}, as values of the release:`, overwrite: `Or undo ${them}:` };
+  const advice = {
+    keep: { text: `Keep ${them}, as values of the release:` },
+    overwrite: orElse(`undo ${them}:`),
+  };
   const upgrades = manualChoicesOf(status, checks).map((choice) => ({
-    text: advice[choice],
+    ...advice[choice],
     command: ownCommand(status.target, 'upgrade', '--manual-changes', choice),
   }));
   const { id, category, title } = manualChangesCheck;

@@ -97,6 +97,7 @@ describe('createEventFormatter', () => {
       outcome: 'failed',
       message: 'The rollout failed: xerv-0 cannot start: the registry has no image xerv:9',
       state: 'Release xerv is deployed (revision 1); 0 of 1 pods are ready.',
+      brief: { quotedCause: 'xerv-0 cannot start: the registry has no image xerv:9' },
       diagnoses: [
         {
           cause: 'image-pull',

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { orElse } from '../../../../src/checks/results.ts';
 import { skipIfLater } from '../../../../src/checks/shared/coming-later.ts';
 import type { Finding } from '../../../../src/checks/types.ts';
 import { findingProblems, withSkipHint } from '../../../../src/plan/findings/finding-problems.ts';
@@ -9,7 +10,7 @@ test('a rollback, which takes no values, is not told to set one', () => {
   const remedies = [
     { text: 'Use fewer replicas.', changes: [{ path: ['replicaCount'], value: 3 }] },
     { text: 'Use another image.', flags: '--image REPOSITORY:TAG' },
-    { text: 'Or add a node.' },
+    orElse('add a node.'),
   ];
   const finding: Finding = {
     check: 'XV-301',

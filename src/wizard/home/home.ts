@@ -17,7 +17,7 @@ import {
 import { checkAgain } from '../target/connect.ts';
 import { contextKey, switchContext } from '../target/switch-context.ts';
 import { detailsKey, type Followed } from '../ui.ts';
-import { addAnswerToOverview, runHomeChecks } from './checked.ts';
+import { addAnswerToOverview, runHomeChecks } from './check-answer.ts';
 import { explainDenial } from './denied.ts';
 import { deniedFor, type Entry, type EntryResult, entries, suggestedRepair } from './entries.ts';
 import { showStatus } from './inspect.ts';

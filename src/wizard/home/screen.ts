@@ -5,7 +5,7 @@ import { hasChoices } from '../sessions/resume.ts';
 import { isScripted, type WizardState } from '../state.ts';
 import { canSwitchContext, contextKey } from '../target/switch-context.ts';
 import { type ChoiceScreen, detailsKey, type KeyAction, type Reply } from '../ui.ts';
-import { addAnswerToOverview, runHomeChecks } from './checked.ts';
+import { addAnswerToOverview, runHomeChecks } from './check-answer.ts';
 import { firstChoice, menuOptions } from './entries.ts';
 import {
   type CheckAnswer,

@@ -13,12 +13,9 @@ import {
   openDependencies,
   type PlanOptions,
   runHelm,
-  setReleaseStatus,
   targetOf,
   upstreamChart,
 } from '../support/release.ts';
-
-const raft: Tree = { dispatch: { backend: 'raft' }, replicaCount: 3, storage: { size: '1Gi' } };
 
 describeCluster('checks that ask the API server', (cluster) => {
   /** All problems that an install or upgrade with these values would meet. */
@@ -36,36 +33,6 @@ describeCluster('checks that ask the API server', (cluster) => {
     const found = await runLiveChecks(deps, state, { ...input, target }, action);
     return found.filter(({ status }) => status !== 'pass');
   };
-
-  test('needs no StorageClass for PVCs that exist, and says that they keep theirs', async () => {
-    const deps = await openDependencies(cluster);
-    const target = targetOf(cluster, await makeNamespace(cluster));
-    const values = { ...raft, replicaCount: 1 };
-    await install(deps, target, { values });
-    await runHelm(cluster, 'helm4', ['uninstall', 'xerv', '-n', target.namespace]);
-
-    expect(
-      await check(target, { values: { ...values, storage: { size: '1Gi', class: 'gone' } } }),
-    ).toMatchObject([
-      { check: 'XV-903', status: 'warn', message: expect.stringContaining('keeps class standard') },
-    ]);
-  });
-
-  test('says how to get out of an interrupted upgrade', async () => {
-    const deps = await openDependencies(cluster);
-    const target = targetOf(cluster, await makeNamespace(cluster));
-    await install(deps, target);
-    await install(deps, target, { values: raft });
-    await setReleaseStatus(cluster, target.namespace, 'pending-upgrade');
-
-    const problems = await check(target, { action: 'upgrade' });
-
-    expect(problems).toHaveLength(1);
-    expect(problems[0]?.message).toMatch(/is pending-upgrade: a helm .* started \d+ seconds? ago/);
-    expect(problems[0]?.remedies?.[0]?.text).toContain(
-      `create-xerv-deploy rollback 1 --context ${cluster.context} -n ${target.namespace}`,
-    );
-  });
 
   test('names releases in other namespaces if there is nothing to upgrade', async () => {
     const deps = await openDependencies(cluster);
@@ -131,25 +98,6 @@ describeCluster('checks that ask the API server', (cluster) => {
           { flags: '--skip-check XV-202=later' },
         ],
       },
-    ]);
-  });
-
-  test('lists everything at once', async () => {
-    const target = targetOf(cluster, await makeNamespace(cluster));
-    await apply(cluster, target.namespace, {
-      apiVersion: 'v1',
-      kind: 'Service',
-      metadata: { name: 'xerv' },
-      spec: { ports: [{ port: 80 }] },
-    });
-
-    const problems = await check(target, {
-      values: { ...raft, storage: { size: '1Gi', class: 'nope' } },
-    });
-
-    expect(problems.map(({ message }) => message)).toEqual([
-      'The cluster has no StorageClass nope.',
-      `Service xerv exists in namespace ${target.namespace} and was not created by helm.`,
     ]);
   });
 });

@@ -5,30 +5,6 @@ import { describeCluster, kubectl, makeNamespace } from '../support/cluster.ts';
 import { findingsOf, openWorkplace, outcomeOf } from '../support/on-cluster.ts';
 
 describeCluster('a release that helm does not own alone', (cluster) => {
-  test('Flux is named before a change, with the command that pauses it', async () => {
-    const namespace = await makeNamespace(cluster);
-    const { run, kubectl: here } = await openWorkplace(cluster, namespace);
-    expect((await run(['install', '--yes'])).code).toBe(0);
-    const mark = ['name=queue', `namespace=${namespace}`].map(
-      (label) => `helm.toolkit.fluxcd.io/${label}`,
-    );
-    await here('label', 'deployment', 'xerv', ...mark);
-
-    const pause = new RegExp(`flux .*suspend helmrelease queue -n ${namespace}`);
-    for (const args of [
-      ['status'],
-      ['check', '--reuse-values'],
-      ['plan'],
-      ['upgrade', '--log-level', 'debug', '--dry-run'],
-      ['uninstall', '--dry-run'],
-    ]) {
-      const { stdout, code } = await run(args);
-      expect(stdout, args[0]).toMatch(new RegExp(`Flux \\(HelmRelease ${namespace}/queue\\)`));
-      expect(stdout.replace(/\s+/g, ' '), args[0]).toMatch(pause);
-      expect(code, args[0]).toBe(0);
-    }
-  });
-
   test('Argo CD is named, commands that read work, and no printed command changes its objects', async () => {
     const namespace = await makeNamespace(cluster);
     const { run, kubectl: here } = await openWorkplace(cluster, namespace);

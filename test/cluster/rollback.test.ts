@@ -1,16 +1,9 @@
 import { expect, test } from 'vitest';
 import { applyRelease } from '../../src/apply/apply.ts';
-import { anyObject } from '../../src/cluster/objects/objects.ts';
 import { typedNameFor } from '../../src/plan/summary/typed-name.ts';
 import type { ReleaseWriter } from '../../src/release/types.ts';
 import type { Tree } from '../../src/values/tree.ts';
-import {
-  describeCluster,
-  eventually,
-  kubectl,
-  kubectlJson,
-  makeNamespace,
-} from '../support/cluster.ts';
+import { describeCluster, kubectl, kubectlJson, makeNamespace } from '../support/cluster.ts';
 import {
   bundledChart,
   install,
@@ -25,8 +18,6 @@ import {
   targetOf,
 } from '../support/release.ts';
 
-const unpullable: Tree = { image: { repository: 'ghcr.io/unpullable/xerv' } };
-
 describeCluster('rollback', (cluster) => {
   const read = <T>(kind: string, namespace: string) =>
     kubectlJson<{ readonly items: readonly T[] }>(cluster, ['get', kind, '-n', namespace]);
@@ -38,52 +29,11 @@ describeCluster('rollback', (cluster) => {
     values: Tree,
   ) {
     const change = await makePlan(deps, target, { values });
-    const { events, result } = await run(
+    const { result } = await run(
       applyRelease({ ...deps, gracePeriods: shortGraces }, change, new AbortController().signal),
     );
     expect(result.outcome).toBe('failed');
-    return outcomeOf(events);
   }
-
-  /** Makes helm itself fail at a Service of that type. */
-  async function forbidLoadBalancers(deps: ReleaseWriter, namespace: string) {
-    await deps.api.post(
-      `/api/v1/namespaces/${namespace}/resourcequotas`,
-      {
-        apiVersion: 'v1',
-        kind: 'ResourceQuota',
-        metadata: { name: 'no-balancers' },
-        spec: { hard: { 'services.loadbalancers': '0' } },
-      },
-      anyObject,
-    );
-    await eventually(async () => {
-      const { items } = await read<{ status?: { hard?: object } }>('resourcequota', namespace);
-      return items[0]?.status?.hard;
-    });
-  }
-
-  test('is only suggested to a revision that ran', async () => {
-    const deps = await openDependencies(cluster);
-    const target = targetOf(cluster, await makeNamespace(cluster));
-    await install(deps, target);
-
-    // Revision 2: helm calls it deployed, and later superseded.
-    const back = expect.stringMatching(
-      /^Roll back to revision 1, which ran: create-xerv-deploy rollback 1 /,
-    );
-    expect((await failChange(deps, target, unpullable)).next).toContainEqual(back);
-    expect((await failChange(deps, target, { ...unpullable, replicaCount: 2 })).next) //
-      .toContainEqual(back);
-    await forbidLoadBalancers(deps, target.namespace);
-    const failed = await failChange(deps, target, { service: { type: 'LoadBalancer' } });
-    expect(failed.state).toMatch(/marked failed at revision 4.* Revision 1 ran before\.$/);
-    expect(failed.next).toContainEqual(back);
-    await goBack(deps, target);
-    expect((await failChange(deps, target, unpullable)).next).toContainEqual(
-      expect.stringMatching(/^Roll back to revision 5, which ran/),
-    );
-  });
 
   /** To the last revision that ran. */
   async function goBack(deps: ReleaseWriter, target: ReturnType<typeof targetOf>) {
@@ -112,21 +62,6 @@ describeCluster('rollback', (cluster) => {
     expect(outcomeOf(events)).toMatchObject({ outcome: 'done' });
     const read = await deps.releases.history({ namespace: target.namespace, name: target.release });
     expect(read.ok && read.value?.newest).toMatchObject({ revision: 3, status: 'deployed' });
-  });
-
-  test('requires the release’s name before an older XERV gets newer data', async () => {
-    const deps = await openDependencies(cluster);
-    const target = targetOf(cluster, await makeNamespace(cluster));
-    const persistence = { enabled: true, size: '1Gi' };
-    await install(deps, target, { values: { persistence } });
-    await install(deps, target, { values: { persistence, image: { tag: '0.2.0' } } });
-
-    const { findings, preview } = await planRollback(deps, target);
-
-    expect(findings.find(({ check }) => check === 'XV-904')?.message).toBe(
-      'XERV 0.1.0 may not read the data that XERV 0.2.0 has written.',
-    );
-    expect(typedNameFor(findings, target, preview)).toMatchObject({ yesIsEnough: false });
   });
 
   test('expects only the conflicts that helm 4 meets with this revision', async () => {

@@ -60,54 +60,40 @@ describeCluster('a kind that the cluster serves in another version', (cluster) =
   const repairIn = (text: string) =>
     /create-xerv-deploy (.* --confirm=xerv .*)/.exec(text)?.[1] ?? 'no repair';
 
-  test.each(helms)('keeps its object through upgrade and rollback with %s', async (helm) => {
-    const { group, serveBeta, writeValues, expectCode, readUid, uid } = await install(helm);
-    await expectCode('upgrade -f prod.yaml --log-level warn --yes', 0);
-    await serveBeta(false);
+  for (const helm of helms)
+    test(`keeps its object through upgrade and rollback with ${helm}`, {
+      tags: helm === 'helm4' ? [] : ['extended'],
+    }, async () => {
+      const { group, serveBeta, writeValues, expectCode, readUid, uid } = await install(helm);
+      await expectCode('upgrade -f prod.yaml --log-level warn --yes', 0);
+      await serveBeta(false);
 
-    const upgrade = 'upgrade -f prod.yaml --log-level debug --yes';
-    const refusal = await expectCode(upgrade, 3);
-    for (const text of [await expectCode('status', 1), refusal]) {
-      expect(text.replace(/\s+/g, ' ')).toContain(`as ${group}/v1, not as ${group}/v1beta1`);
-      expect(text).not.toMatch(/deleted|is not there/);
-    }
-    expect(refusal).toContain('prod.yaml, line 2');
+      const upgrade = 'upgrade -f prod.yaml --log-level debug --yes';
+      const refusal = await expectCode(upgrade, 3);
+      for (const text of [await expectCode('status', 1), refusal]) {
+        expect(text.replace(/\s+/g, ' ')).toContain(`as ${group}/v1, not as ${group}/v1beta1`);
+        expect(text).not.toMatch(/deleted|is not there/);
+      }
+      expect(refusal).toContain('prod.yaml, line 2');
 
-    await writeValues('v1');
-    const upgraded = await expectCode(repairIn(await expectCode(upgrade, 3)), 0);
-    expect(upgraded).toContain('rollback 2');
-    for (const line of ['rollback 2 --yes', 'rollback 1 --yes', 'upgrade --reuse-values --yes'])
-      expect(await expectCode(line, 0)).not.toMatch(/Removes/);
-    expect(await readUid()).toBe(uid);
+      await writeValues('v1');
+      const upgraded = await expectCode(repairIn(await expectCode(upgrade, 3)), 0);
+      expect(upgraded).toContain('rollback 2');
+      for (const line of ['rollback 2 --yes', 'rollback 1 --yes', 'upgrade --reuse-values --yes'])
+        expect(await expectCode(line, 0)).not.toMatch(/Removes/);
+      expect(await readUid()).toBe(uid);
 
-    await expectCode('uninstall --keep-data --yes', 0);
-    expect(await readUid()).toBe('');
-  });
+      await expectCode('uninstall --keep-data --yes', 0);
+      expect(await readUid()).toBe('');
+    });
 
-  test.each(helms)('is removed by an uninstall that repairs the record with %s', async (helm) => {
-    const { serveBeta, expectCode, readUid } = await install(helm);
-    await serveBeta(false);
-    await expectCode(repairIn(await expectCode('uninstall --keep-data --yes', 3)), 0);
-    expect(await readUid()).toBe('');
-  });
-
-  test('is repaired by the command that status prints', async () => {
-    const { serveBeta, expectCode, readUid, uid } = await install('helm4');
-    await serveBeta(false);
-    await expectCode(repairIn(await expectCode('status', 1)), 0);
-    await expectCode('status', 0);
-    expect(await readUid()).toBe(uid);
-  });
-
-  test('is repaired for a rollback if only an earlier revision names the old version', async () => {
-    const { serveBeta, writeValues, expectCode, readUid } = await install('helm4');
-    await writeValues('v1');
-    await expectCode('upgrade -f prod.yaml --log-level warn --yes', 0);
-    await serveBeta(false);
-    const uid = await readUid();
-    expect(uid).not.toBe('');
-    await expectCode('status', 0);
-    await expectCode(repairIn(await expectCode('rollback 1 --yes', 3)), 0);
-    expect(await readUid()).toBe(uid);
-  });
+  for (const helm of helms)
+    test(`is removed by an uninstall that repairs the record with ${helm}`, {
+      tags: helm === 'helm3' ? [] : ['extended'],
+    }, async () => {
+      const { serveBeta, expectCode, readUid } = await install(helm);
+      await serveBeta(false);
+      await expectCode(repairIn(await expectCode('uninstall --keep-data --yes', 3)), 0);
+      expect(await readUid()).toBe('');
+    });
 });

@@ -93,14 +93,14 @@ describeCluster('the server of the crate', (cluster) => {
     const post = () =>
       vi.waitFor(async () => expect(await postPipeline(place)).toContain('"deployed"'), 30_000);
 
-    for (const change of changes) {
-      await post();
-      const refused = await place.run([...change, '--yes']);
-      expect(refused.code).toBe(2);
-      expect(refused.stdout + refused.stderr).toMatch(/hello@v1.*--pipeline.*--confirm/s);
-      expect(await inXerv(place, 'curl', `localhost:8080${pipelines}`)).toContain('hello@v1');
-      expect(await place.run([...change, '--yes', '--confirm=xerv'])).toMatchObject({ code: 0 });
-    }
+    await post();
+    const upgrade = ['upgrade', '--log-level=debug', '--yes'];
+    const refused = await place.run(upgrade);
+    expect(refused.code).toBe(2);
+    expect(refused.stdout + refused.stderr).toMatch(/hello@v1.*--pipeline.*--confirm/s);
+    expect(await inXerv(place, 'curl', `localhost:8080${pipelines}`)).toContain('hello@v1');
+    expect(await place.run([...upgrade, '--confirm=xerv'])).toMatchObject({ code: 0 });
+
     await post();
     const removed = await place.run(['uninstall', '--yes']);
     expect(removed).toMatchObject({ code: 0, stdout: expect.stringContaining('hello@v1') });

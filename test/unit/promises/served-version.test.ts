@@ -2,6 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { editRecord } from '../../support/memory/helm.ts';
 import { openLab } from '../../support/memory/lab.ts';
 
 /** Two revisions have a Meter of v1beta1, which the cluster now serves as v1. */
@@ -41,4 +42,33 @@ test('after the repair, a rollback to the first revision keeps the object', asyn
     expect(code, text).toBe(0);
     expect(lab.api.names('Meter')).toEqual(['a']);
   }
+});
+
+const repairIn = (text: string) =>
+  /create-xerv-deploy (.* --confirm=xerv .*)/.exec(text)?.[1] ?? 'no repair';
+
+test('the command that status prints repairs the record', { tags: 'slow' }, async () => {
+  const { api, run } = await openMoved();
+  const status = await run('status');
+  expect(status.code).toBe(1);
+
+  expect(await run(repairIn(status.text))).toMatchObject({ code: 0 });
+  expect(await run('status')).toMatchObject({ code: 0 });
+  expect(api.names('Meter')).toEqual(['a']);
+});
+
+test('a rollback repairs the record if only an earlier revision names the old version', {
+  tags: 'slow',
+}, async () => {
+  const { api, run } = await openMoved();
+  editRecord(api, 2, (record) => {
+    record.manifest = record.manifest.replace('example.com/v1beta1', 'example.com/v1');
+    record.config.extraObjects[0].apiVersion = 'example.com/v1';
+  });
+  expect(await run('status')).toMatchObject({ code: 0 });
+  const refused = await run('rollback 1 --yes');
+  expect(refused.code).toBe(3);
+
+  expect(await run(repairIn(refused.text))).toMatchObject({ code: 0 });
+  expect(api.names('Meter')).toEqual(['a']);
 });

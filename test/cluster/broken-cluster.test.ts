@@ -14,8 +14,39 @@ import { runCommand } from '../support/run-command.ts';
 
 describeCluster('a cluster with a fault', (cluster) => {
   let own: SharedCluster;
-  useOwnCluster(cluster, (given) => {
-    own = given;
+  useOwnCluster(
+    cluster,
+    (given) => {
+      own = given;
+    },
+    { nodes: { count: 3, zones: 1 } },
+  );
+
+  // First: its volumes need the default StorageClass.
+  test('a drain is named with the command that ends it', async () => {
+    const namespace = await makeNamespace(own);
+    const { run, kubectl, paste } = await openWorkplace(own, namespace);
+    const install = 'install --backend raft --replicas 3 --set podAntiAffinity.type=required --yes';
+    expect(await run(install.split(' '))).toMatchObject({ code: 0 });
+    const { stdout: node } = await kubectl('get', 'pod', 'xerv-2', '-ojsonpath={.spec.nodeName}');
+    await kubectl('cordon', node);
+    await kubectl('delete', 'pod', 'xerv-2');
+
+    const diagnosis = await eventually(async () =>
+      JSON.parse((await run(['status', '-o', 'json'])).stdout).diagnoses.find(
+        ({ cause }: { cause: string }) => cause === 'unschedulable',
+      ),
+    );
+    expect(diagnosis.message).toBe(`xerv-2 fits on no node: node ${node} is cordoned`);
+    const refused = await run(['upgrade', '--log-level', 'warn', '--yes']);
+    expect(refused.stderr).toContain(`uncordon ${node}`);
+
+    const [command = ''] = /kubectl .*/.exec(diagnosis.next) ?? [];
+    expect(await paste(command)).toMatchObject({ code: 0 });
+    await eventually(async () => {
+      const { health } = JSON.parse((await run(['status', '-o', 'json'])).stdout);
+      return health === 'healthy' ? true : undefined;
+    });
   });
 
   test('without a default StorageClass, the printed command lets a waiting PVC bind', async () => {

@@ -53,28 +53,33 @@ const effectsOf = ({ data, disruption, opensApi, untried, steps, findings }: Pla
 const needsName = (plan: Planned) => typedNameFor(plan.findings, plan.target, plan) !== undefined;
 
 describeCluster('with and without helm’s record', (cluster) => {
-  test.each(releases)('the plans for $installed agree', async ({ helm, installed, changes }) => {
-    const namespace = await makeNamespace(cluster);
-    const { run, kubectl } = await openWorkplace(cluster, namespace, { helm });
-    const words = (flags: string) => flags.replace('NAMESPACE', namespace).split(' ');
-    const planAll = () =>
-      Promise.all(
-        changes.map(async ({ flags }) =>
-          JSON.parse((await run(['plan', '-o=json', ...words(flags)])).stdout),
-        ),
-      );
-    expect(await run(['install', ...words(installed), '--yes'])).toMatchObject({ code: 0 });
-    const recorded = await planAll();
-    await kubectl('delete', 'secret', '-l', 'owner=helm');
-    const taken = await planAll();
+  for (const { helm, installed, changes } of releases)
+    test(`the plans for ${installed} agree`, {
+      tags: installed === redis ? ['extended'] : [],
+    }, async () => {
+      const namespace = await makeNamespace(cluster);
+      const { run, kubectl } = await openWorkplace(cluster, namespace, { helm });
+      const words = (flags: string) => flags.replace('NAMESPACE', namespace).split(' ');
+      const planAll = () =>
+        Promise.all(
+          changes.map(async ({ flags }) =>
+            JSON.parse((await run(['plan', '-o=json', ...words(flags)])).stdout),
+          ),
+        );
+      expect(await run(['install', ...words(installed), '--yes'])).toMatchObject({ code: 0 });
+      const recorded = await planAll();
+      await kubectl('delete', 'secret', '-l', 'owner=helm');
+      const taken = await planAll();
 
-    for (const [index, change] of changes.entries()) {
-      const plans = [recorded[index], taken[index]];
-      expect.soft(effectsOf(plans[1]), change.flags).toEqual(effectsOf(plans[0]));
-      expect.soft(plans.map(needsName), change.flags).toEqual(Array(2).fill('needsName' in change));
-      expect
-        .soft(plans[1].staysBehind)
-        .toEqual('staysBehind' in change ? change.staysBehind : undefined);
-    }
-  });
+      for (const [index, change] of changes.entries()) {
+        const plans = [recorded[index], taken[index]];
+        expect.soft(effectsOf(plans[1]), change.flags).toEqual(effectsOf(plans[0]));
+        expect
+          .soft(plans.map(needsName), change.flags)
+          .toEqual(Array(2).fill('needsName' in change));
+        expect
+          .soft(plans[1].staysBehind)
+          .toEqual('staysBehind' in change ? change.staysBehind : undefined);
+      }
+    });
 });

@@ -112,10 +112,11 @@ describeCluster('a refusal of the API server', (cluster) => {
     ]);
   });
 
-  test.each(['memory', 'raft'])(
-    'raises the limits of every container with %s',
-    { timeout },
-    async (backend) => {
+  for (const backend of ['memory', 'raft'])
+    test(`raises the limits of every container with ${backend}`, {
+      timeout,
+      tags: backend === 'raft' ? [] : ['extended'],
+    }, async () => {
       const { run, write } = await open('helm4');
       const container = (name: string) =>
         `{name: ${name}, image: "a:1", resources: {requests: {cpu: 0.2}, limits: {cpu: 100m}}}`;
@@ -133,8 +134,7 @@ describeCluster('a refusal of the API server', (cluster) => {
 
       const fixed = await run(['check', '-f', 'my.yaml', '--fix']);
       expect(fixed.code, fixed.stdout + fixed.stderr).toBe(0);
-    },
-  );
+    });
 
   test('has ways on for a Job that cannot change', { timeout }, async () => {
     const { run, write, kubectl } = await open('helm4');

@@ -43,20 +43,25 @@ const fixed: readonly Rollout[] = [
   { ...usual, change: 'corrected upgrade' },
 ];
 
-const faults = [
-  { name: 'a crash', cause: 'crash-loop', flags: [crash] },
-  {
-    name: 'a pod that fits nowhere',
-    cause: 'unschedulable',
-    flags: ['--set=resources.requests.cpu=16,resources.limits.cpu=16', ...skipRoomChecks],
-  },
-];
+const crashing = { name: 'a crash', cause: 'crash-loop', flags: [crash] };
+const tooLarge = {
+  name: 'a pod that fits nowhere',
+  cause: 'unschedulable',
+  flags: ['--set=resources.requests.cpu=16,resources.limits.cpu=16', ...skipRoomChecks],
+};
 
 const roomy: Rollout = { ...usual, limit: 'node CPU', spare: 6, stopSeconds: 5 };
-const controls: readonly Rollout[] = [
-  roomy,
-  { ...roomy, replicas: 6 },
-  { ...roomy, replicas: 6, strategy: 'Recreate' },
+const rolling: Rollout = { ...roomy, replicas: 6 };
+const recreated: Rollout = { ...rolling, strategy: 'Recreate' };
+
+/** Changes that must fail quickly. The gate has each fault and each rollout, but not every pair. */
+const controls = [
+  { ...crashing, rollout: roomy, tags: [] },
+  { ...crashing, rollout: rolling, tags: ['extended'] },
+  { ...crashing, rollout: recreated, tags: ['extended'] },
+  { ...tooLarge, rollout: roomy, tags: ['extended'] },
+  { ...tooLarge, rollout: rolling, tags: [] },
+  { ...tooLarge, rollout: recreated, tags: [] },
 ];
 
 describeCluster('Kubernetes judges our verdicts', (shared) => {
@@ -89,21 +94,19 @@ describeCluster('Kubernetes judges our verdicts', (shared) => {
       expectRuling(rollout, ['completed', 'exempt'], context),
     );
 
-  for (const { name, cause, flags } of faults)
-    for (const rollout of controls)
-      test.concurrent(`control: ${name} fails within a minute: ${describeRollout(rollout)}`, async ({
-        expect,
-        onTestFinished,
-      }) => {
-        const release = await installRelease(cluster, rollout, onTestFinished);
+  for (const { name, cause, flags, rollout, tags } of controls)
+    test.concurrent(`control: ${name} fails within a minute: ${describeRollout(rollout)}`, {
+      tags,
+    }, async ({ expect, onTestFinished }) => {
+      const release = await installRelease(cluster, rollout, onTestFinished);
 
-        const { code, outcome } = await release.run('upgrade', ...flags);
+      const { code, outcome } = await release.run('upgrade', ...flags);
 
-        expect(code, JSON.stringify(outcome)).toBe(4);
-        expect(outcome.diagnoses.map((one) => one.cause)).toContain(cause);
-        // The minute starts with the rollout, because a busy machine slows the checks before it.
-        expect(release.secondsSinceChange()).toBeLessThan(60);
-      });
+      expect(code, JSON.stringify(outcome)).toBe(4);
+      expect(outcome.diagnoses.map((one) => one.cause)).toContain(cause);
+      // The minute starts with the rollout, because a busy machine slows the checks before it.
+      expect(release.secondsSinceChange()).toBeLessThan(60);
+    });
 
   for (let seed = settings.firstSeed; seed < settings.firstSeed + settings.count; seed += 1) {
     const rollout = draw(seed);

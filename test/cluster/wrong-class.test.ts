@@ -4,14 +4,14 @@ import { openWorkplace } from '../support/on-cluster.ts';
 
 const deletionsIn = (text: string) => [...new Set(text.match(/kubectl .* delete .*/g))];
 
+const releases = [
+  { what: 'one volume', flags: ['--persistence', '--persistence-class'], tags: ['extended'] },
+  { what: 'Raft', flags: ['--backend=raft', '--replicas=3', '--storage-class'], tags: [] },
+];
+
 describeCluster('after an install with a wrong StorageClass', (cluster) => {
-  test.each([
-    { what: 'one volume', flags: ['--persistence', '--persistence-class'] },
-    { what: 'Raft', flags: ['--backend=raft', '--replicas=3', '--storage-class'] },
-  ])(
-    'the printed commands lead to a running release: $what',
-    { timeout: 240_000 },
-    async ({ flags }) => {
+  for (const { what, flags, tags } of releases)
+    test(`the printed commands lead to a running release: ${what}`, { tags }, async () => {
       const { run, paste } = await openWorkplace(cluster, await makeNamespace(cluster));
       const failed = await run([
         'install',
@@ -32,6 +32,5 @@ describeCluster('after an install with a wrong StorageClass', (cluster) => {
       const fixed = await run([...upgrade.replace('CLASS', 'standard').split(' '), '--yes']);
       expect(fixed.code, failed.stdout + fixed.stdout + fixed.stderr).toBe(0);
       expect(await run(['status'])).toMatchObject({ code: 0 });
-    },
-  );
+    });
 });

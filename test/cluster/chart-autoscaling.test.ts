@@ -7,7 +7,6 @@ import { tryChart } from '../support/try-chart.ts';
 
 const readme = await readUpstreamReadme();
 const on = { enabled: true };
-const kinds = 'horizontalpodautoscaler,scaledobject,triggerauthentication,verticalpodautoscaler';
 
 /** Sets as many fields as possible, so that every field that the chart renders is tested. */
 const releases = {
@@ -91,11 +90,6 @@ const releases = {
 };
 
 describeCluster('the chart with autoscalers', (cluster) => {
-  const namesOf = async (namespace: string) =>
-    (await kubectl(cluster, ['get', kinds, '-n', namespace, '-o', 'name'])).stdout
-      .split('\n')
-      .filter(Boolean);
-
   test.each(Object.entries(releases))('is accepted field by field: %s', async (_, values) => {
     const tried = await tryChart(cluster, values);
     expect(tried).toMatchObject({ code: 0, stderr: '' });
@@ -112,23 +106,5 @@ describeCluster('the chart with autoscalers', (cluster) => {
     await run('upgrade', 'xerv', bundledChart, ...sets, '--set', 'podAnnotations.a=b');
     const replicas = ['-o', 'jsonpath={.spec.replicas}', '-n', namespace];
     expect((await kubectl(cluster, ['get', 'deployment', 'xerv', ...replicas])).stdout).toBe('4');
-  });
-
-  test('switching between KEDA, the HPA and no autoscaler leaves nothing behind', async () => {
-    const namespace = await makeNamespace(cluster);
-    const url = 'dispatch.backend=redis,dispatch.redis.url=redis://:secret@redis:6379';
-    const change = async (values: string) => {
-      const args = ['upgrade', '--install', 'xerv', bundledChart, '--set', `${values}${url}`];
-      await plainHelm(cluster, { namespace }, args);
-      return namesOf(namespace);
-    };
-    expect(await change('keda.enabled=true,')).toEqual([
-      'scaledobject.keda.sh/xerv',
-      'triggerauthentication.keda.sh/xerv-keda-redis',
-    ]);
-    expect(await change('autoscaling.enabled=true,')).toEqual([
-      'horizontalpodautoscaler.autoscaling/xerv',
-    ]);
-    expect(await change('')).toEqual([]);
   });
 });

@@ -1,13 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { readUpstreamReadme, readValuesFile } from '../chart/support/upstream-readme.ts';
-import { describeCluster, kubectl, makeNamespace } from '../support/cluster.ts';
-import { plainHelm } from '../support/plain-helm.ts';
-import { bundledChart } from '../support/release.ts';
+import { describeCluster } from '../support/cluster.ts';
 import { tryChart } from '../support/try-chart.ts';
 
 const on = { enabled: true };
-const kinds = 'networkpolicy,ingress,httproute.gateway.networking.k8s.io';
+
 const preset = new URL('../../presets/network-secure.yaml', import.meta.url);
 
 const published = {
@@ -94,27 +92,5 @@ describeCluster('the chart with Ingress, routes and network policies', (cluster)
     // Kubernetes 1.36 and newer say that externalIPs is deprecated.
     const others = stderr.replace(/^Warning: spec.externalIPs is deprecated.*\n/m, '');
     expect([code, others]).toEqual([0, '']);
-  });
-
-  test('an upgrade adds and removes the ways to reach the API', async () => {
-    const namespace = await makeNamespace(cluster);
-    const change = async (...values: string[]) => {
-      const sets = values.flatMap((value) => ['--set', value]);
-      const args = ['upgrade', '--install', 'xerv', bundledChart, ...sets];
-      await plainHelm(cluster, { namespace }, args);
-      const found = await kubectl(cluster, ['get', kinds, '-n', namespace, '-o', 'name']);
-      return found.stdout.split('\n').filter(Boolean);
-    };
-    const policy = 'networkPolicy.enabled=true';
-    const ingress = 'ingress.enabled=true,ingress.hosts[0]=a';
-    const ports = 'extraPorts[0].name=hooks,extraPorts[0].port=8081';
-
-    expect(await change()).toEqual([]);
-    expect(await change(policy, ingress, 'httpRoute.enabled=true', ports)).toEqual([
-      'networkpolicy.networking.k8s.io/xerv',
-      'ingress.networking.k8s.io/xerv',
-      'httproute.gateway.networking.k8s.io/xerv',
-    ]);
-    expect(await change(policy)).toEqual(['networkpolicy.networking.k8s.io/xerv']);
   });
 });

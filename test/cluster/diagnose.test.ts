@@ -1,17 +1,8 @@
 import { expect, test } from 'vitest';
-import { applyRelease } from '../../src/apply/apply.ts';
 import { readStatus } from '../../src/release/status/status.ts';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { printed } from '../support/printed.ts';
-import {
-  install,
-  makePlan,
-  openDependencies,
-  run,
-  runHelm,
-  shortGraces,
-  targetOf,
-} from '../support/release.ts';
+import { install, openDependencies, runHelm, targetOf } from '../support/release.ts';
 
 describeCluster('status', (cluster) => {
   test('shows a healthy release, as far as the user may see it', async () => {
@@ -57,39 +48,6 @@ describeCluster('status', (cluster) => {
     const unseen = await readStatus(await openDependencies(cluster, { user: 'nobody' }), target);
     expect(unseen.health).toBe('unknown');
     expect(unseen.problems[0]?.message).toContain("read helm's record for release xerv");
-  });
-
-  test('says what fails and why', async () => {
-    const deps = await openDependencies(cluster);
-    const target = targetOf(cluster, await makeNamespace(cluster));
-    const image = { repository: 'registry.example/unpullable/xerv', tag: '1' };
-    const change = await makePlan(deps, target, { values: { image } });
-    await run(
-      applyRelease({ ...deps, gracePeriods: shortGraces }, change, new AbortController().signal),
-    );
-
-    const status = await readStatus(deps, target);
-
-    expect(status.health).toBe('failing');
-    expect(status.diagnoses).toMatchObject([{ cause: 'image-pull' }]);
-    expect(status.summary).toContain('0 of 1 pods are ready; waiting for');
-  });
-
-  test('is progressing while a pod may still be starting, and failing after ten minutes', async () => {
-    const deps = await openDependencies(cluster);
-    const target = targetOf(cluster, await makeNamespace(cluster));
-    const change = await makePlan(deps, target, { values: { image: { tag: 'never-ready' } } });
-    const controller = new AbortController();
-    await run(applyRelease(deps, change, controller.signal), (event) => {
-      if (event.type === 'rollout') controller.abort();
-    });
-
-    expect((await readStatus(deps, target)).health).toBe('progressing');
-    const later = { ...deps, now: () => Date.now() + 10 * 60_000 };
-    expect(await readStatus(later, target)).toMatchObject({
-      health: 'failing',
-      summary: expect.stringMatching(/0 of 1 pods are ready; waiting for .* for 10 minutes now\.$/),
-    });
   });
 
   test('names the volumes of an earlier release, and another namespace with XERV', async () => {

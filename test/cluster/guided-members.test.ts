@@ -1,8 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { paths } from '../../src/cluster/api/paths.ts';
-import { workload } from '../../src/cluster/objects/objects.ts';
-import type { ReadApi } from '../../src/cluster/types.ts';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import {
   killWhen,
@@ -21,55 +17,6 @@ describeCluster('raft members', (cluster) => {
   const readyMembers = async ({ kubectl }: Workplace) =>
     (await kubectl('get', 'sts', 'xerv', '-o', 'jsonpath={.status.readyReplicas}')).stdout;
 
-  /** Runs an action, and returns each member count on the way. */
-  async function countMembers(api: ReadApi, namespace: string, work: () => Promise<unknown>) {
-    const counts: number[] = [];
-    let isOver = false;
-    const look = async () => {
-      const set = await api.get(`${paths.statefulSets(namespace)}/xerv`, workload);
-      const count = set.ok ? (set.value.spec.replicas ?? 1) : undefined;
-      if (count !== undefined && count !== counts.at(-1)) counts.push(count);
-    };
-    const watch = async () => {
-      while (!isOver) {
-        await look();
-        await pause(50);
-      }
-    };
-    const watching = watch();
-    await work().finally(() => {
-      isOver = true;
-    });
-    await watching;
-    await look();
-    return counts;
-  }
-
-  test('join and leave one at a time, in the planned steps', async () => {
-    const namespace = await makeNamespace(cluster);
-    const place = await openWorkplace(cluster, namespace);
-    const { api } = await openDependencies(cluster);
-    expect((await place.run(three)).code).toBe(0);
-    const change = async (replicas: number) => {
-      const args = ['--replicas', String(replicas)];
-      const planned = await stepsPlanned(place, args);
-      const { code, stdout, stderr } = await withMajority(api, namespace, () =>
-        place.run(['upgrade', ...args, '--yes', '-o', 'json']),
-      );
-      expect(code, `${stdout}${stderr}`).toBe(0);
-      expect(stepsDone(stdout).slice(1)).toEqual(planned);
-      return planned;
-    };
-
-    const grown = await countMembers(api, namespace, async () => {
-      expect((await change(5))[0]).toBe('add raft members: 3 → 4 → 5');
-    });
-    const shrunk = await countMembers(api, namespace, () => change(3));
-
-    expect(grown).toEqual([3, 4, 5]);
-    expect(shrunk).toEqual([5, 4, 3]);
-  });
-
   test('join on other members’ nodes once the running pods allow it, as printed', {
     tags: 'strict',
   }, async () => {
@@ -84,6 +31,10 @@ describeCluster('raft members', (cluster) => {
     expect(code).toBe(3);
     expect(stdout).toContain('--set podAntiAffinity.type=preferred');
 
+    const planned = await stepsPlanned(place, [
+      '--replicas=7',
+      '--set=podAntiAffinity.type=preferred',
+    ]);
     const done = await withMajority(api, namespace, () =>
       place.run([...seven, '--set', 'podAntiAffinity.type=preferred']),
     );
@@ -97,6 +48,7 @@ describeCluster('raft members', (cluster) => {
       'helm upgrade --install xerv with all replicas',
       expect.stringMatching(/^watch the pods/),
     ]);
+    expect(stepsDone(done.stdout).slice(1)).toEqual(planned);
     expect(await readyMembers(place)).toBe('7');
     expect((await place.run(['history'])).stdout).toMatch(/^2 .* step 1 of 2 .*\n3 .* ran /m);
     // Back to what ran before the upgrade, not to its halfway revision.

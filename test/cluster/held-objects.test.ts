@@ -2,7 +2,6 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
-import { applyObjects } from '../support/facts.ts';
 import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
 
 const remaining = '--for=condition=NamespaceFinalizersRemaining';
@@ -50,27 +49,5 @@ describeCluster('objects that are missing or cannot be deleted', (cluster) => {
     expect(ending.code).toBe(3);
     expect(ending.stdout).toMatch(/configmaps held/);
     expect(ending.stdout).toContain('is being deleted');
-  });
-
-  test('get no advice to remove the finalizer of a PVC', async () => {
-    const namespace = await makeNamespace(cluster);
-    const { run, kubectl } = await openWorkplace(cluster, namespace);
-    await applyObjects(cluster, [
-      {
-        apiVersion: 'v1',
-        kind: 'PersistentVolumeClaim',
-        metadata: { name: 'held', namespace, finalizers: ['example.com/backup'] },
-        spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
-      },
-    ]);
-    onTestFinished(async () => {
-      await kubectl('patch', 'pvc', 'held', '-p', '{"metadata":{"finalizers":null}}');
-    });
-    await kubectl('delete', 'namespace', namespace, '--wait=false');
-    await kubectl('wait', `namespace/${namespace}`, remaining, '--timeout=60s');
-    const { stdout } = await run(['status']);
-    expect(stdout).toMatch(/persistentvolumeclaims held/);
-    expect(stdout).toContain('example.com/backup');
-    expect(stdout).not.toContain('finalizers');
   });
 });

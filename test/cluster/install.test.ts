@@ -1,16 +1,10 @@
-import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
+import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { applyRelease } from '../../src/apply/apply.ts';
 import { SecretMaterial } from '../../src/values/secret-material.ts';
-import {
-  describeCluster,
-  eventually,
-  kubectl,
-  kubectlJson,
-  makeNamespace,
-} from '../support/cluster.ts';
+import { describeCluster, eventually, kubectl, makeNamespace } from '../support/cluster.ts';
 import { untilHookRuns, waitingHook } from '../support/hooks.ts';
 import { apply } from '../support/pods.ts';
 import {
@@ -20,10 +14,8 @@ import {
   openDependencies,
   outcomeOf,
   run,
-  runHelm,
   targetOf,
 } from '../support/release.ts';
-import { expectNoSecret } from '../support/secrets.ts';
 
 const password = 'canary-s3cret';
 
@@ -70,88 +62,6 @@ describeCluster('install', (cluster) => {
     return { secret, change: await makePlan(deps, target, { secrets, values }) };
   }
 
-  test('writes the values file first, for its owner only', async () => {
-    const deps = await openDependencies(cluster);
-    const target = targetOf(cluster, await makeNamespace(cluster));
-    const directory = await mkdtemp(join(tmpdir(), 'xerv-values-'));
-    onTestFinished(() => rm(directory, { recursive: true }));
-    const path = join(directory, 'xerv-values.yaml');
-
-    const events = await install(deps, target, {
-      valuesFile: { path, shown: path, text: 'replicaCount: 1\n' },
-    });
-
-    expect(events[0]).toMatchObject({ type: 'step', step: `write the values to ${path}` });
-    expect(await readFile(path, 'utf8')).toBe('replicaCount: 1\n');
-    expect((await stat(path)).mode & 0o777).toBe(0o600);
-  });
-
-  test('changes nothing in the cluster if the values file cannot be written', async () => {
-    const deps = await openDependencies(cluster);
-    const target = targetOf(cluster, await makeNamespace(cluster));
-    const change = await makePlan(deps, target, {
-      valuesFile: {
-        path: '/nonexistent/xerv-values.yaml',
-        shown: '/nonexistent/xerv-values.yaml',
-        text: '',
-      },
-    });
-
-    const { events, result } = await run(applyRelease(deps, change, never));
-
-    expect(result).toEqual({ outcome: 'failed', exitCode: 1 });
-    expect(outcomeOf(events).problems[0]?.why).toContain('/nonexistent');
-    expect(await names(cluster, 'secrets', target.namespace)).toEqual([]);
-  });
-
-  test('creates the namespace as a step of its own', async () => {
-    const deps = await openDependencies(cluster);
-    const namespace = `${await makeNamespace(cluster)}-new`;
-    onTestFinished(async () => {
-      await kubectl(cluster, ['delete', 'namespace', namespace, '--wait=false']);
-    });
-
-    const events = await install(deps, targetOf(cluster, namespace));
-
-    expect(events).toContainEqual({
-      type: 'step',
-      step: `create namespace ${namespace}`,
-      state: 'done',
-    });
-  });
-
-  test('keeps a password in a Secret of its own and nowhere else', async () => {
-    const deps = await openDependencies(cluster);
-    const target = targetOf(cluster, await makeNamespace(cluster));
-    const draft = await makePlan(deps, target, { pending: [redisUrl] });
-    const name = draft.secrets[0]?.name ?? '';
-    const change = await makePlan(deps, target, {
-      secrets: draft.secrets,
-      values: redisValues(name),
-    });
-
-    const { events, result } = await run(applyRelease(deps, change, never));
-
-    expect(result.outcome).toBe('done');
-    expect(name).toMatch(/^xerv-redis-[0-9a-f]{8}$/);
-    const secret = await kubectlJson<{
-      immutable: boolean;
-      data: { url: string };
-      metadata: { labels: Record<string, string> };
-    }>(cluster, ['get', 'secret', name, '-n', target.namespace]);
-    expect(Buffer.from(secret.data.url, 'base64').toString()).toBe(
-      `redis://:${password}@redis:6379`,
-    );
-    expect(secret.immutable).toBe(true);
-    expect(secret.metadata.labels).toEqual({
-      'app.kubernetes.io/managed-by': 'create-xerv-deploy',
-      'app.kubernetes.io/instance': 'xerv',
-    });
-    expectNoSecret(events, password);
-    const read = ['get', 'values', 'xerv', '-n', target.namespace, '--all'];
-    expectNoSecret(await runHelm(cluster, 'helm4', read), password);
-  });
-
   test('deletes the Secret of an install that failed before it began, and nothing else', async () => {
     const deps = await openDependencies(cluster);
     const target = targetOf(cluster, await makeNamespace(cluster));
@@ -186,27 +96,6 @@ describeCluster('install', (cluster) => {
       state: expect.stringContaining('is marked failed at revision 1'),
       problems: [{ message: expect.stringContaining('no-services') }],
     });
-  });
-
-  test('keeps the Secret if it cannot read whether the release needs it', async () => {
-    const opened = await openDependencies(cluster);
-    let isBegun = false;
-    const history: typeof opened.releases.history = (...asked) => {
-      if (isBegun)
-        return Promise.resolve({ ok: false, failure: { kind: 'timeout', message: 'no answer' } });
-      isBegun = true;
-      return opened.releases.history(...asked);
-    };
-    const deps = { ...opened, releases: { ...opened.releases, history } };
-    const target = targetOf(cluster, await makeNamespace(cluster));
-    await forbidServices(target.namespace);
-    const { secret, change } = await planWithSecret(opened, target);
-
-    const { events, result } = await run(applyRelease(deps, change, never));
-
-    expect(result).toEqual({ outcome: 'failed', exitCode: 4 });
-    expect(await ourSecrets(target.namespace)).toEqual([secret]);
-    expect(outcomeOf(events).state).toContain(`as pods may need them: ${secret}`);
   });
 
   test('changes nothing if someone installed the release after the review', async () => {

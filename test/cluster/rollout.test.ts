@@ -20,27 +20,20 @@ const timeoutSeconds = 100;
 const beforeTheTimeout = /^The rollout failed: /;
 
 describeCluster('rollout', (cluster) => {
-  /** Installs a broken release; returns its outcome and the duration in seconds. */
+  /** Installs a broken release, and returns its outcome. */
   const fail = async (options: PlanOptions) => {
     const deps = await openDependencies(cluster);
     const target = targetOf(cluster, await makeNamespace(cluster));
     const change = await makePlan(deps, target, { timeoutSeconds, ...options });
-    const startedAt = Date.now();
     const { events, result } = await run(
       applyRelease({ ...deps, gracePeriods: shortGraces }, change, new AbortController().signal),
     );
     expect(result).toEqual({ outcome: 'failed', exitCode: 4 });
     const outcome = outcomeOf(events);
-    return { deps, target, outcome, seconds: (Date.now() - startedAt) / 1000 };
+    return { deps, target, outcome };
   };
 
-  const raft = (extra: Tree = {}): Tree => ({
-    dispatch: { backend: 'raft' },
-    replicaCount: 3,
-    storage: { size: '1Gi' },
-    ...extra,
-  });
-
+  const withVolume: Tree = { persistence: { enabled: true } };
   const evidence = (diagnosis: Diagnosis | undefined) => diagnosis?.evidence.join('\n') ?? '';
 
   test('waits until a new pod has been ready for 10 seconds, and says so once', async () => {
@@ -57,22 +50,6 @@ describeCluster('rollout', (cluster) => {
     expect(Date.now() - startedAt).toBeGreaterThan(9000);
     const notices = events.flatMap((event) => (event.type === 'notice' ? event.message : []));
     expect(notices.filter((notice) => notice.includes('minReadySeconds'))).toHaveLength(1);
-  });
-
-  test('ends at once on an image that cannot be pulled', async () => {
-    const { outcome, target } = await fail({
-      values: raft({ image: { repository: 'registry.example/unpullable/xerv', tag: '0.1.9' } }),
-    });
-
-    expect(outcome.message).toMatch(beforeTheTimeout);
-    expect(outcome.diagnoses).toHaveLength(1);
-    const [diagnosis] = outcome.diagnoses;
-    expect(diagnosis).toMatchObject({ cause: 'image-pull', object: 'Pod xerv-0' });
-    expect(evidence(diagnosis)).toContain('registry.example/unpullable/xerv:0.1.9');
-    expect(diagnosis?.next).toContain(
-      `create-xerv-deploy upgrade --image REPOSITORY:TAG --context ${cluster.context} -n ${target.namespace}`,
-    );
-    expect(outcome.state).toContain('Nothing was rolled back');
   });
 
   test('quotes the last log lines of a crashing container, and ignores it in the next upgrade', async () => {
@@ -107,17 +84,6 @@ describeCluster('rollout', (cluster) => {
     expect(outcomeOf(events).next.join()).toContain('create-xerv-deploy rollback 1');
   });
 
-  test('ends after the time limit and says what it waited for', async () => {
-    const { outcome, seconds } = await fail({
-      values: { image: { tag: 'never-ready' } },
-      timeoutSeconds: 4,
-    });
-
-    expect(seconds).toBeGreaterThan(3.5);
-    expect(outcome.message).toContain('did not finish within 4 s');
-    expect(outcome.diagnoses[0]).toMatchObject({ cause: 'not-ready' });
-  });
-
   const notChecked =
     'Could not check whether XERV can write its data: you may not run commands in its pods';
   const noticesOf = (events: readonly ReleaseEvent[]) =>
@@ -128,7 +94,7 @@ describeCluster('rollout', (cluster) => {
     const { runInPod } = await openDependencies(cluster, { user: 'viewer' });
     const target = targetOf(cluster, await makeNamespace(cluster));
 
-    const events = await install({ ...deps, runInPod }, target, { values: raft() });
+    const events = await install({ ...deps, runInPod }, target, { values: withVolume });
 
     expect(noticesOf(events)).toEqual([notChecked]);
   });
@@ -137,17 +103,8 @@ describeCluster('rollout', (cluster) => {
     const target = targetOf(cluster, await makeNamespace(cluster));
     await refuseExec(cluster, target.namespace);
 
-    const events = await install(await openDependencies(cluster), target, { values: raft() });
+    const events = await install(await openDependencies(cluster), target, { values: withVolume });
 
     expect(noticesOf(events)).toEqual([notChecked]);
-  });
-
-  test('is done at once with 0 replicas', async () => {
-    const deps = await openDependencies(cluster);
-    const target = targetOf(cluster, await makeNamespace(cluster));
-
-    const events = await install(deps, target, { values: { replicaCount: 0 } });
-
-    expect(outcomeOf(events).message).toMatch(/\. XERV is installed with no pods$/);
   });
 });

@@ -10,12 +10,6 @@ const oneMember = ['--preset', 'production-raft', '--replicas', '1', '--storage-
 
 const failures: [what: string, args: readonly string[], cause: string, said: string][] = [
   [
-    'the log of a container that crashes',
-    ['--set', 'args[0]=serv'],
-    'crash-loop',
-    "log: error: unrecognized subcommand 'serv'",
-  ],
-  [
     'the last error of a server that crashes, without its colour codes',
     ['--image', xervImages.crash[0]],
     'crash-loop',

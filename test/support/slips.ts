@@ -60,10 +60,7 @@ export const slowlyKilledSidecar: Slip = sidecar('sidecar-slow-liveness', stayUp
 });
 
 /** It is ready for a moment after each start. */
-export const dyingSidecar: Slip = sidecar(
-  'sidecar-dies-soon',
-  'sleep 3; echo lost the collector; exit 1',
-);
+const dyingSidecar: Slip = sidecar('sidecar-dies-soon', 'sleep 3; echo lost the collector; exit 1');
 
 /** It lives long enough for its pod to get ready, but not for `minReadySeconds`. */
 export const slowlyDyingSidecar: Slip = sidecar('sidecar-dies-later', 'sleep 8; exit 1');

@@ -83,6 +83,7 @@ describe('an Ingress that a take-over leaves behind', () => {
 
     await run(`${turnOff} --confirm=xerv`);
     expect((await run('check')).text).toContain('Ingress xerv: no protection');
+    expect((await run('check -o json')).stdout).not.toContain('shortEvidence');
     expect(await run('status')).toMatchObject({
       code: 0,
       text: expect.stringMatching(/From outside .*Ingress xerv/),

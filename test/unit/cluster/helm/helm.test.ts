@@ -192,11 +192,6 @@ describe('a failure', () => {
     ],
     [
       'other',
-      'execution error at (xerv/templates/statefulset.yaml:3:4): raft needs an odd number of replicas',
-      /^raft needs an odd number of replicas$/,
-    ],
-    [
-      'other',
       'INSTALLATION FAILED: Service "xerv" is invalid: spec.ports: Required value',
       /Service xerv/,
     ],
@@ -237,11 +232,16 @@ describe('a failure', () => {
     const context = { release: 'xerv', namespace: 'team', chart: chart.reference };
     const failure = classifyHelmError(`Error: ${text}\n`, context);
     expect(failure.kind).toBe(kind);
-    expect(printed(`${failure.message} ${failure.next} ${failure.command ?? ''}`)).toMatch(
-      words.source.startsWith('^') ? /(?:)/ : words,
-    );
-    expect(failure.message).toMatch(words.source.startsWith('^') ? words : /./);
+    expect(printed(`${failure.message} ${failure.next} ${failure.command ?? ''}`)).toMatch(words);
     expect(failure.detail).toBe(text);
+    expect(failure.next).toBeTruthy();
+  });
+
+  test("a chart's message loses the name of its template", () => {
+    const message = 'raft needs an odd number of replicas';
+    const detail = `execution error at (xerv/templates/statefulset.yaml:3:4): ${message}`;
+    const failure = classifyHelmError(`Error: ${detail}\n`, {});
+    expect(failure).toMatchObject({ kind: 'other', message, detail });
     expect(failure.next).toBeTruthy();
   });
 

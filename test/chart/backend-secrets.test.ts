@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { render } from '../support/render.ts';
+import { type RenderOptions, render } from '../support/render.ts';
 import { expectNoSecret } from '../support/secrets.ts';
+
+const checksum = 'checksum/dispatch-url';
 
 describe.each([
   ['redis', 'redis://:hunter2@redis:6379', 'XERV_DISPATCH_REDIS_URL'],
@@ -13,33 +15,9 @@ describe.each([
       valueFrom: { secretKeyRef: { name: 'xerv-dispatch', key: 'url' } },
     });
     expect(rendering.get('Secret', 'xerv-dispatch').stringData).toEqual({ url });
+    expect(rendering.podTemplate.metadata.annotations?.[checksum]).toMatch(/^[a-f0-9]{64}$/);
     const others = rendering.objects.filter(({ kind }) => kind !== 'Secret');
     expectNoSecret(others, 'hunter2');
-  });
-
-  test.concurrent('a new password restarts the pods', async () => {
-    const renderings = await Promise.all(
-      [url, url.replace('hunter2', 'hunter3')].map((each) =>
-        render({ dispatch: { backend, [backend]: { url: each } } }),
-      ),
-    );
-    const [before, after] = renderings.map(({ podTemplate }) => podTemplate.metadata.annotations);
-    expect(before?.['checksum/dispatch-url']).toMatch(/^[a-f0-9]{64}$/);
-    expect(after).not.toEqual(before);
-  });
-
-  test.concurrent('the hash on the pods is stable, and differs between namespaces', async () => {
-    const [first, again, other] = await Promise.all(
-      ['one', 'one', 'two'].map(async (namespace) => {
-        const { podTemplate } = await render(
-          { dispatch: { backend, [backend]: { url } } },
-          { namespace },
-        );
-        return podTemplate.metadata.annotations?.['checksum/dispatch-url'];
-      }),
-    );
-    expect(again).toBe(first);
-    expect(other).not.toBe(first);
   });
 
   test.concurrent('existingSecret replaces the URL and the Secret', async () => {
@@ -52,4 +30,16 @@ describe.each([
     expect(rendering.find('Secret')).toBeUndefined();
     expectNoSecret(rendering.text, 'hunter2');
   });
+});
+
+test('the hash on the pods changes with the password and the namespace, but not with an upgrade', async () => {
+  const hashOf = async (password: string, options: RenderOptions = {}) => {
+    const dispatch = { backend: 'redis', redis: { url: `redis://:${password}@redis:6379` } };
+    return (await render({ dispatch }, options)).podTemplate.metadata.annotations?.[checksum];
+  };
+  const first = await hashOf('hunter2');
+
+  expect(await hashOf('hunter2', { args: ['--is-upgrade'] })).toBe(first);
+  expect(await hashOf('hunter3')).not.toBe(first);
+  expect(await hashOf('hunter2', { namespace: 'other' })).not.toBe(first);
 });

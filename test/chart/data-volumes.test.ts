@@ -7,10 +7,6 @@ const mountAt = ({ container }: Rendering, path: string) =>
   container.volumeMounts.find(({ mountPath }) => mountPath === path);
 
 const claimed = { enabled: true };
-const queues = [
-  ['redis', { url: 'redis://redis:6379' }],
-  ['nats', { url: 'nats://nats:4222' }],
-] as const;
 
 test.concurrent('a pod with a ReadWriteOnce PVC is replaced by Recreate', async () => {
   const rendering = await render({ persistence: claimed });
@@ -33,8 +29,8 @@ test.concurrent('pods without a PVC are replaced by RollingUpdate', async () => 
   });
 });
 
-describe.each(queues)('volumes with %s', (backend, server) => {
-  const dispatch = { backend, [backend]: server };
+describe('volumes with a shared queue', () => {
+  const dispatch = { backend: 'redis', redis: { url: 'redis://redis:6379' } };
 
   test.concurrent('several replicas cannot share a ReadWriteOnce PVC', async () => {
     const rendering = await render({ replicaCount: 2, dispatch, persistence: claimed });

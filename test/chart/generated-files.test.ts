@@ -31,12 +31,13 @@ describe.each(presetFiles)('preset %s', (name) => {
     expect(validateValues(parse(await text) as Tree)).toEqual([]);
   });
 
-  test.concurrent('renders', async () => {
+  test.concurrent('renders its replicas, and every object in the release’s namespace', async () => {
     const rendering = await render(await text);
     const { replicaCount = 1, keda } = parse(await text) as {
       replicaCount?: number;
       keda?: object;
     };
     expect(rendering.workload.spec.replicas).toBe(keda ? undefined : replicaCount);
+    expect(rendering.objects.filter(({ metadata }) => metadata.namespace !== 'team')).toEqual([]);
   });
 });

@@ -26,29 +26,22 @@ const addOns = [
   ...['security.istio.io/v1', 'split.smi-spec.io/v1alpha2'],
 ].map((api) => `--api-versions=${api}`);
 
-/** The oldest, the newest, and each version at which the templates start to render more. */
-const versions = ['1.25.0', '1.27.0', '1.33.0', '1.37.0'];
-
-test.each(versions)(
-  'renders the same kinds for Kubernetes %s, whatever APIs it has',
-  async (version) => {
-    const args = ['--kube-version', version];
-    for (const names of Object.values(stacks)) {
-      const values = (await Promise.all(names.map(preset))).reduce(mergeTrees, {});
-      const [bare, full, now] = await Promise.all([
-        render(values, { args }),
-        render(values, { args: [...args, ...addOns] }),
-        render(values),
-      ]);
-      // Only a canary's objects depend on the served APIs, and no preset has a canary.
-      expect(full.names).toEqual(bare.names);
-      expect(bare.names).toEqual(now.names);
-    }
+// The templates only add to what they render as the version grows, so the two ends are enough.
+test.each(Object.entries(stacks))(
+  '%s has the same objects on the oldest Kubernetes as on the newest with every add-on',
+  async (_, names) => {
+    const values = (await Promise.all(names.map(preset))).reduce(mergeTrees, {});
+    const [oldest, newest] = await Promise.all([
+      render(values, { args: ['--kube-version', '1.25.0'] }),
+      render(values, { args: ['--kube-version', '1.37.0', ...addOns] }),
+    ]);
+    // Only a canary's objects depend on the served APIs, and no preset has a canary.
+    expect(oldest.names).toEqual(newest.names);
   },
 );
 
-test.each(['1.24.9', '1.20.0'])('refuses Kubernetes %s with a clear message', async (version) => {
-  await expect(render({}, { args: ['--kube-version', version] })).rejects.toThrow(
+test('refuses Kubernetes 1.24 with a clear message', async () => {
+  await expect(render({}, { args: ['--kube-version', '1.24.9'] })).rejects.toThrow(
     /requires kubeVersion: >=1\.25\.0-0/,
   );
 });

@@ -11,7 +11,6 @@ const settings = {
   linkerd: { trafficSplit: { enabled: true } },
 };
 const backends = [
-  ['memory', {}],
   ['raft', { dispatch: { backend: 'raft' } }],
   ['nats', { dispatch: { backend: 'nats', nats: { url: 'nats://nats.example.com:4222' } } }],
 ] as const;

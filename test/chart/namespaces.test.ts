@@ -1,12 +1,10 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { describeValues, leavesOf } from '../../src/values/schema/describe.ts';
 import { native } from '../support/platform.ts';
 import { type Rendering, type RenderOptions, render } from '../support/render.ts';
 
-const presets = new URL('../../presets/', import.meta.url);
 const templates = new URL('../../charts/xerv/templates/', import.meta.url);
-const presetFiles = await readdir(presets);
 const on = { enabled: true };
 
 /** Objects whose namespace can be set in the values. */
@@ -71,13 +69,6 @@ function expectNamespaces({ objects, names }: Rendering): void {
       .map(({ kind, metadata }) => `${kind}/${metadata.name}`),
   ).toEqual([]);
 }
-
-test.concurrent.each(presetFiles)(
-  '%s: every object names the namespace of the release',
-  async (file) => {
-    expectNamespaces(await render(await readFile(new URL(file, presets), 'utf8')));
-  },
-);
 
 test('every template names the namespace of the release', { tags: 'slow' }, async () => {
   const made = new Set<string>();

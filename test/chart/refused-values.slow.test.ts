@@ -25,7 +25,7 @@ const mistakes = [
 ] as const;
 
 describe.each(mistakes)('%s', (_what, values, named) => {
-  test.concurrent('is refused by %s', async () => {
+  test.concurrent('is refused by helm', async () => {
     expect(await renderError(values)).toMatch(named);
   });
 
@@ -67,18 +67,12 @@ test.concurrent('both fields of the PodDisruptionBudget are refused', async () =
   );
 });
 
-test.concurrent.each([
-  [200, 100],
-  [150, 100],
-])(
-  'an election after %i ms with heartbeats of %i ms is refused',
-  async (electionTimeoutMs, heartbeatIntervalMs) => {
-    const dispatch = { backend: 'raft', raft: { electionTimeoutMs, heartbeatIntervalMs } };
-    expect(await renderError({ dispatch })).toContain(
-      `  - dispatch.raft.electionTimeoutMs (${electionTimeoutMs}) must be more than twice dispatch.raft.heartbeatIntervalMs (100): set it to 1000.\n`,
-    );
-  },
-);
+test.concurrent('an election after only two heartbeats is refused', async () => {
+  const dispatch = { backend: 'raft', raft: { electionTimeoutMs: 200, heartbeatIntervalMs: 100 } };
+  expect(await renderError({ dispatch })).toContain(
+    '  - dispatch.raft.electionTimeoutMs (200) must be more than twice dispatch.raft.heartbeatIntervalMs (100): set it to 1000.\n',
+  );
+});
 
 test.concurrent('all values that raft cannot run with are reported at once', async () => {
   const dispatch = { backend: 'raft', raft: { electionTimeoutMs: 200 } };

@@ -1,7 +1,18 @@
 import { execFile } from 'node:child_process';
+import { createHash, randomUUID } from 'node:crypto';
+import {
+  existsSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseAllDocuments } from 'yaml';
 import { ensureTools } from '../../scripts/tools.mjs';
+import { testHome } from './home.ts';
 
 /** The bundled chart's folder. */
 export const chart = fileURLToPath(new URL('../../charts/xerv', import.meta.url));
@@ -66,6 +77,20 @@ export interface KubernetesObject {
   readonly stringData?: Readonly<Record<string, string>>;
 }
 
+const parsed = new Map<string, KubernetesObject[]>();
+
+/** Most renders share most of their documents, and a copy takes far less time than the parser. */
+function parseOnce(text: string): KubernetesObject[] {
+  const objects =
+    parsed.get(text) ??
+    parseAllDocuments(text).flatMap((document) => {
+      if (document.errors.length > 0) throw document.errors[0];
+      return (document.toJS() as KubernetesObject | null) ?? [];
+    });
+  parsed.set(text, objects);
+  return structuredClone(objects);
+}
+
 /** The chart as helm renders it. */
 export class Rendering {
   readonly text: string;
@@ -74,11 +99,7 @@ export class Rendering {
   /** @throws if helm's output is not YAML, or has a duplicate key */
   constructor(text: string) {
     this.text = text;
-    this.objects = parseAllDocuments(text).flatMap((document) => {
-      if (document.errors.length > 0) throw document.errors[0];
-      const object = document.toJS() as KubernetesObject | null;
-      return object === null ? [] : [object];
-    });
+    this.objects = text.split(/^(?=---\n# Source: )/m).flatMap(parseOnce);
   }
 
   /** `Kind/name` of each object, sorted. */
@@ -190,8 +211,32 @@ function runHelm(
 ): Promise<HelmResult> {
   const input = typeof values === 'string' ? values : JSON.stringify(values);
   const key = JSON.stringify([helm, args, input, namespace]);
-  const answer = answers.get(key) ?? startHelm(helm, [...args, '--namespace', namespace], input);
+  const answer = answers.get(key) ?? shareAnswer(helm, [...args, '--namespace', namespace], input);
   answers.set(key, answer);
+  return answer;
+}
+
+/** With `--watch`, a run outlasts an edit of the chart. */
+const chartEdits = readdirSync(chart, { recursive: true, encoding: 'utf8' }).map(
+  (name) => statSync(join(chart, name)).mtimeMs,
+);
+
+/** Starts helm, unless another worker of this run has its answer already. */
+async function shareAnswer(
+  helm: Helm,
+  args: readonly string[],
+  input: string,
+): Promise<HelmResult> {
+  const key = JSON.stringify([helm, args, input, chartEdits]);
+  const file = join(testHome, createHash('sha1').update(key).digest('hex'));
+  if (existsSync(file)) return JSON.parse(readFileSync(file, 'utf8'));
+
+  const answer = await startHelm(helm, args, input);
+  // Windows refuses to replace a file that another worker reads.
+  if (answer.code !== 0 || existsSync(file)) return answer;
+  const unfinished = join(testHome, randomUUID());
+  writeFileSync(unfinished, JSON.stringify(answer));
+  renameSync(unfinished, file);
   return answer;
 }
 

@@ -170,6 +170,9 @@ export const markers: Readonly<Record<string, TreeNode | readonly [TreeNode, Reg
   'monitoring.tracing.endpoint': 'http://marker:4317',
 };
 
+/** Values that hide the effect of others. */
+export const overriding: readonly string[] = ['persistence.existingClaim'];
+
 /** Paths whose default is not upstream's, and why. */
 export const changedDefaults: Readonly<Record<string, string>> = {
   'persistence.enabled': 'scratch space unless a claim is asked for',

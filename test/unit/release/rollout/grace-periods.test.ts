@@ -1,4 +1,4 @@
-// Replays slow rollouts through the watch. Each must succeed if it recovers, and fail if it does not.
+// Replays slow rollouts through the watch. Each must get its whole grace period, and then fail.
 
 import { describe, expect, test } from 'vitest';
 import {
@@ -59,7 +59,6 @@ const oldPod = (restartCount: number): Moment => ({
 interface SlowRollout {
   readonly when: string;
   readonly timeline: Timeline;
-  readonly readyAt: number;
   /** When the watch gives up if the last moment lasts. */
   readonly failsAt: number;
 }
@@ -67,11 +66,10 @@ interface SlowRollout {
 /** The type demands a row for every grace period. */
 const slowRollouts: Record<keyof GracePeriods, readonly [SlowRollout, ...SlowRollout[]]> = {
   image: [
-    { when: 'a pull needs a retry', timeline: { 0: pullFails('xerv') }, readyAt: 17, failsAt: 20 },
+    { when: 'a pull needs a retry', timeline: { 0: pullFails('xerv') }, failsAt: 20 },
     {
       when: 'two pulls each need a retry',
       timeline: { 0: pullFails('init'), 14: pullFails('xerv') },
-      readyAt: 28,
       failsAt: 34,
     },
   ],
@@ -79,34 +77,29 @@ const slowRollouts: Record<keyof GracePeriods, readonly [SlowRollout, ...SlowRol
     {
       when: 'two containers crash in turn',
       timeline: { 0: crashes('init', 1), 24: crashes('shipper', 1) },
-      readyAt: 48,
       failsAt: 54,
     },
     {
       when: 'a container crashes twice',
       timeline: { 0: crashes('xerv', 0), 2: starting, 10: crashes('xerv', 1) },
-      readyAt: 34,
       failsAt: 40,
     },
     {
       when: 'a start fails after the wait for a certificate',
       timeline: { 0: lacksSecret('tls'), 60: waiting('RunContainerError') },
-      readyAt: 75,
       failsAt: 90,
     },
   ],
   config: [
-    { when: 'a Secret comes late', timeline: { 0: lacksSecret('db') }, readyAt: 17, failsAt: 20 },
+    { when: 'a Secret comes late', timeline: { 0: lacksSecret('db') }, failsAt: 20 },
     {
       when: 'two Secrets come late in turn',
       timeline: { 0: lacksSecret('db'), 15: lacksSecret('mail') },
-      readyAt: 30,
       failsAt: 35,
     },
     {
       when: 'a busy node fails to create two containers in turn',
       timeline: { 0: creationFails('init'), 15: creationFails('xerv') },
-      readyAt: 30,
       failsAt: 35,
     },
   ],
@@ -114,7 +107,6 @@ const slowRollouts: Record<keyof GracePeriods, readonly [SlowRollout, ...SlowRol
     {
       when: 'a certificate takes minutes',
       timeline: { 0: lacksSecret('tls') },
-      readyAt: 150,
       failsAt: 180,
     },
   ],
@@ -122,19 +114,16 @@ const slowRollouts: Record<keyof GracePeriods, readonly [SlowRollout, ...SlowRol
     {
       when: 'the sandbox fails after a slow mount',
       timeline: { 0: mountFails, 25: sandboxFails },
-      readyAt: 40,
       failsAt: 55,
     },
     {
       when: 'the sandbox fails after a late Secret is mounted',
       timeline: { 0: preparing('FailedMount', 'secret "db" not found'), 16: sandboxFails },
-      readyAt: 31,
       failsAt: 46,
     },
     ...['Multi-Attach error', 'Waiting for detach'].map((words) => ({
       when: `a mount fails after "${words}"`,
       timeline: { 0: preparing('FailedAttachVolume', `${words} for volume "pv"`), 60: mountFails },
-      readyAt: 65,
       failsAt: 90,
     })),
   ],
@@ -142,28 +131,24 @@ const slowRollouts: Record<keyof GracePeriods, readonly [SlowRollout, ...SlowRol
     {
       when: 'a stopping pod holds the port',
       timeline: { 0: unscheduled("didn't have free ports") },
-      readyAt: 15,
       failsAt: 20,
     },
     {
       when: 'the autoscaler declines late',
       timeline: { 0: lacksCpu(), 40: lacksCpu('NotTriggerScaleUp') },
-      readyAt: 55,
       failsAt: 60,
     },
   ],
   newNode: [
-    { when: 'the autoscaler is silent', timeline: { 0: lacksCpu() }, readyAt: 200, failsAt: 300 },
+    { when: 'the autoscaler is silent', timeline: { 0: lacksCpu() }, failsAt: 300 },
     {
       when: 'a scale-up fails late',
       timeline: { 0: lacksCpu(), 10: scalesUp, 310: scaleUpFails },
-      readyAt: 400,
       failsAt: 610,
     },
     {
       when: 'the autoscaler backs off after a failure',
       timeline: { 0: scalesUp, 30: scaleUpFails, 40: lacksCpu('NotTriggerScaleUp') },
-      readyAt: 120,
       failsAt: 330,
     },
     {
@@ -172,7 +157,6 @@ const slowRollouts: Record<keyof GracePeriods, readonly [SlowRollout, ...SlowRol
         0: lacksCpu('Nominated'),
         30: lacksCpu('FailedScheduling', 'Failed to schedule pod'),
       },
-      readyAt: 120,
       failsAt: 330,
     },
   ],
@@ -180,7 +164,6 @@ const slowRollouts: Record<keyof GracePeriods, readonly [SlowRollout, ...SlowRol
     {
       when: 'a slow provisioner fails',
       timeline: { 0: provisioning('ExternalProvisioning'), 40: provisioning('ProvisioningFailed') },
-      readyAt: 55,
       failsAt: 70,
     },
   ],
@@ -188,7 +171,6 @@ const slowRollouts: Record<keyof GracePeriods, readonly [SlowRollout, ...SlowRol
     {
       when: 'a quota is full for a moment',
       timeline: { 0: quotaIsFull([]) },
-      readyAt: 7,
       failsAt: 10,
     },
   ],
@@ -196,13 +178,11 @@ const slowRollouts: Record<keyof GracePeriods, readonly [SlowRollout, ...SlowRol
     {
       when: 'a webhook stops answering after the first pod',
       timeline: { 0: refuses('failed calling webhook "mesh"', [readyPod]) },
-      readyAt: 110,
       failsAt: 120,
     },
     {
       when: 'a quota holds up two pods in turn',
       timeline: { 0: quotaIsFull([]), 7: quotaIsFull([readyPod]) },
-      readyAt: 14,
       failsAt: 130,
     },
   ],
@@ -210,7 +190,6 @@ const slowRollouts: Record<keyof GracePeriods, readonly [SlowRollout, ...SlowRol
     {
       when: 'an unready old pod restarts',
       timeline: { 0: oldPod(0), 40: oldPod(1) },
-      readyAt: 60,
       failsAt: 70,
     },
   ],
@@ -218,7 +197,6 @@ const slowRollouts: Record<keyof GracePeriods, readonly [SlowRollout, ...SlowRol
     {
       when: 'someone deletes the workload to replace it',
       timeline: { 0: { pods: [], isGone: true } },
-      readyAt: 5,
       failsAt: 8,
     },
   ],
@@ -227,20 +205,27 @@ const slowRollouts: Record<keyof GracePeriods, readonly [SlowRollout, ...SlowRol
 const periods = Object.keys(defaultGracePeriods) as (keyof GracePeriods)[];
 
 describe.each(periods)('the grace period %s', (period) => {
-  describe.each(slowRollouts[period])('if $when', ({ timeline, readyAt, failsAt }) => {
-    const recovery = { ...timeline, [readyAt]: ready };
+  test('lets a rollout recover at the last moment, and is announced once', async () => {
+    const [{ timeline, failsAt }] = slowRollouts[period];
+    const limit = period === 'newNode' ? '5 minutes' : `${defaultGracePeriods[period]} s`;
 
-    test('lets the rollout recover', async () => {
-      expect(await replay(recovery)).toEqual({ kind: 'ready', seconds: readyAt });
-      expect((await replay(recovery, { ...defaultGracePeriods, [period]: 0 })).kind).toBe(
-        'failing',
-      );
-    });
-
-    test('ends a rollout that does not recover', async () => {
-      expect(await replay(timeline)).toEqual({ kind: 'failing', seconds: failsAt });
+    expect(await watchTimeline({ ...timeline, [failsAt]: ready })).toMatchObject({
+      kind: 'ready',
+      seconds: failsAt,
+      notices: [expect.stringContaining(limit)],
     });
   });
+
+  test.each(slowRollouts[period])(
+    'ends after $failsAt s if $when',
+    async ({ timeline, failsAt }) => {
+      expect(await replay(timeline)).toEqual({ kind: 'failing', seconds: failsAt });
+
+      const without = await replay(timeline, { ...defaultGracePeriods, [period]: 0 });
+      expect(without.kind).toBe('failing');
+      expect(without.seconds).toBeLessThan(failsAt);
+    },
+  );
 });
 
 test.each([
@@ -274,13 +259,6 @@ test('a container that runs after a failed load of the pipeline may take its tim
 });
 
 describe('the notice of a grace period', () => {
-  test.each(periods)('appears once for %s', async (period) => {
-    const { notices } = await watchTimeline(slowRollouts[period][0].timeline);
-    const limit = period === 'newNode' ? '5 minutes' : `${defaultGracePeriods[period]} s`;
-
-    expect(notices).toEqual([expect.stringContaining(limit)]);
-  });
-
   test('says what the watch waits for, and when it gives up', async () => {
     const { notices } = await watchTimeline({ 0: pullFails('init'), 14: pullFails('xerv') });
 

@@ -44,8 +44,8 @@ export interface Moment {
 /** Moments by the second at which they begin. */
 export type Timeline = Readonly<Record<number, Moment>>;
 
-function answersAt(timeline: Timeline, seconds: number) {
-  const past = Object.entries(timeline).filter(([second]) => Number(second) <= seconds);
+/** The answers of the API server after these moments, by a part of their paths. */
+function answersAfter(past: readonly [second: string, moment: Moment][]) {
   const {
     pods = [],
     replicas = 1,
@@ -92,8 +92,13 @@ export async function watchTimeline(
   const notices: string[] = [];
   const pauses: number[] = [];
   let seconds = 0;
+  const stages = Object.entries(timeline).map(([second], index, moments) => ({
+    begins: Number(second),
+    answers: answersAfter(moments.slice(0, index + 1)),
+  }));
   const transport = fakeTransport(({ path }) => {
-    const json = answersAt(timeline, seconds).find(([part]) => path.includes(part))?.[1];
+    const stage = stages.findLast(({ begins }) => begins <= seconds);
+    const json = stage?.answers.find(([part]) => path.includes(part))?.[1];
     return json ? { json } : { status: 404, json: { kind: 'Status', message: path } };
   });
   const sleep = async (milliseconds: number) => {

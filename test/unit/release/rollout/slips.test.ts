@@ -37,14 +37,17 @@ async function watchSlip(name: string, options: Partial<WatchOptions> = {}) {
       ({ type, status }) => type === 'Ready' && status === 'True',
     );
   const answer = (value: unknown) => ({ ok: true, value });
+  const [unreadySet, readySet] = [0, 1].map((ready) =>
+    makeSet({
+      spec: { template: { spec } },
+      status: { readyReplicas: ready, availableReplicas: ready },
+    }),
+  );
   const api = {
-    get: async (path: string) => {
-      const ready = Number(isReady() ?? 0);
-      const status = { readyReplicas: ready, availableReplicas: ready };
-      return path.includes('/statefulsets/')
-        ? answer(makeSet({ spec: { template: { spec } }, status }))
-        : { ok: false, failure: { kind: 'forbidden', message: '' } };
-    },
+    get: async (path: string) =>
+      path.includes('/statefulsets/')
+        ? answer(isReady() ? readySet : unreadySet)
+        : { ok: false, failure: { kind: 'forbidden', message: '' } },
     list: async (path: string, schema: z.ZodMiniType) => {
       const events = moment()?.events.map((event) => ({ metadata: { name: 'event' }, ...event }));
       const items = path.includes('/pods') ? [pod()] : (path.includes('/events') && events) || [];
@@ -79,8 +82,17 @@ async function watchSlip(name: string, options: Partial<WatchOptions> = {}) {
   }
 }
 
+const results = new Map<string, ReturnType<typeof watchSlip>>();
+
+/** Watches each slip only once, because several tables judge the same result. */
+function resultOf(name: string) {
+  const result = results.get(name) ?? watchSlip(name);
+  results.set(name, result);
+  return result;
+}
+
 test.each(slips)('$name names $path', async ({ name, path, container, waits }) => {
-  const { kind, diagnosis, text } = await watchSlip(name);
+  const { kind, diagnosis, text } = await resultOf(name);
 
   expect(kind).toBe(waits ? 'timeout' : 'failing');
   const named = [...(diagnosis?.values ?? []), ...(diagnosis?.changes ?? [])];
@@ -114,7 +126,7 @@ test.each([
   ['tiny-memory', /its memory limit is too low/],
   ['unsafe-sysctl', /kernel\.msgmax is forbidden.*until you correct this or roll back/s],
 ])('%s is explained', async (name, explanation) => {
-  expect((await watchSlip(name)).text).toMatch(explanation);
+  expect((await resultOf(name)).text).toMatch(explanation);
 });
 
 test.each([
@@ -127,18 +139,18 @@ test.each([
   ['sidecar-not-executable', false],
   ['host-path-missing', false],
 ])('%s stops at once: %s', async (name, isFinal) => {
-  expect((await watchSlip(name)).seconds < 10).toBe(isFinal);
+  expect((await resultOf(name)).seconds < 10).toBe(isFinal);
 });
 
 test.each(['mount-hides-program', 'tiny-memory', 'server-as-root', 'host-path-missing'])(
   '%s gets no advice to read a log or to let XERV run as root',
   async (name) => {
-    expect((await watchSlip(name)).text).not.toMatch(/ logs|describe pod|runAsNonRoot=false/);
+    expect((await resultOf(name)).text).not.toMatch(/ logs|describe pod|runAsNonRoot=false/);
   },
 );
 
 test('the init container at which a pod waits shows its log', async () => {
-  const { diagnosis } = await watchSlip('init-waits');
+  const { diagnosis } = await resultOf('init-waits');
   expect(diagnosis?.evidence).toEqual(['log: waiting for the queue']);
 });
 
@@ -178,12 +190,10 @@ const watchChange = (name: string, before: Tree, changes: Tree) =>
     failing: { values: { ...before, ...changes }, ran: { revision: 1, values: before } },
   });
 
-test.each([
-  { answers: 'typed', paths: ['server.host'] },
-  { answers: 'piped', paths: ['startupProbe', 'server.host'] },
-])('$answers answers choose among $paths', async ({ answers, paths }) => {
+test('only piped answers can also choose the unchanged probe', async () => {
   const { diagnosis } = await watchChange('other-port', {}, { server: { host: '127.0.0.1' } });
-  expect(diagnosis && namedPaths(diagnosis, answers === 'piped')).toEqual(paths);
+  expect(diagnosis && namedPaths(diagnosis, false)).toEqual(['server.host']);
+  expect(diagnosis && namedPaths(diagnosis, true)).toEqual(['startupProbe', 'server.host']);
 });
 
 test('a slip among many changes is named, and the default probe is not', async () => {

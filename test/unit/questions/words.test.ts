@@ -47,15 +47,16 @@ it.each(combinations)(
       ...(['metrics', 'dashboards', 'network-policy'] as const).map((id) => [id, 'true'] as const),
     ];
     const values = valuesOf(given({}, answers));
-    for (const question of questions) {
-      // The image question is not part of the wizard's normal flow.
-      if (question.flagOnly || question.when?.(values) === false) continue;
-      for (const text of textsOf(question, values)) {
-        expect(text, question.id).not.toMatch(/--[a-z]/);
-        for (const [word, asked, applies] of words)
-          if (question.id !== asked && !applies(choices))
-            expect(text, question.id).not.toMatch(word);
-      }
-    }
+    // The image question is not part of the wizard's normal flow.
+    const shown = questions.filter(({ flagOnly, when }) => !flagOnly && when?.(values) !== false);
+    const wrong = shown.flatMap((question) => {
+      const foreign = words.filter(
+        ([, asked, applies]) => question.id !== asked && !applies(choices),
+      );
+      return textsOf(question, values)
+        .filter((text) => /--[a-z]/.test(text) || foreign.some(([word]) => word.test(text)))
+        .map((text) => `${question.id}: ${text}`);
+    });
+    expect(wrong).toEqual([]);
   },
 );

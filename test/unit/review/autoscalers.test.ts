@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { openLab } from '../../support/memory/lab.ts';
 import { rollOut } from '../../support/memory/workloads.ts';
 
-const fourPods = 'install --backend redis --set dispatch.redis.bundled.enabled=true --replicas 4';
+const fourPods = 'install --backend redis --redis-bundled --replicas 4';
 const hpa = '--autoscaling hpa --min-replicas 1 --skip-check XV-410=lab';
 const mayStop = 'the autoscaler may stop up to 3 of 4 pods';
 
@@ -16,6 +16,7 @@ test('the review, the plan and the wizard say that a new autoscaler may stop pod
   expect(JSON.stringify(screens)).toContain(mayStop);
   const { code, text } = await run(`upgrade ${hpa} --yes`);
   expect([code, text]).toEqual([0, expect.stringContaining(mayStop)]);
+  expect(text).toMatch(/✓ Turned on HPA\. (?!Scaled|Changed)/);
 });
 
 test('a new autoscaler leaves the earlier rows of the history as they were', async () => {
@@ -32,12 +33,10 @@ test.each([
   expect((await run(`upgrade ${flags} --yes`)).text).toMatch(says);
 });
 
-test.each([
-  { flags: '--backend raft --replicas 5', says: '✓ Switched from Redis to Raft. Scaled to 5' },
-  { flags: hpa, says: /✓ Turned on HPA\. (?!Scaled|Changed)/ },
-])('the outcome of $flags leads with the largest change', async ({ flags, says }) => {
+test('the outcome leads with the largest change', async () => {
   const { run } = await openLab(fourPods);
-  expect((await run(`upgrade ${flags} --confirm=xerv`)).text).toMatch(says);
+  const { text } = await run('upgrade --backend raft --replicas 5 --confirm=xerv');
+  expect(text).toContain('✓ Switched from Redis to Raft. Scaled to 5');
 });
 
 test('the review says that Kubernetes picks the pod only if some of the named pods stay', async () => {

@@ -190,21 +190,21 @@ test('every pod, fact and note is whole, ends in an ellipsis, or is counted', ()
       [notes, columns - 2],
     ] as const;
     for (const [lines, width] of widths)
-      for (const { text } of lines) expect(text.length, text).toBeLessThanOrEqual(width);
+      expect(texts(lines).filter((text) => text.length > width)).toEqual([]);
 
     const podOf = ({ text }: Line) => panel.pods[Number(/^pod(\d+)/.exec(text)?.[1])];
     const folded = panel.pods.filter((pod) => !pods.map(podOf).includes(pod));
     const foldRow = pods.find((row) => !podOf(row));
     expect(numberIn(foldRow?.text)).toBe(folded.length);
     if (foldRow) expect(foldRow.sign === 'done').toBe(folded.every((pod) => pod.sign === 'done'));
-    for (const row of pods.filter(podOf))
-      expect(isWholeOrMarked(row.text, podOf(row)?.text), row.text).toBe(true);
+    expect(
+      pods.filter(podOf).filter((row) => !isWholeOrMarked(row.text, podOf(row)?.text)),
+    ).toEqual([]);
 
     const factOf = ({ label }: Line) => panel.facts.find((fact) => fact.label === label);
     const shownFacts = [...facts, ...joined(longFacts, ({ label }) => label !== '')].filter(factOf);
     expect(shownFacts.length + numberIn(facts.at(-1)?.label)).toBe(panel.facts.length);
-    for (const row of shownFacts)
-      expect(isWholeOrMarked(row.text, factOf(row)?.text), row.text).toBe(true);
+    expect(shownFacts.filter((row) => !isWholeOrMarked(row.text, factOf(row)?.text))).toEqual([]);
 
     const countRow = notes.find(({ text }) => text.startsWith('Press d'));
     const shownNotes = joined(notes, (row) => row.sign !== undefined).filter((n) => n !== countRow);

@@ -134,16 +134,17 @@ describe.each(['redis', 'nats'])('a refused address of %s', (server) => {
     const { last } = await wizard(['enter'], `${here} --backend ${server} --${server}-secret none`);
     expect(keysOf(last)).toMatch(/^as/);
   });
+});
 
-  test('has that key below the options of a later question', async () => {
-    const { wizard } = await openLab();
-    const { last } = await wizard(['tab', 'e', 'Replicas'], flags);
-    const advice = await last?.advise?.('0', new AbortController().signal);
-    expect(
-      advice?.actions.map(({ key }) => key),
-      last?.title,
-    ).toEqual(['a', 's']);
-  });
+test('a refused address has that key below the options of a later question', async () => {
+  const { wizard } = await openLab();
+  const flags = `${here} --backend redis --redis-url redis://queue.none.svc`;
+  const { last } = await wizard(['tab', 'e', 'Replicas'], flags);
+  const advice = await last?.advise?.('0', new AbortController().signal);
+  expect(
+    advice?.actions.map(({ key }) => key),
+    last?.title,
+  ).toEqual(['a', 's']);
 });
 
 test('another missing Secret has no key to the address', async () => {

@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
+import { parseManifest } from '../../../../src/cluster/objects/manifest.ts';
+import { judgeProtection } from '../../../../src/facts/access/protection.ts';
 import { openLab } from '../../../support/memory/lab.ts';
+import { render } from '../../../support/render.ts';
 
 const metadata = { name: 'mine', namespace: 'xerv' };
 const ingress = (annotations = {}, name = 'xerv') => {
@@ -27,6 +30,36 @@ const balancer = (spec = {}) => ({
 const warning = /mine .*is not part of the release/;
 
 test.each([
+  { what: 'another Service', route: ingress({}, 'shop'), levels: [] },
+  {
+    what: 'known addresses',
+    route: nginx('whitelist-source-range', '10.0.0.0/8, 192.0.2.1'),
+    levels: ['unverified'],
+  },
+  { what: 'all addresses', route: nginx('whitelist-source-range', '0.0.0.0/0'), levels: ['open'] },
+  {
+    what: 'a limited load balancer',
+    route: balancer({ loadBalancerSourceRanges: ['10.0.0.0/8'] }),
+    levels: ['unverified'],
+  },
+  {
+    what: 'external IPs',
+    route: balancer({ type: 'ClusterIP', externalIPs: ['192.0.2.10'] }),
+    levels: ['open'],
+  },
+  { what: 'another port', route: balancer({ ports: [{ port: 4180 }] }), levels: [] },
+])('the user’s own route with $what is $levels', async ({ route, levels }) => {
+  const objects = parseManifest((await render({}, { namespace: 'xerv' })).text);
+  const apiVersion = route.kind === 'Service' ? 'v1' : 'networking.k8s.io/v1';
+  const foreign = parseManifest(JSON.stringify({ apiVersion, ...route }));
+  const protections = judgeProtection(objects, {
+    current: { running: objects, recorded: objects, foreign },
+    classes: [{ name: 'nginx', controller: 'k8s.io/ingress-nginx', isDefault: false }],
+  });
+  expect(protections).toMatchObject(levels.map((level) => ({ level, isForeign: true })));
+});
+
+test.each([
   { what: 'an Ingress', route: ingress(), warns: true },
   {
     what: 'an API with a key',
@@ -34,26 +67,8 @@ test.each([
     install: 'install --require-api-key',
     warns: false,
   },
-  { what: 'another Service', route: ingress({}, 'shop'), warns: false },
   { what: 'a login', route: nginx('auth-url', 'https://login.example'), warns: false },
-  {
-    what: 'known addresses',
-    route: nginx('whitelist-source-range', '10.0.0.0/8, 192.0.2.1'),
-    warns: false,
-  },
-  { what: 'all addresses', route: nginx('whitelist-source-range', '0.0.0.0/0'), warns: true },
   { what: 'a load balancer', route: balancer(), warns: true },
-  {
-    what: 'a limited load balancer',
-    route: balancer({ loadBalancerSourceRanges: ['10.0.0.0/8'] }),
-    warns: false,
-  },
-  {
-    what: 'external IPs',
-    route: balancer({ type: 'ClusterIP', externalIPs: ['192.0.2.10'] }),
-    warns: true,
-  },
-  { what: 'another port', route: balancer({ ports: [{ port: 4180 }] }), warns: false },
 ])(
   'check and status judge the user’s own route: $what (warns: $warns)',
   async ({ route, install = 'install', warns }) => {

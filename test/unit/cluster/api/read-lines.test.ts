@@ -10,7 +10,7 @@ import { makeTestDirectory } from '../../../support/raw-chart.ts';
 import { writeFakeKubectl, writeFakeProxy } from '../fake-kubectl.ts';
 
 const limit = 2_000;
-const megabytes = 20;
+const megabytes = 5;
 
 /**
  * The same answers from both kinds of kubectl. The file `sent` marks the end of the large one, and

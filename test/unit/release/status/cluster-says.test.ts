@@ -1,6 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { createApi } from '../../../../src/cluster/api/api.ts';
+import { describeAutoscalerFault } from '../../../../src/release/autoscalers/autoscaler-faults.ts';
 import { openLabWithAddOns } from '../../../support/memory/add-on-lab.ts';
-import { type Lab, openLab } from '../../../support/memory/lab.ts';
+import { openLab } from '../../../support/memory/lab.ts';
+import { makeSet, makeSnapshot } from '../../../support/snapshots.ts';
+import { fakeTransport } from '../../cluster/fake-transport.ts';
 
 const ago = (minutes: number) => new Date(Date.now() - minutes * 60_000).toISOString();
 const message = 'no metrics came';
@@ -19,15 +23,21 @@ describe('an autoscaler that cannot work', () => {
     status: { conditions: [{ type: 'Ready', status: 'False', message }] },
   });
 
-  async function openWith({ metadata, ...object }: { metadata: object }): Promise<Lab> {
-    const lab = await openLabWithAddOns();
-    await lab.run('install --yes');
-    lab.api.put({
-      spec: { scaleTargetRef: { name: 'xerv' } },
-      ...object,
-      metadata: { name: 'scaler', namespace: 'xerv', ...metadata },
-    });
-    return lab;
+  type Scaler = { readonly kind: string; readonly metadata: object };
+
+  const ofXerv = ({ metadata, ...object }: Scaler) => ({
+    spec: { scaleTargetRef: { name: 'xerv' } },
+    ...object,
+    metadata: { name: 'scaler', namespace: 'xerv', ...metadata },
+  });
+
+  function faultsOf(scaler: Scaler, replicas = 1): Promise<string[]> {
+    const transport = fakeTransport(({ path }) => ({
+      json: { items: path.includes(scaler.kind.toLowerCase()) ? [ofXerv(scaler)] : [] },
+    }));
+    const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined };
+    const snapshot = makeSnapshot({ kind: 'Deployment', live: makeSet({ replicas }) });
+    return describeAutoscalerFault(createApi(transport, 1000), target, snapshot, Date.now());
   }
 
   test.each([
@@ -42,19 +52,20 @@ describe('an autoscaler that cannot work', () => {
     ['KEDA three minutes after a change', true, keda(4)],
     ['KEDA before that', false, keda(2)],
     ['paused KEDA', false, keda(4, { 'autoscaling.keda.sh/paused-replicas': '1' })],
-  ])('status quotes %s: %s', async (_, isQuoted, object) => {
-    const { code, text } = await (await openWith(object)).run('status');
-    expect([code, text.includes(message)], text).toEqual([0, isQuoted]);
+  ])('%s is quoted: %s', async (_, isQuoted, scaler) => {
+    expect(await faultsOf(scaler)).toEqual(isQuoted ? [expect.stringContaining(message)] : []);
   });
 
   test('is no fault at zero replicas', async () => {
-    const { api, run } = await openWith(hpa(4));
-    api.patch('Deployment', 'xerv', { spec: { replicas: 0 } });
-    expect((await run('status')).text).not.toContain(message);
+    expect(await faultsOf(hpa(4), 0)).toEqual([]);
   });
 
-  test('shows on the home screen', async () => {
-    const { last } = await (await openWith(hpa(4))).wizard([], '--context lab');
+  test('shows in status and on the home screen', async () => {
+    const { api, run, wizard } = await openLab('install');
+    api.put(ofXerv(hpa(4)));
+
+    expect(await run('status')).toMatchObject({ code: 0, text: expect.stringContaining(message) });
+    const { last } = await wizard([], '--context lab');
     expect(JSON.stringify(last)).toContain('cannot scale XERV');
   });
 });

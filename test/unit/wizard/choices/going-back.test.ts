@@ -18,29 +18,28 @@ async function install(command: string) {
 describe('an autoscaler', () => {
   const keda = `${redis} --set replicaCount=10 --autoscaling keda --keda-triggers cpu --set keda.minReplicaCount=3,keda.maxReplicaCount=17`;
 
-  test.each([
-    { running: 4, start: '4' },
-    { running: 0, start: '1' },
-  ])('that runs $running pods leaves the cursor on $start', async ({ running, start }) => {
-    const { api, wizard } = await install(keda);
-    api.patch('Deployment', 'xerv', { spec: { replicas: running } });
-    const { screens, last } = await wizard(['Change settings', 'Autoscaling', 'No', 'enter'], line);
-    expect(screens.at(-2)).toMatchObject({ title: 'How many replicas?', cursor: start });
-    expect(last?.text).toContain(`${running} (set by the autoscaler) → ${start}`);
-  });
+  test('hands its pods to the replicas, and its range to the next autoscaler', async () => {
+    const { api, wizard, run } = await install(keda);
+    const choose = (answer: string) =>
+      wizard(['Change settings', 'Autoscaling', answer, 'enter'], `${line} --fresh`);
 
-  test('that a flag removes keeps the stored replicas, and the review names both numbers', async () => {
-    const { api, run } = await install(keda);
-    api.patch('Deployment', 'xerv', { spec: { replicas: 4 } });
+    const hpa = await choose('HPA');
+    expect(hpa.screens.slice(-2).map(({ cursor }) => cursor)).toEqual(['3', '17']);
+
+    for (const [running, start] of [
+      [0, '1'],
+      [4, '4'],
+    ]) {
+      api.patch('Deployment', 'xerv', { spec: { replicas: running } });
+      const { screens, last } = await choose('No');
+      expect(screens.at(-2)).toMatchObject({ title: 'How many replicas?', cursor: start });
+      expect(last?.text).toContain(`${running} (set by the autoscaler) → ${start}`);
+    }
+
+    // A flag keeps the stored replicas instead.
     expect((await run('upgrade --autoscaling none --dry-run')).text).toContain(
       '4 (set by the autoscaler) → 10',
     );
-  });
-
-  test('hands its range to the next one', async () => {
-    const { wizard } = await install(keda);
-    const { screens } = await wizard(['Change settings', 'Autoscaling', 'HPA', 'enter'], line);
-    expect(screens.slice(-2).map(({ cursor }) => cursor)).toEqual(['3', '17']);
   });
 });
 

@@ -17,22 +17,16 @@ async function deployTeamFile(text = 'podLabels: {team: a}', flags = '') {
 }
 
 describe('the home screen', () => {
-  test('names what has changed without the team’s file, until the file has it', async () => {
-    const { run, write, readNotes } = await deployTeamFile();
-    await run('upgrade --set podLabels.tier=gold --yes');
-    expect(await readNotes()).toEqual(['Changed without team.yaml: podLabels.tier.']);
-
-    await write('podLabels: {team: a, tier: gold}');
-    expect(await readNotes()).toEqual(calm);
-  });
-
-  test('names each value once, also in a folder without the file', async () => {
-    const { run, readNotes, moveTo, directory } = await deployTeamFile();
+  test('names each value once that has changed without the team’s file, until the file has it', async () => {
+    const { run, write, readNotes, moveTo, directory } = await deployTeamFile();
     await run('upgrade --set podLabels.team=b,podLabels.tier=gold --yes');
     expect(await readNotes()).toEqual([
       'Your values files differ from the release: podLabels.team.',
       'Changed without team.yaml: podLabels.tier.',
     ]);
+
+    await write('podLabels: {team: b, tier: gold}');
+    expect(await readNotes()).toEqual(calm);
 
     await mkdir(join(directory, 'docs'));
     moveTo(join(directory, 'docs'));

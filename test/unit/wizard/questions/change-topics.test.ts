@@ -5,29 +5,34 @@ import type { Seen } from '../../../support/memory/user.ts';
 const install = 'install --backend redis --redis-bundled --replicas 2 --dashboards';
 const scaled = `${install} --autoscaling hpa --skip-check XV-410=unmeasured`;
 
-/** Returns the screen to which the keys lead from "Change settings". */
-async function screenAfter(history: string, keys: readonly string[], flags = ''): Promise<Seen> {
+/** Returns the screen to which each key leads from "Change settings". */
+async function screensAfter(history: string, keys: readonly string[], flags = ''): Promise<Seen[]> {
   const { wizard } = await openLab(history);
-  const { last } = await wizard(['Change settings', ...keys], `--context lab ${flags}`);
-  return last ?? expect.unreachable('no screen');
+  const { screens } = await wizard(['Change settings', ...keys], `--context lab ${flags}`);
+  return screens.slice(2);
 }
 
-const labelsOf = ({ options = [] }: Seen) => options.map(({ label }) => label);
+const screenAfter = async (history: string, keys: readonly string[], flags = ''): Promise<Seen> =>
+  (await screensAfter(history, keys, flags)).at(-1) ?? expect.unreachable('no screen');
 
-test.each([
-  ['Backend', { title: 'Where should XERV keep queued work?', cursor: 'Redis' }],
-  ['Replicas', { title: 'How many replicas?', cursor: '2' }],
-  ['Autoscaling', { title: 'Use autoscaling?', cursor: 'No' }],
-  ['Observability', { ticked: ['dashboards', 'log-format'] }],
-])('%s opens the screen of the first install on the current answer', async (topic, screen) => {
-  expect(await screenAfter(install, [topic])).toMatchObject(screen);
+const labelsOf = (screen: Seen | undefined) => screen?.options?.map(({ label }) => label);
+
+test('a topic opens the screen of the first install on the current answer', async () => {
+  const keys = ['Backend', 'esc', 'Replicas', 'esc', 'Autoscaling', 'esc', 'Observability'];
+  const screens = await screensAfter(install, keys);
+  expect(screens.filter((_, index) => keys[index] !== 'esc')).toMatchObject([
+    { title: 'Where should XERV keep queued work?', cursor: 'Redis' },
+    { title: 'How many replicas?', cursor: '2' },
+    { title: 'Use autoscaling?', cursor: 'No' },
+    { ticked: ['dashboards', 'log-format'] },
+  ]);
 });
 
 describe('the rarer settings', () => {
   test('are named on the main screen, and one key lists them', async () => {
-    const { footer } = await screenAfter(scaled, ['Autoscaling']);
-    expect(footer?.at(-1)?.text).toContain('range of replicas, CPU target, VPA');
-    expect(labelsOf(await screenAfter(scaled, ['Autoscaling', 'm']))).toEqual([
+    const [main, more] = await screensAfter(scaled, ['Autoscaling', 'm']);
+    expect(main?.footer?.at(-1)?.text).toContain('range of replicas, CPU target, VPA');
+    expect(labelsOf(more)).toEqual([
       'What is the minimum number of replicas?',
       'What is the maximum number of replicas?',
       'At which CPU usage should replicas be added?',
@@ -74,9 +79,9 @@ test('a tick that turns metrics on leaves the unticked items off', async () => {
 });
 
 test('piped answers keep their lists', async () => {
-  const listAfter = async (...keys: string[]) =>
-    labelsOf(await screenAfter(scaled, keys, '--plain'));
-  expect(await listAfter()).not.toContain('Replicas');
-  expect((await listAfter('Autoscaling'))[0]).toBe('Use autoscaling?');
-  expect((await listAfter('Observability'))[0]).toBe('Should XERV expose metrics?');
+  const keys = ['Autoscaling', 'esc', 'Observability'];
+  const [autoscaling, topics, observability] = await screensAfter(scaled, keys, '--plain');
+  expect(labelsOf(topics)).not.toContain('Replicas');
+  expect(labelsOf(autoscaling)?.[0]).toBe('Use autoscaling?');
+  expect(labelsOf(observability)?.[0]).toBe('Should XERV expose metrics?');
 });

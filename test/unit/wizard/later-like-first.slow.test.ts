@@ -90,21 +90,6 @@ const rows: readonly Row[] = [
   tick('Tracing', { 'tracing-endpoint': 'http://tempo.monitoring.svc:4317' }),
 ];
 
-test.each(rows)(
-  '$topic: $on gives the same later as at the install, and comes out again',
-  { timeout: 180_000 },
-  async ({ topic, on, off, base = {}, gives, keeps }) => {
-    const first = await deploy(await openLabWithAddOns(), ['Custom'], { ...base, [topic]: on });
-    expect(first.answers).toMatchObject(gives);
-
-    const lab = await openLabWithAddOns();
-    const change = (key: string) => deploy(lab, ['Change settings', topic], { [topic]: key });
-    const before = await deploy(lab, ['Custom'], base);
-    expect.soft((await change(on)).effective).toEqual({ ...first.effective, ...keeps });
-    expect((await change(off)).answers).toEqual(before.answers);
-  },
-);
-
 /** Chooses the first pick, takes every fix on offer, and then chooses the second pick from the review. */
 async function takeBack({ wizard }: Lab, topic: Topic, picks: readonly [string, string]) {
   const keys = ['Change settings', topic, picks[0]];
@@ -131,13 +116,18 @@ async function takeBack({ wizard }: Lab, topic: Topic, picks: readonly [string, 
 }
 
 test.each(rows)(
-  '$topic: $on, taken back before it is applied, leaves nothing',
-  async ({ topic, on, off, base = {} }) => {
-    const lab = await openLabWithAddOns();
-    await deploy(lab, ['Custom'], base);
-    await takeBack(lab, topic, [on, off]);
+  '$topic: $on gives the same later as at the install, and can be taken back before and after it is applied',
+  async ({ topic, on, off, base = {}, gives, keeps }) => {
+    const first = await deploy(await openLabWithAddOns(), ['Custom'], { ...base, [topic]: on });
+    expect(first.answers).toMatchObject(gives);
 
-    await deploy(lab, ['Change settings', topic], { [topic]: on });
+    const lab = await openLabWithAddOns();
+    const change = (key: string) => deploy(lab, ['Change settings', topic], { [topic]: key });
+    const before = await deploy(lab, ['Custom'], base);
+    await takeBack(lab, topic, [on, off]);
+    expect.soft((await change(on)).effective).toEqual({ ...first.effective, ...keeps });
+
     await takeBack(lab, topic, [off, on]);
+    expect((await change(off)).answers).toEqual(before.answers);
   },
 );

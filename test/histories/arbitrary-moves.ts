@@ -58,7 +58,7 @@ const crateImage = image('0.1.0-crate');
 export const goodImage = weighted([3, image('0.1.1', '0.1.2', '0.1.3')], [1, crateImage]);
 export const failingImage = image('0.1.4-unpullable', '0.1.4-never-ready', '0.1.4-crash-loop');
 const size = flag('storage-size', '20Gi', '40Gi', '60Gi');
-export const erasing = '--set=storage.retentionPolicy.whenScaled=Delete';
+const erasing = '--set=storage.retentionPolicy.whenScaled=Delete';
 const retention = oneOf(erasing, '--set=storage.retentionPolicy.whenDeleted=Delete');
 const split = '--set=serviceMesh.linkerd.trafficSplit';
 export const canary = `--mesh=linkerd ${split}.enabled=true`;

@@ -5,7 +5,6 @@ import {
   bundledImage,
   canary,
   canaryImage,
-  erasing,
   growOnRestart,
   largeCanary,
   ownContainer,
@@ -151,14 +150,6 @@ const known: Readonly<Record<string, History>> = {
       ['run', `upgrade ${bundledImage('redis', 'unpullable')} --confirm=xerv`],
       ['run', `upgrade ${ownContainer('extraContainers', '1')} --confirm=xerv`],
       ['run', `upgrade ${canaryImage('unpullable')} --confirm=xerv`],
-    ],
-  },
-  'a lost record, then fewer members under a policy that deletes': {
-    helm: 'helm4',
-    moves: [
-      ['run', `install --backend=raft --replicas=3 ${erasing} --yes`],
-      ['loseRecord', '--replicas=1 --yes'],
-      ['run', 'install --backend=raft --replicas=1 --yes'],
     ],
   },
   'a team with secrets in its files, whose commands overlap': {

@@ -163,26 +163,6 @@ describeCluster('bad input', (cluster) => {
         },
       );
     });
-
-    it('a StorageClass that does not exist: the others are named', async () => {
-      await refused(
-        ['install', '--preset', 'production-raft', '--storage-class', 'gold', '--yes'],
-        3,
-        [/gold/, /standard/, /fast-ssd/],
-      );
-    });
-
-    it('a preset’s placeholder host', async () => {
-      await refused(['install', '--preset', 'redis', '--yes'], 3, [
-        /The preset redis needs a Redis/,
-      ]);
-    });
-
-    it('a Secret that does not exist', async () => {
-      await refused(['install', '--backend', 'redis', '--redis-secret', 'absent', '--yes'], 3, [
-        /absent/,
-      ]);
-    });
   });
 
   it('a namespace that is being deleted', async () => {

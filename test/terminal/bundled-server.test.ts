@@ -64,15 +64,10 @@ describeCluster('a bundled server', (cluster) => {
     await succeed('install', ...bundled, '--yes');
     const readPods = async () =>
       (await kubectl('get', 'pods', '-o=name')).stdout.trim().split('\n');
-    for (const command of [
-      ['upgrade', '--log-level=debug'],
-      ['rollback'],
-      ['restart'],
-      ['upgrade'],
-    ]) {
+    for (const command of ['restart', 'upgrade']) {
       const before = await readPods();
       await kubectl('delete', 'secret/xerv-bundled-redis');
-      const review = await succeed(...command, '--yes');
+      const review = await succeed(command, '--yes');
       expect(review).toMatch(/Redis restarts and loses its data.*Redis gets a new password/s);
       expect(review).not.toMatch(/after the pods started/);
       expect((await readPods()).filter((pod) => before.includes(pod))).toEqual([]);

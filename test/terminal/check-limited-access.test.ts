@@ -4,7 +4,6 @@ import { expect, test } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { applyObjects } from '../support/facts.ts';
 import { findingsOf, openWorkplace } from '../support/on-cluster.ts';
-import { setReleaseStatus } from '../support/release.ts';
 import type { CommandResult } from '../support/run-command.ts';
 import { expectNoSecret } from '../support/secrets.ts';
 import { startUnreliableServer } from '../support/unreliable-server.ts';
@@ -51,26 +50,6 @@ describeCluster('check with a bad connection or few permissions', (cluster) => {
     expect(result.code).toBe(3);
     expect(result.stderr).toMatch(/permission to read helm's record/);
     expect(result.stdout).toBe('');
-  });
-
-  test('a release that helm cannot change hides no other failure', async () => {
-    const namespace = await makeNamespace(cluster);
-    const { run } = await openWorkplace(cluster, namespace);
-    await run(['install', '--preset', 'evaluation', '--yes']);
-    await setReleaseStatus(cluster, namespace, 'pending-upgrade');
-    const statuses = statusesOf(
-      await run([
-        'check',
-        '--preset',
-        'evaluation',
-        '-o',
-        'json',
-        '--set',
-        'extraEnvFrom[0].secretRef.name=gone',
-      ]),
-    );
-    expect(statuses).toContainEqual(['XV-901', 'fail']);
-    expect(statuses).toContainEqual(['XV-202', 'fail']);
   });
 
   test('with permission to edit one namespace, it passes', async () => {

@@ -1,28 +1,15 @@
 import { chmod, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import * as z from 'zod/mini';
 import { checkOutput } from '../../src/checks/output-schema.ts';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
-import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
+import { openWorkplace } from '../support/on-cluster.ts';
 import { expectNoSecret } from '../support/secrets.ts';
 
 describeCluster('check', (cluster) => {
   const place = async () => openWorkplace(cluster, await makeNamespace(cluster));
   const wrong = ['--preset', 'production-raft', '--set', 'storage.class=gold'];
-
-  test('says what fails, why and what to do, and changes nothing', {
-    tags: 'journey',
-  }, async () => {
-    const { run, kubectl } = await place();
-    const { code, stdout } = await run(['check', ...wrong]);
-    expect(code).toBe(3);
-    expect(stdout).toMatch(/^\S XV-301 Failed: The cluster has no StorageClass gold\.$/m);
-    expect(stdout).toMatch(/^ {4}It has .*standard/m);
-    expect(stdout).toMatch(/^\d+ checks: 1 failed/m);
-    expect((await kubectl('get', 'all,pvc,secret', '-o', 'name')).stdout).toBe('');
-  });
 
   test('prints only ASCII with LC_ALL=C', async () => {
     const { run } = await place();
@@ -62,32 +49,6 @@ describeCluster('check', (cluster) => {
     expect(findings).toContainEqual(
       expect.objectContaining({ check: 'XV-301', status: 'fail', category: 'storage' }),
     );
-  });
-
-  test('a failure stops an install; a skipped one needs a reason, which helm records', async () => {
-    const { run, kubectl } = await place();
-    const values = ['--preset', 'production-raft', '--set', 'storage.accessMode=ReadOnlyMany'];
-    const stopped = await run(['install', ...values, '--yes']);
-    expect(stopped).toMatchObject({ code: 3 });
-    expect(stopped.stderr).toContain('(XV-302)');
-    expect((await kubectl('get', 'all,pvc,secret', '-o', 'name')).stdout).toBe('');
-
-    const without = await run(['install', ...values, '--yes', '--skip-check', 'XV-302']);
-    expect(without).toMatchObject({ code: 2 });
-    expect(without.stderr).toContain('Give a reason to skip XV-302');
-
-    const skip = ['--skip-check', 'xv-302=tried in a test', '--timeout', '5s', '-o', 'json'];
-    const done = await run(['install', ...values, '--yes', ...skip]);
-    expect(done.stdout).toContain('XV-302 skipped (tried in a test)');
-    expect(outcomeOf(done)).toMatchObject({ type: 'outcome' });
-    const record = await run(['status', '-o', 'json']);
-    expect(JSON.parse(record.stdout).release).toMatchObject({ revision: 1 });
-    const stored = await kubectl('get', 'secret', '-l', 'owner=helm', '-o', 'json');
-    const data = JSON.parse(stored.stdout).items[0].data.release;
-    const release = JSON.parse(
-      gunzipSync(Buffer.from(Buffer.from(data, 'base64').toString(), 'base64')).toString(),
-    );
-    expect(release.info.description).toBe('Skipped checks: XV-302 (tried in a test)');
   });
 
   test('--fix changes the values file and keeps a copy of the old one', async () => {

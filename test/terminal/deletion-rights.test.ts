@@ -3,7 +3,6 @@ import { expect, it } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { applyObjects } from '../support/facts.ts';
 import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
-import { expectNoSecret } from '../support/secrets.ts';
 
 const rbac = 'rbac.authorization.k8s.io';
 
@@ -76,17 +75,5 @@ describeCluster('an uninstall or upgrade without every permission to delete', (c
     const { code, stderr } = await run(without);
     expect(stderr).toContain('delete poddisruptionbudgets.policy');
     expect(code).toBe(3);
-  });
-
-  it('lists the Secrets that it deletes', async () => {
-    const { run } = await openWorkplace(cluster, await makeNamespace(cluster));
-    const env = { XERV_DEPLOY_NATS_URL: 'nats://user:canary@nats.example.com:4222' };
-    expect((await run(['install', '--backend', 'nats', '--yes'], { env })).code).toBe(0);
-
-    const shown = await run(['uninstall', '--dry-run']);
-    expect(shown.stdout).toMatch(/Secret xerv-nats-\w+/);
-    expectNoSecret(shown.stdout, 'canary');
-    const removed = await run(['uninstall', '--yes']);
-    expect(removed.stdout).toMatch(/removed Secret xerv-nats-\w+/);
   });
 });

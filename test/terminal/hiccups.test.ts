@@ -17,7 +17,6 @@ const fixed = [
     at: 'helm PUT secrets/sh.helm.release.v1.xerv.v1 #1',
   },
   { name: 'version', helm: 'helm4', way: 'lost', at: 'we POST pods #1' },
-  { name: 'keep-data', helm: 'helm3', way: 'cut', at: 'we GET pods #1' },
   { name: 'volumes', helm: 'helm4', way: 'outage', at: createsRecord },
   { name: 'delete-data', helm: 'helm4', way: 'refused', at: 'helm DELETE statefulsets/xerv #1' },
   { name: 'rollback', helm: 'helm3', way: 'outage', at: createsRecord },

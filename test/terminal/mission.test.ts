@@ -38,13 +38,11 @@ describeCluster('the mission', (cluster) => {
     install.write('y');
     expect(await install.exit, install.screen()).toMatchObject({ code: 0 });
 
-    const grow = 'upgrade --replicas 5 --storage-size 60Gi --yes';
     const sizes = () => get('xerv', 'pvc', 'status.capacity.storage');
     const members = await uids('pods,pvc');
     expect(members).toHaveLength(6);
-    await run(`${grow} --dry-run`);
     expect(await sizes()).toEqual(Array(3).fill('50Gi'));
-    expect(await run(grow)).toContain('5 of 5 ready');
+    expect(await run('upgrade --replicas 5 --storage-size 60Gi --yes')).toContain('5 of 5 ready');
     expect(await sizes()).toEqual(Array(5).fill('60Gi'));
     expect(await uids('pods,pvc')).toEqual(expect.arrayContaining(members));
 

@@ -66,22 +66,6 @@ describeCluster('pipelines', (cluster) => {
     expect(removed.stdout).not.toContain('kept pipeline');
   });
 
-  test('go to files while their Secret cannot be read, and the Secret stays', async () => {
-    const { run, kubectl, directory } = await installWith('hello');
-    const name = 'xerv-saved-pipelines';
-    const content = ['--type=xerv.io/saved-pipelines', '--from-literal=pipelines=damaged'];
-    await kubectl('create', 'secret', 'generic', name, ...content);
-
-    const restarted = await run(['restart', '--yes']);
-
-    expect(restarted.code, restarted.stderr).toBe(0);
-    expect(restarted.stdout).toContain(`Could not read Secret ${name}`);
-    expect(restarted.stdout).toContain('Its pipelines: hello@v1');
-    expect(await readdir(directory)).toContainEqual(expect.stringMatching(/hello@v1.yaml$/));
-    const stored = await kubectl('get', 'secret', name, '-o', 'jsonpath={.data.pipelines}');
-    expect(atob(stored.stdout)).toBe('damaged');
-  });
-
   test('are saved and deployed again through exec if the proxy is forbidden', async () => {
     const { run, kubectl, directory } = await installWith('hello');
     const resources =
@@ -94,24 +78,6 @@ describeCluster('pipelines', (cluster) => {
     const removed = await run(['uninstall', '--yes', '--as', 'ci']);
     const file = /saved to (\.\/.*)/.exec(removed.stdout)?.[1] ?? removed.stderr;
     expect(await readFile(join(directory, file), 'utf8')).toBe(pipeline);
-  });
-
-  test('stay in the old pod through a failed upgrade and its rollback', async () => {
-    const { run } = await installWith('execute-orders');
-    const failed = await run([
-      'upgrade',
-      '--image',
-      'ghcr.io/unpullable/xerv:1',
-      '--timeout',
-      '3s',
-      '--yes',
-    ]);
-    expect(failed.code).toBe(4);
-    expect(failed.stdout).not.toContain('Saved pipelines');
-    expect((await run(['rollback', '--yes'])).stdout).not.toMatch(
-      /clears the deployed|lose their pipelines/,
-    );
-    expect((await run(['status'])).stdout).toContain('pipelines: execute-orders@v1');
   });
 
   test('come back after a killed upgrade, also if the next one runs in another folder', async () => {

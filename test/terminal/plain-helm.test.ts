@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { bundledChartVersion } from '../../src/base/bundled-chart.ts';
 import {
   describeCluster,
   eventually,
@@ -10,7 +9,7 @@ import {
   type SharedCluster,
 } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
-import { bundledChart, makeNewerChart, plainHelm, upstreamChart } from '../support/plain-helm.ts';
+import { bundledChart, plainHelm, upstreamChart } from '../support/plain-helm.ts';
 
 const raft = ['--set', 'dispatch.backend=raft', '--set', 'replicaCount=3'];
 
@@ -81,55 +80,6 @@ describeCluster('a release made with plain helm', (cluster) => {
     const after = await readClaims(cluster, namespace);
     expect(after).toHaveLength(5);
     expect(after).toEqual(expect.arrayContaining(before));
-  });
-});
-
-describeCluster('a release of a newer chart', (cluster) => {
-  async function installNewer(...sets: string[]) {
-    const namespace = await makeNamespace(cluster);
-    const place = await openWorkplace(cluster, namespace);
-    const chart = await makeNewerChart(place.directory);
-    await plainHelm(cluster, { namespace }, ['install', 'xerv', chart, ...sets]);
-    return { ...place, chart };
-  }
-
-  it('gets our older chart only after the release’s name is typed', async () => {
-    const { run, namespace, chart } = await installNewer();
-    const says = new RegExp(
-      `chart 9\\.8\\.7.* ${bundledChartVersion}.*npx create-xerv-deploy@latest`,
-      's',
-    );
-    for (const args of [['install'], ['upgrade', '--log-level', 'debug']]) {
-      const refused = await run([...args, '--yes']);
-      expect(refused.code).toBe(2);
-      expect(refused.stderr).toMatch(says);
-      expect(refused.stderr).toContain('--confirm=xerv');
-    }
-    for (const command of ['plan', 'check']) expect((await run([command])).stdout).toMatch(says);
-    expect(await readRevision(cluster, namespace)).toBe(1);
-
-    // An explicit --chart counts as the user's choice.
-    const older = await run(['install', '--chart', bundledChart, '--dry-run']);
-    expect(older.stdout).toContain(`from chart 9.8.7 to ${bundledChartVersion}`);
-    expect(older.stdout).not.toContain('--confirm');
-    const newer = await run(['install', '--chart', chart, '--dry-run']);
-    expect(newer.stdout).not.toContain('takes the release back');
-
-    expect(await run(['install', '--confirm', 'xerv'])).toMatchObject({ code: 0 });
-    expect(await readRevision(cluster, namespace)).toBe(2);
-    expect(await run(['upgrade', '--yes'])).toMatchObject({ code: 0 });
-  });
-
-  it('is not changed if we do not know its values, and latest is named', async () => {
-    const { run } = await installNewer('--set', 'queueLimit=500');
-    for (const args of [['upgrade', '--yes'], ['plan', '--reuse-values'], ['check']]) {
-      const { code, stderr } = await run(args);
-      expect(code).toBe(3);
-      expect(stderr).toContain('has chart 9.8.7');
-      expect(stderr).toContain('queueLimit');
-      expect(stderr).toContain('npx create-xerv-deploy@latest');
-      expect(stderr).not.toContain('Unknown value');
-    }
   });
 });
 

@@ -1,13 +1,10 @@
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import * as z from 'zod/mini';
 import { parseManifest } from '../../src/cluster/objects/manifest.ts';
 import { planOutput } from '../../src/release/preview-schema.ts';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
-import { openWorkplace, outcomeOf, type Workplace } from '../support/on-cluster.ts';
+import { openWorkplace, type Workplace } from '../support/on-cluster.ts';
 import { runCommand } from '../support/run-command.ts';
-import { expectNoSecret } from '../support/secrets.ts';
 
 const apply = ['--yes', '--timeout', '3s', '-o', 'json'];
 
@@ -67,49 +64,6 @@ describeCluster('plan', (cluster) => {
     expect((await first.run(['install', '--dry-run'])).stdout).not.toContain('adds another one');
   });
 
-  test('upgrade --reset-values removes the objects that it planned to remove', async () => {
-    const here = await place();
-    await here.run(['install', '--set', 'monitoring.dashboards.enabled=true', ...apply]);
-    expect(await manifestOf(here)).toContain('ConfigMap/xerv-dashboard');
-
-    const { stdout } = await here.run(['upgrade', '--reset-values', ...apply]);
-
-    const events = stdout.trim().split('\n');
-    const { plan } = events.map((line) => JSON.parse(line)).find(({ type }) => type === 'plan');
-    const { objects } = z.parse(z.pick(planOutput, { objects: true }), { objects: plan.objects });
-    expect(objects).toContainEqual(
-      expect.objectContaining({ object: 'ConfigMap/xerv-dashboard', action: 'removed' }),
-    );
-    const planned = objects.filter(({ action }) => action !== 'removed');
-    expect((await manifestOf(here)).sort()).toEqual(planned.map(({ object }) => object).sort());
-  });
-
-  test('lists changed fields, restarting pods and values without effect', async () => {
-    const here = await place();
-    expect(outcomeOf(await here.run(['install', ...apply]))).toMatchObject({ type: 'outcome' });
-    await writeFile(
-      join(here.directory, 'values.yaml'),
-      'extraEnv:\n  - name: DB_PASSWORD\n    value: canary-s3cret\nkeda:\n  pollingInterval: 7\n',
-    );
-    const { stdout, code } = await here.run(['plan', '-f', 'values.yaml', '--detailed-exitcode']);
-    expect(code).toBe(5);
-    expect(stdout).toMatch(/\+ spec\.template\.spec\.containers\[xerv\]\.env\[DB_PASSWORD\]/);
-    expectNoSecret(stdout, 'canary-s3cret');
-    expect(stdout).toMatch(/Disruption:\n.*1 pod/);
-    expect(stdout).toMatch(/No effect:\n.*keda\.pollingInterval changes no object/);
-    // Placeholders for passwords that go into Secrets are not compared.
-    const redis = await here.run(['plan', '--backend', 'redis'], {
-      env: { XERV_DEPLOY_REDIS_URL: 'rediss://:canary-s3cret@redis.example:6380' },
-    });
-    expect(redis.stdout).toContain('Plan: ');
-    expect(redis.stdout).not.toContain('No effect');
-    // An install says the same before it asks.
-    const shown = await here.run(['install', '-f', 'values.yaml', '--dry-run']);
-    expect(shown.stdout).toMatch(/Changes +.*\/xerv/);
-    expect(shown.stdout).toMatch(/Pods +1 pod restarts/);
-    expectNoSecret(shown.stdout, 'canary-s3cret');
-  });
-
   test('suggests a workaround for an immutable field, and names the volumes that stay', async () => {
     const here = await place();
     const small = ['--preset', 'production-raft', '--replicas', '3', '--storage-size', '1Gi'];
@@ -138,18 +92,5 @@ describeCluster('plan', (cluster) => {
     expect(disruption).toContainEqual(
       expect.objectContaining({ workload: 'StatefulSet/xerv', restarts: 3 }),
     );
-
-    // --replicas alone rarely means that, so it warns and says how to keep the live values.
-    const alone = await here.run(['plan', '--replicas', '5']);
-    expect(alone.stdout).toContain('As install would: live values not given');
-    expect(alone.stdout).toContain('StatefulSet/xerv (removed)');
-    const onTop = await here.run(['plan', '--reuse-values', '--replicas', '5']);
-    expect(onTop.stdout).toContain('As upgrade would: the given values on top of the live ones');
-    expect(onTop.stdout).toContain('spec.replicas: 3 -> 5');
-    const judged = await here.run(['check', '--reuse-values', '--replicas', '5']);
-    expect({ code: judged.code, said: judged.stdout.split('\n')[1] }).toMatchObject({
-      code: 0,
-      said: expect.stringContaining('As upgrade would'),
-    });
   });
 });

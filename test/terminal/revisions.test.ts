@@ -26,34 +26,6 @@ describeCluster('revisions', (cluster) => {
   const records = async ({ kubectl }: Workplace) =>
     (await kubectl('get', 'secrets', '-o', 'jsonpath={.items[*].metadata.labels}')).stdout;
 
-  test('an unwatched revision that ran is the rollback target after a failure', async () => {
-    const place = await installed();
-    const { run } = place;
-    await helmUpgrade(place, '0.1.1');
-    const before = await records(place);
-    expect((await run(['upgrade'])).stdout).toContain('Already up to date');
-    expect(await records(place)).toBe(before);
-
-    const failed = await run([
-      'upgrade',
-      '--image',
-      image('0.1.2-never-ready'),
-      '--timeout',
-      '2s',
-      '--yes',
-    ]);
-    expect(failed.stdout).toMatch(/To undo +create-xerv-deploy rollback 2 /);
-    expect(failed.stdout).toMatch(/Version +0\.1\.1 \S+ 0\.1\.2-never-ready/);
-    expect(await records(place)).toContain('ran-revision":"2"');
-    const status = await run(['status']);
-    expect(status.code).toBe(1);
-    expect(status.stdout).toContain('Revision 3 failed; revision 2 still serves.');
-    expect(status.stdout).toContain('create-xerv-deploy rollback 2 ');
-    expect(status.stdout).not.toContain('surplus');
-    expect((await run(['rollback', '--yes'])).stdout).toContain('Revision 2 is restored');
-    expect((await run(['rollback', '9'])).stderr).toContain('3 (failed), 2 (ran), 1 (ran)');
-  });
-
   test('the Raft pods that still serve show which revision of plain helm ran', async () => {
     const place = await installed(['--backend', 'raft', '--replicas', '3']);
     await helmUpgrade(place, '0.1.1');

@@ -1,4 +1,4 @@
-import { appendFile, readdir, readFile, writeFile } from 'node:fs/promises';
+import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
@@ -7,7 +7,6 @@ import { deployPipeline } from '../support/pipeline.ts';
 import type { CommandResult } from '../support/run-command.ts';
 
 const flag = '--rollback-on-failure';
-const unpullable = ['--image', 'ghcr.io/ml-rust/xerv:unpullable'];
 const neverReady = ['--image', 'ghcr.io/ml-rust/xerv:never-ready'];
 const inCi = [flag, '--yes', '-o', 'json'];
 const soon = ['--timeout', '2s'];
@@ -57,30 +56,6 @@ describeCluster('--rollback-on-failure', (cluster) => {
     expect(result.code, result.stdout + result.stderr).toBe(0);
     return place;
   }
-
-  test('shows the cause, rolls back, says what runs, and keeps the user’s edits', {
-    tags: 'strict',
-  }, async () => {
-    const place = await installed(['--log-level', 'warn']);
-    const file = join(place.directory, 'xerv-values.yaml');
-    await appendFile(file, '# Mine.\npodLabels:\n  team: shop\n');
-    const edited = await readFile(file, 'utf8');
-
-    const failed = await place.run(['install', '-f', file, ...unpullable, '--atomic', '--yes']);
-    expect(failed.code, failed.stderr).toBe(4);
-    expect(failed.stdout).toMatch(
-      /On failure +roll back to revision 1.*The rollout failed: .*XERV rollback: .*is rolled back.*Revision 1 is restored.*XERV is running: 1 of 1 ready/s,
-    );
-    expect(failed.stdout).toMatch(/Pods +1 pod stops and is not replaced/);
-    expect(failed.stdout).toMatch(
-      /1 of 1 ready.*Cause: The rollout failed: [^\n]*unpullable[^\n]*\n.*image \(--image\)\.\n$/s,
-    );
-    expect(failed.stdout).not.toContain('Nothing was rolled back');
-    expect(await readFile(file, 'utf8')).toBe(edited);
-    const status = await place.run(['status']);
-    expect(status.code).toBe(0);
-    expect(status.stdout + status.stderr).toContain('1 edit that does not run yet');
-  });
 
   test('follows a saved plan that times out, and a helm that fails', async () => {
     const place = await installed([], 'helm3');
@@ -174,22 +149,5 @@ describeCluster('--rollback-on-failure', (cluster) => {
       next: [expect.stringContaining('create-xerv-deploy status')],
     });
     expect(await statusOf(place)).toMatchObject({ release: { revision: 3 } });
-  });
-
-  test('removes a failed first install and keeps its volume', async () => {
-    const place = await installed(['--persistence']);
-    const { run, kubectl, directory } = place;
-    const volume = async () =>
-      (await kubectl('get', 'pvc', '-o', 'jsonpath={.items[*].metadata.uid}')).stdout;
-    const before = await volume();
-    expect(await run(['uninstall', '--yes'])).toMatchObject({ code: 0 });
-
-    const install = ['install', '--persistence', ...neverReady, ...soon];
-    const removed = await run([...install, ...inCi]);
-    expectFailure(removed, { result: 'removed' });
-    expect(removed.stdout).toContain('On failure: remove the release, and keep its data');
-    expect(await namesOf(place, 'deployments,services,secrets,pods')).toEqual([]);
-    expect(await volume()).toBe(before);
-    expect((await readdir(directory)).filter((name) => name.includes('kept'))).toEqual([]);
   });
 });

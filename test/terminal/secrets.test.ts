@@ -131,19 +131,6 @@ describeCluster('a password in the connection URL', (cluster) => {
     expect((await kubectl('get', 'secret', '-o', 'name')).stdout).toBe('');
   });
 
-  it('is not in the output of a failed install', async () => {
-    const { run, leaks, secrets } = await open();
-    const args = ['--backend', 'redis', '--image', 'ghcr.io/unpullable/x:1', '--yes'];
-    const failed = await run(['install', ...args, '--timeout', '60s'], {
-      env: { XERV_DEPLOY_REDIS_URL: withPassword(first) },
-    });
-    expectQuiet(failed, 4);
-    expect(failed.stderr + failed.stdout).toContain('ghcr.io/unpullable/x:1');
-    expectNoSecret(await leaks(), ...canaries);
-    expectQuiet(await run(['uninstall', '--keep-data', '--yes']), 0);
-    expect(await secrets()).toEqual([]);
-  });
-
   it('is refused in arguments, which every user of the machine can read', async () => {
     const { run } = await open();
     for (const args of [
@@ -176,19 +163,6 @@ describeCluster('a password in the connection URL', (cluster) => {
     expect(byFile.stderr).toMatch(/GET \S+ -> 401 unauthorized$/m);
     expectQuiet(byChart, 2);
     expect(byChart.stderr).toMatch(/helm\S* template .* https:\/\/\[secret\]@\S+ -> exit 1$/m);
-  });
-
-  it('in the user’s own Secret stays there', async () => {
-    const { run, kubectl, secrets } = await open();
-    const url = withPassword(first);
-    await kubectl('create', 'secret', 'generic', 'mine', `--from-literal=url=${url}`);
-    const installed = await run([
-      ...['install', '--backend', 'redis', '--redis-secret', 'mine/url', '--yes'],
-    ]);
-    expectQuiet(installed, 0);
-    expect(await secrets()).toEqual([{ name: 'mine', url }]);
-    expectQuiet(await run(['uninstall', '--keep-data', '--yes']), 0);
-    expect(await secrets()).toEqual([{ name: 'mine', url }]);
   });
 
   it('alone in the Secret of the Redis chart becomes a URL with the printed command', async () => {

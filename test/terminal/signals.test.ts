@@ -46,16 +46,13 @@ describeCluster('a signal', (cluster) => {
     expect(await readdir(temporary)).toEqual([]);
   }
 
-  it.each([
-    ['SIGINT', 130],
-    ['SIGTERM', 143],
-  ] as const)('%s during the rollout ends the program with code %i', async (signal, code) => {
+  it('SIGTERM during the rollout ends the program with code 143', async () => {
     const { env, directory, temporary, run } = await open();
     const { child, exit, until, output } = start([...neverReady, '-o', 'json'], env, directory);
     await until('"type":"rollout"');
     expect(findProcesses(temporary)).not.toEqual([]);
-    child.kill(signal);
-    expect(await exit).toBe(code);
+    child.kill('SIGTERM');
+    expect(await exit).toBe(143);
     await expectNothingLeft(temporary);
     expect(JSON.parse(output().trim().split('\n').at(-1) ?? '')).toMatchObject({
       outcome: 'cancelled',

@@ -72,7 +72,7 @@ describeCluster('the review', (cluster) => {
     expect(stopsOf(next)).toEqual(members);
   });
 
-  test('counts the pods that a removed StatefulSet has left', async () => {
+  test('counts the pods that a removed StatefulSet has left, and its return restarts none', async () => {
     const { run, kubectl, plan } = await open();
     await run(['install', ...raft]);
     await kubectl('delete', 'statefulset/xerv', '--cascade=orphan');
@@ -81,6 +81,15 @@ describeCluster('the review', (cluster) => {
     const changed = await plan('--log-level', 'warn');
     expect(stopsOf(changed)).toEqual(members);
     expect(changed.disruption).toMatchObject([{ restarts: 3 }]);
+
+    const gone = await run(['status']);
+    expect(gone.stdout).toContain('StatefulSet xerv is gone');
+    expect(gone.stdout).toContain('recreate it from the live values: create-xerv-deploy upgrade');
+    const pods = async () =>
+      (await kubectl('get', 'pods', '-o', 'jsonpath={.items[*].metadata.uid}')).stdout;
+    const before = await pods();
+    expect((await run(['upgrade', '--yes'])).code).toBe(0);
+    expect(await pods()).toBe(before);
   });
 
   test('names the pod and the pipeline that a take-over stops', async () => {
@@ -98,24 +107,17 @@ describeCluster('the review', (cluster) => {
     expect(taking.forgotten?.pipelines).toMatchObject([{ pipeline: 'hello@v1' }]);
   });
 
-  test('compares with the live objects for a user who may not dry-run', async () => {
+  test('compares with the live objects for a user who may not dry-run, and takes zero replicas for a manual change', async () => {
     const { run, kubectl, plan } = await open();
-    await run(['install', ...raft]);
+    await run(['install', '--yes']);
     await kubectl('create', 'role', 'read', '--verb=get,list', '--resource=*.*');
     await kubectl('create', 'rolebinding', 'read', '--role=read', '--user=reader');
     const changed = async () =>
       (await plan('--as', 'reader')).objects.filter(({ action }) => action !== 'unchanged');
     expect(await changed()).toEqual([]);
 
-    await kubectl('scale', 'statefulset/xerv', '--replicas=4');
-    expect(await changed()).toMatchObject([{ changes: [{ path: 'spec.replicas', after: 3 }] }]);
-  });
-
-  test('counts zero replicas as a manual change', async () => {
-    const { run, kubectl } = await open();
-    await run(['install', '--yes']);
     await kubectl('scale', 'deployment/xerv', '--replicas=0');
-
+    expect(await changed()).toMatchObject([{ changes: [{ path: 'spec.replicas', after: 1 }] }]);
     const refused = await run(['upgrade', '--yes']);
     expect(refused).toMatchObject({ code: 3, stderr: expect.stringContaining('replicas is 0') });
   });

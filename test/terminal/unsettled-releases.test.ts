@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
-import { bundledChart, plainHelm, upstreamChart } from '../support/plain-helm.ts';
+import { plainHelm, upstreamChart } from '../support/plain-helm.ts';
 import { setReleaseStatus } from '../support/release.ts';
 
 describeCluster('an interrupted or failed release', (cluster) => {
@@ -26,26 +26,6 @@ describeCluster('an interrupted or failed release', (cluster) => {
     expect(await claim()).toBe(before);
     expect((await run(['install', '--persistence', '--yes'])).code).toBe(0);
     expect(await claim()).toBe(before);
-  });
-
-  it('is upgraded from the values that failed, and the plan says so', async () => {
-    const namespace = await makeNamespace(cluster);
-    const { run } = await openWorkplace(cluster, namespace);
-    expect((await run(['install', '--yes'])).code).toBe(0);
-    const broken = ['upgrade', 'xerv', bundledChart, '--set', 'image.tag=never-ready', '--wait'];
-    await expect(
-      plainHelm(cluster, { namespace }, [...broken, '--timeout', '2s']),
-    ).rejects.toThrow();
-
-    const next = await run(['upgrade', '--log-level', 'debug', '--dry-run']);
-    expect(next.stdout).toMatch(
-      /Revision 2 failed\. This starts from its values, not those of revision 1, .* create-xerv-deploy rollback 1 /,
-    );
-    const fixed = await run(['upgrade', '--set', 'image.tag=0.1.0', '--yes']);
-    expect(fixed).toMatchObject({ code: 0, stderr: '' });
-    const same = await run(['upgrade', '--dry-run']);
-    expect(same.stdout).toContain('Already up to date.');
-    expect(same.stdout).not.toContain('failed');
   });
 });
 

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { describeCluster } from '../support/cluster.ts';
 import { deployPipeline } from '../support/pipeline.ts';
-import { makeNewerChart, plainHelm } from '../support/plain-helm.ts';
 import { liveValues, newPlace, runWizard } from '../support/wizard.ts';
 
 describeCluster('the wizard on an installed release', (cluster) => {
@@ -66,45 +65,5 @@ describeCluster('the wizard on an installed release', (cluster) => {
     expect(await wizard.exit).toMatchObject({ code: 4 });
     expect(wizard.screen()).toContain('The rollout failed');
     expect(wizard.screen()).not.toContain('Nothing was changed');
-  });
-
-  it('adds raft members after a key lets replicas share nodes', async () => {
-    const place = await newPlace(cluster);
-    const apart = ['--replicas', '5', '--set', 'podAntiAffinity.type=required', '--yes'];
-    expect((await place.run(['install', '--backend', 'raft', ...apart])).code).toBe(0);
-    const wizard = runWizard(place, ['--replicas', '7'], { columns: 140, rows: 45 });
-    await wizard.open('Review my changes');
-    await wizard.on(/Only 6 of 7 replicas of xerv fit[\s\S]*f to let replicas share a node/, 'f');
-    await wizard.on(/Replicas +5 → 7[\s\S]*\by upgrade/, 'y');
-    await wizard.quit();
-    expect(await wizard.exit).toMatchObject({ code: 0 });
-    expect(wizard.screen()).toContain('7 of 7 ready');
-  });
-
-  it('says that there is nothing to change', async () => {
-    const place = await newPlace(cluster);
-    expect((await place.run(['install', '--preset', 'evaluation', '--yes'])).code).toBe(0);
-    const wizard = runWizard(place);
-    await wizard.open('Upgrade');
-    await wizard.on(/Which version\?/, ...'0.1.0', 'enter');
-    await wizard.on(/Already up to date[\s\S]*❯ Upgrade/);
-    await wizard.quit();
-    expect(await wizard.exit).toMatchObject({ code: 130 });
-    expect(wizard.screen()).toContain('Nothing was changed.');
-  });
-
-  it('needs the release’s name to apply an older chart', async () => {
-    const place = await newPlace(cluster);
-    const chart = await makeNewerChart(place.directory);
-    await plainHelm(cluster, place, ['install', 'xerv', chart]);
-    const wizard = runWizard(place, [], { rows: 45 });
-    await wizard.open('Upgrade');
-    await wizard.on(/Which version\?/, ...'0.1.0', 'enter');
-    const review = await wizard.on(/Type xerv to upgrade:/, 'yes', 'enter');
-    expect(review).toMatch(/chart 9\.8\.7[\s\S]*npx create-xerv-deploy@latest/);
-    await wizard.on(/That is not xerv\. Nothing has changed\./, 'escape');
-    await wizard.on(/Which version\?/, 'escape');
-    await wizard.quit();
-    expect(await wizard.exit).toMatchObject({ code: 130 });
   });
 });

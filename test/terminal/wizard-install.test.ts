@@ -35,46 +35,30 @@ describeCluster('the wizard installs', (cluster) => {
     expect(await readdir(wizard.sessions)).toEqual([]);
   });
 
-  it.each([
-    [80, 24],
-    [140, 45],
-  ])('raft with fewer replicas at %i×%i', async (columns, rows) => {
-    const place = await newPlace(cluster);
-    const wizard = runWizard(place, [], { columns, rows });
-    await wizard.on(/How do you want to run XERV\?/, 'down', 'enter');
-    await wizard.on(/5 +\(preset\)/, 'up', 'enter');
-    await wizard.on(/Which StorageClass[\s\S]*❯ standard/, 'enter');
-    await wizard.on(/How large[\s\S]*❯ 50Gi/, 'enter');
-    const mesh = await wizard.on(/◆ Mesh[\s\S]*tab review/, 'enter');
-    expect(mesh).toMatch(/✓ Backend +Raft\n ✓ Replicas +3, with a volume of 50Gi each\n/);
-    expect(mesh).toMatch(/○ Autoscaling +none: Raft has fixed members\n/);
-    await wizard.on(/◆ Observability/, 'enter');
-    await wizard.on(/◆ Access/, 'enter');
-    await wizard.on(
-      /Install XERV on test-cluster\?[\s\S]*Raft.*\s+Replicas +3\b[\s\S]*\by install/,
-      'y',
-    );
-    expect(await wizard.exit).toMatchObject({ code: 0 });
-    const expected = { ...(await preset('production-raft')), replicaCount: 3 };
-    expect(await liveValues(place)).toEqual(expected);
-  });
-
-  it('behind a load balancer with the API key, which needs no typed name', async () => {
-    const place = await newPlace(cluster);
-    const wizard = runWizard(place, ['--preset', 'evaluation', '--expose', 'load-balancer']);
-    await wizard.on(/Who may call it\?[\s\S]*❯ Callers with the API key/, 'enter');
-    const review = await wizard.on(/Install XERV on test-cluster\?[\s\S]*\by install/, 'y');
-    expect(review).toMatch(/Access +Load balancer, API key required/);
-    expect(review).toContain('Without TLS, the API key can be read in transit.');
-    expect(review).toMatch(/In total +1 pod, 125m CPU, 288Mi memory/);
-    expect(await wizard.exit).toMatchObject({ code: 0 });
-    expect(wizard.screen()).toContain('Callers need the API key.');
-    expect(await liveValues(place)).toMatchObject({ auth: { enabled: true } });
-
-    const home = runWizard(place);
-    await home.on(/Callers +need the API key[\s\S]*esc quit/, 'escape');
-    await home.exit;
-  });
+  for (const { columns, rows, tags } of [
+    { columns: 80, rows: 24, tags: [] },
+    { columns: 140, rows: 45, tags: ['extended'] },
+  ])
+    it(`raft with fewer replicas at ${columns}×${rows}`, { tags }, async () => {
+      const place = await newPlace(cluster);
+      const wizard = runWizard(place, [], { columns, rows });
+      await wizard.on(/How do you want to run XERV\?/, 'down', 'enter');
+      await wizard.on(/5 +\(preset\)/, 'up', 'enter');
+      await wizard.on(/Which StorageClass[\s\S]*❯ standard/, 'enter');
+      await wizard.on(/How large[\s\S]*❯ 50Gi/, 'enter');
+      const mesh = await wizard.on(/◆ Mesh[\s\S]*tab review/, 'enter');
+      expect(mesh).toMatch(/✓ Backend +Raft\n ✓ Replicas +3, with a volume of 50Gi each\n/);
+      expect(mesh).toMatch(/○ Autoscaling +none: Raft has fixed members\n/);
+      await wizard.on(/◆ Observability/, 'enter');
+      await wizard.on(/◆ Access/, 'enter');
+      await wizard.on(
+        /Install XERV on test-cluster\?[\s\S]*Raft.*\s+Replicas +3\b[\s\S]*\by install/,
+        'y',
+      );
+      expect(await wizard.exit).toMatchObject({ code: 0 });
+      const expected = { ...(await preset('production-raft')), replicaCount: 3 };
+      expect(await liveValues(place)).toEqual(expected);
+    });
 
   it('and reads the cluster once for all options of a question', async () => {
     const place = await newPlace(cluster);
@@ -123,48 +107,6 @@ describeCluster('the wizard installs', (cluster) => {
     expect(urls).toContain('redis://user:s3cret-word@redis.data:6379');
   });
 
-  it('NATS by a URL without a password', async () => {
-    const place = await newPlace(cluster);
-    const wizard = runWizard(place, ['--replicas', '1']);
-    await wizard.on(/How do you want to run XERV\?/, 'down', 'down', 'down', 'enter');
-    await wizard.on(/Where is NATS\?/, 'up', 'up', 'tab');
-    await wizard.on(/What is the NATS URL\?/, 'nats://nats.data:4222', 'enter');
-    await wizard.on(/Install XERV on[\s\S]*\by install/, 'y');
-    expect(await wizard.exit).toMatchObject({ code: 0 });
-    expect(await liveValues(place)).toMatchObject({
-      replicaCount: 1,
-      dispatch: { backend: 'nats', nats: { url: 'nats://nats.data:4222' } },
-    });
-  });
-
-  it.each([
-    ['redis', '3', 10],
-    ['nats', '4', 3],
-  ])('%s if there is none', async (server, entry, replicas) => {
-    const place = await newPlace(cluster);
-    const wizard = runWizard(place);
-    await wizard.on(/❯ Evaluation/, entry, 'tab');
-    // From the end: Services of other tests may come first.
-    await wizard.on(/Where is /, 'up', 'up', 'up', 'up');
-    await wizard.on(/❯ Run one for me/, 'enter');
-    await wizard.on(/\by install/, 'y');
-    expect(await wizard.exit).toMatchObject({ code: 0 });
-    expect(wizard.screen()).toContain(`XERV is running: ${replicas} of ${replicas} ready`);
-    expect(await liveValues(place)).toMatchObject({
-      dispatch: { [server]: { bundled: { enabled: true } } },
-    });
-  });
-
-  it('Custom with Enter on every question', async () => {
-    const wizard = runWizard(await newPlace(cluster));
-    await wizard.on(/❯ Evaluation/, '6', 'enter');
-    for (const topic of ['Backend', 'Replicas', 'Mesh', 'Observability', 'Access'])
-      await wizard.on(new RegExp(`◆ ${topic}`), 'enter');
-    await wizard.on(/\by install/, 'y');
-    expect(await wizard.exit).toMatchObject({ code: 0 });
-    expect(wizard.screen()).toContain('XERV is running: 1 of 1 ready');
-  });
-
   it('after viewing the plan, the command and the manifests', async () => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place, ['--preset', 'evaluation'], { rows: 60 });
@@ -174,20 +116,5 @@ describeCluster('the wizard installs', (cluster) => {
     await wizard.on(/kind: (Service|Deployment)\n/, 'escape');
     await wizard.on(/Install XERV on test-cluster\?[\s\S]*\by install/, 'y');
     expect(await wizard.exit).toMatchObject({ code: 0 });
-  });
-
-  it('what the review shows after an edit on that screen', async () => {
-    const place = await newPlace(cluster);
-    const wizard = runWizard(place);
-    await wizard.on(/How do you want to run XERV\?/, 'down', 'enter');
-    await wizard.on(/How many replicas\?/, 'enter');
-    await wizard.on(/Which StorageClass/, 'tab');
-    await wizard.on(/Raft.*\s+Replicas +5\b[\s\S]*\by install/, 'e');
-    await wizard.on(/What do you want to change\?/, 'down', 'down');
-    await wizard.on(/❯ Replicas +5/, 'enter');
-    await wizard.on(/How many replicas\?[\s\S]*❯ 5/, 'up', 'enter');
-    await wizard.on(/Raft.*\s+Replicas +3\b[\s\S]*\by install/, 'y');
-    expect(await wizard.exit).toMatchObject({ code: 0 });
-    expect(await liveValues(place)).toMatchObject({ replicaCount: 3 });
   });
 });

@@ -127,18 +127,19 @@ export async function openLab(...history: readonly string[]) {
     return { code, ...said, text, writes: [...api.writes] };
   }
 
-  const known = prepared.get(history.join());
+  const upTo = (index: number) => history.slice(0, index + 1).join();
+  const lastKnown = history.findLastIndex((_, index) => prepared.has(upTo(index)));
+  const known = prepared.get(upTo(lastKnown));
   if (known) api.load(known);
-  else {
-    env.XERV_DEPLOY_VALUES_OUT = '/dev/null';
-    for (const line of history) {
-      const release = /--release (\S+)/.exec(line)?.[1] ?? 'xerv';
-      const { code, text } = await start(`${line} --confirm=${release}`);
-      expect(code, text).toBe(line.includes('unpullable') ? 4 : 0);
-    }
-    delete env.XERV_DEPLOY_VALUES_OUT;
-    prepared.set(history.join(), structuredClone(api.objects));
+  env.XERV_DEPLOY_VALUES_OUT = '/dev/null';
+  for (const [index, line] of [...history.entries()].slice(lastKnown + 1)) {
+    const release = /--release (\S+)/.exec(line)?.[1] ?? 'xerv';
+    const { code, text } = await start(`${line} --confirm=${release}`);
+    expect(code, text).toBe(line.includes('unpullable') ? 4 : 0);
+    prepared.set(upTo(index), structuredClone(api.objects));
   }
+  delete env.XERV_DEPLOY_VALUES_OUT;
+
   return {
     api,
     env,

@@ -1,18 +1,8 @@
 import { execFile } from 'node:child_process';
-import { createHash, randomUUID } from 'node:crypto';
-import {
-  existsSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseAllDocuments } from 'yaml';
 import { ensureTools } from '../../scripts/tools.mjs';
-import { testHome } from './home.ts';
+import { shareRender } from './render-cache.ts';
 
 /** The bundled chart's folder. */
 export const chart = fileURLToPath(new URL('../../charts/xerv', import.meta.url));
@@ -211,32 +201,9 @@ function runHelm(
 ): Promise<HelmResult> {
   const input = typeof values === 'string' ? values : JSON.stringify(values);
   const key = JSON.stringify([helm, args, input, namespace]);
-  const answer = answers.get(key) ?? shareAnswer(helm, [...args, '--namespace', namespace], input);
+  const start = () => startHelm(helm, [...args, '--namespace', namespace], input);
+  const answer = answers.get(key) ?? shareRender([key], start, ({ code }) => code === 0);
   answers.set(key, answer);
-  return answer;
-}
-
-/** With `--watch`, a run outlasts an edit of the chart. */
-const chartEdits = readdirSync(chart, { recursive: true, encoding: 'utf8' }).map(
-  (name) => statSync(join(chart, name)).mtimeMs,
-);
-
-/** Starts helm, unless another worker of this run has its answer already. */
-async function shareAnswer(
-  helm: Helm,
-  args: readonly string[],
-  input: string,
-): Promise<HelmResult> {
-  const key = JSON.stringify([helm, args, input, chartEdits]);
-  const file = join(testHome, createHash('sha1').update(key).digest('hex'));
-  if (existsSync(file)) return JSON.parse(readFileSync(file, 'utf8'));
-
-  const answer = await startHelm(helm, args, input);
-  // Windows refuses to replace a file that another worker reads.
-  if (answer.code !== 0 || existsSync(file)) return answer;
-  const unfinished = join(testHome, randomUUID());
-  writeFileSync(unfinished, JSON.stringify(answer));
-  renameSync(unfinished, file);
   return answer;
 }
 

@@ -1,5 +1,3 @@
-import { createHash, randomUUID } from 'node:crypto';
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { parse } from 'yaml';
@@ -16,7 +14,7 @@ import type {
   UninstallOptions,
 } from '../../../src/cluster/types.ts';
 import { chartDefaults } from '../../../src/values/chart-values.ts';
-import { testHome } from '../home.ts';
+import { shareRender } from '../render-cache.ts';
 import { gatewayWords, type MemoryApi, type Stored } from './api.ts';
 import { bindClaim, removePods, rollOut } from './workloads.ts';
 
@@ -59,24 +57,6 @@ export function loseRecord(api: MemoryApi, release = 'xerv'): void {
   for (const { metadata } of recordsOf(api, release)) api.remove('Secret', metadata.name);
 }
 
-/** Most tests render the same few values, so all workers of a run share the results. */
-async function renderOnce(
-  options: TemplateOptions,
-  real: () => Promise<Helm>,
-): Promise<HelmResult<string>> {
-  const key = JSON.stringify([templateArguments(options), options.values]);
-  const file = join(testHome, createHash('sha1').update(key).digest('hex'));
-  if (existsSync(file)) return { ok: true, value: readFileSync(file, 'utf8') };
-
-  const rendered = await (await real()).template(options);
-  // Only the bundled chart is sure to stay the same during a run.
-  if (!rendered.ok || !options.chart.reference.startsWith(join(root, 'charts'))) return rendered;
-  const unfinished = join(testHome, randomUUID());
-  writeFileSync(unfinished, rendered.value);
-  renameSync(unfinished, file);
-  return rendered;
-}
-
 /** The real helm renders the chart. Its changes go into the store, and count as `helm upgrade xerv`. */
 export function memoryHelm(api: MemoryApi, real: () => Promise<Helm>): Helm {
   // The real helm asks the cluster for its version and APIs. This one takes them from the plan's render.
@@ -84,7 +64,12 @@ export function memoryHelm(api: MemoryApi, real: () => Promise<Helm>): Helm {
   const template: Helm['template'] = (options) => {
     const { kubeVersion, apiVersions } = options;
     if (kubeVersion && apiVersions) capabilities = { kubeVersion, apiVersions };
-    return renderOnce(options, real);
+    return shareRender(
+      [templateArguments(options), options.values],
+      async () => (await real()).template(options),
+      // A test may edit a chart of its own.
+      ({ ok }) => ok && options.chart.reference.startsWith(join(root, 'charts')),
+    );
   };
   /** @param lock does all that this helm gets done if `onRequest` cuts its connection, or answers `unclear with lock` */
   const change = (request: string, options: UninstallOptions, act: () => void, lock = () => {}) =>

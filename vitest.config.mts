@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import type { TestCase } from 'vitest/node';
@@ -141,7 +142,8 @@ export default defineConfig(({ mode }) => {
       ],
       hideSkippedTests: isWholeRun,
       // Most tests wait for pods and processes; on two cores vitest would take one worker.
-      maxWorkers: 4,
+      // The tests of `npm test` mostly compute, and each further worker loads and compiles all code again.
+      maxWorkers: mode === 'core' ? Math.min(availableParallelism() + 1, 4) : 4,
       projects: Object.entries(projects).map(([name, project]) => ({
         test: {
           name,

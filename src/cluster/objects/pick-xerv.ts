@@ -53,7 +53,7 @@ function hasChartSelector(workload: Candidate): boolean {
 function countMarks(workload: Candidate): number | undefined {
   const marks = {
     ...podMarks(mapAt(workload, 'spec', 'template')),
-    chart: chartLabel in workload.metadata.labels,
+    chart: chartLabel in mapAt(workload, 'metadata', 'labels'),
     selector: hasChartSelector(workload),
   };
   const count = Object.values(marks).filter(Boolean).length;

@@ -127,7 +127,9 @@ export async function openLab(...history: readonly string[]) {
     return { code, ...said, text, writes: [...api.writes] };
   }
 
-  const upTo = (index: number) => history.slice(0, index + 1).join();
+  // The objects hold dates, so a test with a clock of its own shares none with the others.
+  const mockedDay = vi.getMockedSystemTime()?.toDateString();
+  const upTo = (index: number) => [mockedDay, ...history.slice(0, index + 1)].join();
   const lastKnown = history.findLastIndex((_, index) => prepared.has(upTo(index)));
   const known = prepared.get(upTo(lastKnown));
   if (known) api.load(known);

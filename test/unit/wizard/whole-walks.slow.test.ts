@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { deployedValues } from '../../support/memory/helm.ts';
 import { openLab } from '../../support/memory/lab.ts';

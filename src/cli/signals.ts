@@ -7,7 +7,7 @@ const exitCodeOfSignal = {
   SIGHUP: exitCodes.hangup,
 } as const satisfies Partial<Record<NodeJS.Signals, ExitCode>>;
 
-/** npm forwards a Ctrl+C that we have already received, so it can arrive again this much later. */
+/** npm forwards a signal that we have already received, so it can arrive again this much later. */
 const forwardMilliseconds = 250;
 
 export interface Cancellation {
@@ -43,7 +43,7 @@ export function finalExitCode(
 
 /**
  * Turns the first signal into an abort. The second one ends the process at once; clean-up runs in
- * its `exit` event.
+ * its `exit` event. The copy of a signal that npm forwards does not count.
  */
 export function listenForSignals(proc: NodeJS.Process): Cancellation {
   const controller = new AbortController();
@@ -51,7 +51,6 @@ export function listenForSignals(proc: NodeJS.Process): Cancellation {
   let isOver = false;
   let ignoresKeys = false;
   const cancel = (code: ExitCode) => {
-    if (ignoresKeys && code === exitCodeOfSignal.SIGINT) return;
     if (isOver) return proc.exit();
     if (received !== undefined) proc.exit(received);
     received = code;
@@ -71,9 +70,18 @@ export function listenForSignals(proc: NodeJS.Process): Cancellation {
     }
   };
 
+  const recent = new Set<ExitCode>();
+  const receive = (code: ExitCode) => {
+    if (recent.has(code) || (ignoresKeys && code === exitCodeOfSignal.SIGINT)) return;
+    recent.add(code);
+    // A busy process runs a due timer before it reads a waiting signal, but an immediate after it.
+    setTimeout(() => setImmediate(() => recent.delete(code)), forwardMilliseconds).unref();
+    cancel(code);
+  };
+
   // Never removed: without handlers, a signal would kill a process that has already reported
   // success.
-  for (const [name, code] of Object.entries(exitCodeOfSignal)) proc.on(name, () => cancel(code));
+  for (const [name, code] of Object.entries(exitCodeOfSignal)) proc.on(name, () => receive(code));
   return {
     signal: controller.signal,
     exitCode: () => received,

@@ -1,4 +1,5 @@
 import { EventEmitter } from 'node:events';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { expect, test, vi } from 'vitest';
 import { exitCodes } from '../../../src/base/exit-codes.ts';
 import { finalExitCode, listenForSignals } from '../../../src/cli/signals.ts';
@@ -31,6 +32,26 @@ test('the first signal cancels, the second one ends the process with the code of
   expect(exit.mock.calls).toEqual([[143]]);
 });
 
+test('a Ctrl+C that npm forwards counts once, and a later one ends the process', async () => {
+  const { proc, exit, cancellation } = listen();
+  proc.emit('SIGINT');
+  proc.emit('SIGINT');
+  expect(cancellation.exitCode()).toBe(130);
+  expect(exit).not.toHaveBeenCalled();
+
+  await sleep(300);
+  await setImmediate();
+  proc.emit('SIGINT');
+  expect(exit.mock.calls).toEqual([[130]]);
+});
+
+test('two presses of Ctrl+C that a prompt reads end the process, however quick they are', () => {
+  const { exit, cancellation } = listen();
+  cancellation.cancel();
+  cancellation.cancel();
+  expect(exit.mock.calls).toEqual([[130]]);
+});
+
 test('a signal after the outcome exits sooner, and keeps the exit code', () => {
   const { proc, exit, cancellation } = listen();
   cancellation.end();
@@ -45,7 +66,7 @@ test('Ctrl+C in an editor cancels nothing, even if npm forwards it after the edi
     proc.emit('SIGINT');
     setTimeout(() => proc.emit('SIGINT'), 10);
   });
-  await new Promise((resolve) => setTimeout(resolve, 20));
+  await sleep(20);
   expect(cancellation.signal.aborted).toBe(false);
 
   proc.emit('SIGINT');

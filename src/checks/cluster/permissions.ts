@@ -43,23 +43,22 @@ interface PermissionInput {
 }
 
 /**
- * Lists the missing permissions in one problem. Asks first whether the user may do everything in
- * the namespace.
+ * Lists the missing permissions in one problem for each namespace. Asks first whether the user may
+ * do everything there.
  */
 async function permissionProblems(
   api: ReadApi,
   { namespace, action, work }: PermissionInput,
   signal?: AbortSignal,
 ): Promise<{ readonly problems: Problem[]; readonly unseen: CheckResult[] }> {
-  const all = { verb: '*', group: '*', resource: '*', namespace };
-  const [everything] = await checkPermissions(api, [all], signal);
-  if (everything?.ok && everything.value) return { problems: [], unseen: [] };
+  const allObjects = work.flatMap(({ objects }) => objects);
+  const namespaceOf = ({ metadata }: ManifestObject) => metadata.namespace || namespace;
+  const namespaces = [...new Set([namespace, ...allObjects.map(namespaceOf)])];
+  const everything = namespaces.map((one) => ({ verb: '*', group: '*', resource: '*', namespace: one }));
+  const answers = await checkPermissions(api, everything, signal);
+  if (answers.every((answer) => answer.ok && answer.value)) return { problems: [], unseen: [] };
 
-  const { found: resources, failed } = await discoverResources(
-    api,
-    work.flatMap(({ objects }) => objects),
-    signal,
-  );
+  const { found: resources, failed } = await discoverResources(api, allObjects, signal);
   const permissionsFor = ({ objects, verbs }: ObjectOperation) =>
     objects.flatMap((object): Permission[] => {
       const resource = resources.get(kindKey(object));
@@ -68,7 +67,7 @@ async function permissionProblems(
         verb,
         group: groupOf(object.apiVersion),
         resource: resource.plural,
-        ...(resource.namespaced ? { namespace } : {}),
+        ...(resource.namespaced ? { namespace: namespaceOf(object) } : {}),
       }));
     });
   const needed = uniquePermissions([...work.flatMap(permissionsFor), ...ownPermissions(namespace)]);
@@ -79,14 +78,17 @@ async function permissionProblems(
     return answer?.ok && !answer.value;
   });
   const unseen = unanswered('your permissions', [...failed, ...granted]);
-  if (missing.length === 0) return { problems: [], unseen };
-
-  const problem = {
-    message: `You lack ${missing.length === 1 ? 'a permission' : 'permissions'} that this ${action} needs in namespace ${namespace}.`,
-    why: `Not allowed: ${missing.map((permission) => describePermission({ ...permission, namespace: '' })).join(', ')}.`,
-    next: 'Ask a cluster admin for the ClusterRole “admin” or “edit” in this namespace, or act as someone else with --as or --context. If you have a namespace of your own, name it with -n.',
-  };
-  return { problems: [problem], unseen };
+  const problems = namespaces.flatMap((one) => {
+    const there = missing.filter((permission) => (permission.namespace ?? namespace) === one);
+    if (there.length === 0) return [];
+    const otherWay = one === namespace ? ' If you have a namespace of your own, name it with -n.' : '';
+    return {
+      message: `You lack ${there.length === 1 ? 'a permission' : 'permissions'} that this ${action} needs in namespace ${one}.`,
+      why: `Not allowed: ${there.map((permission) => describePermission({ ...permission, namespace: '' })).join(', ')}.`,
+      next: `Ask a cluster admin for the ClusterRole “admin” or “edit” in this namespace, or act as someone else with --as or --context.${otherWay}`,
+    };
+  });
+  return { problems, unseen };
 }
 
 /** Like {@link permissionProblems}, for the deletion of a release. */

@@ -54,7 +54,12 @@ async function permissionProblems(
   const allObjects = work.flatMap(({ objects }) => objects);
   const namespaceOf = ({ metadata }: ManifestObject) => metadata.namespace || namespace;
   const namespaces = [...new Set([namespace, ...allObjects.map(namespaceOf)])];
-  const everything = namespaces.map((one) => ({ verb: '*', group: '*', resource: '*', namespace: one }));
+  const everything = namespaces.map((one) => ({
+    verb: '*',
+    group: '*',
+    resource: '*',
+    namespace: one,
+  }));
   const answers = await checkPermissions(api, everything, signal);
   if (answers.every((answer) => answer.ok && answer.value)) return { problems: [], unseen: [] };
 
@@ -81,7 +86,8 @@ async function permissionProblems(
   const problems = namespaces.flatMap((one) => {
     const there = missing.filter((permission) => (permission.namespace ?? namespace) === one);
     if (there.length === 0) return [];
-    const otherWay = one === namespace ? ' If you have a namespace of your own, name it with -n.' : '';
+    const otherWay =
+      one === namespace ? ' If you have a namespace of your own, name it with -n.' : '';
     return {
       message: `You lack ${there.length === 1 ? 'a permission' : 'permissions'} that this ${action} needs in namespace ${one}.`,
       why: `Not allowed: ${there.map((permission) => describePermission({ ...permission, namespace: '' })).join(', ')}.`,

@@ -79,11 +79,13 @@ async function judgeDiskSpace(input: CheckInput, cluster: ClusterReader): Promis
   if (claim && !disk) return skip(`PVC ${claim} was not found.`);
 
   const runs = input.values.executor.maxConcurrentTraces;
-  const bytesPerReplica = runs * bytesPerRun;
-  const arithmetic = `executor.maxConcurrentTraces: ${runs} × 16Mi = ${bytesText(bytesPerReplica)}`;
+  const writers = disk?.writers ?? 1;
+  const needed = runs * bytesPerRun * writers;
+  const [timesReplicas, onReplicas] =
+    writers > 1 ? [` × ${writers} replicas`, ` on each of ${writers} replicas`] : ['', ''];
+  const arithmetic = `executor.maxConcurrentTraces: ${runs} × 16Mi${timesReplicas} = ${bytesText(needed)}`;
   if (!disk) return pass('Scratch space is limited only by the node.', { evidence: [arithmetic] });
 
-  const needed = bytesPerReplica * disk.writers;
   const evidence = [arithmetic, `${disk.name}: ${disk.size}`];
   if (needed < parseQuantity(disk.size)) return pass('They do.', { evidence });
 
@@ -91,7 +93,7 @@ async function judgeDiskSpace(input: CheckInput, cluster: ClusterReader): Promis
   const isPossible =
     disk.kind !== 'chart-volume' || isWithin(await possibleSizes(input, cluster), larger);
   return warn(
-    `${runs} workflow runs take ${bytesText(needed)}, and ${disk.name} is ${disk.size}.`,
+    `${runs} workflow runs${onReplicas} take ${bytesText(needed)}, and ${disk.name} is ${disk.size}.`,
     {
       evidence,
       remedies: fixesForFullDisk(disk, isPossible ? bytesText(larger) : undefined),

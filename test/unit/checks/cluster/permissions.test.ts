@@ -9,7 +9,10 @@ const adminOf = (namespaces: readonly string[]): Transport => ({
   send: async ({ body = '{}' }) => {
     const allowed = namespaces.includes(JSON.parse(body).spec?.resourceAttributes.namespace);
     const review = JSON.stringify({ status: { allowed } });
-    return { answered: true, answer: { status: 201, contentType: 'application/json', body: review } };
+    return {
+      answered: true,
+      answer: { status: 201, contentType: 'application/json', body: review },
+    };
   },
   close: async () => {},
 });

@@ -242,6 +242,13 @@ test('names the numbers', async () => {
   ]);
 });
 
+test('XV-306 counts the replicas that share a volume', async () => {
+  const values = redis(kept({ accessMode: 'ReadWriteMany', size: '2Gi' }, { replicaCount: 3 }));
+  const [result] = await runCheck('XV-306', { values });
+  expect(result?.message).toContain('100 workflow runs on each of 3 replicas take 4800Mi');
+  expect(result?.evidence?.[0]).toContain('100 × 16Mi × 3 replicas = 4800Mi');
+});
+
 test.each([
   ['fixed', 'StorageClass fixed: allowVolumeExpansion: false'],
   ['gone', 'StorageClass gone: not there'],

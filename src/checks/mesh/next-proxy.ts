@@ -6,8 +6,9 @@ import { cmd } from '../../shell/command.ts';
 import { admittedPodOf } from '../pods/admitted-pods.ts';
 import { rolloutsOf } from '../pods/rollouts.ts';
 import { fail, pass, unread } from '../results.ts';
-import { asksForProxy } from '../shared/proxies.ts';
+import { asksForProxy, isProxyExpected } from '../shared/proxies.ts';
 import type { Check, CheckResult } from '../types.ts';
+import { providerOf } from './selected-mesh.ts';
 
 export interface MeshedWorkload {
   readonly workload: ScheduledWorkload;
@@ -39,13 +40,19 @@ export function nextProxyRules(
       if (!workload) return [];
       const next = await admittedPodOf(workload.name, cluster);
       const isInjected = next !== undefined && hasProxy(next);
+      const pods = (await rolloutsOf(input, cluster))[`${workload.kind}/${workload.name}`]?.pods;
+
+      // Pods that we cannot read may have the proxy.
+      const isInUse = isInjected || !pods || [...pods.cleared, ...pods.others].some(hasProxy);
+      const provider = input.record && (providerOf(input.values) ?? 'none');
+      if (!isProxyExpected(proxy, provider, isInUse))
+        return pass(`No pod has ${proxy}, and the values do not select its mesh.`);
+
       const results = [await judge(input, cluster, { workload, isInjected }).catch(unread)].flat();
       if (!next || results.some(({ status }) => status === 'fail' || status === 'warn'))
         return results;
       if (isInjected) return pass(`New pods get ${proxy}.`);
-
-      const rollout = (await rolloutsOf(input, cluster))[`${workload.kind}/${workload.name}`];
-      return rollout?.pods?.others.some(hasProxy) ? describeLostProxy(proxy, workload) : results;
+      return pods?.others.some(hasProxy) ? describeLostProxy(proxy, workload) : results;
     },
   };
 }

@@ -16,6 +16,7 @@ import type { CheckResult } from '../types.ts';
 import { admittedPodOf } from './admitted-pods.ts';
 import { findGrowth } from './node-growth.ts';
 import { evidenceOf } from './placement-evidence.ts';
+import { rolloutsOf } from './rollouts.ts';
 import { cordonedFor, findRoom, type Room, tryPlacing, tryUpdate } from './room.ts';
 
 /**
@@ -27,14 +28,16 @@ export async function judgeNextNodes(
   cluster: ClusterReader,
 ): Promise<CheckResult> {
   const templates = scheduledWorkloads(input.objects);
-  const [room, admitted] = await Promise.all([
+  const [room, rollouts, admitted] = await Promise.all([
     findRoom(input, cluster),
+    rolloutsOf(input, cluster),
     Promise.all(templates.map(({ name }) => admittedPodOf(name, cluster))),
   ]);
   const workloads = templates.map((one, index) => ({ ...one, pod: admitted[index] ?? one.pod }));
+  const staying = Object.values(rollouts).flatMap((rollout) => rollout.staying ?? []);
 
   const { seen } = room.nodes;
-  const homeless = findHomelessPod(workloads, seen.map(emptied), room);
+  const homeless = findHomelessPod(workloads, staying, seen.map(emptied), room);
   if (homeless) {
     // Only admission knows the tolerations that a RuntimeClass adds.
     const { workload } = homeless;
@@ -44,7 +47,7 @@ export async function judgeNextNodes(
       const tried = nodes.map((node, index) =>
         seen[index]?.unschedulable ? afterPreemption(node) : emptied(node),
       );
-      return findHomelessPod(workloads, tried, room);
+      return findHomelessPod(workloads, staying, tried, room);
     });
     return describeHomeless(homeless, room, isPodKnown, cordoned);
   }
@@ -53,14 +56,16 @@ export async function judgeNextNodes(
 
 const emptied = (node: NodeFact): NodeFact => ({ ...node, free: null, repelling: [] });
 
-/** Tries each pod alone. */
+/** Tries each pod alone. A StatefulSet's member that stays needs no node, because it already has one. */
 function findHomelessPod(
   workloads: readonly ScheduledWorkload[],
+  staying: readonly string[],
   nodes: readonly NodeFact[],
   { volumes }: Room,
 ): Unplaced | undefined {
   for (const workload of workloads)
     for (const [ordinal, alone] of eachPodAlone(workload).entries()) {
+      if (staying.includes(`${workload.name}-${ordinal}`)) continue;
       const unplaced = placePods([alone], nodes, { volumes, unseenNodes: 'empty' });
       if (unplaced) return { ...unplaced, workload, placed: ordinal };
     }

@@ -9,3 +9,15 @@ export const asksForProxy = {
   'linkerd-proxy': ({ annotations }: Marks) =>
     ['enabled', 'ingress'].includes(annotations['linkerd.io/inject'] ?? ''),
 };
+
+/**
+ * Whether a pod that asks for the proxy should get it. Asking alone proves nothing, because teams
+ * share labels between clusters with and without a mesh.
+ * @param provider the mesh that the values select, or `none`; undefined without helm's record
+ * @param isInUse whether a pod has the proxy
+ */
+export const isProxyExpected = (
+  proxy: string,
+  provider: string | undefined,
+  isInUse: boolean,
+): boolean => isInUse || provider === undefined || proxy === `${provider}-proxy`;

@@ -74,6 +74,8 @@ export const rollouts = defineRead({
           others: z.array(z.custom<PodSpec>()),
         }),
       ),
+      /** The names of the ready pods that the rollout does not replace. */
+      staying: z.optional(z.array(z.string())),
       /** Whether no ready pod needs a new one to replace it. */
       keepsReadyPods: z.optional(z.boolean()),
       /** Whether the template changes back to that of a ready pod. */

@@ -76,6 +76,9 @@ function effectOnPods(
   return {
     restarts: changesTemplate && !hasWantedPods(change),
     pods,
+    staying: change.pods
+      .filter((pod) => isPodReady(pod) && !change.outdated.includes(pod))
+      .map(({ metadata }) => metadata.name),
     keepsReadyPods: keepsReadyPods(change, changes),
     returns: changesTemplate && change.upToDate.some(isPodReady),
   };

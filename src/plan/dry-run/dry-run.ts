@@ -22,7 +22,7 @@ import { getNode, type Tree } from '../../values/tree.ts';
 import { type Classified, classify } from './classify.ts';
 import { dryRunGrowth } from './growth.ts';
 import { mergePatchOf } from './helm-3-merge.ts';
-import { podOfTemplate } from './pod.ts';
+import { admitPod, podOfTemplate } from './pod.ts';
 import { dryRunReplacement } from './replacement.ts';
 import { dryRunTakeOver } from './take-over.ts';
 
@@ -331,14 +331,9 @@ export async function dryRunPod(
   const namespace = moved ? fallbackNamespace : (source.metadata.namespace ?? input.namespace);
   const pod = podOfTemplate(source, namespace, missing);
   if (!pod) return undefined;
-  const answer = await api.dryRun(
-    {
-      method: 'create',
-      path: paths.pods(namespace),
-      object: pod.object,
-      fieldManager: helmManager,
-    },
-    signal,
+  const path = paths.pods(namespace);
+  const answer = await admitPod(pod, (object) =>
+    api.dryRun({ method: 'create', path, object, fieldManager: helmManager }, signal),
   );
   const dryRun = toResult(templatePodOf(source.metadata.name), undefined, answer, moved);
   const { outcome, message } = dryRun.entry;

@@ -1,21 +1,38 @@
+import { isAboutPod } from '../../apply/trial/admit-trial.ts';
+import { refusalOf } from '../../cluster/failures/refusal.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { claimName } from '../../cluster/objects/stateful-set-claims.ts';
-import { getNode, isList, isTree, type Tree, type TreeNode } from '../../values/tree.ts';
+import type { DryRunAnswer } from '../../cluster/types.ts';
+import { getNode, isList, isTree, setNode, type Tree, type TreeNode } from '../../values/tree.ts';
 
-const podTemplates: Readonly<Record<string, readonly string[]>> = {
-  StatefulSet: ['spec', 'template'],
-  Deployment: ['spec', 'template'],
-  DaemonSet: ['spec', 'template'],
-  ReplicaSet: ['spec', 'template'],
-  Job: ['spec', 'template'],
-  CronJob: ['spec', 'jobTemplate', 'spec', 'template'],
+interface PodSource {
+  /** Where the workload keeps its pod template. */
+  readonly path: readonly string[];
+  /** The kind of object that owns its pods. */
+  readonly controller: { readonly apiVersion: string; readonly kind: string };
+}
+
+const inSpec = ['spec', 'template'];
+const apps = (kind: string) => ({ apiVersion: 'apps/v1', kind });
+const job = { apiVersion: 'batch/v1', kind: 'Job' };
+
+const podSources: Readonly<Record<string, PodSource>> = {
+  StatefulSet: { path: inSpec, controller: apps('StatefulSet') },
+  Deployment: { path: inSpec, controller: apps('ReplicaSet') },
+  DaemonSet: { path: inSpec, controller: apps('DaemonSet') },
+  ReplicaSet: { path: inSpec, controller: apps('ReplicaSet') },
+  Job: { path: inSpec, controller: job },
+  CronJob: { path: ['spec', 'jobTemplate', ...inSpec], controller: job },
 };
+
+/** The API server requires an owner's UID, but the owner may not exist yet. */
+const placeholderUid = '00000000-0000-0000-0000-000000000000';
 
 /** A pod like those that a workload's controller creates. */
 export interface TemplatePod {
-  /** `Kind/name` of the workload. */
-  readonly owner: string;
   readonly object: Tree;
+  /** A made-up owner reference. It lacks `blockOwnerDeletion`, for which some clusters demand another permission. */
+  readonly owner: Tree;
   /** Whether the pod uses the default ServiceAccount instead of its own. */
   readonly hasOtherAccount: boolean;
 }
@@ -32,8 +49,9 @@ export function podOfTemplate(
   namespace: string,
   missing: readonly string[],
 ): TemplatePod | undefined {
-  const path = podTemplates[kind];
-  const template = path && getNode(object, path);
+  const source = podSources[kind];
+  if (!source) return undefined;
+  const template = getNode(object, source.path);
   if (!isTree(template) || !isTree(template.spec)) return undefined;
 
   const metadata = isTree(template.metadata) ? template.metadata : {};
@@ -50,7 +68,7 @@ export function podOfTemplate(
 
   const spec = withoutAccount(template.spec, missing);
   return {
-    owner: `${kind}/${name}`,
+    owner: { ...source.controller, name, uid: placeholderUid, controller: true },
     hasOtherAccount: spec !== template.spec,
     object: {
       apiVersion: 'v1',
@@ -72,4 +90,20 @@ export function podOfTemplate(
 function withoutAccount(spec: Tree, missing: readonly string[]): Tree {
   const { serviceAccountName, serviceAccount, ...remainingSpec } = spec;
   return missing.includes(String(serviceAccountName ?? serviceAccount)) ? remainingSpec : spec;
+}
+
+/**
+ * Sends the pod, and after a refusal once more with an owner, because some policies forbid pods without one.
+ * The first try has none, because a webhook might look the made-up owner up.
+ */
+export async function admitPod(
+  { object, owner }: TemplatePod,
+  send: (pod: Tree) => Promise<DryRunAnswer>,
+): Promise<DryRunAnswer> {
+  const answer = await send(object);
+  const { result } = answer;
+  if (result.ok || !isAboutPod(result.failure)) return answer;
+  // A silent webhook would only make the user wait twice.
+  if (refusalOf(result.failure)?.reason === 'webhook-down') return answer;
+  return send(setNode(object, ['metadata', 'ownerReferences'], [owner]));
 }

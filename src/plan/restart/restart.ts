@@ -8,7 +8,7 @@ import { DeployError, type Problem } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { throwIfProblems } from '../../base/refuse.ts';
 import type { Finding } from '../../checks/types.ts';
-import { ownCommand } from '../../cli/own-command.ts';
+import { ownCommand, typedCommand } from '../../cli/own-command.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { refuseGaps } from '../../cluster/hiccups/complete-reads.ts';
@@ -163,7 +163,9 @@ async function checkRestart(
   const recorded = record?.manifest.objects.filter(isWorkload) ?? [];
   const live = await readAsTheyRun(api, target.namespace, recorded, signal);
   const { input, cluster } = openLiveWorkloads(api, { ...judged, live }, signal);
-  return (await checkNextPods(input, cluster)).map((finding) => withUpgradeFixes(finding, target));
+  const findings = await checkNextPods(input, cluster);
+  const restart = typedCommand(target, {}, 'restart');
+  return findings.map((finding) => withUpgradeFixes(finding, target, restart));
 }
 
 async function readRelease(session: Session, signal: AbortSignal) {

@@ -1,5 +1,5 @@
 import { counted } from '../../base/text.ts';
-import { asksForProxy } from '../../checks/shared/proxies.ts';
+import { asksForProxy, isProxyExpected } from '../../checks/shared/proxies.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Snapshot } from '../rollout/snapshot.ts';
@@ -9,19 +9,25 @@ import { podsOf } from './status-pods.ts';
 /**
  * Warns of pods that run without the mesh's proxy that they or the values ask for.
  * @param wanted the release's objects, once no rollout is under way
+ * @param provider the mesh that the values select, or `none`; undefined without helm's record
  */
 export function describeMissingProxies(
   snapshot: Snapshot,
   wanted: readonly ManifestObject[],
+  provider: string | undefined,
   target: Target,
 ): string[] {
   const template = workloadsOf(wanted)[0]?.object.spec.template?.metadata;
   const pods = podsOf(snapshot).filter(({ metadata }) => !metadata.deletionTimestamp);
   return Object.entries(asksForProxy).flatMap(([proxy, asks]) => {
-    const lacking = pods.filter(
-      ({ metadata, spec }) =>
-        (asks(metadata) || (template && asks(template))) &&
+    const without = pods.filter(
+      ({ spec }) =>
         ![...spec.containers, ...spec.initContainers].some(({ name }) => name === proxy),
+    );
+    if (!isProxyExpected(proxy, provider, without.length < pods.length)) return [];
+
+    const lacking = without.filter(
+      ({ metadata }) => asks(metadata) || (template && asks(template)),
     );
     const [first, second] = lacking;
     if (!first) return [];

@@ -27,15 +27,27 @@ interface Seen {
   /** If false, the first commands include the one that adds a pipeline. */
   readonly hasPipelines: boolean;
   readonly possibleCauses: readonly PossibleCause[];
+  /** The mesh that the values select, or `none`. Only helm's record tells. */
+  readonly meshProvider?: string | undefined;
 }
 
 /** The part of a status that is the same with and without helm's record. */
 export function describeRunning(
   target: Target,
-  { objects, snapshot, rollout, addresses, callers, hasPipelines, possibleCauses }: Seen,
+  {
+    objects,
+    snapshot,
+    rollout,
+    addresses,
+    callers,
+    hasPipelines,
+    possibleCauses,
+    meshProvider,
+  }: Seen,
 ) {
   const callersRow = [callers.protection, callers.advice].filter(Boolean).join('. ');
-  const missingProxies = describeMissingProxies(snapshot, rollout.done ? objects : [], target);
+  const wanted = rollout.done ? objects : [];
+  const missingProxies = describeMissingProxies(snapshot, wanted, meshProvider, target);
   const mesh = meshOfPods(snapshot) ?? (missingProxies.length > 0 ? 'none' : undefined);
   return {
     ...(mesh && { mesh }),

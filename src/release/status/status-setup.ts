@@ -27,18 +27,22 @@ export function meshOfPods(snapshot: Snapshot): string | undefined {
   return meshes[0];
 }
 
-/** The mesh that the values ask for: `istio`, `istio (ambient)`, `linkerd` or `none`. */
-export function meshOf({
-  values,
-  chartValues,
-}: Pick<StoredRelease, 'values' | 'chartValues'>): string {
-  const read = (...keys: string[]) =>
-    getNode(values, ['serviceMesh', ...keys]) ?? getNode(chartValues, ['serviceMesh', ...keys]);
-  const provider = read('provider');
-  if (!read('enabled') || !provider) return 'none';
-  return provider === 'istio' && read('istio', 'ambient', 'enabled')
-    ? 'istio (ambient)'
-    : String(provider);
+type RecordedValues = Pick<StoredRelease, 'values' | 'chartValues'>;
+
+const meshValue = ({ values, chartValues }: RecordedValues, ...keys: string[]) =>
+  getNode(values, ['serviceMesh', ...keys]) ?? getNode(chartValues, ['serviceMesh', ...keys]);
+
+/** The mesh that the values select: `istio`, `linkerd` or `none`. */
+export function meshProviderOf(record: RecordedValues): string {
+  const provider = meshValue(record, 'provider');
+  return meshValue(record, 'enabled') && provider ? String(provider) : 'none';
+}
+
+/** Names the selected mesh for users, with Istio's ambient mode. */
+export function meshOf(record: RecordedValues): string {
+  const provider = meshProviderOf(record);
+  const isAmbient = provider === 'istio' && meshValue(record, 'istio', 'ambient', 'enabled');
+  return isAmbient ? 'istio (ambient)' : provider;
 }
 
 /** Such as `HPA (2 to 10 replicas)`, or `none`. The fallbacks are the defaults of each API. */

@@ -43,7 +43,7 @@ import { faults, podSummary, type ReleaseStatus, reported } from './release-stat
 import { findScaledDown } from './scaled-down.ts';
 import { podsOf, readLeftWorkloads, runningSpecs } from './status-pods.ts';
 import { describeRunning } from './status-running.ts';
-import { autoscalerOf, meshOf } from './status-setup.ts';
+import { autoscalerOf, meshOf, meshProviderOf } from './status-setup.ts';
 
 /** Reads the status of a release that helm has a record of. */
 export async function readRecordedRelease(
@@ -111,6 +111,7 @@ export async function readRecordedRelease(
     callers,
     hasPipelines: hasPipelines(xerv),
     possibleCauses,
+    meshProvider: meshProviderOf(newest),
   });
 
   return {

@@ -35,6 +35,14 @@ function fillNodes(api: MemoryApi): void {
     });
 }
 
+/** Ties a Raft member's volume to the node that it runs on. */
+function pinVolume(api: MemoryApi, ordinal: number): void {
+  const host = { key: 'kubernetes.io/hostname', operator: 'In', values: [`node-${ordinal}`] };
+  api.patch('PersistentVolume', `pv-data-xerv-${ordinal}`, {
+    spec: { nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [host] }] } } },
+  });
+}
+
 function makeUnready({ api }: Lab): void {
   for (const pod of api.all('Pod')) pod.status.conditions = [];
 }
@@ -171,10 +179,7 @@ describe('a restart', () => {
 
   test('stops if only a cordoned node can use the volume of one Raft member', async () => {
     const lab = await openLab(raft, secondRevision);
-    const host = { key: 'kubernetes.io/hostname', operator: 'In', values: ['node-1'] };
-    lab.api.patch('PersistentVolume', 'pv-data-xerv-1', {
-      spec: { nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [host] }] } } },
-    });
+    pinVolume(lab.api, 1);
     await expectReview(lab, 'restart');
     lab.api.patch('Node', 'node-1', cordon);
     // This node could not take a pod anyway, so its maintenance can continue.
@@ -236,6 +241,51 @@ test.each(doomed)('a rollback only warns of %s if no pod is ready', async (_, ch
   change(lab.api);
   makeUnready(lab);
   expect(await expectReview(lab, 'rollback 1')).toContain(check);
+});
+
+test.each([
+  ['XV-502', 'istio-proxy', 'podLabels={"sidecar.istio.io/inject":"true"}'],
+  ['XV-520', 'linkerd-proxy', 'podAnnotations={"linkerd.io/inject":"enabled"}'],
+])('without a mesh, %s misses %s only if a pod has it', async (check, proxy, mark) => {
+  const lab = await openLab(`${raft} --set-json ${mark}`, secondRevision);
+  for (const command of commands) expect(await expectReview(lab, command)).not.toContain(check);
+  expect((await lab.run('status')).text).not.toMatch(new RegExp(`${check}|${proxy}`));
+
+  const initContainers = [{ name: proxy, image: 'proxy:1.0.0', restartPolicy: 'Always' }];
+  lab.api.patch('Pod', 'xerv-0', { spec: { initContainers } });
+  await expectRefusal(lab, 'rollback', check);
+  expect((await lab.run('status')).text).toContain(`2 pods have no ${proxy}`);
+});
+
+test('a rollback needs a node only for the Raft members that it replaces', async () => {
+  const lab = await openLab(raft);
+  const earlier = [...lab.api.all('ControllerRevision'), ...lab.api.all('Pod').slice(0, 2)];
+  await lab.run(`${secondRevision} --yes`);
+  // The rollout has reached only xerv-2.
+  for (const object of earlier) lab.api.put(object);
+
+  pinVolume(lab.api, 0);
+  lab.api.patch('Node', 'node-0', cordon);
+  await expectReview(lab, 'rollback');
+
+  pinVolume(lab.api, 2);
+  lab.api.patch('Node', 'node-2', cordon);
+  expect(await expectRefusal(lab, 'rollback', 'XV-801')).toContain('Node node-2 is cordoned');
+});
+
+test('a policy against pods without an owner refuses only the trial pod', async () => {
+  const lab = await openLab('install --persistence');
+  lab.api.admit = ({ metadata }) =>
+    metadata.ownerReferences ? undefined : "ValidatingAdmissionPolicy 'owned' denied";
+  await expectReview(lab, 'restart');
+  expect(await expectReview(lab, 'upgrade --set image.repository=team/xerv')).toContain('untried');
+});
+
+test('a missing ConfigMap stops a restart even if no pod is ready', async () => {
+  const lab = await openLab(raft);
+  for (const name of lab.api.names('ConfigMap')) lab.api.remove('ConfigMap', name);
+  makeUnready(lab);
+  await expectRefusal(lab, 'restart', 'XV-202');
 });
 
 test('a rollback that replaces no pod only warns of cordoned nodes', async () => {

@@ -16,8 +16,16 @@ test.each([
   { when: 'lacks its proxy', wanted: sidecar, mesh: 'none', advice: 'restart' },
   { when: 'no longer asks for it', wanted: sidecar, labels: {}, mesh: 'none', advice: 'overwrite' },
   { when: 'has its proxy', wanted: sidecar, proxy: 'istio-proxy', mesh: 'istio' },
+  {
+    when: 'lacks the selected one',
+    wanted: sidecar,
+    provider: 'istio',
+    mesh: 'none',
+    advice: 'restart',
+  },
+  { when: 'kept the label of another mesh', wanted: sidecar, provider: 'linkerd' },
   { when: 'is in ambient mode', wanted: ambient },
-])('the mesh of a pod that $when', ({ wanted, labels = wanted, proxy, mesh, advice }) => {
+])('the mesh of a pod that $when', ({ wanted, labels = wanted, proxy, provider, mesh, advice }) => {
   const initContainers = ready.spec.containers.map((one) => ({ ...one, name: proxy ?? 'setup' }));
   const pod = {
     ...ready,
@@ -33,6 +41,7 @@ test.each([
     callers: {},
     hasPipelines: true,
     possibleCauses: [],
+    meshProvider: provider,
   });
   expect(running.mesh).toBe(mesh);
   expect(running.notices).toEqual(advice ? [expect.stringContaining(advice)] : []);

@@ -16,6 +16,7 @@ import type { ReleaseEvent } from '../release/events.ts';
 import { concludeDone, concludeFailed, notice, type Outcome } from '../release/outcome.ts';
 import { hasPipelines } from '../release/pods/ask-xerv.ts';
 import { objectProblems, readObjectStates } from '../release/record/object-states.ts';
+import { withSkipped } from '../release/record/skipped-revisions.ts';
 import type { RolloutState } from '../release/rollout/rollout-state.ts';
 import { findOutdated } from '../release/start-inputs/outdated.ts';
 import type { Change } from '../release/types.ts';
@@ -109,8 +110,9 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
 function warnOfHelmRollback({ change, progress }: Attempt): string[] {
   const before = change.workingRevision ?? change.live?.revision;
   if (!progress.leftFailedRevision || before === undefined) return [];
+  const undo = withSkipped(`${before} undoes this change`, change.notes.skippedRevisions);
   return [
-    `helm had to run again, which left a failed revision. So plain “helm rollback” now needs a number: ${before} undoes this change.`,
+    `helm had to run again, which left a failed revision. So plain “helm rollback” now needs a number: ${undo}.`,
   ];
 }
 

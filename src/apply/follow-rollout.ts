@@ -182,7 +182,7 @@ function failureMessage(
 
 /** Advises a rollback to the last revision that ran, where that helps. Without such a revision, it advises an uninstall. */
 function rollbackAdvice(attempt: Attempt): string[] {
-  const { action, target, live, workingRevision } = attempt.change;
+  const { action, target, live, workingRevision, notes } = attempt.change;
   if (action === 'restart') return [];
   // Undoing a rollback helps only if the revision that it left had run.
   if (action === 'rollback' && workingRevision !== live?.revision) return [];
@@ -190,7 +190,7 @@ function rollbackAdvice(attempt: Attempt): string[] {
   if (workingRevision !== undefined) {
     // If the change made no new revision, the revision that ran before is the one that fails now.
     const failsNow = workingRevision === ownRevision(attempt)?.revision;
-    return failsNow ? [] : [rollBackTo(target, workingRevision)];
+    return failsNow ? [] : [rollBackTo(target, workingRevision, notes.skippedRevisions)];
   }
   return [
     ...(live

@@ -1,5 +1,5 @@
 import type { SteppedChange } from '../apply/steps/step.ts';
-import { changesSecretsVolumesOrPods } from '../apply/steps/step-kind.ts';
+import { changesSecretsVolumesOrPods, isFinalHelm } from '../apply/steps/step-kind.ts';
 import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
@@ -8,6 +8,7 @@ import type { Finding } from '../checks/types.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Preview } from '../release/preview.ts';
 import { describeOtherInstalls } from '../release/record/find-other-releases.ts';
+import { skippedByUndo } from '../release/record/skipped-revisions.ts';
 import { noRecordProblem } from '../release/record/unrecorded.ts';
 import {
   hasYetToRun,
@@ -139,6 +140,7 @@ export async function makePlan(
       ...withoutSteps.notes,
       editedPipeline: compared.pipelines.edited,
       summary: review.summary ?? [],
+      skippedRevisions: skippedByUndo(revisions, steps.some(isFinalHelm)),
       onlyStoresValues:
         valueChanges.length > 0 &&
         live?.status === 'deployed' &&

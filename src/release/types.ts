@@ -102,6 +102,8 @@ interface ChangeNotes {
   readonly layers?: Layers;
   /** The settings that change, as the review shows them. */
   readonly summary?: readonly ChangedRow[];
+  /** The revisions that a rollback to `workingRevision` skips, although they may have run. */
+  readonly skippedRevisions?: readonly number[];
   /** Set if the values change, but no object, Secret, volume or pod does. */
   readonly onlyStoresValues?: boolean;
   /** Says which class or access mode the existing PVCs keep, against the values. */

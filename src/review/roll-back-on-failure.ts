@@ -1,5 +1,6 @@
 // `--rollback-on-failure` undoes a failed change: with a rollback, or with an uninstall after a first install.
 // The user has agreed only to the undo that the review announced, so a riskier undo does not run.
+
 import { type AfterSteps, applyRelease } from '../apply/apply.ts';
 import { isOnlyChange } from '../apply/own-revision.ts';
 import { type Attempt, helmMayHaveChangedRelease } from '../apply/steps/step.ts';
@@ -22,6 +23,7 @@ import { planUninstall } from '../plan/uninstall/plan-uninstall.ts';
 import { readManualChoice } from '../plan/values/manual-changes.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { type HeldOutcome, holdOutcome, type Outcome } from '../release/outcome.ts';
+import { skippedRevisions } from '../release/record/skipped-revisions.ts';
 import { expectedSeconds } from '../release/rollout/expected-seconds.ts';
 import { showUninstall } from './confirm-uninstall.ts';
 import { uninstallLines } from './layout.ts';
@@ -164,7 +166,11 @@ async function confirmStillRuns(
     const previous = history && revisionBefore(history);
     if (previous === undefined)
       return notUndone(ended, `revision ${revision} is failing, and no earlier one ran`);
-    const undo = { action: 'rollback', revision: previous } as const;
+    const undo = {
+      action: 'rollback',
+      revision: previous,
+      skipped: history && skippedRevisions(history, previous),
+    } as const;
     return refusedUndo(ended, attempt, undo, [fault]);
   } catch (error) {
     if (signal.aborted) return cancelledBeforeUndo(ended);

@@ -1,11 +1,13 @@
 // With `--rollback-on-failure`, a failed change and its undo share one outcome. JSON gets the cause and the result.
 // People have read the cause before the undo began, so `brief` repeats it only in its last lines.
+
 import type { Attempt } from '../apply/steps/step.ts';
 import type { Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import type { OnFailure } from '../plan/rollback/on-failure.ts';
 import type { HeldOutcome } from '../release/outcome.ts';
+import { withSkipped } from '../release/record/skipped-revisions.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { causeLines, withoutPodAdvice } from './undone-cause.ts';
 
@@ -13,7 +15,11 @@ export type UndoAction = Exclude<OnFailure, { action: 'none' }>;
 
 /** Where an undo leads. */
 type UndoGoal =
-  | { readonly action: 'rollback'; readonly revision: number }
+  | {
+      readonly action: 'rollback';
+      readonly revision: number;
+      readonly skipped?: readonly number[] | undefined;
+    }
   | { readonly action: 'uninstall' };
 
 const sentences = (...texts: string[]) => texts.filter(Boolean).join(' ');
@@ -58,7 +64,7 @@ export function refusedUndo(
   const command =
     undo.action === 'uninstall'
       ? `Remove it (the PVCs are kept): ${ownCommand(target, 'uninstall', '--keep-data')}`
-      : `Roll back to revision ${undo.revision}: ${ownCommand(target, 'rollback', String(undo.revision))}`;
+      : `${withSkipped(`Roll back to revision ${undo.revision}`, undo.skipped)}: ${ownCommand(target, 'rollback', String(undo.revision))}`;
   return {
     exitCode,
     event: {

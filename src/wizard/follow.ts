@@ -5,6 +5,7 @@ import { createEventFormatter } from '../plain/event-lines.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { describeCopies, withCopies } from '../release/file-copies.ts';
 import type { Outcome } from '../release/outcome.ts';
+import type { Change } from '../release/types.ts';
 import type { Ending, Failure, Quit } from './results.ts';
 import type { WizardState } from './state.ts';
 import { targetOf } from './state.ts';
@@ -15,7 +16,7 @@ export async function follow(
   state: WizardState,
   title: string,
   events: AsyncGenerator<ReleaseEvent, Outcome>,
-  workingRevision?: number,
+  change?: Pick<Change, 'workingRevision' | 'notes'>,
 ): Promise<Ending | Failure> {
   const { ui, context, ended, choices } = state;
   // The exit code of an earlier change no longer holds.
@@ -37,7 +38,8 @@ export async function follow(
       title,
       outcome,
       event,
-      workingRevision: event.untouched ? undefined : workingRevision,
+      workingRevision: event.untouched ? undefined : change?.workingRevision,
+      skippedRevisions: change?.notes.skippedRevisions,
     };
   return endingOf(context, { outcome, event });
 }

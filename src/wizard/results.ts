@@ -17,6 +17,8 @@ export interface Failure extends Followed {
   readonly title: string;
   /** The revision to roll back to. */
   readonly workingRevision: number | undefined;
+  /** The revisions that this rollback skips, although they may have run. */
+  readonly skippedRevisions?: readonly number[] | undefined;
   /** Set if an uninstall has failed, which no setting repairs. */
   readonly isUninstall?: true;
 }

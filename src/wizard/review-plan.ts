@@ -169,7 +169,7 @@ async function applyPlan(state: WizardState, plan: DraftPlan): Promise<Ending | 
   const writer = session.withConsent(consentGiven);
   const events = applyRelease(writer, change, state.context.signal, noteWrite);
   const title = change.action === 'install' ? 'Installing XERV' : 'Upgrading XERV';
-  const result = await follow(state, title, events, change.workingRevision);
+  const result = await follow(state, title, events, change);
   if (result.kind === 'ended') return result;
 
   const recovery = await recover(await afterFailure(state, change.valuesFile, wroteFile), result);

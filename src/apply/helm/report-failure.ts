@@ -121,7 +121,7 @@ function adviseAfterHelm(
   failure: HelmFailure,
 ): string[] {
   if (release.kind === 'untouched') return [];
-  const { action, target, workingRevision } = attempt.change;
+  const { action, target, workingRevision, notes } = attempt.change;
   const history = release.kind === 'changed' ? release.history : undefined;
   const status = `See the state: ${ownCommand(target, 'status')}`;
   const mayBeLocked = release.kind === 'unreadable' || isPending(history?.newest.status ?? '');
@@ -134,7 +134,7 @@ function adviseAfterHelm(
   return [
     status,
     ...(canFinish ? [...hooks, adviseFinish(attempt, mayBeLocked)] : []),
-    ...recoveryCommands(history, target, workingRevision),
+    ...recoveryCommands(history, target, workingRevision, notes.skippedRevisions),
   ];
 }
 

@@ -2,13 +2,19 @@ import type { SteppedChange } from '../../apply/steps/step.ts';
 import { isFinalHelm } from '../../apply/steps/step-kind.ts';
 import { isKeptOnUninstall, keyOf } from '../../cluster/objects/manifest.ts';
 import type { Preview } from '../../release/preview.ts';
+import { withSkipped } from '../../release/record/skipped-revisions.ts';
 import { currentRevision, type Revisions } from '../../release/record/working-revisions.ts';
 import type { InstallChange } from '../../release/types.ts';
 import type { Tree } from '../../values/tree.ts';
 
 /** What `--rollback-on-failure` does if a change fails. The review shows its `text`. */
 export type OnFailure = { readonly text: string } & (
-  | { readonly action: 'rollback'; readonly revision: number; readonly kept: Tree | undefined }
+  | {
+      readonly action: 'rollback';
+      readonly revision: number;
+      readonly skipped?: readonly number[] | undefined;
+      readonly kept: Tree | undefined;
+    }
   | { readonly action: 'uninstall' }
   | { readonly action: 'none'; readonly why: string }
 );
@@ -27,7 +33,8 @@ export function chooseOnFailure(
   kept: Tree | undefined,
 ): OnFailure {
   if (!revisions) return onFailedInstall(change, preview);
-  if (change.steps.some(isFinalHelm)) return onFailedUpgrade(currentRevision(revisions), kept);
+  if (change.steps.some(isFinalHelm))
+    return onFailedUpgrade(change, currentRevision(revisions), kept);
   return withoutRevision(change.secrets.some(({ isReplaced }) => isReplaced));
 }
 
@@ -40,10 +47,16 @@ const withoutRevision = (replacesKey: boolean): OnFailure =>
  * @param revision the revision that runs before the change, or else ran last
  * @param kept the manual changes that the change keeps: they run now, but that revision lacks them
  */
-function onFailedUpgrade(revision: number | undefined, kept: Tree | undefined): OnFailure {
+function onFailedUpgrade(
+  { notes }: InstallChange,
+  revision: number | undefined,
+  kept: Tree | undefined,
+): OnFailure {
   if (revision === undefined) return noUndo('no earlier revision is known to have run');
-  const text = `roll back to revision ${revision}, unless that needs separate consent`;
-  return { action: 'rollback', revision, kept, text };
+  const skipped = notes.skippedRevisions?.filter((one) => one > revision);
+  const rollback = withSkipped(`roll back to revision ${revision}`, skipped);
+  const text = `${rollback}, unless that needs separate consent`;
+  return { action: 'rollback', revision, skipped, kept, text };
 }
 
 /** Plans what happens if a first install fails. Its removal must not delete objects that existed before. */

@@ -1,35 +1,39 @@
 import { DeployError, type Problem } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
+import { inParallel } from '../../base/in-parallel.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { copiedFrom } from '../../cluster/helm/storage/misplaced-record.ts';
 import type { ReleaseHistory, StoredRelease } from '../../cluster/types.ts';
 import { shownState } from '../../plain/history-lines.ts';
 import { finishRollback } from '../../release/record/describe-state.ts';
+import { nameSkipped, skippedRevisions } from '../../release/record/skipped-revisions.ts';
 import { readRollbackBase, unfinishedGoal } from '../../release/record/unfinished-rollback.ts';
-import { isHalfway, ranBefore, stateOf } from '../../release/record/working-revisions.ts';
+import {
+  isHalfway,
+  type Revisions,
+  ranBefore,
+  stateOf,
+} from '../../release/record/working-revisions.ts';
 import type { Target } from '../../release/target.ts';
 import type { ReleaseReader } from '../../release/types.ts';
+import { versionIn } from '../../release/xerv-version.ts';
 
 /**
  * Reads the revision to roll back to.
  * @param requested the revision that the user names. The default is the last earlier revision that ran.
- * @throws DeployError (3) if there is no such revision, or a rollback to it would do harm
+ * @throws DeployError (3) if there is no such revision, the user must name it, or a rollback to it would do harm
  */
 export async function readRollbackRevision(
   { releases, access }: Pick<ReleaseReader, 'releases' | 'access'>,
   target: Target,
-  history: ReleaseHistory,
+  history: Revisions,
   requested: number | undefined,
   signal?: AbortSignal,
 ): Promise<StoredRelease> {
   const { namespace, release: name } = target;
   const { newest } = history;
-  const goal = unfinishedGoal(newest);
-  if (requested === undefined && goal !== undefined)
-    throw refuse(needsNumber(target, history, goal));
-  const revision = requested ?? ranBefore(history);
-  if (revision === undefined) throw refuse(noneRan(target, history));
+  const revision = requested ?? (await chooseDefault(releases, target, history, signal));
   if (revision === newest.revision)
     throw refuse({
       message: `Release ${name} is at revision ${revision} already.`,
@@ -53,21 +57,81 @@ export async function readRollbackRevision(
       next: describeEarlier(history),
     });
 
-  const origin = copiedFrom(read.value);
+  const harm = findHarm(read.value, newest);
+  if (harm) throw refuse({ ...harm, next: describeEarlier(history) });
+  return read.value;
+}
+
+/** Says why a record is no earlier state of this release. */
+function findHarm(record: StoredRelease, newest: StoredRelease): Problem | undefined {
+  const { revision, chartName, chartVersion } = record;
+  const origin = copiedFrom(record);
   if (origin !== undefined)
-    throw refuse({
-      message: `Revision ${revision} of release ${name} was copied from namespace ${origin}.`,
+    return {
+      message: `Revision ${revision} of release ${newest.name} was copied from namespace ${origin}.`,
       why: 'A rollback to it would change XERV there, not here.',
-      next: describeEarlier(history),
-    });
-  const { chartName, chartVersion } = read.value;
+    };
   if (chartName !== newest.chartName)
-    throw refuse({
+    return {
       message: `Revision ${revision} uses another chart: ${chartName} ${chartVersion}.`,
       why: 'A rollback to it would replace XERV.',
-      next: describeEarlier(history),
-    });
-  return read.value;
+    };
+  return undefined;
+}
+
+/** A revision to offer. Its record is undefined if it cannot be read. */
+interface Candidate {
+  readonly revision: number;
+  readonly record: StoredRelease | undefined;
+}
+
+/** How many of helm's records to read at a time. */
+const parallelReads = 5;
+
+/**
+ * Chooses the revision for a rollback without a number: the last earlier one that ran.
+ * @throws DeployError (3) if none ran, or the user may mean another
+ */
+async function chooseDefault(
+  releases: ReleaseReader['releases'],
+  target: Target,
+  history: Revisions,
+  signal: AbortSignal | undefined,
+): Promise<number> {
+  const { namespace, release: name } = target;
+  const { newest } = history;
+  const goal = unfinishedGoal(newest);
+  if (goal !== undefined) throw refuse(needsNumber(target, history, goal));
+  const ran = ranBefore(history);
+  if (ran === undefined) throw refuse(noneRan(target, history));
+
+  const read = async (revision: number): Promise<Candidate> => {
+    const stored = await releases.revision({ namespace, name, revision }, signal);
+    return { revision, record: stored.ok ? stored.value : undefined };
+  };
+  const between = await inParallel(skippedRevisions(history, ran), parallelReads, read);
+  // A failed read does not show that a revision is unusable, so that one still counts.
+  const usable = between.filter(({ record }) => !record || !findHarm(record, newest));
+  const [latest] = usable;
+  if (!latest) return ran;
+
+  const skipped = nameSkipped(usable.map(({ revision }) => revision));
+  throw refuse({
+    message: `The rollback of release ${target.release} would skip ${skipped}, so name the revision.`,
+    why: 'Plain helm and cancelled commands do not record whether a revision’s pods became ready.',
+    next: [
+      `Roll back to ${offer(target, latest, 'which may have run')}`,
+      `Or to ${offer(target, await read(ran), 'which ran')}`,
+    ].join('\n'),
+  });
+}
+
+/** Such as "revision 1 (XERV 0.1.0, chart 0.14.0), which ran: COMMAND". */
+function offer(target: Target, { revision, record }: Candidate, state: string): string {
+  const version = record && versionIn(record.manifest.objects);
+  const server = version ? `XERV ${version}, ` : '';
+  const versions = record ? `${server}chart ${record.chartVersion}` : 'its record cannot be read';
+  return `revision ${revision} (${versions}), ${state}: ${ownCommand(target, 'rollback', String(revision))}`;
 }
 
 /**

@@ -17,6 +17,7 @@ import { describeUnreadableRecord } from '../../facts/unreadable.ts';
 import { restoredRevision } from '../../release/record/description.ts';
 import { readRunning } from '../../release/record/read-running.ts';
 import { isInstalled, isPending } from '../../release/record/release-state.ts';
+import { describeSkipped, skippedRevisions } from '../../release/record/skipped-revisions.ts';
 import {
   hasYetToRun,
   lastWorkingRevision,
@@ -414,6 +415,7 @@ function describeRevision(goal: StoredRelease, history: Revisions): string[] {
     ...(state === 'ran'
       ? []
       : [`Revision ${revision} ${state === 'failed' ? 'failed' : 'is not known to have run'}.`]),
+    ...describeSkipped(skippedRevisions(history, revision)),
     ...(isUnfinished && stateOf(history, newest.revision) === 'unknown'
       ? [`The rollout of revision ${newest.revision} is not finished. This rollback replaces it.`]
       : []),

@@ -7,6 +7,7 @@ import { ownCommand } from '../../cli/own-command.ts';
 import type { ReleaseHistory } from '../../cluster/types.ts';
 import { concludeDone } from '../../release/outcome.ts';
 import { isInstalled } from '../../release/record/release-state.ts';
+import { skippedRevisions, withSkipped } from '../../release/record/skipped-revisions.ts';
 import {
   currentRevision,
   ranBefore,
@@ -48,10 +49,12 @@ export async function findUntouchedRevision(
     findFault(session, liveState, signal),
   ]);
   const previous = revisionBefore(revisions);
+  const advice = withSkipped(
+    `To undo revision ${revision} itself`,
+    skippedRevisions(revisions, previous),
+  );
   const undo =
-    previous === undefined
-      ? []
-      : [`To undo revision ${revision} itself: ${ownCommand(target, 'rollback', `${previous}`)}`];
+    previous === undefined ? [] : [`${advice}: ${ownCommand(target, 'rollback', `${previous}`)}`];
   const state = 'The last upgrade failed before it touched XERV, and made no revision.';
   if (fault)
     throw new DeployError(exitCodes.notReady, {

@@ -6,6 +6,7 @@ import { advise, ownCommand } from '../../cli/own-command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { describeUnreadableRecord } from '../../facts/unreadable.ts';
 import { describeFailure } from '../../release/record/describe-state.ts';
+import { skippedRevisions, withSkipped } from '../../release/record/skipped-revisions.ts';
 import { ranBefore, stateOf } from '../../release/record/working-revisions.ts';
 import { versionIn } from '../../release/xerv-version.ts';
 import type { ExtractedSecrets } from '../../values/secrets.ts';
@@ -89,7 +90,10 @@ function describeBase({ revisions, request, draft }: Planned, makesRevision: boo
   const rollback = ownCommand(draft.session.target, 'rollback', String(workingRevision));
   return [
     advise(
-      `${start}, not those of revision ${workingRevision}, which ran before. To start from that one, roll back`,
+      withSkipped(
+        `${start}, not those of revision ${workingRevision}, which ran before. To start from that one, roll back`,
+        skippedRevisions(revisions, workingRevision),
+      ),
       rollback,
     ),
   ];

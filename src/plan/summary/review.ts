@@ -4,6 +4,7 @@ import type { Finding } from '../../checks/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import type { ChangedRow, ReviewRow } from '../../questions/describe.ts';
 import { changesPods } from '../../release/preview.ts';
+import { describeSkipped, skippedByUndo } from '../../release/record/skipped-revisions.ts';
 import { findOutdated } from '../../release/start-inputs/outdated.ts';
 import { type Difference, describeTransition } from '../../values/diff.ts';
 import { typedValuesFor } from '../input/chart.ts';
@@ -110,7 +111,10 @@ export async function writeReview(
     summary: change.summary,
     valueChanges: planned.valueChanges,
     merge: files.merge,
-    undoNotes: change.undoNotes,
+    undoNotes: [
+      ...describeSkipped(skippedByUndo(planned.revisions, makesRevision)),
+      ...(change.undoNotes ?? []),
+    ],
     otherValues: otherValues(draft, live && describeTransition),
     earlierWarnings: await findEarlierWarnings(context, draft, manifest, { findings, preview }),
     notices: [...losses, ...valuesNotices(context, planned), ...cluster, ...inputAndOutput],

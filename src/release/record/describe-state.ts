@@ -1,6 +1,7 @@
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import type { Release, ReleaseHistory } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
+import { skippedRevisions, withSkipped } from './skipped-revisions.ts';
 import { unfinishedGoal } from './unfinished-rollback.ts';
 import { noWorkingRevision, type Revisions, ranBefore } from './working-revisions.ts';
 
@@ -45,9 +46,10 @@ export function describeState(
 
 /** Commands that repair the state in {@link describeState}; empty if the release is fine. */
 export function recoveryCommands(
-  history: ReleaseHistory | undefined,
+  history: Revisions | undefined,
   target: CommandTarget,
   ran = history && ranBefore(history),
+  skipped: readonly number[] | undefined = history && skippedRevisions(history, ran),
 ): string[] {
   if (!history || history.newest.status === 'deployed') return [];
   const { newest } = history;
@@ -60,7 +62,7 @@ export function recoveryCommands(
     ...(wasStopped(newest)
       ? [advise('Finish the stopped change', ownCommand(target, 'upgrade'))]
       : []),
-    ...(ran === undefined || ran === newest.revision ? [] : [rollBackTo(target, ran)]),
+    ...(ran === undefined || ran === newest.revision ? [] : [rollBackTo(target, ran, skipped)]),
   ];
 }
 
@@ -77,9 +79,13 @@ export function finishRollback(target: CommandTarget, goal: number): string {
   );
 }
 
-export function rollBackTo(target: CommandTarget, revision: number): string {
+export function rollBackTo(
+  target: CommandTarget,
+  revision: number,
+  skipped: readonly number[] | undefined,
+): string {
   return advise(
-    `Roll back to revision ${revision}, which ran`,
+    withSkipped(`Roll back to revision ${revision}, which ran`, skipped),
     ownCommand(target, 'rollback', String(revision)),
   );
 }

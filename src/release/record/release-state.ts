@@ -6,6 +6,7 @@ import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import type { Action } from '../events.ts';
 import type { OtherRelease } from './find-other-releases.ts';
 import { repairCommand } from './repair-command.ts';
+import { skippedRevisions, withSkipped } from './skipped-revisions.ts';
 import { unfinishedGoal } from './unfinished-rollback.ts';
 import { ranBefore } from './working-revisions.ts';
 
@@ -68,6 +69,7 @@ function pendingRelease(history: ReleaseHistory, { target, now }: ReleaseStateIn
   const { newest } = history;
   const goal = unfinishedGoal(newest);
   const ran = goal === undefined ? ranBefore(history) : undefined;
+  const skipped = skippedRevisions(history, ran);
   return {
     message: `Release ${target.release} in namespace ${target.namespace} is ${newest.status}: a helm ${operationOf(newest)} started ${since(newest.updated, now)} and has not finished.`,
     why: 'Either it is still running somewhere, or it was killed and left its lock behind; helm refuses every change until then.',
@@ -85,7 +87,7 @@ function pendingRelease(history: ReleaseHistory, { target, now }: ReleaseStateIn
       ...(ran === undefined
         ? []
         : [
-            `Or roll back to revision ${ran}, which ran: ${ownCommand(target, 'rollback', String(ran))}`,
+            `${withSkipped(`Or roll back to revision ${ran}, which ran`, skipped)}: ${ownCommand(target, 'rollback', String(ran))}`,
           ]),
     ].join('\n'),
   };

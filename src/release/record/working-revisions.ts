@@ -19,7 +19,7 @@ import type { ReleaseReader } from '../types.ts';
 /** helm's history, completed by what the pods show now. */
 export interface Revisions extends ReleaseHistory {
   /** The earlier revision whose pods still serve. */
-  readonly serving?: number;
+  readonly serving?: number | undefined;
   /** Whether the pods of the newest revision have yet to become available for the first time. */
   readonly isUnfinished?: boolean;
   /** Set if the newest revision is not known to have run, but the ready pods are its own. */
@@ -206,12 +206,12 @@ export function isHalfway({ halfwayRevisions = [] }: ReleaseHistory, revision: n
   return halfwayRevisions.includes(revision);
 }
 
-/** The newest earlier revision that ran: where `rollback` goes. */
+/** The newest earlier revision that ran. `rollback` goes there, unless it would skip one that may have run. */
 export function ranBefore({ newest, ranRevisions }: ReleaseHistory): number | undefined {
   return ranRevisions.find((revision) => revision < newest.revision);
 }
 
-/** Where `rollback` will go after one more change. */
+/** The revision that `ranBefore` will return after one more change. */
 export function lastWorkingRevision(history: ReleaseHistory): number | undefined {
   const { revision } = history.newest;
   return stateOf(history, revision) === 'ran' ? revision : ranBefore(history);

@@ -1,4 +1,5 @@
 import { describeFailure, describeState, rollBackTo } from '../record/describe-state.ts';
+import { skippedRevisions } from '../record/skipped-revisions.ts';
 import {
   type RevisionState,
   type Revisions,
@@ -12,7 +13,7 @@ export interface RevisionStatus {
   readonly state: RevisionState;
   /** The earlier revision whose pods still serve. */
   readonly serving: number | undefined;
-  /** Where `rollback` goes. */
+  /** The newest earlier revision that is known to have run. */
   readonly ranBefore: number | undefined;
 }
 
@@ -35,7 +36,8 @@ export function judgeRevision(
   const state = failsNow ? 'failed' : stateOf(revisions, newest.revision);
   const rollout = { state, serving, ranBefore: back };
   const recorded = describeState(revisions, target);
-  const undoAdvice = back === undefined ? [] : [rollBackTo(target, back)];
+  const undoAdvice =
+    back === undefined ? [] : [rollBackTo(target, back, skippedRevisions(revisions, back))];
   const isDeployed = newest.status === 'deployed';
 
   // A killed job leaves no mark, and by now no older pod may serve.

@@ -3,7 +3,7 @@ import { isNewer } from '../../base/versions.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { backendOf, keyOf } from '../../cluster/objects/manifest.ts';
 import { describeOwner } from '../../cluster/objects/owner.ts';
-import type { ApiFailure, Release, ReleaseHistory } from '../../cluster/types.ts';
+import type { ApiFailure, Release } from '../../cluster/types.ts';
 import { describeLeftRoute, findLeftRoutes } from '../../facts/access/left-routes.ts';
 import { describeUnreadableRecord } from '../../facts/unreadable.ts';
 import type { Tree } from '../../values/tree.ts';
@@ -20,6 +20,7 @@ import { readRunning } from '../record/read-running.ts';
 import { releaseStateProblems } from '../record/release-state.ts';
 import {
   lastWorkingRevision,
+  type Revisions,
   readRevision,
   readRevisions,
   stateOf,
@@ -226,7 +227,7 @@ function describeNewerChart({ chartName, chartVersion }: Release): string[] {
 }
 
 /** What to do about a change that failed or is still running. */
-function recoveryNotices(history: ReleaseHistory, target: Target, now: number): string[] {
+function recoveryNotices(history: Revisions, target: Target, now: number): string[] {
   const { chartName } = history.newest;
   const input = { target, action: 'upgrade', chartName, history, now } as const;
   const problems = releaseStateProblems(input);

@@ -2,6 +2,7 @@ import { exitCodes } from '../../base/exit-codes.ts';
 import { formatLines } from '../../plain/line.ts';
 import { readLiveState } from '../../plan/target/live-state.ts';
 import { rejectedPipeline } from '../../release/events.ts';
+import { nameSkipped } from '../../release/record/skipped-revisions.ts';
 import { withCurrentFiles } from '../files/reread-files.ts';
 import { endingOf } from '../follow.ts';
 import { showLogs } from '../home/inspect.ts';
@@ -139,13 +140,14 @@ function recoveryOptions(
   files: readonly Option[],
   isPiped: boolean,
 ): readonly Option[] {
-  const { event, outcome, workingRevision, isUninstall } = failure;
+  const { event, outcome, workingRevision, skippedRevisions = [], isUninstall } = failure;
   const leave = { value: 'leave', label: 'Leave it as it is' };
   if (isUninstall) return [{ value: 'uninstall', label: 'Try again' }, leave];
 
   const hasTouched = !event.untouched && outcome.exitCode !== exitCodes.notReady;
   const edit = { value: 'edit', label: 'Change a setting', hint: 'Choose from all settings.' };
   const retry = { value: 'retry', label: 'Try again' };
+  const skips = skippedRevisions.length > 0 && { hint: `Skips ${nameSkipped(skippedRevisions)}.` };
   const retriesFirst = awaitsUncordon(event.diagnoses) && !isPiped;
   const later = event.diagnoses.some((one) => one[rejectedPipeline])
     ? [retry, edit]
@@ -154,7 +156,7 @@ function recoveryOptions(
     ...(retriesFirst ? [{ ...retry, hint: 'Once you have uncordoned the nodes.' }] : []),
     ...(workingRevision === undefined || !hasTouched
       ? []
-      : [{ value: 'rollback', label: `Roll back to revision ${workingRevision}` }]),
+      : [{ value: 'rollback', label: `Roll back to revision ${workingRevision}`, ...skips }]),
     ...repairs
       .filter(({ isFor }) => event.diagnoses.some((diagnosis) => isFor(diagnosis, isPiped)))
       .map(({ value, label, hint, isNewer }) => ({ value, label, hint, isNewer })),

@@ -19,7 +19,12 @@ import type { Need } from './denied.ts';
 import { showHistory, showLogs } from './inspect.ts';
 import { hasUnnamedFile, mergeFiles } from './merge-files.ts';
 import { showPortForward } from './open-api.ts';
-import { type ConnectedState, isStopped, type ReleaseOverview } from './overview.ts';
+import {
+  type ConnectedState,
+  isStopped,
+  type ReleaseOverview,
+  skippedByAdvice,
+} from './overview.ts';
 import { restartFlow } from './restart.ts';
 import { rollBack } from './roll-back.ts';
 import { takeOver } from './take-over.ts';
@@ -256,10 +261,14 @@ export const entries: readonly Entry[] = [
   { label: 'History', hint: 'what each revision changed', run: showHistory },
   {
     label: rollBackLabel,
-    hint: ({ status: { rollout } }) =>
-      rollout?.state === 'failed' && rollout.ranBefore !== undefined
-        ? `to revision ${rollout.ranBefore}, which ran`
-        : 'to an earlier revision',
+    hint: (overview) => {
+      const { state, ranBefore } = overview.status.rollout ?? {};
+      // The hint has no room for skipped revisions, so it then leaves the choice to the next screen.
+      const isClear = ranBefore !== undefined && skippedByAdvice(overview).length === 0;
+      return state === 'failed' && isClear
+        ? `to revision ${ranBefore}, which ran`
+        : 'to an earlier revision';
+    },
     blocked: ({ history }) =>
       history?.revisions.length === 1 ? 'not yet: there is no earlier revision' : undefined,
     run: async (state) => {

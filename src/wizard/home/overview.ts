@@ -22,6 +22,7 @@ import { refreshMilliseconds } from '../../release/pods/find-pods.ts';
 import type { LocatedRelease } from '../../release/record/context-namespace.ts';
 import { wasStopped } from '../../release/record/describe-state.ts';
 import { readRunning } from '../../release/record/read-running.ts';
+import { skippedRevisions } from '../../release/record/skipped-revisions.ts';
 import { readTargetState } from '../../release/record/target-state.ts';
 import { unfinishedChange } from '../../release/record/unfinished-change.ts';
 import type { ReleaseStatus } from '../../release/status/release-status.ts';
@@ -157,4 +158,10 @@ export async function watchOverview(
     report(overview);
     readAt = now();
   }
+}
+
+/** The revisions that the advised rollback skips, although they may have run. */
+export function skippedByAdvice({ history, status: { rollout } }: ReleaseOverview): number[] {
+  if (!history || !rollout) return [];
+  return skippedRevisions({ ...history, serving: rollout.serving }, rollout.ranBefore);
 }

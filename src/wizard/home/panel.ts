@@ -20,7 +20,7 @@ import { parseQuantity } from '../../values/quantity.ts';
 import { errorLineOf } from '../failure/evidence.ts';
 import type { Note, Panel, PodRow } from '../ui.ts';
 import { hasUnnamedFile } from './merge-files.ts';
-import { isStopped, type ReleaseOverview } from './overview.ts';
+import { isStopped, type ReleaseOverview, skippedByAdvice } from './overview.ts';
 
 export const healthSigns: Readonly<Record<Health, Sign>> = {
   healthy: 'done',
@@ -68,7 +68,14 @@ export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel
   const { status, outside } = overview;
 
   // Beside the advice to finish a stopped change, the advice to undo it is left to the details.
-  const [, undo] = isStopped(overview) ? recoveryCommands(overview.history, status.target) : [];
+  const [, undo] = isStopped(overview)
+    ? recoveryCommands(
+        overview.history,
+        status.target,
+        status.rollout?.ranBefore,
+        skippedByAdvice(overview),
+      )
+    : [];
   const notices = noticesOf(overview).filter((notice) => notice !== undo);
   const notes = [
     ...faultsOf(withoutDenial(overview)),

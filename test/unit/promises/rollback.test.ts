@@ -15,9 +15,9 @@ const better = 'upgrade --log-level warn';
 const bad = `upgrade ${unpullable}`;
 const helmRuns = (writes: readonly string[]) => writes.filter((write) => write.startsWith('helm'));
 
-/** Leaves the records as plain helm does. */
-function removeMarks(api: MemoryApi) {
-  for (const { metadata } of recordsOf(api))
+/** Leaves the records as plain helm does, from the revision `first` on. */
+function removeMarks(api: MemoryApi, first = 1) {
+  for (const { metadata } of recordsOf(api).slice(first - 1))
     for (const key of Object.keys(metadata.labels))
       if (key.includes('/')) delete metadata.labels[key];
 }
@@ -84,6 +84,54 @@ test.each<{
     });
   },
 );
+
+describe('after three upgrades of plain helm', () => {
+  const skips = 'skips revisions 2 and 3, which may have run';
+  async function openUnmarked(last = '--xerv-version 0.1.3') {
+    const upgrades = ['--xerv-version 0.1.1', '--xerv-version 0.1.2', last];
+    const lab = await openLab('install', ...upgrades.map((one) => `upgrade ${one}`));
+    removeMarks(lab.api, 2);
+    return lab;
+  }
+
+  test('rollback asks for the number, and the review of the older revision says what it skips', async () => {
+    const { run } = await openUnmarked();
+    const { code, writes, text } = await run('rollback --yes');
+
+    expect([code, writes]).toEqual([3, []]);
+    expect(text).toMatch(/XERV 0\.1\.2.* rollback 3 .*XERV 0\.1\.0.* rollback 1 /s);
+    expect(await run('rollback 1 --yes')).toMatchObject({
+      code: 0,
+      text: expect.stringContaining(skips),
+    });
+  });
+
+  test('rollback skips the records that it would refuse, unless it cannot read them', async () => {
+    const { api, run } = await openUnmarked();
+    editRecord(api, 2, (record) => Object.assign(record, { namespace: 'team' }));
+    editRecord(api, 3, ({ chart }) => Object.assign(chart.metadata, { name: 'shop' }));
+    expect((await run('rollback --dry-run')).text).toMatch(/Revision +1, of/);
+
+    api.refuse(/xerv\.v2$/);
+    expect((await run('rollback --dry-run')).text).toContain('would skip revision 2,');
+  });
+
+  test('advice says what it skips if no old pod is left, and an automatic rollback does not ask', async () => {
+    const { api, run } = await openUnmarked(unpullable);
+    for (const { metadata, spec } of api.all('Pod'))
+      if (spec.containers[0].image.endsWith(':0.1.2')) api.remove('Pod', metadata.name);
+    expect((await run('status')).text).toContain(`which ran (${skips})`);
+
+    const skipsLive = 'skips revisions 2, 3 and 4, which may have run';
+    const failed = await run(`${bad}.1 --yes`);
+    expect(failed.text).toContain(`The rollback ${skipsLive}.`);
+    expect(failed.text).toContain(`which ran (${skipsLive})`);
+
+    const undone = await run(`${bad}.2 --rollback-on-failure --yes`);
+    expect(undone.text).toContain(`roll back to revision 1 (${skipsLive})`);
+    expect(undone.writes).toContain('helm rollback xerv 1');
+  });
+});
 
 test('helm is told to keep the last revision that ran', async () => {
   const { api, run } = await openLab('install', good, bad, `${bad}.1`);

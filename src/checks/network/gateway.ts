@@ -1,4 +1,7 @@
 import { labelPairs } from '../../cluster/api/paths.ts';
+import { listAt, textAt } from '../../cluster/objects/rendered.ts';
+import { xervRoutes } from '../../cluster/objects/xerv-objects.ts';
+import { findExposures } from '../../facts/access/exposures.ts';
 import { listenerText, type Route, rejectionOf } from '../../facts/access/listeners.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { gateways } from '../../facts/reads/gateways.ts';
@@ -6,8 +9,9 @@ import { linkerd } from '../../facts/reads/linkerd.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
 import { awaitAll, type ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
+import { getNode } from '../../values/tree.ts';
 import { providerOf } from '../mesh/selected-mesh.ts';
-import { fail, orElse, pass, unknown, warn } from '../results.ts';
+import { fail, orElse, pass, skip, unknown, warn } from '../results.ts';
 import { installGatewayApi } from '../shared/gateway-api.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 import {
@@ -61,53 +65,17 @@ export const gatewayChecks: readonly Check[] = [
         labels: own && { 'kubernetes.io/metadata.name': target.namespace, ...own.labels },
         hostnames: values.httpRoute.hostnames,
       };
-      const seen = found.gateways.map(nameOf);
-      const evidence = [`Gateways: ${seen.join(', ') || 'none'}`];
       const parents = parentsOf(values, target.namespace);
       const wanted = parents.map(({ gateway }) => gateway);
-      if (wanted.length === 0)
-        return warn('The HTTPRoute names no Gateway, so it publishes nothing.', {
-          evidence: ['httpRoute.parentRefs: empty', ...evidence],
-          closes: 'HTTPRoute',
-          remedies: attachRemedies(found, route),
-        });
-
-      /** A route works if one of its Gateways does. */
-      const closesAll = ({ length }: readonly unknown[]) =>
-        length === wanted.length && ({ closes: 'HTTPRoute' } as const);
-      const missing = wanted.filter((name) => !seen.includes(name));
-      if (missing.length > 0)
-        return warn(`The cluster has no Gateway ${missing.join(', ')}.`, {
-          evidence,
-          ...closesAll(missing),
-          remedies: [{ text: 'Name an existing one in httpRoute.parentRefs.' }],
-        });
-
-      const idle = found.gateways.filter(
-        (one) => wanted.includes(nameOf(one)) && !isHandled(one, found),
+      const hasListenerSet = values.httpRoute.parentRefs.some(({ kind }) =>
+        String(kind).endsWith('ListenerSet'),
       );
-      if (idle.length > 0)
-        return warn('No controller handles the Gateway.', {
-          evidence: idle.map(
-            (one) => `Gateway ${nameOf(one)}: class ${one.class} is missing or not accepted`,
-          ),
-          ...closesAll(idle),
-          remedies: [
-            {
-              text: 'Inspect the class.',
-              command: cmd`kubectl describe gatewayclass ${idle[0]?.class}`,
-            },
-          ],
-        });
+      if (hasListenerSet && wanted.length === 0)
+        return skip('It is attached to a ListenerSet, which this check does not read.');
+      const problems = isAccepted(input) ? undefined : judgeAttachment(parents, found, route);
+      if (problems) return problems;
 
-      const refused = parents.flatMap(({ gateway, ...listener }) =>
-        found.gateways
-          .filter((one) => nameOf(one) === gateway)
-          .flatMap((one) => judgeParent(one, { ...route, ...listener }) ?? []),
-      );
-      if (refused.length > 0)
-        return refused.map((result) => ({ ...result, ...closesAll(refused) }));
-
+      const evidence = listGateways(found);
       const controllers = found.gateways
         .filter((one) => wanted.includes(nameOf(one)))
         .map((one) => controllerOf(one, found));
@@ -118,6 +86,79 @@ export const gatewayChecks: readonly Check[] = [
     },
   },
 ];
+
+/** Whether a controller has accepted the route as it is now. Only a live route has a status. */
+function isAccepted({ objects }: CheckInput): boolean {
+  const route = findExposures(xervRoutes(objects)).find(({ kind }) => kind === 'HTTPRoute')?.object;
+  const generation = getNode(route, ['metadata', 'generation']);
+  return listAt(route, 'status', 'parents')
+    .flatMap((parent) => listAt(parent, 'conditions'))
+    .filter(
+      (condition) => (getNode(condition, ['observedGeneration']) ?? generation) === generation,
+    )
+    .some(
+      (condition) =>
+        textAt(condition, 'type') === 'Accepted' && textAt(condition, 'status') === 'True',
+    );
+}
+
+const listGateways = (found: Gateways): string[] => [
+  `Gateways: ${found.gateways.map(nameOf).join(', ') || 'none'}`,
+];
+
+/** Predicts why the Gateways will not accept the route; undefined if all of them will. */
+function judgeAttachment(
+  parents: readonly Parent[],
+  found: Gateways,
+  route: Route,
+): CheckResult | CheckResult[] | undefined {
+  const seen = found.gateways.map(nameOf);
+  const evidence = listGateways(found);
+  const wanted = parents.map(({ gateway }) => gateway);
+  if (wanted.length === 0)
+    return warn('The HTTPRoute names no Gateway, so it publishes nothing.', {
+      evidence: ['httpRoute.parentRefs: empty', ...evidence],
+      closes: 'HTTPRoute',
+      remedies: attachRemedies(found, route),
+    });
+
+  /** A route works if one of its Gateways does. */
+  const closesAll = ({ length }: readonly unknown[]) =>
+    length === wanted.length && ({ closes: 'HTTPRoute' } as const);
+  const missing = wanted.filter((name) => !seen.includes(name));
+  if (missing.length > 0)
+    return warn(`The cluster has no Gateway ${missing.join(', ')}.`, {
+      evidence,
+      ...closesAll(missing),
+      remedies: [{ text: 'Name an existing one in httpRoute.parentRefs.' }],
+    });
+
+  const idle = found.gateways.filter(
+    (one) => wanted.includes(nameOf(one)) && !isHandled(one, found),
+  );
+  if (idle.length > 0)
+    return warn('No controller handles the Gateway.', {
+      evidence: idle.map(
+        (one) => `Gateway ${nameOf(one)}: class ${one.class} is missing or not accepted`,
+      ),
+      ...closesAll(idle),
+      remedies: [
+        {
+          text: 'Inspect the class.',
+          command: cmd`kubectl describe gatewayclass ${idle[0]?.class}`,
+        },
+      ],
+    });
+
+  const refused = parents.flatMap(({ gateway, ...listener }) =>
+    found.gateways
+      .filter((one) => nameOf(one) === gateway)
+      .flatMap((one) => judgeParent(one, { ...route, ...listener }) ?? []),
+  );
+  if (refused.length === 0) return undefined;
+  const certain = refused.filter(({ status }) => status !== 'unknown');
+  return refused.map((result) => ({ ...result, ...closesAll(certain) }));
+}
 
 interface Parent {
   /** `namespace/name`. */

@@ -1,16 +1,26 @@
 import { findClass, ingressClassOf } from '../../cluster/objects/ingress-class.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import { type Exposure, findExposures } from '../../facts/access/exposures.ts';
+import { listAt, textAt } from '../../cluster/objects/rendered.ts';
+import { xervRoutes } from '../../cluster/objects/xerv-objects.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
 import { server } from '../../facts/reads/server.ts';
 import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { orElse, pass, warn } from '../results.ts';
-import type { Check, Remedy } from '../types.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 import { judgeAlb, judgeGkeIngress } from './cloud-load-balancers.ts';
 
-const isExposedBy = (kind: Exposure['kind']) => (input: Pick<CheckInput, 'objects'>) =>
-  findExposures(input.objects).some((exposure) => exposure.kind === kind);
+/** The Ingress that leads to XERV: the chart's own, or else one of `extraObjects`. */
+const ingressOf = ({ objects }: CheckInput): ManifestObject | undefined =>
+  xervRoutes(objects).find(({ kind }) => kind === 'Ingress');
+
+/**
+ * Some controllers serve an Ingress without an IngressClass, and its address shows that. An address
+ * proves nothing for `ingressClassName`, because it outlasts a deleted class.
+ */
+const isServedWithoutClass = (ingress: ManifestObject | undefined): boolean =>
+  !textAt(ingress, 'spec', 'ingressClassName') &&
+  listAt(ingress, 'status', 'loadBalancer', 'ingress').length > 0;
 
 const off: Remedy = {
   ...orElse('turn it off.'),
@@ -53,59 +63,85 @@ export const ingressChecks: readonly Check[] = [
     reads:
       'ingress.className and annotations; the Service’s type and annotations; the IngressClasses and which of them is the default; on GKE, the mesh and the readiness probe',
     mayClose: true,
-    applies: isExposedBy('Ingress'),
-    run: async ({ values }, cluster) => {
-      const [classes, api] = await awaitAll([cluster.read(ingressClasses), cluster.hint(server)]);
-      const legacy = values.ingress.annotations['kubernetes.io/ingress.class'];
-      const wanted = classNameOf(values);
-      if (isServedByGke(api?.distribution ?? '', values))
-        return judgeGkeIngress(values) ?? pass('GKE serves it.');
-
-      const found = findClass(classes, wanted);
-      const evidence = [
-        `ingress.className: ${wanted || 'not set'}`,
-        `IngressClasses: ${classes.map(({ name, isDefault }) => (isDefault ? `${name} (default)` : name)).join(', ') || 'none'}`,
-      ];
-      if (!found)
-        return warn(
-          wanted
-            ? `The cluster has no IngressClass ${wanted}, so the Ingress leads nowhere.`
-            : 'No IngressClass is the default, so the Ingress may lead nowhere.',
-          {
-            evidence,
-            closes: 'Ingress',
-            remedies: classes[0]
-              ? [
-                  {
-                    text: `Use class ${classes[0].name}.`,
-                    changes: [
-                      { path: ['ingress', 'className'], value: classes[0].name },
-                      ...(legacy === undefined
-                        ? []
-                        : [
-                            {
-                              path: ['ingress', 'annotations', 'kubernetes.io/ingress.class'],
-                              value: undefined,
-                            },
-                          ]),
-                    ],
-                  },
-                ]
-              : [{ text: 'Install an ingress controller.' }, off],
-          },
-        );
-
-      if (found.controller === 'k8s.io/ingress-nginx')
-        return warn('The ingress-nginx controller is no longer maintained.', {
-          evidence: [...evidence, `IngressClass ${found.name}: ${found.controller}`],
-          remedies: [
-            { text: 'Move to another controller, or to a Gateway: httpRoute.parentRefs.' },
-          ],
-        });
-      return (
-        judgeAlb(found.controller, values) ??
-        pass(`Class ${found.name} belongs to ${found.controller}.`, { evidence })
-      );
+    applies: (input) => ingressOf(input) !== undefined,
+    run: (input, cluster) => {
+      const { values } = input;
+      const ingress = ingressOf(input);
+      if (isServedWithoutClass(ingress)) return pass('A controller has given it an address.');
+      return ingress && !values.ingress.enabled
+        ? judgeExtraIngress(ingress, values, cluster)
+        : judgeIngress(values, cluster);
     },
   },
 ];
+
+/** Judges an Ingress of `extraObjects` by its own class. The values under `ingress` neither describe nor fix it. */
+async function judgeExtraIngress(
+  object: ManifestObject,
+  values: CheckInput['values'],
+  cluster: ClusterReader,
+): Promise<CheckResult> {
+  const { name, annotations } = object.metadata;
+  const className = textAt(object, 'spec', 'ingressClassName');
+  const ingress = { ...values.ingress, className, annotations };
+  const { evidence: _, remedies, ...result } = await judgeIngress({ ...values, ingress }, cluster);
+  return {
+    ...result,
+    ...(remedies && { remedies: [{ text: `Edit Ingress ${name} in extraObjects.` }] }),
+  };
+}
+
+async function judgeIngress(
+  values: CheckInput['values'],
+  cluster: ClusterReader,
+): Promise<CheckResult> {
+  const [classes, api] = await awaitAll([cluster.read(ingressClasses), cluster.hint(server)]);
+  const legacy = values.ingress.annotations['kubernetes.io/ingress.class'];
+  const wanted = classNameOf(values);
+  if (isServedByGke(api?.distribution ?? '', values))
+    return judgeGkeIngress(values) ?? pass('GKE serves it.');
+
+  const found = findClass(classes, wanted);
+  const evidence = [
+    `ingress.className: ${wanted || 'not set'}`,
+    `IngressClasses: ${classes.map(({ name, isDefault }) => (isDefault ? `${name} (default)` : name)).join(', ') || 'none'}`,
+  ];
+  if (!found)
+    return warn(
+      wanted
+        ? `The cluster has no IngressClass ${wanted}, so the Ingress leads nowhere.`
+        : 'No IngressClass is the default, so the Ingress may lead nowhere.',
+      {
+        evidence,
+        closes: 'Ingress',
+        remedies: classes[0]
+          ? [
+              {
+                text: `Use class ${classes[0].name}.`,
+                changes: [
+                  { path: ['ingress', 'className'], value: classes[0].name },
+                  ...(legacy === undefined
+                    ? []
+                    : [
+                        {
+                          path: ['ingress', 'annotations', 'kubernetes.io/ingress.class'],
+                          value: undefined,
+                        },
+                      ]),
+                ],
+              },
+            ]
+          : [{ text: 'Install an ingress controller.' }, off],
+      },
+    );
+
+  if (found.controller === 'k8s.io/ingress-nginx')
+    return warn('The ingress-nginx controller is no longer maintained.', {
+      evidence: [...evidence, `IngressClass ${found.name}: ${found.controller}`],
+      remedies: [{ text: 'Move to another controller, or to a Gateway: httpRoute.parentRefs.' }],
+    });
+  return (
+    judgeAlb(found.controller, values) ??
+    pass(`Class ${found.name} belongs to ${found.controller}.`, { evidence })
+  );
+}

@@ -59,7 +59,7 @@ export const networkChecks: readonly Check[] = [
       const traffic =
         denied.length === 2 ? 'all traffic of' : denied.map((way) => what[way]).join();
       return warn(
-        `NetworkPolicy ${names.join(', ')} ${names.length === 1 ? 'blocks' : 'block'} ${traffic} the pods.`,
+        `NetworkPolicy ${names.join(', ')} ${names.length === 1 ? 'blocks' : 'block'} ${traffic} the pods, unless a policy of your network plugin allows it.`,
         {
           ...(denied.includes('ingress') && { closes: 'Service' }),
           remedies: [

@@ -44,7 +44,7 @@ function checkManualChanges(
   switch (choice) {
     case 'overwrite':
       return warn(
-        `This overwrites what was changed by hand:\n${evidence.join('\n')}`,
+        `This overwrites what was changed ${byWhom(changes)}:\n${evidence.join('\n')}`,
         onSecrets.length > 0 ? { remedies: onSecrets } : {},
       );
     case 'keep':
@@ -65,7 +65,7 @@ function checkManualChanges(
       );
     default:
       return fail(
-        `${one ? 'A field was' : `${changes.length} fields were`} changed by hand, and this would overwrite ${them}.`,
+        `${one ? 'A field was' : `${changes.length} fields were`} changed ${byWhom(changes)}, and this would overwrite ${them}.`,
         {
           evidence,
           remedies: [
@@ -73,11 +73,24 @@ function checkManualChanges(
             ...(hasOnlySecrets
               ? []
               : [{ text: `Keep ${them}, as values of the release:`, command: choose('keep') }]),
-            { ...orElse(`overwrite ${them}:`), command: choose('overwrite') },
+            ...(canUndoAny(changes)
+              ? [{ ...orElse(`overwrite ${them}:`), command: choose('overwrite') }]
+              : []),
           ],
         },
       );
   }
+}
+
+export const canUndoAny = (changes: readonly ManualChange[]): boolean =>
+  changes.some(({ isGrownVolume }) => !isGrownVolume);
+
+/** Such as `by hand` or `by keel`. A removed field has no manager, and counts only if no other field has one. */
+export function byWhom(changes: readonly ManualChange[]): string {
+  const authors = changes
+    .flatMap(({ by }) => by)
+    .map((manager) => (manager.startsWith('kubectl') ? 'by hand' : `by ${manager}`));
+  return authors.length > 0 ? joinWithAnd([...new Set(authors)]) : 'by hand';
 }
 
 /** Someone may have rotated a password. The advice has no command, because that would hold the password. */

@@ -45,6 +45,13 @@ export function xervAutoscalers(
 export const xervScaledObject = (objects: Objects): ManifestObject | undefined =>
   xervAutoscalers(objects, ['ScaledObject'])[0];
 
+/** The PVC whose size `persistence.size` sets. */
+export function xervClaim(objects: Objects): ManifestObject | undefined {
+  const [main] = xervWorkloadsIn(objects);
+  const key = main && `PersistentVolumeClaim/${main.metadata.name}-data`;
+  return objects.find((one) => keyOf(one) === key && isOfXervChart(one.metadata));
+}
+
 /** Whether a Service selects a workload's pods. An empty selector selects nothing. */
 export function selectsPodsOf(service: ManifestObject, workload: unknown): boolean {
   const selector = Object.entries(textsAt(service, 'spec', 'selector'));

@@ -36,20 +36,34 @@ function merge(live: TreeNode | undefined, wanted: TreeNode): TreeNode | undefin
 
 const nameOf = (item: TreeNode) => getNode(item, ['name']) ?? getNode(item, ['metadata', 'name']);
 
-/** Whether a live field still has the value that it was given. The server adds defaults. */
-export function hasValue(live: TreeNode | undefined, given: TreeNode | undefined): boolean {
+/**
+ * Whether a live field still has the value that it was given. The server adds defaults.
+ * @param dropsFalse whether a missing field equals `false`
+ */
+export function hasValue(
+  live: TreeNode | undefined,
+  given: TreeNode | undefined,
+  dropsFalse = false,
+): boolean {
+  if (dropsFalse && isEmpty(live) && isAllFalse(given)) return true;
   if (isEmpty(given) || isEmpty(live)) return isEmpty(given) && isEmpty(live);
   if (isTree(given))
-    return isTree(live) && Object.entries(given).every(([key, node]) => hasValue(live[key], node));
+    return (
+      isTree(live) &&
+      Object.entries(given).every(([key, node]) => hasValue(live[key], node, dropsFalse))
+    );
   if (isList(given))
     return (
       isList(live) &&
       live.length === given.length &&
-      given.every((item, index) => hasValue(live[index], item))
+      given.every((item, index) => hasValue(live[index], item, dropsFalse))
     );
   if (isTree(live) || isList(live)) return false;
   return String(live) === String(given) || parseQuantity(`${live}`) === parseQuantity(`${given}`);
 }
+
+const isAllFalse = (node: TreeNode | undefined): boolean =>
+  isTree(node) ? Object.values(node).every(isAllFalse) : node === false;
 
 /** An empty field counts as missing, because the server leaves it out. */
 const isEmpty = (node: TreeNode | undefined): node is undefined | null =>

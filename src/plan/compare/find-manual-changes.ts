@@ -1,12 +1,15 @@
 import { fieldManager, isController } from '../../cluster/objects/field-managers.ts';
-import { keyOf } from '../../cluster/objects/manifest.ts';
+import { isBuiltIn, keyOf, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { xervClaim } from '../../cluster/objects/xerv-objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { ManualChange } from '../../facts/reads/change.ts';
 import { ReadError } from '../../facts/reads.ts';
 import { findUnreadable } from '../../facts/unreadable.ts';
+import { mayScaleToZero, readLiveAutoscalers } from '../../release/autoscalers/autoscalers.ts';
 import type { FieldChange } from '../../release/preview.ts';
 import { restartedAt } from '../../release/rollout/pod-template.ts';
-import { isTree, type Tree } from '../../values/tree.ts';
+import { isSmaller } from '../../values/quantity.ts';
+import { getNode, isTree, type Tree } from '../../values/tree.ts';
 import { hasValue, withEncodedData } from './apply-locally.ts';
 import { managersOf, readField, readParent } from './field-path.ts';
 import { namesOf, plannable } from './fields.ts';
@@ -46,9 +49,11 @@ export async function findManualChanges(
     if (object.state === 'unknown') throw new ReadError('failed', object.why);
 
   const unreadable = findUnreadable(recorded).map(({ object }) => keyOf(object));
+  // A controller that updates its custom resource drops the fields that are `false`.
+  const custom = recorded.filter((object) => !isBuiltIn(object)).map(keyOf);
   const kept = keepReplicas({ wanted, dryRuns, recorded, live });
   const planned = planObjects({ ...kept, claimsToKeep: [], serverSide });
-  return planned.flatMap(({ object: name, action, changes }): ManualChange[] => {
+  const found = planned.flatMap(({ object: name, action, changes }): ManualChange[] => {
     const object = live.get(name);
     const given = before.get(name);
     if (action !== 'changed' || object?.state !== 'present' || !given) return [];
@@ -65,7 +70,7 @@ export async function findManualChanges(
         namesBeside: namesOf([readParent(inRelease, path), readParent(inCluster, path)]),
       }))
       .filter(({ by, release, live: current }) => {
-        if (hasValue(current, release)) return false;
+        if (hasValue(current, release, custom.includes(name))) return false;
         // The API server itself may have dropped a field that we cannot read.
         if (current === undefined && unreadable.includes(name)) return false;
         // Nobody owns a field that was removed, nor replicas that were scaled to zero.
@@ -74,6 +79,38 @@ export async function findManualChanges(
           : by.length > 0;
       }) as ManualChange[];
   });
+  return withoutIdleZero(api, input, markGrownVolume(found, input), signal);
+}
+
+/** Marks the growth of the chart's PVC. It leaves it out if the PVC is to grow further, which loses nothing. */
+function markGrownVolume(
+  changes: readonly ManualChange[],
+  { wanted }: ManualChangesInput,
+): ManualChange[] {
+  const claim = xervClaim(wanted);
+  return changes.flatMap((change): ManualChange[] => {
+    const { object, path, live } = change;
+    if (!claim || object !== keyOf(claim) || path !== 'spec.resources.requests.storage')
+      return [change];
+    const wantedSize = String(getNode(claim, path.split('.')));
+    return isSmaller(wantedSize, String(live)) ? [{ ...change, isGrownVolume: true }] : [];
+  });
+}
+
+/** Zero replicas have no field manager, so only XERV's autoscalers can tell whether a person set them. */
+async function withoutIdleZero(
+  api: ReadApi,
+  { namespace, recorded }: ManualChangesInput,
+  changes: ManualChange[],
+  signal: AbortSignal | undefined,
+): Promise<ManualChange[]> {
+  const [main] = workloadsOf(recorded);
+  if (!main) return changes;
+  const isZero = ({ object, path, live }: ManualChange) =>
+    object === `${main.kind}/${main.name}` && path === 'spec.replicas' && live === 0;
+  const isIdle =
+    changes.some(isZero) && mayScaleToZero(await readLiveAutoscalers(api, namespace, main, signal));
+  return isIdle ? changes.filter((change) => !isZero(change)) : changes;
 }
 
 /** `kubectl rollout restart` changes the pod template, but no setting that could be lost. */

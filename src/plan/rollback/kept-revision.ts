@@ -18,6 +18,8 @@ import { readManualValues } from '../values/manual-changes.ts';
 /** An earlier revision with other values, and the chart to apply them with. */
 export interface KeptRevision extends StoredRelease {
   readonly chart: Chart;
+  /** Those of its values that keep manual changes. */
+  readonly manualValues: Tree;
 }
 
 /**
@@ -35,10 +37,7 @@ export async function keepInRevision(
   earlierChanges?: Tree,
 ): Promise<KeptRevision | undefined> {
   const { session, live } = draft;
-  const manual =
-    draft.manualChanges === 'keep'
-      ? await readManualValues(context, draft, 'rollback', revision)
-      : undefined;
+  const manual = await readManualValues(context, draft, 'rollback', revision);
   if (!manual && !earlierChanges) return undefined;
   const kept = mergeTrees(earlierChanges ?? {}, manual ?? {});
   const read = await session.releases.chart(revision, context.signal);
@@ -54,7 +53,7 @@ export async function keepInRevision(
   // An upgrade keeps the apply method of the newest revision.
   const { applyMethod: _, ...withoutMethod } = revision;
   const method = live?.applyMethod === undefined ? {} : { applyMethod: live.applyMethod };
-  return { ...withoutMethod, ...method, chart, values, manifest };
+  return { ...withoutMethod, ...method, chart, values, manifest, manualValues: kept };
 }
 
 /** Writes a chart's files to a folder that lasts as long as this process. */

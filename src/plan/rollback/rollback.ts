@@ -50,6 +50,7 @@ import { type LiveState, readLiveState } from '../target/live-state.ts';
 import { ownedProblems } from '../target/owned-release.ts';
 import { notInstalledProblem } from '../target/record-problems.ts';
 import { planGeneratedSecrets } from '../values/generated-secrets.ts';
+import { describeKeptSize } from '../values/manual-values.ts';
 import { otherValues } from '../values/other-values.ts';
 import { describeCopy } from '../values-file/describe-copy.ts';
 import { comparedReleaseOf } from '../values-file/edits.ts';
@@ -253,7 +254,11 @@ async function draftRollback(
     goal.values as Tree,
     context.signal,
   );
-  const draft = { ...toDraft(draftBase, goal), secrets };
+  const draft = {
+    ...toDraft(draftBase, goal),
+    secrets,
+    ...(kept && { manualValues: kept.manualValues }),
+  };
   const lacksReplicas = storedWithReplicas.manifest !== stored.manifest && !kept;
   return { draft, goal, kept, lacksReplicas };
 }
@@ -303,6 +308,7 @@ async function writeRollbackReview(
       ...risks,
       ...compared.notices,
       ...describeRevision(goal, history),
+      ...describeKeptSize(draft.manualValues),
       ...describeUnreadableRecord([...live.manifest.objects, ...objects]),
       ...(await describeFormerPassword(api, live, goal, signal)),
       ...compared.pipelines.notices,

@@ -127,7 +127,8 @@ async function checkAccessPaths(
   record: StoredRelease,
 ): Promise<readonly Finding[]> {
   const recorded = record.manifest.objects.filter(isPartOfRelease);
-  const { objects } = await readAsTheyRun(api, target.namespace, recorded, signal);
+  const live = await readAsTheyRun(api, target.namespace, recorded, signal);
+  const objects = withoutOtherRoutes(live.objects);
   const values = withLiveRoutes(record.values as Tree, objects);
 
   const checks = catalogue.filter(({ mayClose }) => mayClose);
@@ -135,13 +136,24 @@ async function checkAccessPaths(
   return runChecks(checks, input, openClusterReader({ api, subject: readScopeOf(input), signal }));
 }
 
-/** For each kind of route: its section of the values, and the field of its `spec` that each value sets. */
+/** The route of another workload in `extraObjects` is no path to XERV. */
+function withoutOtherRoutes(objects: readonly ManifestObject[]): ManifestObject[] {
+  const own = xervRoutes(objects);
+  const isRoute = (object: ManifestObject) => routeKinds.some(({ kind }) => kind === object.kind);
+  return objects.filter((object) => !isRoute(object) || own.includes(object));
+}
+
+/** For each kind of route: its section of the values, and the field that each value sets. */
 const routeKinds = [
-  { kind: 'Ingress', section: 'ingress', fields: { className: 'ingressClassName' } },
+  {
+    kind: 'Ingress',
+    section: 'ingress',
+    fields: { className: 'spec.ingressClassName', annotations: 'metadata.annotations' },
+  },
   {
     kind: 'HTTPRoute',
     section: 'httpRoute',
-    fields: { parentRefs: 'parentRefs', hostnames: 'hostnames' },
+    fields: { parentRefs: 'spec.parentRefs', hostnames: 'spec.hostnames' },
   },
 ] as const;
 
@@ -153,7 +165,7 @@ function withLiveRoutes(values: Tree, objects: readonly ManifestObject[]): Tree 
     const route = xervRoutes(objects).find((object) => object.kind === kind);
     if (!route) live = setNode(live, [section, 'enabled'], false);
     for (const [value, field] of Object.entries(fields))
-      live = setNode(live, [section, value], getNode(route, ['spec', field]) ?? null);
+      live = setNode(live, [section, value], getNode(route, field.split('.')) ?? null);
   }
   return live;
 }

@@ -1,6 +1,8 @@
 import { counted, joinWithAnd } from '../../base/text.ts';
 import {
   adviseOnSecrets,
+  byWhom,
+  canUndoAny,
   describeManualChange,
   manualChangesCheck,
 } from '../../checks/release/manual-changes.ts';
@@ -12,7 +14,12 @@ import type { ManualChoice } from '../../facts/check-input.ts';
 import type { ManualChange } from '../../facts/reads/change.ts';
 import { adviceFor } from '../../release/record/advice-under-tool.ts';
 import type { LocatedRelease } from '../../release/record/context-namespace.ts';
-import { faults, type ReleaseStatus, reported } from '../../release/status/release-status.ts';
+import {
+  faults,
+  otherWorkload,
+  type ReleaseStatus,
+  reported,
+} from '../../release/status/release-status.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { coalesce } from '../../values/merge.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
@@ -35,7 +42,7 @@ export function addWarningsToStatus(
   const fitAdvice = adviceFor(found);
   const findings = [
     ...nextPod.filter((one) => one.status === 'fail').map(aboutNextPod),
-    ...checks.paths.filter(({ closes }) => closes),
+    ...checks.paths.filter(({ closes }) => closes).map(withoutTurningOff),
     ...warnOfManualChanges(status, checks),
   ]
     .filter((finding) => !finding[subjects]?.some((subject) => known.includes(subject)))
@@ -58,6 +65,13 @@ const aboutNextPod = (finding: Finding): Finding => ({
   message: `${finding.message} This affects the next pod, not those that run.`,
 });
 
+/** Turning a route off ends the warning, but opens no path. If the check is wrong, it even closes one. */
+function withoutTurningOff({ remedies = [], ...finding }: Finding): Finding {
+  const turnsOff = ({ changes = [] }: Remedy) =>
+    changes.some(({ path, value }) => path.at(-1) === 'enabled' && value === false);
+  return { ...finding, remedies: remedies.filter((remedy) => !turnsOff(remedy)) };
+}
+
 /** A tool's advice replaces the command with words. */
 function underTool({ command, ...remedy }: Remedy, fitAdvice: (text: string) => string): Remedy {
   const text = fitAdvice(remedy.text);
@@ -66,9 +80,17 @@ function underTool({ command, ...remedy }: Remedy, fitAdvice: (text: string) => 
   return fitted === command ? { ...remedy, text, command } : { text: `${text}\n${fitted}` };
 }
 
-/** Whether the status reports a manual change as a fault. */
-const isFault = (status: ReleaseStatus, { object, path }: ManualChange): boolean =>
-  (status[reported] ?? []).some((field) => `${object} ${path}.`.startsWith(`${field}.`));
+/** Whether the status explains a manual change already: as a fault, or by another workload. */
+function isExplained(status: ReleaseStatus, { object, path }: ManualChange): boolean {
+  const fields = [...(status[reported] ?? []), ...(status[otherWorkload]?.fields ?? [])];
+  return fields.some((field) => `${object} ${path}.`.startsWith(`${field}.`));
+}
+
+/** The manual changes that XV-907 lists in a status. */
+export const listedChangesOf = (
+  status: ReleaseStatus,
+  checks: RunningChecks | undefined,
+): ManualChange[] => (checks?.manualChanges ?? []).filter((change) => !isExplained(status, change));
 
 /** Kubernetes knows a port by its number and protocol. So helm would add a second port of that name, and fail. */
 const isRenumberedPort = ({ object, path }: ManualChange): boolean =>
@@ -103,20 +125,24 @@ export function manualChoicesOf(
   status: ReleaseStatus,
   checks: RunningChecks | undefined,
 ): ManualChoice[] {
+  // An upgrade takes all changes or none, so it would include the replicas and the selector.
+  if (status[otherWorkload]) return [];
   // This needs no check, so the home screen can open with its cursor on the repair.
   if (status[faults]?.some(({ isUndoable }) => isUndoable)) return ['overwrite'];
   if (!checks?.record || checks.manualChanges.length === 0) return [];
   if (checks.manualChanges.some(isRenumberedPort)) return [];
+  if (!canUndoAny(checks.manualChanges)) return ['keep'];
+
   const effective = coalesce(checks.record.chartValues as Tree, checks.record.values as Tree);
   const canKeep = checks.manualChanges.every(
     (change) =>
-      !isFault(status, change) && Object.keys(valuesToKeep([change], effective)).length > 0,
+      !isExplained(status, change) && Object.keys(valuesToKeep([change], effective)).length > 0,
   );
   return canKeep ? ['keep', 'overwrite'] : ['overwrite'];
 }
 
 function warnOfManualChanges(status: ReleaseStatus, checks: RunningChecks): Finding[] {
-  const changes = checks.manualChanges.filter((change) => !isFault(status, change));
+  const changes = listedChangesOf(status, checks);
   if (changes.length === 0) return [];
   const [fields, them] =
     changes.length === 1 ? ['A field was', 'it'] : [`${changes.length} fields were`, 'them'];
@@ -128,6 +154,7 @@ function warnOfManualChanges(status: ReleaseStatus, checks: RunningChecks): Find
     ...advice[choice],
     command: ownCommand(status.target, 'upgrade', '--manual-changes', choice),
   }));
+  const ports = status[otherWorkload] ? [] : restorePorts(status, checks);
   const { id, category, title } = manualChangesCheck;
   return [
     {
@@ -135,9 +162,9 @@ function warnOfManualChanges(status: ReleaseStatus, checks: RunningChecks): Find
       category,
       title,
       status: 'warn',
-      message: `${fields} changed by hand.`,
+      message: `${fields} changed ${byWhom(changes)}.`,
       evidence: changes.map(describeManualChange),
-      remedies: [...adviseOnSecrets(changes), ...restorePorts(status, checks), ...upgrades],
+      remedies: [...adviseOnSecrets(changes), ...ports, ...upgrades],
     },
   ];
 }

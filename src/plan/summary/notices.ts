@@ -13,6 +13,7 @@ import type { ExtractedSecrets } from '../../values/secrets.ts';
 import { getNode } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import { describeIgnoredChoices } from '../values/ignored-choices.ts';
+import { describeKeptSize } from '../values/manual-values.ts';
 import { hasSavedFile } from '../values-file/kept-values.ts';
 import type { Notice, Warning } from './notice.ts';
 import type { Planned } from './planned.ts';
@@ -36,6 +37,7 @@ export function releaseNotices(planned: Planned, makesRevision: boolean): Notice
     ...describeBase(planned, makesRevision),
     ...describeUnreadableRecord(draft.current.recorded),
     ...draft.overrides.notices.map(releaseNote),
+    ...describeKeptSize(draft.manualValues),
   ];
 }
 

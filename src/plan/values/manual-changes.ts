@@ -1,5 +1,6 @@
 import { manualChangesCheck } from '../../checks/release/manual-changes.ts';
 import type { FlagValues } from '../../cli/flag-values.ts';
+import { xervClaim } from '../../cluster/objects/xerv-objects.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import type { ManualChoice } from '../../facts/check-input.ts';
@@ -14,23 +15,22 @@ export function readManualChoice(flags: FlagValues): ManualChoice | undefined {
   return flags.text('manual-changes') as ManualChoice | undefined;
 }
 
-/** Makes a draft. With `--manual-changes keep`, the draft's values include the manual changes. */
+/** Makes a draft whose values include the manual changes that stay. */
 export async function makeDraftWithManualChanges(
   context: CommandContext,
   session: Session,
   request: DraftRequest,
 ): Promise<Draft> {
   const draft = await makeDraft(context, session, request);
-  const manualValues =
-    request.manualChanges === 'keep' && (await readManualValues(context, draft, 'upgrade'));
+  const manualValues = await readManualValues(context, draft, 'upgrade');
   return manualValues
     ? { ...(await makeDraft(context, session, { ...request, manualValues })), manualValues }
     : draft;
 }
 
 /**
- * Returns the values that keep the manual changes which the draft would revert, or undefined if it
- * reverts none.
+ * Returns the values that keep the manual changes which the draft would revert, or undefined if none
+ * stays. With `keep` all of them stay, and with `overwrite` only a grown PVC.
  * @param revision the target of a rollback
  */
 export async function readManualValues(
@@ -39,11 +39,16 @@ export async function readManualValues(
   action: 'upgrade' | 'rollback',
   revision?: StoredRelease,
 ): Promise<Tree | undefined> {
+  const keepsAll = draft.manualChanges === 'keep';
+  const keepsSize = draft.manualChanges === 'overwrite' && xervClaim(draft.current.recorded);
+  if (!keepsAll && !keepsSize) return undefined;
+
   const { cluster } = await checkDraft(context, draft, action, {
     checks: [manualChangesCheck],
     ...(revision && { revision }),
   });
   // XV-907 reports when the manual changes cannot be read.
   const changes = (await cluster.ifKnown(manualChanges)) ?? [];
-  return changes.length === 0 ? undefined : valuesToKeep(changes, draft.effective, draft.layers);
+  const kept = changes.filter(({ isGrownVolume }) => keepsAll || isGrownVolume);
+  return kept.length === 0 ? undefined : valuesToKeep(kept, draft.effective, draft.layers);
 }

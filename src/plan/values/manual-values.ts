@@ -22,6 +22,7 @@ import {
   type Tree,
   type TreeNode,
 } from '../../values/tree.ts';
+import type { Note } from '../summary/notice.ts';
 
 /**
  * The values that keep manual changes, where the chart has values for them.
@@ -41,6 +42,14 @@ export function valuesToKeep(
         mergeTrees(kept, valuesFor(change, mergeTrees(effective, kept), typed) ?? {}),
       {},
     );
+}
+
+/** Tells the review that the kept values include a grown PVC. Whoever chose `overwrite` does not expect that. */
+export function describeKeptSize(kept: Tree | undefined): Note[] {
+  const size = getNode(kept, ['persistence', 'size']);
+  if (size === undefined) return [];
+  const text = `The PVC has grown to ${size} and cannot shrink, so the release keeps that as persistence.size.`;
+  return [{ label: 'Release', text }];
 }
 
 /** A password does not belong in values, but a suspicion is no reason to lose a change. */
@@ -91,10 +100,11 @@ const variableIn = (path: string) => /containers\[xerv\]\.env\[([^\]]+)\]/.exec(
  * values. The plan shows any field that the result fails to keep.
  */
 function valuesFor(
-  { object, path, live = null }: ManualChange,
+  { object, path, live = null, isGrownVolume }: ManualChange,
   effective: Tree,
   typed: readonly Path[] = [],
 ): Tree | undefined {
+  if (isGrownVolume) return { persistence: { size: live } };
   const server = bundledServerIn(effective);
   if (server && object.endsWith(`-bundled-${server}`)) return valuesForServer(server, path, live);
   if (path === 'spec.replicas') return { replicaCount: live };

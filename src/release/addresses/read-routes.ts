@@ -20,6 +20,7 @@ import { istioEntrances, joinUrls, urlsOf } from './served-urls.ts';
 
 const conditions = listOf(condition);
 const parentRef = z.looseObject({
+  kind: optionalText,
   name: text,
   namespace: optionalText,
   sectionName: optionalText,
@@ -83,6 +84,9 @@ async function readParent(
   exposure: Exposure,
   parent: z.infer<typeof parentRef>,
 ): Promise<Address> {
+  // For another parent, such as a ListenerSet, only the route's own conditions count.
+  if ((parent.kind ?? 'Gateway') !== 'Gateway') return exists;
+
   const { object } = exposure;
   const subject = `Gateway ${parent.name}`;
   const home = parent.namespace ?? namespace;

@@ -60,7 +60,38 @@ export const autoscalerIn = (objects: readonly ManifestObject[], scaled: Scaled)
 export const minimumOf = ({ spec }: Autoscaler): number =>
   spec.minReplicas ?? spec.minReplicaCount ?? 0;
 
+const pausedReplicas = 'autoscaling.keda.sh/paused-replicas';
+
 export const isPaused = ({ metadata: { annotations }, status }: Autoscaler): boolean =>
   annotations['autoscaling.keda.sh/paused'] === 'true' ||
-  'autoscaling.keda.sh/paused-replicas' in annotations ||
+  pausedReplicas in annotations ||
   Boolean(status?.conditions.some((one) => one.type === 'Paused' && one.status === 'True'));
+
+/** Whether a ScaledObject may go to zero, or below its minimum, while there is no work. */
+export const mayIdle = (scaledObject: Autoscaler): boolean =>
+  minimumOf(scaledObject) === 0 || typeof scaledObject.spec.idleReplicaCount === 'number';
+
+/** The live autoscalers of a workload. A kind is undefined if it cannot be read. */
+export interface LiveAutoscalers {
+  readonly keda: readonly Autoscaler[] | undefined;
+  readonly hpa: readonly Autoscaler[] | undefined;
+}
+
+export async function readLiveAutoscalers(
+  api: ReadApi,
+  namespace: string,
+  workload: Scaled,
+  signal?: AbortSignal,
+): Promise<LiveAutoscalers> {
+  const [keda, hpa] = await Promise.all(
+    [scaledObjects, hpas].map((kind) => readAutoscalers(api, namespace, kind, [workload], signal)),
+  );
+  return { keda, hpa };
+}
+
+/** Whether zero replicas may be the work of one of these autoscalers. */
+export const mayScaleToZero = ({ keda = [], hpa = [] }: LiveAutoscalers): boolean =>
+  hpa.some(({ spec }) => spec.minReplicas === 0) ||
+  keda.some((one) =>
+    isPaused(one) ? one.metadata.annotations[pausedReplicas] === '0' : mayIdle(one),
+  );

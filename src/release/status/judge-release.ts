@@ -14,6 +14,7 @@ import { findTerminating } from '../volumes/terminating.ts';
 import { findDataFaults } from './data-faults.ts';
 import { type Fault, sortFaults } from './fault.ts';
 import type { Health, ReleaseHealth } from './health.ts';
+import { excuseFaults, type OtherWorkload } from './other-workload.ts';
 import { findStoppedServers } from './scaled-down.ts';
 import { findEmptyService } from './service-selector.ts';
 import { describeHiddenFailure, describeRollout } from './status-pods.ts';
@@ -30,6 +31,7 @@ interface Observations {
   readonly revisions: Revisions;
   readonly ledger: readonly ReleaseClaim[];
   readonly scaledDown: readonly Fault[];
+  readonly other: OtherWorkload | undefined;
 }
 
 /** Judges the whole release: its pods, its other objects, its namespace and its latest revision. */
@@ -37,12 +39,13 @@ export function judgeRelease(target: Target, state: RecordedState, seen: Observa
   const { podHealth, snapshot, rollout, current, states, revisions, ledger } = seen;
   const { newest } = state.history;
   const recordedClaims = claimsOf(newest.manifest.objects).map(({ metadata }) => metadata.name);
-  const { faults, notices, fields } = sortFaults([
+  const allFaults = [
     ...findDataFaults(target, state, ledger, recordedClaims),
     ...seen.scaledDown,
     ...findStoppedServers(snapshot, target),
     ...(isPending(newest.status) ? [] : findEmptyService(target, current, snapshot, rollout)),
-  ]);
+  ];
+  const { faults, notices, fields } = sortFaults(excuseFaults(allFaults, seen.other));
   const terminating = findTerminating(ledger);
   const failures = [
     ...faults.map(({ problem }) => problem),

@@ -8,11 +8,13 @@ import type { Target } from '../target.ts';
 import type { ReleaseClaim } from '../volumes/claims.ts';
 import type { Fault } from './fault.ts';
 import type { Health } from './health.ts';
+import type { OtherWorkload } from './other-workload.ts';
 import type { OutsideAccess } from './outside-access.ts';
 import type { WorkloadStatus } from './status-pods.ts';
 import type { RevisionStatus } from './status-revision.ts';
 
 /** As symbols, these fields stay out of JSON. */
+export const otherWorkload = Symbol('otherWorkload');
 export const faults = Symbol('faults');
 export const reported = Symbol('reported');
 export const podSummary = Symbol('podSummary');
@@ -71,6 +73,8 @@ export interface ReleaseStatus {
   readonly [reported]?: readonly string[];
   /** Those of the problems that no second try of a change would repair. */
   readonly [faults]?: readonly Fault[];
+  /** Set if another workload serves in XERV's place. */
+  readonly [otherWorkload]?: OtherWorkload | undefined;
 }
 
 export type ReleaseSummary = Pick<

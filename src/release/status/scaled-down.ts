@@ -10,13 +10,13 @@ import type { ReadApi, Release } from '../../cluster/types.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { beyondSync } from '../../shell/command.ts';
 import {
-  type Autoscaler,
   autoscalerIn,
-  hpas,
   isPaused,
+  type LiveAutoscalers,
+  mayIdle,
+  mayScaleToZero,
   minimumOf,
-  readAutoscalers,
-  scaledObjects,
+  readLiveAutoscalers,
 } from '../autoscalers/autoscalers.ts';
 import { unfinishedChange } from '../record/unfinished-change.ts';
 import {
@@ -54,11 +54,8 @@ export async function findScaledDown(
   const needed = backendOf(objects) === 'raft' ? majorityOf(wanted ?? 1) : 1;
   if (wanted === 0 || main.replicas >= needed) return [];
 
-  const [keda, hpa] = await Promise.all(
-    [scaledObjects, hpas].map((kind) =>
-      readAutoscalers(api, target.namespace, kind, [main], signal),
-    ),
-  );
+  const { keda, hpa } = await readLiveAutoscalers(api, target.namespace, main, signal);
+  if (main.replicas === 0 && mayScaleToZero({ keda, hpa })) return [];
   if (keda?.some((one) => isPaused(one) || mayIdle(one))) return [];
 
   const isDown = !podsOf(snapshot).some(isPodReady);
@@ -83,9 +80,6 @@ function isOwnStep({ live, replicas }: WorkloadSnapshot, record: Seen['record'])
   return goal !== undefined && (replicas > 0 || goal === 0);
 }
 
-const mayIdle = (scaledObject: Autoscaler): boolean =>
-  minimumOf(scaledObject) === 0 || typeof scaledObject.spec.idleReplicaCount === 'number';
-
 function describeScale(
   { kind, name, replicas }: WorkloadSnapshot,
   wanted: number | undefined,
@@ -96,13 +90,10 @@ function describeScale(
   return `${isDown ? 'XERV is not running: ' : ''}${scaled} zero.`;
 }
 
-interface Scaling {
+interface Scaling extends LiveAutoscalers {
   /** The replicas in helm's record, which has none under an autoscaler. */
   readonly fixed: number | undefined;
   readonly wanted: number | undefined;
-  /** The live autoscalers; undefined if they cannot be read. */
-  readonly keda: readonly Autoscaler[] | undefined;
-  readonly hpa: readonly Autoscaler[] | undefined;
 }
 
 function adviseScaling(
@@ -124,7 +115,7 @@ function adviseScaling(
   if (minimum === undefined) return { ...doubt, next: advise('To start it again', undo) };
   const why = scaledObject
     ? `KEDA has not raised it to the minimum of ScaledObject ${scaledObject.metadata.name}.`
-    : 'A HorizontalPodAutoscaler never scales up from zero.';
+    : 'A HorizontalPodAutoscaler scales up from zero only if its minimum is 0.';
   return {
     ...(doubt || (scaler && { why })),
     next: `Start it: ${scaleCommand(target, workload, Math.max(minimum, 1))}`,

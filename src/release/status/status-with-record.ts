@@ -39,8 +39,15 @@ import { namespaceEnding, readReleaseClaims } from '../volumes/claims.ts';
 import { versionIn } from '../xerv-version.ts';
 import { judgeHealth } from './health.ts';
 import { judgeRelease, type RecordedState } from './judge-release.ts';
+import { findOtherWorkload } from './other-workload.ts';
 import { describeRecentEnds } from './recent-ends.ts';
-import { faults, podSummary, type ReleaseStatus, reported } from './release-status.ts';
+import {
+  faults,
+  otherWorkload,
+  podSummary,
+  type ReleaseStatus,
+  reported,
+} from './release-status.ts';
 import { findScaledDown } from './scaled-down.ts';
 import { podsOf, readLeftWorkloads, runningSpecs } from './status-pods.ts';
 import { describeRunning } from './status-running.ts';
@@ -88,6 +95,7 @@ export async function readRecordedRelease(
   const progress = hasRun ? withoutPause(snapshot) : snapshot;
   const rollout = rolloutState(progress, now);
   const scaling = await judgeScaling(deps, target, state, { snapshot, rollout, now }, signal);
+  const other = await findOtherWorkload(deps.api, target.namespace, current, snapshot, signal);
 
   const hasFault = looksWrong(snapshot, now);
   const ran = hasFault
@@ -97,7 +105,7 @@ export async function readRecordedRelease(
   const possibleCauses = findPossibleCauses(snapshot, { target, now, failing });
   const podHealth = judgeHealth(newest, progress, possibleCauses, now);
   const seen = { podHealth, snapshot, rollout, current, states, revisions, ledger: known.ledger };
-  const judged = judgeRelease(target, state, { ...seen, scaledDown: scaling.faults });
+  const judged = judgeRelease(target, state, { ...seen, scaledDown: scaling.faults, other });
 
   const callers = callersOf(
     [...liveObjectsOf(states), ...routes],
@@ -127,6 +135,7 @@ export async function readRecordedRelease(
     outdated: stale,
     ...describeMissing(states, [...running[reported], ...outdated.missing, ...judged.fields]),
     [faults]: judged.faults,
+    [otherWorkload]: other,
     xerv,
     problems: judged.problems,
     notices: [

@@ -20,6 +20,7 @@ import { versionIn } from '../xerv-version.ts';
 import { findDataFaults } from './data-faults.ts';
 import { type Fault, sortFaults } from './fault.ts';
 import { judgeHealth } from './health.ts';
+import { excuseFaults, findOtherWorkload } from './other-workload.ts';
 import { describeRecentEnds } from './recent-ends.ts';
 import { faults, type ReleaseStatus, reported } from './release-status.ts';
 import { findScaledDown, findStoppedServers } from './scaled-down.ts';
@@ -79,6 +80,7 @@ async function readWithoutRecord(
   const possibleCauses = findPossibleCauses(snapshot, { target, now });
   const judged = judgeHealth({ status: 'deployed', updated: '' }, snapshot, possibleCauses, now);
   const scaledDown = await findScaledDown(api, target, { snapshot, owner: state.owner }, signal);
+  const other = await findOtherWorkload(api, namespace, current, snapshot, signal);
   const callers = callersOf(objects, runningSpecs(snapshot), {
     ...surroundings,
     lacksRecord: true,
@@ -112,12 +114,13 @@ async function readWithoutRecord(
       ...running.notices,
     ],
   };
-  return withFaults(status, [
+  const allFaults = [
     ...dataFaults,
     ...scaledDown,
     ...findStoppedServers(snapshot, target),
     ...findEmptyService(target, current, snapshot, rollout),
-  ]);
+  ];
+  return withFaults(status, excuseFaults(allFaults, other));
 }
 
 function withFaults(status: ReleaseStatus, all: readonly Fault[]): ReleaseStatus {

@@ -1,12 +1,13 @@
 import { serverOf, servers } from '../../base/backends.ts';
 import { capitalise, counted } from '../../base/text.ts';
-import { manualChangesCheck } from '../../checks/release/manual-changes.ts';
+import { byWhom, manualChangesCheck } from '../../checks/release/manual-changes.ts';
 import { bytesText } from '../../checks/shared/amounts.ts';
 import type { Finding } from '../../checks/types.ts';
 import { adviceForKeys } from '../../cli/own-command.ts';
 import { keyOf } from '../../cluster/objects/manifest.ts';
 import type { Line, Sign } from '../../plain/line.ts';
 import { formatAge, podSigns } from '../../plain/rollout-lines.ts';
+import { listedChangesOf } from '../../plan/status/status-findings.ts';
 import type { OutsideAddress } from '../../release/addresses/next-steps.ts';
 import { uncordon } from '../../release/events.ts';
 import { defines } from '../../release/pipelines/definition.ts';
@@ -81,7 +82,7 @@ export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel
     ...faultsOf(withoutDenial(overview)),
     ...news,
     ...outside.flatMap((one) => addressWarning(one, status)),
-    ...(status.findings ?? []).map(noteOf),
+    ...(status.findings ?? []).map((finding) => noteOf(finding, overview)),
     ...notices.map((text): Line => ({ text, sign: 'warning' })),
   ]
     .map((line) => ({ ...line, text: firstLineOf(line.text) }))
@@ -144,10 +145,15 @@ function withoutDenial({ status, denied, found }: ReleaseOverview): ReleaseStatu
 }
 
 /** The evidence of a manual change names the field, which its message does not. */
-function noteOf({ check, message, evidence = [] }: Finding): Line {
-  const isManual = check === manualChangesCheck.id && evidence.length > 0;
+function noteOf(
+  { check, message, evidence = [] }: Finding,
+  { status, checkAnswer }: ReleaseOverview,
+): Line {
+  if (check !== manualChangesCheck.id || evidence.length === 0)
+    return { text: message, sign: 'warning' };
+  const authors = byWhom(listedChangesOf(status, checkAnswer?.checks));
   const more = evidence.length > 1 ? `, and ${evidence.length - 1} more` : '';
-  return { text: isManual ? `Changed by hand: ${evidence[0]}${more}.` : message, sign: 'warning' };
+  return { text: `Changed ${authors}: ${evidence[0]}${more}.`, sign: 'warning' };
 }
 
 /** Stands where there is no note. It is calm only if everything was checked, and works. */

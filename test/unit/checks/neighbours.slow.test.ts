@@ -54,12 +54,16 @@ test.each([
   {
     when: 'a policy denies all traffic',
     policies: [denyAll],
-    results: warns('NetworkPolicy default-deny blocks all traffic of the pods.'),
+    results: warns(
+      'NetworkPolicy default-deny blocks all traffic of the pods, unless a policy of your network plugin allows it.',
+    ),
   },
   {
     when: 'XERV may only resolve names',
     policies: [denyAll, allowDns],
-    results: warns('NetworkPolicy default-deny blocks all traffic to the pods.'),
+    results: warns(
+      'NetworkPolicy default-deny blocks all traffic to the pods, unless a policy of your network plugin allows it.',
+    ),
   },
   { when: 'a policy applies to other pods', policies: [ofOthers], results: passes },
   { when: 'XERV has its own policy', policies: [denyAll], flags: '--network-policy', results: [] },
@@ -102,7 +106,7 @@ test('an install does not advertise an API address that others block', async () 
 
   api.put(policy('closed', { podSelector: {}, policyTypes: ['Ingress'] }));
   expect((await run('install --log-level debug --confirm=xerv')).stdout).toContain(
-    'In the cluster     not yet: NetworkPolicy closed blocks all traffic to the pods.',
+    'In the cluster     not yet: NetworkPolicy closed blocks all traffic to the pods,',
   );
 });
 

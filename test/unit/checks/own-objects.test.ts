@@ -116,7 +116,7 @@ const table: readonly Row[] = [
   ['XV-301', 'one with its driver', needsClass, [storageClass('nfs.csi.k8s.io'), object('storage.k8s.io/v1', 'CSIDriver', 'nfs.csi.k8s.io')], 'fail', 'pass'],
   ['XV-301', 'a PersistentVolume', needsClass, [object('v1', 'PersistentVolume', 'a', { spec: { storageClassName: 'fast' } })], 'fail', 'pass'],
   ['XV-612', 'a Service', needsCollector, [object('v1', 'Service', 'otel-collector')], 'warn', 'pass'],
-  ['XV-702', 'an IngressClass', { objects: [ingress()], values: { ingress: { className: 'own' } }, facts: { ingressClasses: [] } }, [object('networking.k8s.io/v1', 'IngressClass', 'own', { spec: { controller: 'traefik.io/ingress-controller' } })], 'warn', 'pass'],
+  ['XV-702', 'an IngressClass', { objects: [ingress()], values: { ingress: { enabled: true, className: 'own' } }, facts: { ingressClasses: [] } }, [object('networking.k8s.io/v1', 'IngressClass', 'own', { spec: { controller: 'traefik.io/ingress-controller' } })], 'warn', 'pass'],
   ['XV-703', 'a Certificate', { objects: [ingress()], values: { ingress: { tls: [{ secretName: 'login' }] } }, facts: noSecret }, [certificate], 'warn', 'pass'],
   ['XV-704', 'a Gateway', { values: { httpRoute: { enabled: true, parentRefs: [{ name: 'own' }] } }, facts: { gateways: { served: true, gateways: [], classes: [{ name: 'eg', controller: 'envoy', accepted: true }] } } }, [object('gateway.networking.k8s.io/v1', 'Gateway', 'own', { spec: { gatewayClassName: 'eg', listeners: [{ name: 'http', port: 80, protocol: 'HTTP' }] } })], 'warn', 'pass'],
   ['XV-102', 'a PriorityClass', refused('Pod/xerv-*', 'admission', 'no PriorityClass with name high was found'), [object('scheduling.k8s.io/v1', 'PriorityClass', 'high')], 'fail', 'unknown'],

@@ -1,6 +1,8 @@
 // `status` and the home screen ask the checks about the release as it runs.
+
 import { describe, expect, test, vi } from 'vitest';
 import * as timeLimit from '../../../src/base/time-limit.ts';
+import { openLabWithAddOns } from '../../support/memory/add-on-lab.ts';
 import type { MemoryApi } from '../../support/memory/api.ts';
 import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
 
@@ -11,11 +13,14 @@ const cordonAll = (api: MemoryApi) => {
 };
 
 /** Changes a field of `spec` as kubectl does, which then owns it. */
-function editSpec(api: MemoryApi, kind: string, spec: Record<string, unknown>): void {
+function editSpec(
+  api: MemoryApi,
+  kind: string,
+  spec: Record<string, unknown>,
+  manager = 'kubectl-edit',
+): void {
   const fields = Object.fromEntries(Object.keys(spec).map((key) => [`f:${key}`, {}]));
-  const managedFields = [
-    { manager: 'kubectl-edit', operation: 'Update', fieldsV1: { 'f:spec': fields } },
-  ];
+  const managedFields = [{ manager, operation: 'Update', fieldsV1: { 'f:spec': fields } }];
   api.patch(kind, 'xerv', { metadata: { managedFields }, spec });
 }
 const changePause = (api: MemoryApi) => editSpec(api, 'Deployment', { minReadySeconds: 7 });
@@ -67,7 +72,7 @@ describe('status', () => {
     expect(await readStatus(lab)).toMatchObject({ code: 0, findings: [{ check, status: 'warn' }] });
     const { text } = await lab.run('status');
     expect(text).toContain(advice);
-    expect(text).not.toContain('--skip-check');
+    expect(text).not.toMatch(/--skip-check|turn it off/i);
   });
 
   test('names the label that no node has, and blames no cordon that does not matter', async () => {
@@ -106,6 +111,59 @@ describe('status', () => {
     expect(findings).toMatchObject([{ check: 'XV-702', closes: 'Ingress' }, { check: 'XV-907' }]);
     // The chart has no value of that field's name, so keeping it would fail.
     expect(findings[1].remedies).toMatchObject([{ text: 'Undo it:' }]);
+  });
+
+  test('believes the address of an Ingress without a class', async () => {
+    const lab = await openLab(exposed);
+    lab.api.remove('IngressClass', 'traefik');
+    lab.api.patch('Ingress', 'xerv', {
+      status: { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } },
+    });
+    expect((await readStatus(lab)).checks).toEqual([]);
+  });
+
+  test('closes no path for the Ingress of another workload', async () => {
+    const ingressTo = (name: string) => {
+      const paths = [{ path: '/', backend: { service: { name } } }];
+      const spec = { rules: [{ host: 'shop.test', http: { paths } }] };
+      return { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata: { name }, spec };
+    };
+    const lab = await openLab(
+      `install --require-api-key --set-json extraObjects=${JSON.stringify([ingressTo('shop')])}`,
+    );
+    lab.api.remove('IngressClass', 'traefik');
+    lab.api.put(ingressTo('rival'));
+    expect((await readStatus(lab)).checks).toEqual([]);
+  });
+
+  test('names the tool that has changed a field', async () => {
+    const lab = await openLab('install');
+    editSpec(lab.api, 'Deployment', { minReadySeconds: 7 }, 'keel');
+    expect((await readStatus(lab)).findings).toMatchObject([
+      { message: 'A field was changed by keel.' },
+    ]);
+  });
+
+  test('takes a dropped false for a change only in a built-in object', async () => {
+    const spec = {
+      scaleTargetRef: { name: 'shop' },
+      advanced: { restoreToOriginalReplicaCount: false },
+    };
+    const scaler = {
+      apiVersion: 'keda.sh/v1alpha1',
+      kind: 'ScaledObject',
+      metadata: { name: 'xerv' },
+      spec,
+    };
+    const lab = await openLabWithAddOns();
+    await lab.run(`install --yes --set-json extraObjects=${JSON.stringify([scaler])}`);
+    lab.api.patch('ScaledObject', 'xerv', {
+      spec: { advanced: { restoreToOriginalReplicaCount: null } },
+    });
+    expect(await readStatus(lab)).toMatchObject({ code: 0, checks: [] });
+
+    lab.api.patch('ServiceAccount', 'xerv', { automountServiceAccountToken: null });
+    expect((await readStatus(lab)).checks).toEqual(['XV-907']);
   });
 
   /** Changes the API's port as kubectl does. Kubernetes knows that port by its number, not by its name. */
@@ -196,6 +254,65 @@ describe('status', () => {
       code: 0,
       unchecked: expect.stringContaining('in time'),
     });
+  });
+});
+
+describe('a PVC that someone has grown', () => {
+  async function openGrown(name = 'xerv-data'): Promise<Lab> {
+    const sized = (storage: string) => ({ resources: { requests: { storage } } });
+    const extra = {
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: { name: 'shop-data' },
+      spec: sized('10Gi'),
+    };
+    const lab = await openLab(
+      `install --persistence --set-json extraObjects=${JSON.stringify([extra])}`,
+      'upgrade --log-level debug',
+    );
+    const fieldsV1 = { 'f:spec': { 'f:resources': { 'f:requests': { 'f:storage': {} } } } };
+    const managedFields = [{ manager: 'kubectl-patch', fieldsV1 }];
+    lab.api.patch('PersistentVolumeClaim', name, {
+      metadata: { managedFields },
+      spec: sized('20Gi'),
+    });
+    return lab;
+  }
+
+  test.each(['status', 'upgrade --yes'])('gets no undo from %s', async (command) => {
+    const { text } = await (await openGrown()).run(command);
+    expect(text).toContain('--manual-changes keep');
+    expect(text).not.toContain('--manual-changes overwrite');
+  });
+
+  test.each([
+    ['upgrade --manual-changes keep', true],
+    ['upgrade --manual-changes overwrite', false],
+    ['rollback --manual-changes overwrite', false],
+  ])('keeps its size in %s', async (command, keepsOthers) => {
+    const lab = await openGrown();
+    changePause(lab.api);
+    expect(await lab.run(`${command} --yes`)).toMatchObject({
+      code: 0,
+      text: expect.stringContaining('has grown to 20Gi'),
+    });
+    expect(lab.api.find('Deployment', 'xerv')?.spec.minReadySeconds === 7).toBe(keepsOthers);
+    expect((await readStatus(lab)).checks).toEqual([]);
+  });
+
+  test('may grow further without a question', async () => {
+    const { code, text } = await (await openGrown()).run(
+      'upgrade --persistence-size 30Gi --dry-run',
+    );
+    expect(code).toBe(0);
+    expect(text).not.toContain('XV-907');
+  });
+
+  test('does not set persistence.size if it is one of extraObjects', async () => {
+    const { text } = await (await openGrown('shop-data')).run(
+      'upgrade --manual-changes keep --yes',
+    );
+    expect(text).toContain('cannot be kept');
   });
 });
 

@@ -45,6 +45,32 @@ const addScaledObject =
     });
   };
 
+const addIdleHpa: Change = (api) =>
+  api.put({
+    kind: 'HorizontalPodAutoscaler',
+    metadata: { name: 'nightly' },
+    spec: { scaleTargetRef: { kind: 'Deployment', name: 'xerv' }, minReplicas: 0 },
+  });
+
+/** Points the Service at a pod of another Deployment, as Flagger does. */
+const serveFromCopy =
+  (metadata: Stored = {}, ready = 'True'): Change =>
+  (api) => {
+    const selector = { 'app.kubernetes.io/name': 'xerv-primary' };
+    const fieldsV1 = { 'f:spec': { 'f:selector': {} } };
+    const { spec } = api.patch('Service', 'xerv', {
+      metadata: { managedFields: [{ manager: 'flagger', fieldsV1 }] },
+    });
+    spec.selector = selector;
+    const ownerReferences = [{ kind: 'ReplicaSet', name: 'xerv-primary', uid: 'copy' }];
+    api.put({
+      kind: 'Pod',
+      metadata: { name: 'xerv-primary-0', labels: selector, ownerReferences, ...metadata },
+      spec: { containers: [] },
+      status: { phase: 'Running', conditions: [{ type: 'Ready', status: ready }] },
+    });
+  };
+
 const noteGoal =
   (replicas: number): Change =>
   (api) =>
@@ -138,6 +164,66 @@ describe('status', () => {
     expect(status.notices.join()).not.toContain('is scaled to');
   });
 
+  test.each<[string, Change, boolean]>([
+    ['an idle KEDA', addScaledObject({ minReplicaCount: 0 }), false],
+    ['an idle HPA', addIdleHpa, false],
+    [
+      'a KEDA that has stopped scaling',
+      addScaledObject({ minReplicaCount: 0 }, { 'autoscaling.keda.sh/paused': 'true' }),
+      true,
+    ],
+  ])('tells whether the zero under %s is a manual change', async (_, addScaler, isManual) => {
+    const status = await readStatus(await openChanged(two, scale(0), addScaler));
+    expect(status).toMatchObject({ code: 0, findings: isManual ? [{ check: 'XV-907' }] : [] });
+  });
+
+  test('takes the zero of Redis for a manual change, although KEDA idles XERV', async () => {
+    const idle = addScaledObject({ minReplicaCount: 0 });
+    const lab = await openChanged(two, scale(0), idle, scale(0, 'xerv-bundled-redis'));
+    expect((await readStatus(lab)).findings).toMatchObject([
+      { evidence: [expect.stringContaining('bundled-redis')] },
+    ]);
+  });
+
+  test.each<[string, Change[]]>([
+    ['at zero replicas', [scale(0)]],
+    ['during its canary', []],
+    ['without a record', [scale(0), loseRecord]],
+  ])('only warns if a copy serves %s, and advises no undo', async (_, changes) => {
+    const lab = await openChanged(two, serveFromCopy(), ...changes);
+    const { code, text } = await lab.run('status');
+    expect(code).toBe(0);
+    expect(text).toContain('xerv-primary-0');
+    expect(text).not.toMatch(/not running|XV-907|--manual-changes|set selector|--replicas/);
+  });
+
+  test.each<[string, Change]>([
+    ['is not ready', serveFromCopy({}, 'False')],
+    ['is being deleted', serveFromCopy({ deletionTimestamp: '2026-01-01T00:00:00Z' })],
+    ['has no workload', serveFromCopy({ ownerReferences: [] })],
+    [
+      'cannot be read',
+      (api) => {
+        serveFromCopy()(api);
+        const send = api.send.bind(api);
+        api.send = (request) => {
+          api.onRequest = () => request.path.includes('xerv-primary') && 403;
+          return send(request);
+        };
+      },
+    ],
+    [
+      'is the bundled Redis',
+      (api) => {
+        const selector = api.find('Service', 'xerv-bundled-redis')?.spec.selector;
+        api.put({ ...api.find('Service', 'xerv'), spec: { selector } });
+      },
+    ],
+  ])('fails at zero replicas if the Service’s pod %s', async (_, change) => {
+    const status = await readStatus(await openChanged(two, scale(0), change));
+    expect(status).toMatchObject({ code: 1, summary: down });
+  });
+
   test.each<[string, Change[], string]>([
     ['under Flux', [underFlux], 'scale deployment/xerv --replicas=2'],
     ['without a record', [loseRecord], 'apply its manifests again'],
@@ -160,6 +246,15 @@ describe('the home screen', () => {
     const { text } = await lab.run(`${undo} --yes`);
     expect(text).not.toContain('delete pvc');
     expect(await readStatus(lab)).toMatchObject({ health: 'healthy', findings: [] });
+  });
+
+  test('offers no undo while a copy serves', async () => {
+    const lab = await openChanged(two, scale(0), serveFromCopy());
+    const { last } = await lab.wizard(['wait'], '--context lab');
+    expect(last?.panel?.notes).toMatchObject([
+      { text: expect.stringContaining('another workload') },
+    ]);
+    expect(last?.options?.map(({ label }) => label).join()).not.toContain('manual changes');
   });
 
   test('points to the details if no entry can start the pods', async () => {

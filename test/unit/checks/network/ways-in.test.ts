@@ -91,6 +91,60 @@ const balancerFor = (...loadBalancerSourceRanges: string[]): CheckSituation => (
   objects: [object('Service', { type: 'LoadBalancer', loadBalancerSourceRanges })],
 });
 
+const withAddress = (inner: Tree, spec: Tree = {}): CheckSituation => ({
+  ...byClass(inner),
+  objects: [
+    { ...object('Ingress', spec), status: { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } } },
+  ],
+});
+const extraIngress = (ingressClassName: string): CheckSituation => ({
+  objects: [object('Ingress', { ingressClassName })],
+  facts: { ingressClasses: [ingressClass('own', false)] },
+});
+/** A live route in its second generation. Its listener seems to refuse it. */
+const withAccepted = (status: string, observedGeneration: number): CheckSituation => ({
+  ...toListeners({ from: 'Same' }),
+  objects: [
+    {
+      ...route,
+      metadata: { ...route.metadata, generation: 2 },
+      status: { parents: [{ conditions: [{ type: 'Accepted', status, observedGeneration }] }] },
+    },
+  ],
+});
+
+test.each<[Row[0], string, CheckSituation, string, string?]>([
+  [
+    'XV-702',
+    'an annotated class with an address',
+    withAddress(oldAnnotation('azure/application-gateway')),
+    'pass',
+  ],
+  ['XV-702', 'an annotated class without one', byClass(oldAnnotation('gone')), 'warn', 'Ingress'],
+  [
+    'XV-702',
+    'a deleted class with an address',
+    withAddress({ className: 'gone' }, { ingressClassName: 'gone' }),
+    'warn',
+    'Ingress',
+  ],
+  ['XV-702', 'an extra Ingress with its class', extraIngress('own'), 'pass'],
+  ['XV-702', 'an extra Ingress without it', extraIngress('gone'), 'warn', 'Ingress'],
+  ['XV-704', 'an accepted route', withAccepted('True', 2), 'pass'],
+  ['XV-704', 'a route that has changed since', withAccepted('True', 1), 'warn', 'HTTPRoute'],
+  ['XV-704', 'a refused route', withAccepted('False', 2), 'warn', 'HTTPRoute'],
+  ['XV-704', 'a ListenerSet', toGateway([{ ...edge, kind: 'ListenerSet' }]), 'skip'],
+  [
+    'XV-704',
+    'unreadable labels',
+    { ...toListeners(byTeam('shop')), unknown: ['namespace'] },
+    'unknown',
+  ],
+])('%s tells whether the path is closed for %s', async (...[id, , situation, status, closes]) => {
+  const [result] = await runCheck(id, situation);
+  expect([result?.status, result?.closes]).toEqual([status, closes]);
+});
+
 const table: readonly Row[] = [
   ['XV-701', 'no way in from outside', { objects: [canaryRoute] }, ['pass']],
   ['XV-701', 'Ingress', { objects: [ingress] }, ['warn']],

@@ -157,6 +157,11 @@ describe('an address shows only once it exists', () => {
       'not yet: listener tls of Gateway way',
       { ...route('True'), ...gateway('False') },
     ],
+    [
+      'HTTPRoute',
+      host,
+      live('httproutes', { parents: [{ parentRef: { kind: 'ListenerSet', name: 'way' } }] }),
+    ],
     ['HTTPRoute', `https://${host}`, { ...route('True'), ...gateway('True') }],
     [
       'VirtualService',

@@ -30,7 +30,7 @@ import { coalesce } from '../values/merge.ts';
 import { notePasswords } from '../values/redact.ts';
 import { type ExtractedSecrets, extractSecrets, type PlannedSecret } from '../values/secrets.ts';
 import { deleteNode, type Tree } from '../values/tree.ts';
-import { removeUnknownNulls, validateLayers } from '../values/validate.ts';
+import { removeRefusedNulls, validateLayers } from '../values/validate.ts';
 import { findUnusedPipeline } from './input/pipeline-input.ts';
 import type { Skips } from './input/skips.ts';
 import { stackLayers } from './input/stack-layers.ts';
@@ -211,7 +211,7 @@ function adaptToRelease(
 ): Layers {
   let layers = withLiveLineEnds(choices, valuesOf(live ?? copy), input.chosen.setFiles);
   layers = withLiveLayerOnTop(layers, manualValues, live);
-  if (chart.bundled) layers = removeUnknownNulls(layers).layers;
+  if (chart.bundled) layers = removeRefusedNulls(layers).layers;
   return withDroppingNulls(layers, chartDefaults, startsFromLive);
 }
 

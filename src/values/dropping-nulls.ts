@@ -1,4 +1,4 @@
-import type { Layers } from './layers.ts';
+import type { Layer, Layers } from './layers.ts';
 import { areEqual, deleteNode, getNode, leaves, type Path, type Tree } from './tree.ts';
 
 /** Whether the chart has a default that null would remove, too, such as a memory limit. */
@@ -21,15 +21,18 @@ export function withDroppingNulls(
   chartDefaults: Tree,
   startsFromLive = true,
 ): Layers {
-  return layers.map((layer) => {
-    if (layer.origin.kind !== 'set') return layer;
-    const paths = [...leaves(layer.values)]
-      .filter(({ path, node }) => node === null && !hasDefault(chartDefaults, path))
-      .map(({ path }) => path)
-      .filter((path) => startsFromLive || isInSecurityContext(path))
-      .filter((path) => path.every((step) => typeof step === 'string'));
-    if (paths.length === 0) return layer;
-    const values = paths.reduce(deleteNode, layer.values);
-    return { ...layer, values, replaces: [...(layer.replaces ?? []), ...paths] };
-  });
+  const drops = (path: Path) =>
+    !hasDefault(chartDefaults, path) && (startsFromLive || isInSecurityContext(path));
+  return layers.map((layer) => (layer.origin.kind === 'set' ? dropNulls(layer, drops) : layer));
+}
+
+/** Turns the chosen nulls of a layer into deletions from the layers below. Nulls inside lists stay. */
+export function dropNulls(layer: Layer, drops: (path: Path) => boolean): Layer {
+  const paths = [...leaves(layer.values)]
+    .filter(({ path, node }) => node === null && path.every((step) => typeof step === 'string'))
+    .map(({ path }) => path)
+    .filter(drops);
+  if (paths.length === 0) return layer;
+  const values = paths.reduce(deleteNode, layer.values);
+  return { ...layer, values, replaces: [...(layer.replaces ?? []), ...paths] };
 }

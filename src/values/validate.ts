@@ -1,3 +1,5 @@
+import { chartDefaults } from './chart-values.ts';
+import { dropNulls } from './dropping-nulls.ts';
 import * as z from 'zod/mini';
 import { serverOf, servers } from '../base/backends.ts';
 import type { Problem } from '../base/errors.ts';
@@ -8,7 +10,7 @@ import { adviceFor, ourNameFor } from './foreign-values.ts';
 import { describeOrigin, type Layers, originOf, userValues } from './layers.ts';
 import { parsePath, printPath } from './path.ts';
 import { valuesSchema } from './schema/index.ts';
-import { allPaths, keysAt, schemaAt } from './schema/look-up.ts';
+import { allPaths, isKeyWithoutNull, keysAt, schemaAt } from './schema/look-up.ts';
 import { otherKey } from './schema/other-keys.ts';
 import {
   areEqual,
@@ -64,10 +66,14 @@ export function findUnknownPaths(values: Tree): readonly Path[] {
 }
 
 /**
- * Lets null remove an unknown key from all layers. helm would keep the null, and the chart refuse it.
+ * Lets null remove an unknown key, or an entry of a map such as the labels. helm keeps a null that
+ * removes no default, and the chart would refuse it.
  * @returns the layers, and a warning for each key that may be misspelt
  */
-export function removeUnknownNulls(layers: Layers): { layers: Layers; warnings: Problem[] } {
+export function removeRefusedNulls(given: Layers): { layers: Layers; warnings: Problem[] } {
+  const isEntry = (path: Path) => isKeyWithoutNull(path) && !hasNode(chartDefaults, path);
+  const layers = given.map((layer) => dropNulls(layer, isEntry));
+
   const values = userValues(layers);
   const hasNull = [...leaves(values)].some(({ node }) => node === null);
   const paths = hasNull

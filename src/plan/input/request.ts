@@ -4,7 +4,7 @@ import type { ManualChoice } from '../../facts/check-input.ts';
 import type { Chart, InstallChange } from '../../release/types.ts';
 import { findMaskedValues } from '../../values/credentials.ts';
 import type { Layers } from '../../values/layers.ts';
-import { removeUnknownNulls, validateLayers } from '../../values/validate.ts';
+import { removeRefusedNulls, validateLayers } from '../../values/validate.ts';
 import type { DraftRequest } from '../draft.ts';
 import { readManualChoice } from '../values/manual-changes.ts';
 import type { FilesRequest } from '../values-file/files-note.ts';
@@ -54,7 +54,7 @@ export async function readRequest(context: CommandContext, problems: Problem[]):
   const canCorrect = chart.bundled && problems.length === 0;
   problems.push(...setProblems);
   const { layers, warnings } = chart.bundled
-    ? removeUnknownNulls(input.layers)
+    ? removeRefusedNulls(input.layers)
     : { layers: input.layers, warnings: [] };
   if (problems.length === 0) problems.push(...findMaskedValues(layers));
   // `--set list[1].image=…` is complete only with the release's list, so the draft validates it.

@@ -9,7 +9,7 @@ import { type Layers, userValues } from '../../values/layers.ts';
 import { mergeTrees } from '../../values/merge.ts';
 import { extractSecrets } from '../../values/secrets.ts';
 import { areEqual, getNode, type Tree } from '../../values/tree.ts';
-import { removeUnknownNulls } from '../../values/validate.ts';
+import { removeRefusedNulls } from '../../values/validate.ts';
 import type { ValuesInput } from '../input/values-input.ts';
 import { includesFile, isStream } from './given-files.ts';
 import { listPaths } from './list-paths.ts';
@@ -90,12 +90,12 @@ function filesToRepeat(layers: Layers, values: Tree): readonly string[] {
 function mergeFiles(layers: Layers, values: Tree): Tree {
   const secretOf = (server: string) =>
     String(getNode(values, ['dispatch', server, 'existingSecret']));
-  return withoutUnknownNulls(userValues(extractSecrets(layers, secretOf).layers));
+  return withoutRefusedNulls(userValues(extractSecrets(layers, secretOf).layers));
 }
 
-/** A null for an unknown key never reaches a release, so it must not count as a difference. */
-function withoutUnknownNulls(values: Tree): Tree {
-  return userValues(removeUnknownNulls([{ origin: { kind: 'file', path: '' }, values }]).layers);
+/** A null that the chart would refuse never reaches a release, so it must not count as a difference. */
+function withoutRefusedNulls(values: Tree): Tree {
+  return userValues(removeRefusedNulls([{ origin: { kind: 'file', path: '' }, values }]).layers);
 }
 
 /** Says how an existing file differs from the values. */
@@ -116,7 +116,7 @@ async function describeExisting(
 
 /** Returns the values of a file that a first install does not apply. */
 export function findUnapplied(file: Tree, values: Tree): Difference[] {
-  return compareValues(values, withoutUnknownNulls(file)).filter(({ kind }) => kind !== 'removed');
+  return compareValues(values, withoutRefusedNulls(file)).filter(({ kind }) => kind !== 'removed');
 }
 
 export function describeUnapplied(shown: string, unapplied: readonly Difference[]): string[] {

@@ -1,4 +1,4 @@
-import type * as z from 'zod/mini';
+import * as z from 'zod/mini';
 import type { Path } from '../tree.ts';
 import { valuesSchema } from './index.ts';
 
@@ -9,6 +9,16 @@ export const schemaAt = (path: Path): Schema | undefined => path.reduce(childOf,
 
 /** The keys that the chart names for the map at a path. */
 export const keysAt = (path: Path): string[] => Object.keys(shapeOf(schemaAt(path)));
+
+/** Whether a path is a freely chosen key, such as a label, in a map whose values cannot be null. */
+export function isKeyWithoutNull(path: Path): boolean {
+  return formsOf(schemaAt(path.slice(0, -1))).some((form) => {
+    if (form.type === 'record') return !z.safeParse(form.valueType, null).success;
+    // A map that refuses unknown keys has the catch-all `never`.
+    const others = form.type === 'object' && form.catchall?._zod.def.type !== 'never' && form.catchall;
+    return others && !z.safeParse(others, null).success;
+  });
+}
 
 let cachedPaths: readonly Path[] | undefined;
 

@@ -11,7 +11,7 @@ import { reviewRows } from '../../questions/describe.ts';
 import { noteLines } from '../../review/rows.ts';
 import { userValues } from '../../values/layers.ts';
 import { extractSecrets } from '../../values/secrets.ts';
-import { removeUnknownNulls, validateLayers } from '../../values/validate.ts';
+import { removeRefusedNulls, validateLayers } from '../../values/validate.ts';
 import { describeDroppedChoices } from '../choices/dropped-choices.ts';
 import { typedLayers } from '../choices/values-of.ts';
 import { recover } from '../failure/failure-menu.ts';
@@ -32,7 +32,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
 
   const { values, layers: layersWithSecrets } = currentValues(state);
   const { layers, pending } = extractSecrets(
-    removeUnknownNulls(layersWithSecrets).layers,
+    removeRefusedNulls(layersWithSecrets).layers,
     (backend) => `${choices.release}-${backend}`,
   );
   const given = userValues(layers);

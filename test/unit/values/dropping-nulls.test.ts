@@ -1,3 +1,4 @@
+import { removeRefusedNulls } from '../../../src/values/validate.ts';
 import { expect, test } from 'vitest';
 import { chartDefaults } from '../../../src/values/chart-values.ts';
 import { withDroppingNulls } from '../../../src/values/dropping-nulls.ts';
@@ -25,4 +26,21 @@ test('in an install, null deletes only the keys of a security context', () => {
     securityContext: {},
     affinity: { podAntiAffinity: null },
   });
+});
+
+const inherited = { podAnnotations: { a: 'x', b: 'y' } };
+const removal = { podAnnotations: { a: null } };
+const limits = (limits: Tree) => ({ resources: { limits } });
+
+test.each<[string, Tree[], Tree]>([
+  ['removes an inherited annotation', [inherited, removal], { podAnnotations: { b: 'y' } }],
+  ['needs nothing to remove', [removal], { podAnnotations: {} }],
+  ['gives way to a later file', [removal, inherited], inherited],
+  ['removes an added limit', [limits({ gpu: 1 }), limits({ gpu: null })], limits({})],
+  ['stays to remove a default', [limits({ cpu: null })], limits({ cpu: null })],
+  ['stays for a whole map', [inherited, { podAnnotations: null }], { podAnnotations: null }],
+  ['stays where the chart accepts it', [{ affinity: { podAntiAffinity: null } }], { affinity: { podAntiAffinity: null } }],
+])('a null in a file %s', (_, files, expected) => {
+  const layers = files.map((values): Layer => ({ origin: { kind: 'file', path: 'a' }, values }));
+  expect(userValues(removeRefusedNulls(layers).layers)).toEqual(expected);
 });

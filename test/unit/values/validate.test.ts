@@ -7,7 +7,7 @@ import type { Tree } from '../../../src/values/tree.ts';
 import {
   findMissingServer,
   listOfValues,
-  removeUnknownNulls,
+  removeRefusedNulls,
   validateLayers,
   validateValues,
 } from '../../../src/values/validate.ts';
@@ -246,7 +246,7 @@ it('null removes an unknown value of the release, and warns of a misspelt one', 
   const live: Layers = [{ origin: { kind: 'live', revision: 1 }, values: { zzzzzz: 1 } }];
   expect(validateLayers(live)[0]?.next).toBe('To remove it, add --set zzzzzz=null.');
   const values = { zzzzzz: null, resource: null, resources: null };
-  const removed = removeUnknownNulls([...live, { origin: { kind: 'file', path: 'a' }, values }]);
+  const removed = removeRefusedNulls([...live, { origin: { kind: 'file', path: 'a' }, values }]);
   expect(userValues(removed.layers)).toEqual({ resources: null });
   expect(removed.warnings).toEqual([{ message: expect.stringContaining('mean resources?') }]);
 });

@@ -82,8 +82,11 @@ export async function compareUserFiles(
 
   const changes = changesOf(draft);
   const ofFiles = changes.filter((change) => !isNoted(oldNote, change));
+  const newFiles = typed.filter(
+    (_, index) => !oldNote?.files.some((noted) => isSameFile(noted, all[index] ?? '')),
+  );
   const forgotten =
-    lacking && !startsFromLive ? describeForgotten(lacking, ofFiles, draft.layers) : undefined;
+    lacking && !startsFromLive ? describeForgotten(lacking, newFiles, ofFiles, draft.layers) : undefined;
   const merge =
     draft.live && startsFromLive && typed.length > 0
       ? describeMerge(draft, typed, lacking || isOnlyWritten ? undefined : oldNote)

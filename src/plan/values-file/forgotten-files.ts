@@ -39,18 +39,24 @@ export function findLacking(note: FileSet, given: readonly string[]): FileSet | 
 /**
  * Names the lacking files if values go. Nobody knows what these files held, so the text only puts the
  * two facts side by side.
+ * @param newFiles the given files that the last deploy did not use
  * @param changes the changes of values that came from files
  */
 export function describeForgotten(
   { files, unnamed = 0 }: FileSet,
+  newFiles: readonly string[],
   changes: readonly Difference[],
   layers: Layers,
 ): ForgottenFiles | undefined {
-  const isByFlag = ({ path }: Difference) =>
-    ['flag', 'set'].includes(originOf(layers, path)?.kind ?? '');
+  const mayBeRenamed = newFiles.length >= files.length + unnamed;
+  const isSetOnPurpose = ({ path }: Difference) => {
+    const origin = originOf(layers, path);
+    if (origin?.kind === 'file') return mayBeRenamed && newFiles.includes(origin.path);
+    return origin?.kind === 'flag' || origin?.kind === 'set';
+  };
   // The removal of a null only brings a default back.
   const removed = changes.filter(
-    (change) => removesValue(change) && valueBefore(change) !== null && !isByFlag(change),
+    (change) => removesValue(change) && valueBefore(change) !== null && !isSetOnPurpose(change),
   );
   if (removed.length === 0) return undefined;
   const others = unnamed > 0 ? [`${counted(unnamed, 'file')} from a pipe or another folder`] : [];

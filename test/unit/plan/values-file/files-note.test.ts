@@ -328,6 +328,13 @@ describe('a forgotten file', () => {
     expect(site.forgotten()?.removed).toEqual(['extraEnv']);
   });
 
+  it('is not said to remove a list that it still sets under a new name', async () => {
+    const job = (image: string) => ({ extraObjects: [{ kind: 'Job', image }] });
+    const site = await installed({ 'old.yaml': { ...job('a'), ...secrets } });
+    await site.install({ files: ['new.yaml'], folder: newFolder({ 'new.yaml': job('b') }) });
+    expect(site.forgotten()?.removed).toEqual(['extraEnv']);
+  });
+
   it('is named by a command without any file', async () => {
     const site = await installed();
     await site.install({ flags: tag('0.1.1') });

@@ -3,7 +3,7 @@ name: xerv
 description: XERV, a workflow orchestration platform
 type: application
 # From src/base/bundled-chart.ts, by `npm run generate`; 0.1.0 is the chart that XERV itself has.
-version: 0.15.0
+version: 0.16.0
 # Version of the XERV server: the image tag where image.tag is empty.
 appVersion: "0.1.0"
 kubeVersion: ">=1.25.0-0"
@@ -32,6 +32,4 @@ annotations:
       url: https://www.npmjs.com/package/create-xerv-deploy
   artifacthub.io/changes: |
     - kind: changed
-      description: "Chart 0.15.0 renames a dashboard, monitor or rule that lies in another namespace: xerv from namespace team becomes xerv.team. So releases of one name can share that namespace. The chart restarts no pod."
-    - kind: changed
-      description: "The chart's XervInstanceDown and \"Ready pods\" work with the default metrics of Azure, GKE and Grafana Cloud. A cluster in metrics.matchers now also limits the series of kube-state-metrics and the kubelet."
+      description: "Chart 0.16.0 no longer advises ReadWriteMany for several replicas, because each new pod starts in an empty folder there. XV-303 warns of that. The chart restarts no pod."

@@ -221,8 +221,8 @@ persistence:
   storageClass: ""
   # Storage size.
   size: 10Gi
-  # Access mode, also of an existing PVC. With ReadWriteMany several replicas get a directory
-  # each; otherwise they use scratch space.
+  # Access mode, also of an existing PVC. Several replicas keep no data: with ReadWriteMany,
+  # each new pod starts in an empty folder, and otherwise they use scratch space.
   accessMode: ReadWriteOnce
   # Annotations for the PVC.
   annotations: {}

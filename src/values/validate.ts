@@ -1,11 +1,11 @@
-import { chartDefaults } from './chart-values.ts';
-import { dropNulls } from './dropping-nulls.ts';
 import * as z from 'zod/mini';
 import { serverOf, servers } from '../base/backends.ts';
 import type { Problem } from '../base/errors.ts';
 import { repositoryUrl } from '../base/repository.ts';
 import { suggest } from '../base/suggest.ts';
 import { addressPaths, isBundled } from './bundled-server.ts';
+import { chartDefaults } from './chart-values.ts';
+import { dropNulls } from './dropping-nulls.ts';
 import { adviceFor, ourNameFor } from './foreign-values.ts';
 import { describeOrigin, type Layers, originOf, userValues } from './layers.ts';
 import { parsePath, printPath } from './path.ts';

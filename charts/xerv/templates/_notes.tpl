@@ -48,7 +48,7 @@ WARNING: XERV 0.1.0 gives each pod its own queue and pipelines, whatever the bac
   /data is scratch space: it is lost with its pod.
 {{- if (.Values.persistence).enabled }}
   persistence.enabled is ignored: several replicas cannot share a {{ .Values.persistence.accessMode }} volume. The PVC
-  {{ include "xerv.claimName" . }}, if it exists, is kept. Use one replica, or set persistence.accessMode to ReadWriteMany.
+  {{ include "xerv.claimName" . }}, if it exists, is kept. Use one replica, or the Raft backend.
 {{- end }}
 {{- else if eq $data "template" }}
   One volume for each pod, {{ include "xerv.retention" . | eq "Delete" | ternary "deleted by Kubernetes" "kept" }} on uninstall:
@@ -58,8 +58,8 @@ WARNING: XERV 0.1.0 gives each pod its own queue and pipelines, whatever the bac
     {{ include "xerv.notes.backup" (list $ (printf "%s-%d" (include "xerv.statefulSetName" $) .)) }}
 {{- end }}
 {{- else if eq $data "shared" }}
-  PVC {{ include "xerv.claimName" . }}, kept on uninstall. Each pod has its own directory there, named after it; the
-  directories of removed pods remain.
+  PVC {{ include "xerv.claimName" . }}, kept on uninstall. Each new pod starts in an empty folder there, named after it.
+  The folders of removed pods remain.
   Backup, for each POD:
     {{ include "xerv.notes.backup" (list . "POD") }}
 {{- else }}

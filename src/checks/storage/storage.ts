@@ -3,15 +3,13 @@ import { workloadsOf, xervWorkloadsIn } from '../../cluster/objects/manifest.ts'
 import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import { deploymentLimits } from '../../cluster/objects/rolling-update.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
-import { claims } from '../../facts/reads/claims.ts';
 import { server } from '../../facts/reads/server.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
-import type { ClusterReader } from '../../facts/reads.ts';
 import { replicaRange } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
 import { fail, fixText, orElse, pass, warn } from '../results.ts';
 import { looksLikeProduction } from '../shared/production.ts';
-import type { Check, Remedy } from '../types.ts';
+import { type Check, type Remedy, unnumbered } from '../types.ts';
 import { storageClassPath } from './claims.ts';
 import { liveVolume } from './possible-volumes.ts';
 
@@ -69,23 +67,25 @@ export const storageChecks: readonly Check[] = [
     id: 'XV-303',
     category: 'storage',
     title: 'Persistent data has a volume',
-    why: 'XERV locks its log, so a single-writer volume cannot serve several pods. With several replicas the chart uses scratch space instead, which is lost with the pod.',
-    fix: 'Run one replica, or share the volume: persistence.accessMode ReadWriteMany, with a class that supports it. An existing volume cannot change its mode. With the Raft backend, each replica has its own volume.',
+    why: 'XERV locks its log, so a single-writer volume cannot serve several pods. With several replicas the chart uses scratch space instead, which is lost with the pod. On a ReadWriteMany volume, each pod uses a folder with its own name, so a new pod finds no earlier data.',
+    fix: 'Run one replica, or use the Raft backend, which gives each replica its own volume.',
     reads: 'persistence, replicaCount or the autoscaler’s maximum',
     applies: ({ values }) => values.dispatch.backend !== 'raft' && values.persistence.enabled,
-    run: async (input, cluster) => {
-      const { values } = input;
+    run: ({ values }) => {
       const { max } = replicaRange(values);
       const mode = values.persistence.accessMode;
       if (max <= 1) return pass('One replica has the volume.');
-      if (mode === 'ReadWriteMany') return pass('Each replica has its own directory.');
+      const isShared = mode === 'ReadWriteMany';
       return warn(
-        `persistence is ignored: ${max} replicas cannot share a ${mode} volume, so they use scratch space.`,
+        isShared
+          ? `With up to ${max} replicas, each new pod starts in an empty folder of the shared volume. Earlier data stays there, unused.`
+          : `persistence is ignored: ${max} replicas cannot share a ${mode} volume, so they use scratch space.`,
         {
           evidence: [
             `persistence.enabled: true; persistence.accessMode: ${mode}; up to ${max} replicas`,
           ],
-          remedies: await waysToKeepData(input, cluster),
+          remedies: waysToKeepData(values),
+          [unnumbered]: isShared,
         },
       );
     },
@@ -188,15 +188,8 @@ function claimOfDeployment(objects: CheckInput['objects']): string {
 }
 
 /** The review shows only the first fix, so that fix keeps the volume that the user asked for. */
-async function waysToKeepData(input: CheckInput, cluster: ClusterReader): Promise<Remedy[]> {
-  const { values } = input;
+function waysToKeepData(values: CheckInput['values']): Remedy[] {
   const scalers = (['keda', 'autoscaling'] as const).filter((key) => values[key].enabled);
-  const hasVolume = (await cluster.hint(claims))?.some(
-    ({ accessModes }) => !accessModes.includes('ReadWriteMany'),
-  );
-  const sharing = orElse(
-    'share the volume: persistence.accessMode ReadWriteMany, with a storageClass that supports it.',
-  );
   return [
     {
       text: `Run one replica${scalers.length > 0 ? ' without the autoscaler' : ''}, which can use the volume.`,
@@ -205,8 +198,6 @@ async function waysToKeepData(input: CheckInput, cluster: ClusterReader): Promis
         { path: ['replicaCount'], value: 1 },
       ],
     },
-    // An existing volume cannot change its access mode.
-    ...(hasVolume ? [] : [sharing]),
     orElse('use the Raft backend, which gives each replica a new volume of its own.'),
     {
       ...orElse('do without the volume.'),

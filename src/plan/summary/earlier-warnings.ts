@@ -13,7 +13,7 @@ import { needsTypedName } from './typed-name.ts';
 
 /** These warnings only matter when a pod stops or starts. */
 const aboutNewPods: readonly CheckId[] = [
-  ...(['XV-103', 'XV-107', 'XV-201', 'XV-202', 'XV-205', 'XV-304', 'XV-801'] as const),
+  ...(['XV-103', 'XV-107', 'XV-201', 'XV-202', 'XV-205', 'XV-303', 'XV-304', 'XV-801'] as const),
   ...(['XV-802', 'XV-803', 'XV-808', 'XV-809', 'XV-810', 'XV-811'] as const),
 ];
 

@@ -86,7 +86,9 @@ export async function compareUserFiles(
     (_, index) => !oldNote?.files.some((noted) => isSameFile(noted, all[index] ?? '')),
   );
   const forgotten =
-    lacking && !startsFromLive ? describeForgotten(lacking, newFiles, ofFiles, draft.layers) : undefined;
+    lacking && !startsFromLive
+      ? describeForgotten(lacking, newFiles, ofFiles, draft.layers)
+      : undefined;
   const merge =
     draft.live && startsFromLive && typed.length > 0
       ? describeMerge(draft, typed, lacking || isOnlyWritten ? undefined : oldNote)

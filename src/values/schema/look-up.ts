@@ -15,7 +15,8 @@ export function isKeyWithoutNull(path: Path): boolean {
   return formsOf(schemaAt(path.slice(0, -1))).some((form) => {
     if (form.type === 'record') return !z.safeParse(form.valueType, null).success;
     // A map that refuses unknown keys has the catch-all `never`.
-    const others = form.type === 'object' && form.catchall?._zod.def.type !== 'never' && form.catchall;
+    const others =
+      form.type === 'object' && form.catchall?._zod.def.type !== 'never' && form.catchall;
     return others && !z.safeParse(others, null).success;
   });
 }

@@ -52,7 +52,7 @@ export const persistence = {
       accessMode: value(
         accessMode,
         'ReadWriteOnce',
-        'Access mode, also of an existing PVC. With ReadWriteMany several replicas get a directory each; otherwise they use scratch space.',
+        'Access mode, also of an existing PVC. Several replicas keep no data: with ReadWriteMany, each new pod starts in an empty folder, and otherwise they use scratch space.',
       ),
       annotations: value(stringMap, {}, 'Annotations for the PVC.'),
     },

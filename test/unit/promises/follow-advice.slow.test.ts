@@ -75,14 +75,11 @@ describe('several replicas on one volume', () => {
     },
   );
 
-  test.each([
-    { name: 'a new volume can be shared', history: [], canShare: true },
-    { name: 'an existing volume cannot be shared', history: [single], canShare: false },
-  ])('$name', async ({ history, canShare }) => {
-    const { run } = await openLab(...history);
+  test('no fix offers to share the volume', async () => {
+    const { run } = await openLab();
     const { text } = await run(`${single.replace('install', 'check')} --replicas 2`);
     expect(text).toContain('Raft backend');
-    expect(text.includes('ReadWriteMany')).toBe(canShare);
+    expect(text).not.toContain('ReadWriteMany');
   });
 });
 

@@ -1,10 +1,10 @@
-import { removeRefusedNulls } from '../../../src/values/validate.ts';
 import { expect, test } from 'vitest';
 import { chartDefaults } from '../../../src/values/chart-values.ts';
 import { withDroppingNulls } from '../../../src/values/dropping-nulls.ts';
 import { type Layer, userValues } from '../../../src/values/layers.ts';
 import { applySets } from '../../../src/values/set.ts';
 import type { Tree } from '../../../src/values/tree.ts';
+import { removeRefusedNulls } from '../../../src/values/validate.ts';
 
 test.each<[string, Tree, Tree]>([
   ['podLabels.a\\.b=null', { podLabels: { 'a.b': 'x', c: 'y' } }, { podLabels: { c: 'y' } }],
@@ -39,7 +39,11 @@ test.each<[string, Tree[], Tree]>([
   ['removes an added limit', [limits({ gpu: 1 }), limits({ gpu: null })], limits({})],
   ['stays to remove a default', [limits({ cpu: null })], limits({ cpu: null })],
   ['stays for a whole map', [inherited, { podAnnotations: null }], { podAnnotations: null }],
-  ['stays where the chart accepts it', [{ affinity: { podAntiAffinity: null } }], { affinity: { podAntiAffinity: null } }],
+  [
+    'stays where the chart accepts it',
+    [{ affinity: { podAntiAffinity: null } }],
+    { affinity: { podAntiAffinity: null } },
+  ],
 ])('a null in a file %s', (_, files, expected) => {
   const layers = files.map((values): Layer => ({ origin: { kind: 'file', path: 'a' }, values }));
   expect(userValues(removeRefusedNulls(layers).layers)).toEqual(expected);

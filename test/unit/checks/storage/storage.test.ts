@@ -104,6 +104,12 @@ const table: readonly Row[] = [
     'XV-303',
     'two replicas with ReadWriteMany',
     { values: redis(kept({ accessMode: 'ReadWriteMany' }, { replicaCount: 2 })) },
+    ['warn'],
+  ],
+  [
+    'XV-303',
+    'one replica with ReadWriteMany',
+    { values: kept({ accessMode: 'ReadWriteMany' }) },
     ['pass'],
   ],
   ['XV-303', 'nothing is to be kept', {}, []],

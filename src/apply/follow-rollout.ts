@@ -78,7 +78,7 @@ export async function* awaitReadyPods(
 /** Ready pods are not enough: the revision must still be ours, and XERV becomes ready even if it cannot write its data. */
 async function* confirmRevisionRuns(
   attempt: Attempt,
-  { state, pods }: Ready,
+  { state, pods, spentSeconds }: Ready,
   adviceContext: AdviceContext,
 ): StepRun {
   const { deps, change, signal, progress } = attempt;
@@ -102,6 +102,7 @@ async function* confirmRevisionRuns(
 
   progress.marking = markRevision(attempt, 'ran');
   progress.rollout = state;
+  progress.watchedSeconds = spentSeconds;
   progress.pods = pods;
   progress.xervAnswers = await answers;
   return undefined;
@@ -181,7 +182,7 @@ function failureMessage(
 }
 
 /** Advises a rollback to the last revision that ran, where that helps. Without such a revision, it advises an uninstall. */
-function rollbackAdvice(attempt: Attempt): string[] {
+export function rollbackAdvice(attempt: Attempt): string[] {
   const { action, target, live, workingRevision, notes } = attempt.change;
   if (action === 'restart') return [];
   // Undoing a rollback helps only if the revision that it left had run.

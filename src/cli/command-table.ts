@@ -29,6 +29,8 @@ export type FlagGroup =
   | 'questions'
   | 'apply'
   | 'rollout'
+  | 'jobs'
+  | 'hooks'
   | 'failure'
   | 'upgrading'
   | 'rotating'
@@ -66,6 +68,8 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
       'describing',
       'apply',
       'rollout',
+      'jobs',
+      'hooks',
       'failure',
       'revisions',
       'structured',
@@ -92,6 +96,8 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
       'describing',
       'apply',
       'rollout',
+      'jobs',
+      'hooks',
       'failure',
       'revisions',
       'structured',
@@ -115,6 +121,8 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
       'describing',
       'apply',
       'rollout',
+      'jobs',
+      'hooks',
       'revisions',
       'structured',
       'screen',
@@ -142,6 +150,7 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
       'uninstall',
       'missing',
       'rollout',
+      'hooks',
       'structured',
       'wizard',
       'screen',
@@ -184,6 +193,7 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
       'questions',
       'rotating',
       'checks',
+      'hooks',
       'planning',
       'structured',
       'screen',
@@ -267,7 +277,7 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
     name: 'render',
     task: 'print',
     summary: 'print the values and the manifests, for GitOps; needs no cluster',
-    groups: ['values', 'questions', 'render', 'screen'],
+    groups: ['values', 'questions', 'render', 'hooks', 'screen'],
     examples: ['create-xerv-deploy render --preset production-raft > xerv.yaml'],
   },
   presets: {

@@ -21,6 +21,8 @@ export const groupTitles: Readonly<Record<FlagGroup, string>> = {
   rotating: 'Replacing the API key',
   apply: 'Consent',
   rollout: 'Watching',
+  jobs: 'Jobs',
+  hooks: 'Hooks',
   failure: 'If the change fails',
   upgrading: 'As in helm upgrade',
   revisions: 'Revisions',

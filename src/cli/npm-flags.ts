@@ -112,7 +112,9 @@ function keptLong(
   { given }: ReceivedArguments,
   environment: Environment,
 ): Kept[] {
-  const value = environment[`npm_config_${typed.replaceAll('-', '_')}`];
+  // npm reads --no-hooks as the opposite of a setting called hooks.
+  const isNegated = typed === 'no-hooks' && environment.npm_config_hooks === '';
+  const value = isNegated ? 'true' : environment[`npm_config_${typed.replaceAll('-', '_')}`];
   if (value === undefined || sharedWithNpm.has(name)) return [];
   const received = given.get(name)?.map(String) ?? [];
   if (kind === 'boolean') {

@@ -66,6 +66,7 @@ export function commandTarget(
     program,
     typed: () => ({ command, operands, chart, flags: typed }),
     retype: typedCommand,
+    ...(flags.isOn('no-hooks') && { skipsHooks: () => true }),
     // `npm start` sets the playground's kubeconfig.
     ...(unpack(program ?? '').calls[0]?.program === 'npm' && {
       implies: (name, value) =>
@@ -85,6 +86,7 @@ const aboutRelease: readonly FlagGroup[] = [
   'checks',
   'describing',
   'rollout',
+  'jobs',
   'failure',
   'revisions',
 ];
@@ -103,8 +105,9 @@ export function typedCommand(
   const isSame = name === typed?.command;
   const { groups } = commandTable[name];
   const kept = flagsOf(isSame ? groups : groups.filter((group) => aboutRelease.includes(group)));
-  const flags = new Map([
+  const flags = new Map<string, readonly (string | boolean)[]>([
     ...[...(typed?.flags ?? [])].filter(([given]) => kept.some((flag) => flag.name === given)),
+    ...(target.skipsHooks ? [['no-hooks', [true]] as const] : []),
     ...Object.entries(changes),
   ]);
 
@@ -149,6 +152,14 @@ function isTargetFlag(name: string): boolean {
   return ['context', 'namespace', 'release'].includes(name) || Object.hasOwn(repeated, name);
 }
 
+/** A command that finishes or undoes a change must skip the hooks if that change did. */
+export const hookFlags = ({ skipsHooks }: CommandTarget): string[] =>
+  skipsHooks ? ['--no-hooks'] : [];
+
+/** An upgrade with arguments is a new change, and so is an install. */
+const finishesOrUndoes = (command: CommandName, args: readonly string[]): boolean =>
+  command === 'rollback' || command === 'uninstall' || (command === 'upgrade' && args.length === 0);
+
 /** Another command of this program on the same target. */
 export function ownCommand(
   target: CommandTarget,
@@ -164,6 +175,7 @@ export function ownCommand(
   const words = [
     command,
     args,
+    finishesOrUndoes(command, args) ? hookFlags(target).filter((one) => !args.includes(one)) : [],
     groups.includes('target') ? flag('context', [context]) : [],
     hasRelease ? namespaceFlag(target) : [],
     !hasRelease || release === defaultRelease ? [] : ['--release', release],

@@ -5,7 +5,7 @@ import { collect } from '../base/refuse.ts';
 import { manualChangesCheck } from '../checks/release/manual-changes.ts';
 import type { Finding } from '../checks/types.ts';
 import { flagsOf } from '../cli/flag-table.ts';
-import type { FlagValues } from '../cli/flag-values.ts';
+import { type FlagValues, withFlags } from '../cli/flag-values.ts';
 import type { CommandContext } from '../command-context.ts';
 import { readTextFile } from '../files/read-text.ts';
 import { localPath } from '../files/stored-path.ts';
@@ -136,7 +136,8 @@ function valueFlags(
 }
 
 /** Namespace and release come from the plan, unless flags name them. Flags cannot change its values. */
-function flagsOfPlan(flags: FlagValues, { binding }: PlanFile): FlagValues {
+function flagsOfPlan(given: FlagValues, { binding, noHooks }: PlanFile): FlagValues {
+  const flags = withFlags(given, noHooks ? { 'no-hooks': [true] } : {});
   const { namespace, release } = binding.target;
   const planned: Readonly<Record<string, string>> = { namespace, release };
   return {

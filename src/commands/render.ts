@@ -5,6 +5,7 @@ import type { BackendInput } from '../checks/backend/another-backend.ts';
 import { findSeveralOnMemory } from '../checks/backend/backend.ts';
 import { describeRemedy } from '../checks/describe-remedy.ts';
 import { commandTarget } from '../cli/own-command.ts';
+import { describeHook, type Hook } from '../cluster/helm/hooks.ts';
 import { parseManifest } from '../cluster/objects/manifest.ts';
 import type { CommandContext } from '../command-context.ts';
 import { nullDevice } from '../files/write-file.ts';
@@ -15,7 +16,7 @@ import { findUnusedPipeline } from '../plan/input/pipeline-input.ts';
 import { readRequest } from '../plan/input/request.ts';
 import { readTargetFlags } from '../plan/input/target-flags.ts';
 import { printWarnings, type ValuesInput } from '../plan/input/values-input.ts';
-import { openOfflineHelm, renderValues } from '../plan/render.ts';
+import { openOfflineHelm, renderHooks, renderValues, unknownHooks } from '../plan/render.ts';
 import { warnOfIgnoredChoices } from '../plan/values/ignored-choices.ts';
 import {
   describeMissing,
@@ -63,14 +64,16 @@ export async function render(context: CommandContext): Promise<ExitCode> {
   const secrets = extractSecrets(layers, (backend) => `${release}-${backend}`);
   const values = userValues(secrets.layers);
   const kubeVersion = flags.text('kube-version');
-  const manifest = await renderValues(helm, values, {
+  const options = {
     chart,
     release,
     namespace,
     apiVersions: flags.list('api-versions'),
     signal,
     ...(kubeVersion === undefined ? {} : { kubeVersion }),
-  });
+  };
+  const manifest = await renderValues(helm, values, options);
+  if (!flags.isOn('no-hooks')) warnOfHooks(context, await renderHooks(helm, values, options));
 
   printWarnings(context, input);
   warnOfIgnoredChoices(context, { chart, layers, values });
@@ -106,6 +109,14 @@ export async function render(context: CommandContext): Promise<ExitCode> {
   const text = ValuesDocument.of(values).toString();
   context.printYaml(`${asComments(text)}${manifest}`);
   return exitCodes.done;
+}
+
+function warnOfHooks({ showOnStderr }: CommandContext, hooks: readonly Hook[] | undefined): void {
+  if (!hooks) showOnStderr(`Warning: ${unknownHooks}\n`);
+  else if (hooks.length > 0)
+    showOnStderr(
+      `Warning: The output leaves out these hooks: ${hooks.map(describeHook).join(', ')}. To print them, use helm template.\n`,
+    );
 }
 
 function warnOfMemory(context: CommandContext, input: Omit<BackendInput, 'values' | 'live'>): void {

@@ -109,6 +109,7 @@ async function toPlanFile(
     ),
     ...savedPipeline(plan.change.secrets),
     ...(newApiKey && { newApiKey }),
+    ...(context.flags.isOn('no-hooks') && { noHooks: true }),
     skips: Object.fromEntries(skips),
   };
 }

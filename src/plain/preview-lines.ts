@@ -33,7 +33,7 @@ export function formatPreview(
   const shown = objects.filter(({ action }) => action !== 'unchanged');
 
   return [
-    strong(`Plan: ${tally(objects)}`),
+    strong(`Plan: ${tally(objects)}${steps.some(({ hooks }) => hooks) ? '; hooks run' : ''}`),
     ...shown.flatMap(({ object, action, changes, because }) => [
       `  ${signs[action]} ${object}${action === 'changed' ? '' : ` (${action})`}`,
       ...(because ? [faint(`      ${because}`)] : []),
@@ -47,9 +47,10 @@ export function formatPreview(
     ...section('Disruption', disruption, ({ workload, message }) => `  ${workload}: ${message}`),
     ...section('Pipelines', pipeline ? [pipeline] : [], (text) => indented(text, 2).join('\n')),
     ...section('No effect', noEffect, (path) => `  ${path} changes no object`),
-    ...section('Steps', steps, ({ step, why, meanwhile }, index) =>
+    ...section('Steps', steps, ({ step, why, meanwhile, hooks = [] }, index) =>
       [
         `  ${index + 1}. ${step}`,
+        ...hooks.map((hook) => `     runs hook ${hook}`),
         ...[why, ...(meanwhile ? [`meanwhile: ${meanwhile}`] : [])].map((line) =>
           faint(`     ${line}`),
         ),

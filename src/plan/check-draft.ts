@@ -6,6 +6,7 @@ import { withInherited } from '../checks/inherited.ts';
 import { runChecks } from '../checks/run.ts';
 import type { Check, Finding } from '../checks/types.ts';
 import { isReuseImplied } from '../cli/helm/values.ts';
+import type { Hook } from '../cluster/helm/hooks.ts';
 import { Manifest, type ManifestObject } from '../cluster/objects/manifest.ts';
 import { node } from '../cluster/objects/objects.ts';
 import type { HelmVersion, StoredRelease } from '../cluster/types.ts';
@@ -31,7 +32,7 @@ import { findRollouts } from './compare/rollouts.ts';
 import type { Draft } from './draft.ts';
 import { type DryRunInput, dryRunObjects, type ObjectDryRun } from './dry-run/dry-run.ts';
 import { typedValuesFor } from './input/chart.ts';
-import { renderValues } from './render.ts';
+import { type RenderOptions, renderHooks, renderValues } from './render.ts';
 import type { Session } from './session.ts';
 import { isOwnerPaused } from './target/owned-release.ts';
 import { recordProblems } from './target/record-problems.ts';
@@ -118,20 +119,25 @@ export async function checkDraft(
  * Renders the manifest of a draft for this cluster.
  * @throws DeployError (2) with helm's message if the chart refuses the values
  */
-export async function renderDraft(
-  { session, chart, served, live, values }: Draft,
+export async function renderDraft(draft: Draft, signal: AbortSignal): Promise<Manifest> {
+  const { session, values } = draft;
+  return new Manifest(await renderValues(session.helm, values, renderOptions(draft, signal)));
+}
+
+/** Renders the hooks that the manifest leaves out. Undefined if helm fails. */
+export function renderDraftHooks(
+  draft: Draft,
   signal: AbortSignal,
-): Promise<Manifest> {
+): Promise<readonly Hook[] | undefined> {
+  return renderHooks(draft.session.helm, draft.values, renderOptions(draft, signal));
+}
+
+function renderOptions(
+  { session, chart, served, live }: Draft,
+  signal: AbortSignal,
+): RenderOptions {
   const { release, namespace } = session.target;
-  const text = await renderValues(session.helm, values, {
-    ...served,
-    chart,
-    release,
-    namespace,
-    isUpgrade: live !== undefined,
-    signal,
-  });
-  return new Manifest(text);
+  return { ...served, chart, release, namespace, isUpgrade: live !== undefined, signal };
 }
 
 type FactReaders = Readonly<Record<string, () => Promise<unknown>>>;

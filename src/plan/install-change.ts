@@ -1,5 +1,6 @@
 import { keptVolumesOf } from '../checks/release/kept-volumes.ts';
 import { takeOverCheck } from '../checks/release/take-over.ts';
+import { type Hook, hooksToRun } from '../cluster/helm/hooks.ts';
 import { Manifest } from '../cluster/objects/manifest.ts';
 import type { CommandContext } from '../command-context.ts';
 import { toDescription } from '../release/record/description.ts';
@@ -10,6 +11,7 @@ import type { CheckReport } from './check-draft.ts';
 import type { Draft } from './draft.ts';
 import { recordSkips } from './findings/finding-problems.ts';
 import { readDescription } from './input/description.ts';
+import { readJobsSeconds } from './input/target-flags.ts';
 import type { PlannedFiles } from './values-file/plan-files.ts';
 
 /** Collects what `apply/` needs to know, as far as it is known before the comparison with the live objects. */
@@ -18,13 +20,16 @@ export function toInstallChange(
   draft: Draft,
   { manifest = new Manifest(''), dryRuns, findings }: CheckReport,
   files: PlannedFiles,
+  hooks: readonly Hook[] | undefined,
 ): InstallChange {
   const { session, live, state, current } = draft;
   const { objects } = manifest;
+  const action = live ? 'upgrade' : 'install';
+  const timeoutSeconds = session.timeoutSeconds ?? expectedSeconds(objects, live !== undefined);
   const description = [readDescription(flags), recordSkips(findings)].filter(Boolean).join('; ');
 
   return {
-    action: live ? 'upgrade' : 'install',
+    action,
     target: session.target,
     chart: draft.chart,
     chartName: draft.chartName,
@@ -43,7 +48,9 @@ export function toInstallChange(
     takesOver:
       state.unrecorded !== undefined ||
       findings.some(({ check, status }) => check === takeOverCheck.id && status === 'warn'),
-    timeoutSeconds: session.timeoutSeconds ?? expectedSeconds(objects, live !== undefined),
+    hooks: hooksToRun(hooks, action, session.hookOptions),
+    timeoutSeconds,
+    jobsSeconds: readJobsSeconds(flags, timeoutSeconds),
     valuesFile: files.written.file,
     filesNote: files.filesNote,
     notes: {

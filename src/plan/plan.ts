@@ -5,6 +5,7 @@ import { exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
 import { releaseRecordCheck } from '../checks/release/release-record.ts';
 import type { Finding } from '../checks/types.ts';
+import { hooksDiffer } from '../cluster/helm/hooks.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Preview } from '../release/preview.ts';
 import { describeOtherInstalls } from '../release/record/find-other-releases.ts';
@@ -18,7 +19,7 @@ import {
 import type { InstallChange } from '../release/types.ts';
 import { diffTrees } from '../values/diff.ts';
 import type { Tree } from '../values/tree.ts';
-import { checkDraft } from './check-draft.ts';
+import { checkDraft, renderDraftHooks } from './check-draft.ts';
 import { compareWithLive } from './compare/compare.ts';
 import type { LiveObject } from './compare/objects.ts';
 import type { Draft } from './draft.ts';
@@ -93,8 +94,9 @@ export async function makePlan(
 
   // Render and check, and plan the files.
   const mayBeElsewhere = state.kind === 'nothing' && !isTargetTyped(context.invocation);
-  const [report, files, otherInstalls] = await Promise.all([
+  const [report, hooks, files, otherInstalls] = await Promise.all([
     checkDraft(context, draft, request.requestedAction ?? (live ? 'upgrade' : 'install')),
+    renderDraftHooks(draft, signal),
     planFiles(context, draft, request),
     mayBeElsewhere ? describeOtherInstalls(api, target, signal) : [],
   ]);
@@ -103,7 +105,7 @@ export async function makePlan(
 
   // Compare with the live objects, and choose the steps.
   const toChange = (findings: readonly Finding[]) =>
-    toInstallChange(context, draft, { ...report, findings }, files);
+    toInstallChange(context, draft, { ...report, findings }, files, hooks);
   const drafted = toChange(checked);
   const valueChanges = diffTrees(((live ?? draft.copy)?.values ?? {}) as Tree, draft.values);
   const [compared, noEffect, revisions] = await Promise.all([
@@ -114,11 +116,13 @@ export async function makePlan(
         dryRuns: report.dryRuns,
         serverSide: report.serverSide,
         changesValues: valueChanges.length > 0,
+        // The hooks of the bundled chart come from its values alone.
+        changesHooks: !draft.chart.bundled && hooksDiffer(live?.hooks, hooks),
         isRetry: request.isRetry || hasYetToRun(state.history),
       },
       signal,
     ),
-    request.findsNoEffect ? findNoEffect(context, draft, drafted.manifest.objects) : [],
+    request.findsNoEffect ? findNoEffect(context, draft, drafted.manifest.objects, hooks) : [],
     live && state.history && readRevisions(session, state.history, signal),
   ]);
   signal.throwIfAborted();
@@ -130,7 +134,7 @@ export async function makePlan(
   const withoutSteps = toChange(findings);
   const planned = { request, draft, report, findings, files, withoutSteps, compared, revisions };
   const preview = completePreview(planned);
-  const review = await writeReview(context, { ...planned, valueChanges, otherInstalls });
+  const review = await writeReview(context, { ...planned, valueChanges, otherInstalls, hooks });
   const change = {
     ...withoutSteps,
     steps,
@@ -145,6 +149,7 @@ export async function makePlan(
         valueChanges.length > 0 &&
         live?.status === 'deployed' &&
         preview.objects.every(({ action }) => action === 'unchanged') &&
+        !withoutSteps.hooks?.length &&
         !steps.some(changesSecretsVolumesOrPods),
     },
   };

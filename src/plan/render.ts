@@ -1,6 +1,7 @@
 import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { createHelm } from '../cluster/helm/helm.ts';
+import { type Hook, mayHaveHooks, parseHooks } from '../cluster/helm/hooks.ts';
 import { createExec } from '../cluster/process/exec.ts';
 import { findProgram } from '../cluster/process/find-program.ts';
 import type { HelmReader, TemplateOptions } from '../cluster/types.ts';
@@ -11,6 +12,8 @@ import type { Tree } from '../values/tree.ts';
 import { findMissingServer } from '../values/validate.ts';
 import { helmJson } from '../values/yaml.ts';
 
+export type RenderOptions = Omit<TemplateOptions, 'values' | 'chart'> & { readonly chart: Chart };
+
 /**
  * Renders the chart with `helm template`.
  * @throws DeployError (2) with helm's message if the chart refuses the values
@@ -18,7 +21,7 @@ import { helmJson } from '../values/yaml.ts';
 export async function renderValues(
   helm: HelmReader,
   values: Tree,
-  options: Omit<TemplateOptions, 'values' | 'chart'> & { readonly chart: Chart },
+  options: RenderOptions,
 ): Promise<string> {
   const missing = options.chart.bundled ? findMissingServer(values) : undefined;
   if (missing) throw new DeployError(exitCodes.usage, missing);
@@ -28,6 +31,23 @@ export async function renderValues(
   const { message, detail, next } = rendered.failure;
   throw new DeployError(exitCodes.usage, { message, why: detail, next });
 }
+
+/**
+ * Finds the hooks with a second render, if there may be any. Hooks are never a reason to refuse a change.
+ * @returns undefined if helm fails
+ */
+export async function renderHooks(
+  helm: HelmReader,
+  values: Tree,
+  options: RenderOptions,
+): Promise<readonly Hook[] | undefined> {
+  if (!mayHaveHooks(values, options.chart)) return [];
+  const rendered = await helm.template({ ...options, values: helmJson(values), withHooks: true });
+  return rendered.ok ? parseHooks(rendered.value) : undefined;
+}
+
+export const unknownHooks =
+  'helm could not list the hooks, so there may be some that are not named here.';
 
 const noCluster = {
   kubeconfig: undefined,

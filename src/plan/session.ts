@@ -98,6 +98,7 @@ export async function openSession(
     const connection: Connection = {
       api,
       helm,
+      hookOptions: { noHooks: flags.isOn('no-hooks'), timeoutSeconds },
       access,
       runInPod: retryingRunInPod(createRunInPod({ kubectl, exec, env, access }), api),
       cleanup,

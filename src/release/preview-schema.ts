@@ -66,6 +66,7 @@ export const planOutput = z.strictObject({
       step: text,
       why: text,
       meanwhile: z.optional(text),
+      hooks: z.optional(z.array(text)),
       writes: z.boolean(),
       stops: z.array(text),
     }),

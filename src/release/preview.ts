@@ -119,6 +119,8 @@ export interface PlanStep {
   readonly why: string;
   /** What the step interrupts, or what cannot be undone; absent if nothing. */
   readonly meanwhile?: string;
+  /** The hooks that helm runs in this step, such as `Job/migrate (pre-upgrade)`; absent if none. */
+  readonly hooks?: readonly string[];
   /** Whether it may write to the cluster. */
   readonly writes: boolean;
   /** Names of the running pods that it may stop; none by default. */

@@ -1,3 +1,4 @@
+import type { Hook, HookOptions } from '../cluster/helm/hooks.ts';
 import type { FilesNote } from '../cluster/helm/storage/files-note.ts';
 import type { Patience } from '../cluster/hiccups/patience.ts';
 import type { CurrentObjects } from '../cluster/objects/current-objects.ts';
@@ -41,6 +42,7 @@ export interface Chart {
 export interface ReleaseReader {
   readonly api: ReadApi;
   readonly helm: HelmReader;
+  readonly hookOptions?: HookOptions;
   readonly access: ClusterAccess;
   /** helm's records, read through the API. */
   readonly releases: Pick<
@@ -136,6 +138,10 @@ export interface HelmFields {
   readonly takesOver?: boolean;
   /** Whether helm takes over fields that others have set. */
   readonly forceConflicts?: boolean;
+  /** The hooks that each run of helm starts, as far as they are known. */
+  readonly hooks?: readonly Hook[];
+  /** The time limit for the pods and the Jobs together. Only `--wait-for-jobs` sets it. */
+  readonly jobsSeconds?: number | undefined;
   /** The values file to write, if any. */
   readonly valuesFile: PlannedFile | undefined;
   /** The note for each revision that this change makes. */

@@ -20,6 +20,7 @@ import {
   blank,
   cutForScreen,
   describeVolumeFates,
+  hookLines,
   keepsPipeline,
   maxOnScreen,
   noteLines,
@@ -49,6 +50,7 @@ export function changeScreen(
   return [
     ...changes,
     ...labelled(changes.length > 0 ? 'Also' : 'Changes', otherSteps(plan)),
+    ...hookLines(plan.change.target, plan.preview.steps),
     ...noteLines(plan.review.notices),
     ...podLines(plan, { showsSteps: false }),
     ...undoLines(plan, (revision) => `roll back to revision ${revision}`),

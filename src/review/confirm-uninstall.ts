@@ -110,8 +110,8 @@ export function showUninstall(
   }
   reporter.event({ type: 'target', target: plan.target, action: 'uninstall' });
   for (const warning of warnings) reporter.event(notice(warning, 'warning'));
-  const { removes, secrets, trialPods, claims } = plan;
+  const { removes, secrets, trialPods, hooks, claims } = plan;
   context.print(
-    `${JSON.stringify({ type: 'uninstall-plan', removes, secrets, trialPods, ledger: claims })}\n`,
+    `${JSON.stringify({ type: 'uninstall-plan', removes, secrets, trialPods, hooks, ledger: claims })}\n`,
   );
 }

@@ -8,6 +8,7 @@ import {
   blank,
   cutForScreen,
   describeVolumeFates,
+  hookLines,
   maxOnScreen,
   noteLines,
   objectLines,
@@ -65,12 +66,11 @@ export function installScreen(
 }
 
 /** Every install runs helm and watches the pods, so one row names the other steps. A take-over lists all. */
-function briefStepLines({ change: { steps, running }, preview }: Plan): readonly Line[] {
+function briefStepLines({ change: { target, steps, running }, preview }: Plan): readonly Line[] {
   if (running.length > 0) return stepLines(preview.steps);
   const others = steps.filter(({ kind }) => kind !== 'helm' && kind !== 'watch');
-  return others.length > 0
-    ? [{ label: 'Also', text: others.map(({ name }) => name).join('; ') }]
-    : [];
+  const also = others.map(({ name }) => name).join('; ');
+  return [...labelled('Also', also ? [also] : []), ...hookLines(target, preview.steps)];
 }
 
 /** Folds the topics that are turned off into one row. */

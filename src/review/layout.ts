@@ -11,7 +11,7 @@ import { apiKeySecretName } from '../values/api-key.ts';
 import { changeLines, changeScreen } from './change-review.ts';
 import { failuresOnScreen } from './finding-on-screen.ts';
 import { installLines, installScreen, type ScreenOptions } from './install-review.ts';
-import { blank } from './rows.ts';
+import { blank, hookLines } from './rows.ts';
 import { placeWarnings } from './warning-lines.ts';
 import { warningsOf } from './warnings.ts';
 
@@ -78,6 +78,7 @@ export function uninstallLines(plan: UninstallPlan, deletesData: boolean): reado
       'Pipeline',
       ownPipelines.map(({ name }) => `${name} is ${deletesData ? 'deleted' : 'saved to a file'}`),
     ),
+    ...hookLines(plan.target, [plan]),
     ...labelled('API key', describeApiKey(plan)),
     ...warnings.map((text): Line => ({ text, sign: 'warning' })),
   ];

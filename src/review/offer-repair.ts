@@ -10,6 +10,8 @@ import type { CommandContext } from '../command-context.ts';
 import type { Reporter } from '../plain/reporter.ts';
 import type { Session } from '../plan/session.ts';
 import type { Action } from '../release/events.ts';
+import { notice } from '../release/outcome.ts';
+import { warnOfRunningHooks } from '../release/record/release-state.ts';
 import { readTargetState } from '../release/record/target-state.ts';
 import { consentGiven } from './consent.ts';
 import { createReporter } from './report.ts';
@@ -58,7 +60,10 @@ export async function offerRepair(
   const damage = await findDamage(api, history, action, signal, objects);
   if (!damage) return false;
   const why = `helm cannot ${action} release ${name} as it is. A repair ${describeRepair(damage)}; the old record stays in the cluster as a Secret.`;
-  if (!isConfirmed && !(await confirm(why, name))) return false;
+  const warnings = damage.isLocked ? warnOfRunningHooks(history.newest) : [];
+  if (isConfirmed) for (const warning of warnings) report?.(notice(warning, 'warning'));
+  else if (!(await confirm([why, ...warnings].join(' '), name))) return false;
+
   const deps = session.withConsent(consentGiven);
   const events = withOutageNotices(deps, repairRecord(deps, target, history, damage, signal));
   for (;;) {

@@ -5,6 +5,7 @@ import type { Plan } from '../plan/plan.ts';
 import { type Notice, notesIn } from '../plan/summary/notice.ts';
 import { pipelineSourceOf } from '../release/pipelines/own.ts';
 import type { ObjectAction, PlannedData, PlanStep } from '../release/preview.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
 
 /** How many entries of a list the review's screen shows. The details show all of them. */
 export const maxOnScreen = 4;
@@ -81,12 +82,26 @@ export function onFailureLines({ onFailure }: Plan): readonly Line[] {
   return labelled('On failure', onFailure ? [onFailure.text] : []);
 }
 
+/** Names the hooks of each run of helm, for a review that lists no steps. */
+export function hookLines(
+  { skipsHooks }: CommandTarget,
+  steps: readonly Pick<PlanStep, 'hooks'>[],
+): readonly Line[] {
+  if (skipsHooks) return labelled('Hooks', ['none runs (--no-hooks)']);
+  const runs = steps.flatMap(({ hooks }) => hooks?.join(', ') ?? []);
+  return labelled(
+    'Hooks',
+    runs.map((names, index) => (index > 0 ? `then again: ${names}` : names)),
+  );
+}
+
 export function stepLines(steps: readonly PlanStep[]): readonly Line[] {
   return labelled(
     'Steps',
-    steps.map(({ step, meanwhile, stops = [] }, index) =>
+    steps.map(({ step, meanwhile, hooks = [], stops = [] }, index) =>
       [
         `${index + 1}. ${step}`,
+        ...hooks.map((hook) => `   runs hook ${hook}`),
         ...(meanwhile ? [`   ${meanwhile}`] : []),
         ...(stops.length > 0 ? [`   may stop ${cut(stops, maxOnScreen).join(', ')}`] : []),
       ].join('\n'),

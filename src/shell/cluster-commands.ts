@@ -14,6 +14,8 @@ export interface CommandTarget {
   readonly program?: string | undefined;
   /** What the user typed. A function, because JSON output has the target and must not have this. */
   readonly typed?: (() => TypedCommand) | undefined;
+  /** Set by `--no-hooks`, from a flag, a variable or a saved plan. */
+  readonly skipsHooks?: () => true;
   /** The merged values, once they are read. They show which `--set` holds a password. */
   readonly values?: () => object;
   /** The typed command on another target, for code that does not know the flags. */

@@ -9,6 +9,7 @@ import { mixManifests } from '../../release/record/unfinished-rollback.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
 import { findLaterConflict } from '../find-conflict.ts';
 import type { Attempt, Conflict } from '../steps/step.ts';
+import { mayRunHooksOf } from './runs-hooks.ts';
 
 /** What the attempts of one step of helm know of each other. */
 export interface HelmAttempts {
@@ -38,7 +39,7 @@ export async function recoverChange(
     progress.createdRevision = own;
     if (own.status === 'deployed') return 'done';
     // helm would start a hook's Job again, or skip it. That Job may still run, so the lock stays, too.
-    if (own.hasHooks && run.failure.isHiccup) return 'stop';
+    if (mayRunHooksOf(deps, own) && run.failure.isHiccup) return 'stop';
     if (!(await releaseLock(attempt, own))) return 'stop';
     attempts.failed.push(own.revision);
   }
@@ -60,23 +61,10 @@ export async function hasLeftLock(
   const read = await attempt.deps.releases.history({ namespace, name });
   const newest = read.ok ? read.value?.newest : undefined;
   // helm leaves a rollback pending after a failed hook, too.
-  if (newest?.status === 'pending-rollback' && newest.hasHooks) return false;
+  if (newest?.status === 'pending-rollback' && mayRunHooksOf(attempt.deps, newest)) return false;
   return (
     newest !== undefined && isPending(newest.status) && isOwnRecord(attempt, attempts, run, newest)
   );
-}
-
-/**
- * Whether helm may run hooks other than tests. Our plan renders without hooks, and an outage hides helm's
- * record. The bundled chart has none of its own, so only its values can add one.
- */
-export function mayHaveHooks(change: Attempt['change']): boolean {
-  if (change.action === 'restart') return false;
-  if (change.action !== 'rollback' && !change.chart.bundled) return true;
-  const hooks = JSON.stringify(change.values).matchAll(/helm\.sh\/hook(?![\w-])\W+([\w, -]+)/g);
-  const events = [...hooks].flatMap(([, list = '']) => list.split(','));
-  const isTest = (event: string) => event.trim().startsWith('test');
-  return (change.action === 'rollback' && change.live.hasHooks === true) || !events.every(isTest);
 }
 
 /** helm dates its record by the clock of this machine. */

@@ -1,6 +1,7 @@
 // Says what a failed or cancelled helm has left, and which command finishes the change.
 
 import { advise, ownCommand, typedCommand } from '../../cli/own-command.ts';
+import { type Hook, hooksToRun } from '../../cluster/helm/hooks.ts';
 import type { HelmFailure, ReleaseHistory } from '../../cluster/types.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import { concludeCancelled, concludeFailed, type Outcome } from '../../release/outcome.ts';
@@ -15,14 +16,16 @@ import { repairCommand } from '../../release/record/repair-command.ts';
 import { onCluster } from '../../shell/cluster-commands.ts';
 import type { Attempt } from '../steps/step.ts';
 import { describeUnapplied, type UndoResult, undoSteps } from '../undo-steps.ts';
-import { mayHaveHooks } from './recover.ts';
+import { withFailedHook } from './failed-hook.ts';
+import { mayRunHooks, mayRunHooksOf } from './runs-hooks.ts';
 
 export async function* failInHelm(
   attempt: Attempt,
-  failure: HelmFailure,
+  helmFailure: HelmFailure,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   const { deps, change, progress } = attempt;
   const release = await readReleaseAfterHelm(attempt);
+  const failure = withFailedHook(helmFailure, startedHooks(attempt, release), change.target);
   if (release.kind === 'untouched') progress.helmChangedNothing = true;
   // helm may have started pods from the reviewed revision, so that revision protects its Secrets, too.
   const undone = await undoSteps(attempt, change.live?.revision);
@@ -72,6 +75,13 @@ async function readReleaseAfterHelm({ deps, change }: Attempt): Promise<ReleaseA
   return { kind: 'changed', history: read.value };
 }
 
+/** helm's record has the hooks' real names, and shows how far each has come. */
+function startedHooks({ change }: Attempt, release: ReleaseAfterHelm): readonly Hook[] {
+  if (release.kind !== 'changed' || change.action === 'restart' || !change.hooks?.length) return [];
+  const recorded = hooksToRun(release.history?.newest.hooks, change.action);
+  return recorded.length > 0 ? recorded : change.hooks;
+}
+
 function describeAfterHelm(
   attempt: Attempt,
   release: ReleaseAfterHelm,
@@ -85,7 +95,7 @@ function describeAfterHelm(
     case 'changed':
       return [
         describeState(release.history, target, workingRevision),
-        ...describeLock(release.history, failure),
+        ...describeLock(attempt, release.history, failure),
         ...undone.statefulSets,
       ].join(' ');
     case 'unreadable':
@@ -103,11 +113,15 @@ function hasOwnLock({ progress }: Attempt, history: ReleaseHistory | undefined):
   return newest?.revision === progress.createdRevision?.revision && isPending(newest?.status ?? '');
 }
 
-function describeLock(history: ReleaseHistory | undefined, { isHiccup }: HelmFailure): string[] {
-  const { status = '', hasHooks } = history?.newest ?? {};
+function describeLock(
+  { deps }: Attempt,
+  history: ReleaseHistory | undefined,
+  { isHiccup }: HelmFailure,
+): string[] {
+  const { status = '' } = history?.newest ?? {};
   return [
     ...(isPending(status) ? ['helm’s lock is still on the release.'] : []),
-    ...(hasHooks && isHiccup
+    ...(isHiccup && mayRunHooksOf(deps, history?.newest)
       ? ['helm did not run again, because it would repeat or skip the release’s hooks.']
       : []),
   ];
@@ -125,7 +139,7 @@ function adviseAfterHelm(
   const history = release.kind === 'changed' ? release.history : undefined;
   const status = `See the state: ${ownCommand(target, 'status')}`;
   const mayBeLocked = release.kind === 'unreadable' || isPending(history?.newest.status ?? '');
-  const hasHooks = history ? history.newest.hasHooks : mayHaveHooks(attempt.change);
+  const hasHooks = history ? mayRunHooksOf(attempt.deps, history.newest) : mayRunHooks(attempt);
   const hooks = mayBeLocked && hasHooks ? [repeatsHooks] : [];
   if (action === 'rollback') return [status, ...hooks, adviseFinish(attempt)];
 

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { paths } from '../../cluster/api/paths.ts';
 import { isUnclear, lostServer } from '../../cluster/helm/failures.ts';
+import { type HookOptions, hookSeconds } from '../../cluster/helm/hooks.ts';
 import { patienceSeconds } from '../../cluster/hiccups/patience.ts';
 import { isServerAway } from '../../cluster/hiccups/recognise.ts';
 import type { FailedRun, HelmResult, UninstallOptions } from '../../cluster/types.ts';
@@ -8,9 +9,6 @@ import type { ReleaseWriter } from '../../release/types.ts';
 
 /** Most runs of helm end before the first request. */
 const pauseMilliseconds = 5000;
-
-/** helm waits this long for a hook, and rides out an outage meanwhile. A second run would repeat the hook. */
-const hookSeconds = 300;
 
 interface HelmWatch {
   readonly signal: AbortSignal;
@@ -20,23 +18,30 @@ interface HelmWatch {
   readonly recover: Watched['recover'];
 }
 
-/** The options with which the watch stops helm, and judges its failures. */
+/** The options with which the watch stops helm, and judges its failures. They include the user's options for hooks. */
 export type Watched = Required<Pick<UninstallOptions, 'signal' | 'recover'>> &
-  Pick<UninstallOptions, 'findHiccup'>;
+  Pick<UninstallOptions, 'findHiccup'> &
+  HookOptions;
 
 /**
  * Runs helm, and asks the API server now and then whether it is still there. helm's own requests have
  * no time limit, so this stops helm once the wait for the server has run out.
  */
 export async function whileServerAnswers(
-  { api, watchApi = api, patience }: Pick<ReleaseWriter, 'api' | 'watchApi' | 'patience'>,
+  {
+    api,
+    watchApi = api,
+    patience,
+    hookOptions,
+  }: Pick<ReleaseWriter, 'api' | 'watchApi' | 'patience' | 'hookOptions'>,
   { signal, hasHooks, leftLock, recover }: HelmWatch,
   run: (options: Watched) => Promise<HelmResult<string>>,
 ): Promise<HelmResult<string>> {
-  if (!patience) return run({ signal, recover });
+  if (!patience) return run({ ...hookOptions, signal, recover });
 
+  // helm rides out an outage while it waits for a hook, which a second run would repeat.
   // Only a running helm gets the longer wait.
-  const secondsInHelm = hasHooks ? hookSeconds : patienceSeconds;
+  const secondsInHelm = hasHooks ? hookSeconds(hookOptions) : patienceSeconds;
   patience.seconds = secondsInHelm;
   const prepareRepeat: Watched['recover'] = async (ended) => {
     const next = await recover(ended);
@@ -66,7 +71,9 @@ export async function whileServerAnswers(
   const stop = AbortSignal.any([signal, end.signal]);
   const [loss, result] = await Promise.all([
     findLoss(),
-    run({ signal: stop, findHiccup, recover: prepareRepeat }).finally(() => end.abort()),
+    run({ ...hookOptions, signal: stop, findHiccup, recover: prepareRepeat }).finally(() =>
+      end.abort(),
+    ),
   ]);
   patience.seconds = patienceSeconds;
   const wasStopped = loss !== undefined && !result.ok && result.failure.kind === 'cancelled';

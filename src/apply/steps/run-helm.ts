@@ -7,7 +7,8 @@ import { areEqual, type Tree } from '../../values/tree.ts';
 import { helmJson } from '../../values/yaml.ts';
 import { findConflictAfterWait } from '../find-conflict.ts';
 import { finishRecords, finishRemovals, pruneAfterRollback } from '../helm/finish.ts';
-import { type HelmAttempts, hasLeftLock, mayHaveHooks, recoverChange } from '../helm/recover.ts';
+import { type HelmAttempts, hasLeftLock, recoverChange } from '../helm/recover.ts';
+import { mayRunHooks } from '../helm/runs-hooks.ts';
 import { type Watched, whileServerAnswers } from '../helm/watch-server.ts';
 import { dropStaleNote } from './note-change.ts';
 import { stepFailure } from './prepare.ts';
@@ -59,7 +60,7 @@ export async function applyWithHelm(
     deps,
     {
       signal,
-      hasHooks: mayHaveHooks(change),
+      hasHooks: mayRunHooks(attempt),
       leftLock: (run) => hasLeftLock(attempt, attempts, run),
       recover: (run) => recoverChange(attempt, attempts, run),
     },

@@ -1,4 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
+import type { Manifest } from '../../cluster/objects/manifest.ts';
 import type { Pod, Workload } from '../../cluster/objects/objects.ts';
 import type { HelmFailure } from '../../cluster/types.ts';
 import type { Diagnosis, ReleaseEvent } from '../../release/events.ts';
@@ -21,6 +22,7 @@ export interface CreatedRevision {
   /** The time tells two revisions of the same number apart, because a reinstall starts at 1 again. */
   readonly updated?: string;
   readonly status?: string;
+  readonly manifest?: Manifest;
 }
 
 /**
@@ -67,6 +69,8 @@ export interface Progress {
   readonly announcedWaits: AnnouncedWaits;
   /** The state of the rollout when its pods became ready. */
   rollout?: RolloutState;
+  /** How much of the time limit the last watch of the pods has used. */
+  watchedSeconds?: number;
   /** The pods when the rollout became ready. With OnDelete or a partition, some may lack this change. */
   pods?: readonly Pod[];
   /** The answer of XERV in each ready pod. */
@@ -177,10 +181,11 @@ export interface Step extends Omit<PlanStep, 'step'> {
 
 /** Returns the steps as plain data, for the review and for JSON. */
 export const shownSteps = (steps: readonly Step[]): PlanStep[] =>
-  steps.map(({ name, why, meanwhile, writes, stops = [] }) => ({
+  steps.map(({ name, why, meanwhile, hooks = [], writes, stops = [] }) => ({
     step: name,
     why,
     ...(meanwhile && { meanwhile }),
+    ...(hooks.length > 0 && { hooks }),
     writes,
     stops,
   }));

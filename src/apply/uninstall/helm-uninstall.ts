@@ -1,5 +1,6 @@
 import { ownCommand } from '../../cli/own-command.ts';
 import { findPath } from '../../cluster/api/read-kind.ts';
+import { hooksToRun } from '../../cluster/helm/hooks.ts';
 import { repeatIfTransient } from '../../cluster/helm/repeat-change.ts';
 import { fieldManager } from '../../cluster/objects/field-managers.ts';
 import { isKeptOnUninstall } from '../../cluster/objects/manifest.ts';
@@ -15,6 +16,8 @@ import {
 } from '../../release/record/object-states.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 import { checkPrecondition, concludeConflict, findConflict } from '../find-conflict.ts';
+import { withFailedHook } from '../helm/failed-hook.ts';
+import { mayRunHooksOf } from '../helm/runs-hooks.ts';
 import { whileServerAnswers } from '../helm/watch-server.ts';
 import { type Poller, poll } from '../poll.ts';
 import type { Conflict } from '../steps/step.ts';
@@ -72,7 +75,7 @@ async function recoverUninstall(
   const { namespace, release: name } = plan.target;
   const { isHiccup, hidesCause } = run.failure;
   const read = await deps.releases.history({ namespace, name });
-  if (!read.ok || (plan.release?.hasHooks && (isHiccup || hidesCause))) return 'stop';
+  if (!read.ok || (mayRunHooksOf(deps, plan.release) && (isHiccup || hidesCause))) return 'stop';
   // helm deletes the newest record last.
   if (!read.value) return 'done';
   return hidesCause && (await refusesDeletion(deps, plan)) ? 'stop' : 'repeat';
@@ -114,16 +117,19 @@ export async function* uninstallWithHelm(
   };
   const result = await whileServerAnswers(
     deps,
-    { signal, hasHooks: plan.release?.hasHooks === true, recover },
+    { signal, hasHooks: mayRunHooksOf(deps, plan.release), recover },
     (watched) => deps.helm.uninstall({ release, namespace, ...watched }),
   );
   if (result.ok) return undefined;
   if (conflict && !conflict.isUnknown) return yield* stopFor(conflict);
-  const { failure } = result;
   // Someone else has removed the release, so the uninstall continues with its leftovers.
-  if (failure.kind === 'not-found') return undefined;
+  if (result.failure.kind === 'not-found') return undefined;
 
   const read = await deps.releases.history({ namespace, name: release });
+  // helm has deleted its record even if a post-delete hook has failed.
+  const record = (read.ok && read.value?.newest) || plan.release;
+  const hooks = hooksToRun(record?.hooks, 'delete', deps.hookOptions);
+  const failure = withFailedHook(result.failure, hooks, target);
   const state = read.ok
     ? describeState(read.value, target)
     : `Could not read the release's state: ${read.failure.message}. It may be partly removed.`;

@@ -18,6 +18,8 @@ export interface UninstallPlan {
   readonly manifest: readonly ManifestObject[];
   /** The objects that helm removes, such as "StatefulSet xerv". */
   readonly removes: readonly string[];
+  /** The hooks that helm runs, such as `Job/export (pre-delete)`; absent if none. */
+  readonly hooks?: readonly string[];
   /** Objects that the chart tells helm to keep, without PVCs. */
   readonly leaves: readonly string[];
   /** Every PVC of the release, and what happens to it. */

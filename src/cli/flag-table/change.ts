@@ -34,7 +34,19 @@ export const changeFlags = [
     kind: 'text',
     placeholder: 'DURATION',
     group: 'rollout',
-    help: 'how long to watch the pods, such as 90s or 10m, not counting minReadySeconds (default: from probes and replicas)',
+    help: 'how long to watch the pods, such as 90s or 10m, not counting minReadySeconds (default: from probes and replicas); above 5m, each hook gets as long',
+  },
+  {
+    name: 'wait-for-jobs',
+    kind: 'boolean',
+    group: 'jobs',
+    help: "after the pods, wait for the release's Jobs; a failed Job fails the change",
+  },
+  {
+    name: 'no-hooks',
+    kind: 'boolean',
+    group: 'hooks',
+    help: "skip the release's helm hooks",
   },
   {
     name: 'rollback-on-failure',

@@ -59,7 +59,8 @@ export const helmFlags: readonly HelmFlag[] = [
     values: /^(?:true|auto|)$/i,
   },
   { names: ['server-side'], commands: likeUpgrade, values: /^(?:true|auto|)$/i },
-  { names: ['wait-for-jobs', 'no-hooks'], commands: likeUpgrade },
+  { names: ['wait-for-jobs'], commands: [...previews, 'restart', 'uninstall'] },
+  { names: ['no-hooks'], commands: ['check', 'restart'] },
   {
     names: [
       ...['create-namespace', 'install', 'replace', 'devel', 'dependency-update', 'enable-dns'],

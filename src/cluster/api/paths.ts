@@ -21,6 +21,7 @@ export const paths = {
   deployments: within('apis/apps/v1', 'deployments'),
   replicaSets: within('apis/apps/v1', 'replicasets'),
   controllerRevisions: within('apis/apps/v1', 'controllerrevisions'),
+  jobs: within('apis/batch/v1', 'jobs'),
   autoscalers: within('apis/autoscaling/v2', 'horizontalpodautoscalers'),
   secretProviderClasses: within('apis/secrets-store.csi.x-k8s.io/v1', 'secretproviderclasses'),
   nodes: '/api/v1/nodes',

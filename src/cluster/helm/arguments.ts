@@ -7,6 +7,7 @@ import type {
   UninstallOptions,
   UpgradeInstallOptions,
 } from '../types.ts';
+import { defaultHelmSeconds, type HookOptions, hookSeconds } from './hooks.ts';
 
 /**
  * Builds helm's arguments. Values go through standard input, because every user of the machine can
@@ -15,8 +16,7 @@ import type {
 export function templateArguments(options: Omit<TemplateOptions, 'values'>): string[] {
   return [
     'template',
-    // The objects of `helm test` do not belong to the release.
-    '--no-hooks',
+    ...(options.withHooks ? [] : ['--no-hooks']),
     `--namespace=${options.namespace}`,
     '--values=-',
     ...(options.kubeVersion ? [`--kube-version=${options.kubeVersion}`] : []),
@@ -49,6 +49,7 @@ export function upgradeArguments(
     ...(options.description ? [`--description=${options.description}`] : []),
     ...(options.forceConflicts ? ['--force-conflicts'] : []),
     ...historyArguments(historyMax),
+    ...hookArguments(options),
     ...chartArguments(options.chart),
     '--',
     options.release,
@@ -67,6 +68,7 @@ export function rollbackArguments(
     `--namespace=${options.namespace}`,
     ...(options.forceConflicts ? ['--force-conflicts'] : []),
     ...historyArguments(historyMax),
+    ...hookArguments(options),
     '--',
     options.release,
     String(options.revision),
@@ -78,6 +80,7 @@ export function uninstallArguments(options: UninstallOptions, access: ClusterAcc
     'uninstall',
     ...helmAccessArguments(access),
     `--namespace=${options.namespace}`,
+    ...hookArguments(options),
     '--',
     options.release,
   ];
@@ -89,6 +92,14 @@ export function showArguments(what: 'chart' | 'values', chart: ChartSource): str
 
 function historyArguments(historyMax: number | undefined): string[] {
   return historyMax === undefined ? [] : [`--history-max=${historyMax}`];
+}
+
+function hookArguments(options: HookOptions): string[] {
+  const seconds = hookSeconds(options);
+  return [
+    ...(options.noHooks ? ['--no-hooks'] : []),
+    ...(seconds > defaultHelmSeconds ? [`--timeout=${seconds}s`] : []),
+  ];
 }
 
 function chartArguments({ version }: ChartSource): string[] {

@@ -23,6 +23,7 @@ import {
 import { isChartDirectory, parseChartMetadata, readChartFile } from './chart.ts';
 import { classifyHelmError, type HelmContext } from './failures.ts';
 import { raisedLimit } from './history-limit.ts';
+import { hookSeconds } from './hooks.ts';
 import { repeatChange } from './repeat-change.ts';
 
 export type { Helm } from '../types.ts';
@@ -36,10 +37,10 @@ export interface HelmDependencies {
   readonly env: Environment;
 }
 
-/**
- * Time limits in milliseconds. `render` may download a chart, `change` may run the chart's hooks.
- */
-const limits = { version: 30_000, render: 120_000, change: 30 * 60_000 };
+/** Time limits in milliseconds. `render` may download a chart. */
+const limits = { version: 30_000, render: 120_000 };
+/** helm's timeout holds for each hook, so a whole change gets a multiple of it. */
+const timeoutsPerChange = 6;
 /** After SIGTERM, helm gets this long to mark the release as failed, in milliseconds. */
 const timeToMarkFailed = 30_000;
 /** On Windows, a cancelled helm gets this long to finish its change, in milliseconds. */
@@ -221,7 +222,7 @@ async function runChange(
   const { release, namespace, onStderrLine, signal, keptRevisions = 0 } = options;
   const command: Omit<Command, 'args'> = {
     lifetime: 'long',
-    limit: limits.change,
+    limit: timeoutsPerChange * hookSeconds(options) * 1000,
     killAfterMilliseconds: timeToMarkFailed,
     release,
     namespace,

@@ -1,4 +1,5 @@
 import type { Command } from '../../shell/command.ts';
+import type { HookOptions } from './hooks.ts';
 
 /** A chart as `--chart` names it: directory, archive, `repo/name` or `oci://…`. */
 export interface ChartSource {
@@ -73,6 +74,8 @@ export interface TemplateOptions extends HelmCallOptions {
   /** Every group/version and group/version/Kind that the cluster serves. */
   readonly apiVersions?: readonly string[];
   readonly isUpgrade?: boolean;
+  /** Whether the output also has the hooks, which are no part of the release's manifest. */
+  readonly withHooks?: boolean;
 }
 
 interface ApplyOptions {
@@ -97,7 +100,7 @@ export interface FailedRun {
 /** What follows a failed run. It is `done` if helm had finished, and only missed the last answer. */
 export type Recovery = 'repeat' | 'stop' | 'done';
 
-interface ChangeOptions extends HelmCallOptions {
+interface ChangeOptions extends HelmCallOptions, HookOptions {
   /** Sees each failed run first, and says whether it met a hiccup that its words do not show. */
   readonly findHiccup?: (run: Omit<FailedRun, 'isLast'>) => Promise<boolean>;
   /** Prepares the next attempt, and decides whether there is one. */

@@ -48,7 +48,7 @@ interface PodEffects {
 /** Compares a change with the cluster. It reads more only where an effect calls for that. */
 export async function findEffects(
   access: CompareAccess,
-  { change, changesValues }: CompareInput,
+  { change, changesValues, changesHooks }: CompareInput,
   cluster: ClusterState,
   signal?: AbortSignal,
 ): Promise<Effects> {
@@ -58,6 +58,7 @@ export async function findEffects(
   const objects = planObjects(cluster.objects);
   const runsHelm =
     changesValues ||
+    changesHooks ||
     !isSame(change.live, objects) ||
     isUnfinished(change.live, cluster.objects.live);
   const smallClaims = findSmallClaims(change.manifest.objects, cluster);

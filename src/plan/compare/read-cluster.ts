@@ -17,6 +17,8 @@ export interface CompareInput {
   readonly serverSide: boolean;
   /** Whether the release's values change. */
   readonly changesValues: boolean;
+  /** Whether a hook changes, which no object of the manifest shows. */
+  readonly changesHooks?: boolean;
   readonly isRetry?: boolean | undefined;
 }
 

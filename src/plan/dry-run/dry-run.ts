@@ -6,6 +6,7 @@ import { crdName, readKind } from '../../cluster/api/read-kind.ts';
 import { resourcePath } from '../../cluster/api/resources.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
 import { readConflicts } from '../../cluster/failures/refusal.ts';
+import { isTestEvent } from '../../cluster/helm/hooks.ts';
 import { withHelmMetadata } from '../../cluster/objects/as-helm.ts';
 import { isController } from '../../cluster/objects/field-managers.ts';
 import { hooksOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
@@ -76,7 +77,7 @@ export async function dryRunObjects(
   const objects = input.objects
     // Without both, an object has no address in the API. XV-102 reports it as unreadable.
     .filter(({ apiVersion, kind }) => apiVersion && kind)
-    .filter((object) => !hooksOf(object).some(isTestHook));
+    .filter((object) => !hooksOf(object).some(isTestEvent));
   const accounts = objects
     .filter(({ kind }) => kind === 'ServiceAccount')
     .map(({ metadata }) => metadata.name);
@@ -99,8 +100,6 @@ export async function dryRunObjects(
     })),
   ];
 }
-
-const isTestHook = (hook: string) => hook === 'test' || hook === 'test-success';
 
 async function dryRunNamespace(
   api: ReadApi,

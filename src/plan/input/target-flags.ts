@@ -4,6 +4,7 @@ import { defaultNamespace, defaultRelease } from '../../cli/flag-table/target.ts
 import type { FlagValues } from '../../cli/flag-values.ts';
 import { commandTarget, typedCommand } from '../../cli/own-command.ts';
 import type { Invocation } from '../../cli/parse.ts';
+import { defaultHelmSeconds } from '../../cluster/helm/hooks.ts';
 import { correctName, explainBadName, type NameKind } from '../../values/target-names.ts';
 
 const defaultRequestTimeout = '15s';
@@ -55,6 +56,15 @@ export function readTargetFlags(flags: FlagValues, invocation?: Invocation): Tar
     historyMax,
     problems,
   };
+}
+
+/**
+ * The time limit for the pods and the Jobs together, or undefined without `--wait-for-jobs`.
+ * Our estimate for the pods knows nothing of Jobs, so the default is at least helm's.
+ */
+export function readJobsSeconds(flags: FlagValues, podSeconds: number): number | undefined {
+  if (!flags.isOn('wait-for-jobs')) return undefined;
+  return flags.text('timeout') ? podSeconds : Math.max(podSeconds, defaultHelmSeconds);
 }
 
 function findBadNames(

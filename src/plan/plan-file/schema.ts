@@ -88,6 +88,8 @@ export const planFile = z.strictObject({
   ),
   /** Whether the install replaces the generated API key. */
   newApiKey: z.optional(z.literal(true)),
+  /** Whether helm skips the hooks. */
+  noHooks: z.optional(z.literal(true)),
   /** Checks that were skipped, and why. */
   skips: z.record(text, text),
 });

@@ -10,6 +10,7 @@ import { catalogue } from '../../checks/catalogue.ts';
 import { chartVersionCheck } from '../../checks/cluster/versions.ts';
 import { keptVolumesOf } from '../../checks/release/kept-volumes.ts';
 import type { Check, Finding } from '../../checks/types.ts';
+import { hooksToRun } from '../../cluster/helm/hooks.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import type { ManualChoice } from '../../facts/check-input.ts';
@@ -40,6 +41,7 @@ import { checkNextPods } from '../findings/next-pod.ts';
 import { withoutValueFixes } from '../findings/without-values.ts';
 import { reviewDescription } from '../input/description.ts';
 import { type Skips, skipFindings } from '../input/skips.ts';
+import { readJobsSeconds } from '../input/target-flags.ts';
 import type { Plan } from '../plan.ts';
 import type { Session } from '../session.ts';
 import { withTerminatingFindings } from '../steps/terminating-claims.ts';
@@ -138,6 +140,7 @@ export async function makeRollbackPlan(
     ? { filesNote: failed.live?.filesNote, leftBehind: [] }
     : await changeWithoutFiles(context, draft);
 
+  const timeoutSeconds = session.timeoutSeconds ?? expectedSeconds(objects, true);
   const rollback: RollbackChange = {
     action: 'rollback',
     revision: goal.revision,
@@ -163,7 +166,9 @@ export async function makeRollbackPlan(
     lacksReplicas,
     claimsToKeep: claimsToProtect(current.recorded, objects),
     forceConflicts: dryRuns.some(({ isContested }) => isContested),
-    timeoutSeconds: session.timeoutSeconds ?? expectedSeconds(objects, true),
+    hooks: hooksToRun(goal.hooks, kept ? 'upgrade' : 'rollback', session.hookOptions),
+    timeoutSeconds,
+    jobsSeconds: failed ? undefined : readJobsSeconds(context.flags, timeoutSeconds),
     valuesFile: written.file,
     filesNote,
     notes: { editFiles: written.editFiles, leftBehind },

@@ -19,6 +19,8 @@ import { runHelm } from '../../apply/steps/run-helm.ts';
 import { findMemberChange, memberCounts, scaleMembers } from '../../apply/steps/scale-members.ts';
 import type { MemberEffect, Step } from '../../apply/steps/step.ts';
 import { counted } from '../../base/text.ts';
+import { hookFlags } from '../../cli/own-command.ts';
+import { describeHook } from '../../cluster/helm/hooks.ts';
 import type { Pod, Workload } from '../../cluster/objects/objects.ts';
 import type { PlannedObject } from '../../release/preview.ts';
 import { tally } from '../../release/preview.ts';
@@ -69,6 +71,7 @@ function* twoRevisionSteps(
     kind: 'guided',
     name: `${helmCommand(change)}, still with ${counted(replicas, 'replica')} (${tally(objects)})`,
     why: 'new pods join by the new rules only when the running ones have them, too',
+    hooks: hookNames(change),
     writes: true,
     stops: podNames(stops.outdated),
     members: applyEffect(raft, replicas),
@@ -194,7 +197,15 @@ function* finalHelmSteps(
 ): Iterable<Step> {
   if (!runsHelm) return;
   const members = applyEffect(raft, wantedReplicas(raft));
-  yield { kind: 'helm', ...shown, writes: true, members, precondition, run: runHelm };
+  yield {
+    kind: 'helm',
+    ...shown,
+    hooks: hookNames(change),
+    writes: true,
+    members,
+    precondition,
+    run: runHelm,
+  };
   const { description } = change;
   if (change.action === 'rollback' && description !== undefined)
     yield {
@@ -261,7 +272,14 @@ const podNames = (pods: readonly Pod[]): string[] => [
 ];
 
 const helmCommand = ({ action, target }: StepsInput['change']): string =>
-  `helm ${action === 'rollback' ? 'rollback' : 'upgrade --install'} ${target.release}`;
+  [
+    'helm',
+    action === 'rollback' ? 'rollback' : 'upgrade --install',
+    target.release,
+    ...hookFlags(target),
+  ].join(' ');
+
+const hookNames = ({ hooks = [] }: StepsInput['change']): string[] => hooks.map(describeHook);
 
 const applyEffect = (raft: Workload | undefined, replicas: number): MemberEffect | undefined =>
   raft && { kind: 'apply', replicas, spec: raft.spec };

@@ -1,4 +1,5 @@
 import { removeSupersededSecrets } from '../../apply/delete-secrets.ts';
+import { awaitJobsSteps } from '../../apply/steps/await-jobs.ts';
 import { deleteLeftovers } from '../../apply/steps/delete-leftovers.ts';
 import { recordReplicas } from '../../apply/steps/hand-over-replicas.ts';
 import { pipelineSteps } from '../../apply/steps/keep-pipelines.ts';
@@ -33,6 +34,7 @@ export function chooseSteps(input: StepsInput): Step[] {
     ...rollbackRecordSteps(input),
     ...rolloutSteps(input),
     ...pipelines.after,
+    ...awaitJobsSteps(change),
     ...deleteSupersededSteps(input),
   ];
   return withReservations(

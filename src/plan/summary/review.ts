@@ -1,6 +1,7 @@
 import { isFinalHelm } from '../../apply/steps/step-kind.ts';
 import { compareTakenSettings, type TakenSetting } from '../../checks/release/take-over.ts';
 import type { Finding } from '../../checks/types.ts';
+import type { Hook } from '../../cluster/helm/hooks.ts';
 import type { CommandContext } from '../../command-context.ts';
 import type { ChangedRow, ReviewRow } from '../../questions/describe.ts';
 import { changesPods } from '../../release/preview.ts';
@@ -9,6 +10,7 @@ import { findOutdated } from '../../release/start-inputs/outdated.ts';
 import { type Difference, describeTransition } from '../../values/diff.ts';
 import { typedValuesFor } from '../input/chart.ts';
 import { readDescription, reviewDescription } from '../input/description.ts';
+import { unknownHooks } from '../render.ts';
 import { otherValues } from '../values/other-values.ts';
 import type { FileMerge } from '../values-file/merged-files.ts';
 import { describeChange } from './change.ts';
@@ -69,6 +71,7 @@ export async function writeReview(
   planned: Planned & {
     readonly valueChanges: readonly Difference[];
     readonly otherInstalls: readonly string[];
+    readonly hooks: readonly Hook[] | undefined;
   },
 ): Promise<Review> {
   const { signal, flags } = context;
@@ -89,6 +92,7 @@ export async function writeReview(
     ...(files.forgotten ? [files.forgotten.message] : []),
     ...change.risks,
     ...compared.notices,
+    ...(planned.hooks ? [] : [unknownHooks]),
     ...(await warnOfKeptData(context, planned)),
   ];
   const cluster = [

@@ -9,6 +9,7 @@ import {
 import { uninstallPermissionProblems } from '../../checks/cluster/permissions.ts';
 import { terminatingNotices } from '../../checks/shared/terminating-claims.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
+import { describeHook, hooksToRun } from '../../cluster/helm/hooks.ts';
 import { noticeGaps } from '../../cluster/hiccups/complete-reads.ts';
 import { stayingBehind } from '../../cluster/objects/current-objects.ts';
 import {
@@ -140,12 +141,14 @@ async function readPlan(
   const ownPipelines = await readOwnPipelines(api, target, { release, pods, secretNames }, signal);
   const doing = `read the PVCs of namespace ${target.namespace}`;
   const unread = claims.ok ? [] : [describeApiFailure(claims.failure, { doing, access })];
+  const hooks = hooksToRun(release?.hooks, 'delete', deps.hookOptions).map(describeHook);
 
   const plan = {
     ...emptyPlan,
     release,
     manifest,
     removes: manifest.filter((object) => !isKeptOnUninstall(object)).map(nameOf),
+    ...(hooks.length > 0 && { hooks }),
     leaves: manifest.filter((object) => isKeptOnUninstall(object) && !isClaim(object)).map(nameOf),
     claims: knownClaims.map((claim) => inNamespace(claim, emptyPlan)),
     secrets: [...secretNames, ...(stash.exists ? [stashName(target)] : [])],

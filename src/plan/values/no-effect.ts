@@ -1,10 +1,11 @@
+import { type Hook, hooksDiffer } from '../../cluster/helm/hooks.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { type Difference, diffTrees } from '../../values/diff.ts';
 import { type Layers, type Origin, originOf } from '../../values/layers.ts';
 import { printPath } from '../../values/path.ts';
 import { areEqual, deleteNode, setNode, type Tree, type TreeNode } from '../../values/tree.ts';
-import { renderDraft } from '../check-draft.ts';
+import { renderDraft, renderDraftHooks } from '../check-draft.ts';
 import type { Draft } from '../draft.ts';
 
 /** One rendering takes 0.1 s, so only this many changes are tried. */
@@ -17,13 +18,14 @@ interface Candidate {
 }
 
 /**
- * Finds changed values that affect no object: it reverts each change alone and compares the manifests.
+ * Finds changed values that affect no object and no hook: it reverts each change alone and compares the manifests.
  * For an install it tries only switches.
  */
 export async function findNoEffect(
   context: CommandContext,
   draft: Draft,
   objects: readonly ManifestObject[],
+  hooks: readonly Hook[] | undefined,
 ): Promise<readonly string[]> {
   const before = (draft.live?.values ?? draft.chartDefaults) as Tree;
   const candidates = findCandidates(draft.layers, diffTrees(before, draft.values));
@@ -36,7 +38,8 @@ export async function findNoEffect(
         : setNode(draft.values, path, change.before);
     try {
       const rendered = await renderDraft({ ...draft, values }, context.signal);
-      return areEqual(rendered.objects as unknown as TreeNode, plannedObjects);
+      if (!areEqual(rendered.objects as unknown as TreeNode, plannedObjects)) return false;
+      return !hooksDiffer(await renderDraftHooks({ ...draft, values }, context.signal), hooks);
     } catch {
       // The chart refuses the values without this change, so the change has an effect.
       return false;

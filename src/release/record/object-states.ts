@@ -8,6 +8,7 @@ import { isPartOfRelease, type ManifestObject } from '../../cluster/objects/mani
 import { anyObject } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
+import { isExpiringJob } from '../rollout/jobs.ts';
 import { describeMoved } from './moved-kinds.ts';
 import { repairCommand } from './repair-command.ts';
 
@@ -92,11 +93,12 @@ export function leftProblems(states: readonly ObjectState[], target: CommandTarg
 
 /**
  * Reports objects of the release that are missing, being deleted, or of a kind or API version that
- * is no longer served. Objects that the user may not read count as fine.
+ * is no longer served. Objects that the user may not read count as fine, and so do Jobs that their TTL removes.
  */
 export function objectProblems(states: readonly ObjectState[], target: CommandTarget): Problem[] {
+  const lasting = states.filter(({ object }) => !isExpiringJob(object));
   const named = (wanted: ObjectState['state']) =>
-    states.filter(({ state }) => state === wanted).map((state) => nameObject(state, target));
+    lasting.filter(({ state }) => state === wanted).map((state) => nameObject(state, target));
   const missing = named('missing');
   const unserved = named('not-served');
   const gone = states.filter(({ state }) => state === 'not-served').map(({ object }) => object);
@@ -136,7 +138,7 @@ export function objectProblems(states: readonly ObjectState[], target: CommandTa
           },
         ]
       : []),
-    ...states
+    ...lasting
       .filter(({ state }) => state === 'deleting')
       .map((state) => describeDeleting(state, target)),
   ];

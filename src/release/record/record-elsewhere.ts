@@ -1,5 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
-import { ownCommand } from '../../cli/own-command.ts';
+import { hookFlags, ownCommand } from '../../cli/own-command.ts';
 import type { FluxRecord } from '../../cluster/helm/storage/misplaced-record.ts';
 import { allWorkloadsOf, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { whereToEdit } from '../../cluster/objects/object-owner.ts';
@@ -43,6 +43,6 @@ export function abandonedProblems(
   return abandoned.map(({ kind, name }) => ({
     message: `${kind} ${name} would keep running outside any release.`,
     why: 'helm’s record is a copy from another namespace: it is replaced, and helm removes nothing.',
-    next: `Replace the record first, without other changes: ${ownCommand(target, 'upgrade', `--confirm=${target.release}`)}`,
+    next: `Replace the record first, without other changes: ${ownCommand(target, 'upgrade', `--confirm=${target.release}`, ...hookFlags(target))}`,
   }));
 }

@@ -1,6 +1,7 @@
 import type { Problem } from '../../base/errors.ts';
 import { describeDuration } from '../../base/text.ts';
 import { ownCommand, typedCommand } from '../../cli/own-command.ts';
+import { describeHook } from '../../cluster/helm/hooks.ts';
 import type { Release, ReleaseHistory } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import type { Action } from '../events.ts';
@@ -65,6 +66,14 @@ function foreignChart({ chartName, chartVersion }: Release, input: ReleaseStateI
   };
 }
 
+/** A hook outlives a killed helm, and a living helm leaves its record alone while it waits for one. */
+export function warnOfRunningHooks({ hooks = [] }: Release): string[] {
+  if (hooks.length === 0) return [];
+  return [
+    `A hook may still be running: ${hooks.map(describeHook).join(', ')}. Let it end before the repair, or the next change may stop or repeat it.`,
+  ];
+}
+
 function pendingRelease(history: ReleaseHistory, { target, now }: ReleaseStateInput): Problem {
   const { newest } = history;
   const goal = unfinishedGoal(newest);
@@ -72,7 +81,10 @@ function pendingRelease(history: ReleaseHistory, { target, now }: ReleaseStateIn
   const skipped = skippedRevisions(history, ran);
   return {
     message: `Release ${target.release} in namespace ${target.namespace} is ${newest.status}: a helm ${operationOf(newest)} started ${since(newest.updated, now)} and has not finished.`,
-    why: 'Either it is still running somewhere, or it was killed and left its lock behind; helm refuses every change until then.',
+    why: [
+      'Either it is still running somewhere, or it was killed and left its lock behind; helm refuses every change until then.',
+      ...warnOfRunningHooks(newest),
+    ].join(' '),
     next: [
       `Wait if an operation is running: ${ownCommand(target, 'history')}`,
       goal !== undefined

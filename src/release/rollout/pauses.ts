@@ -81,6 +81,7 @@ export interface TimeLimit {
   /** Takes the pauses of each round of a wait, and announces the first one that lasts. */
   readonly allowFor: (pauses: readonly Pause[], now: number) => Generator<ReleaseEvent, void>;
   readonly isOver: (now: number) => boolean;
+  readonly spentSeconds: (now: number) => number;
 }
 
 export function createTimeLimit(
@@ -103,6 +104,7 @@ export function createTimeLimit(
 
   return {
     isOver: (now) => now >= deadline,
+    spentSeconds: (now) => timeoutSeconds - (deadline - now) / 1000,
     *allowFor(pauses, now) {
       deadline += Math.max(0, ...pauses.map((pause) => spend(pause, now - lastRoundAt)));
       lastRoundAt = now;

@@ -68,7 +68,13 @@ export type WatchDependencies = Pick<
 
 /** How a watch ended. */
 export type WatchResult =
-  | { readonly kind: 'ready'; readonly state: RolloutState; readonly pods: readonly Pod[] }
+  | {
+      readonly kind: 'ready';
+      readonly state: RolloutState;
+      readonly pods: readonly Pod[];
+      /** How much of the time limit the watch has used. */
+      readonly spentSeconds: number;
+    }
   /** It fails for a reason that waiting will not fix. */
   | {
       readonly kind: 'failing';
@@ -209,7 +215,7 @@ async function* handleSnapshot(
   const isComplete = done && !awaited;
   if (isComplete || options.isEnough?.(state) || (options.act && (yield* options.act(snapshot)))) {
     const pods = podsOf(snapshot).filter((pod) => isPodReady(pod) || podsOf(judged).includes(pod));
-    return { kind: 'ready', state, pods };
+    return { kind: 'ready', state, pods, spentSeconds: timeLimit.spentSeconds(time) };
   }
 
   const unproven = awaited?.unproven ?? containers.filter(({ hasStayedUp }) => !hasStayedUp);

@@ -1,3 +1,4 @@
+import { describeHook } from '../../cluster/helm/hooks.ts';
 import { describeFailure, describeState, rollBackTo } from '../record/describe-state.ts';
 import { skippedRevisions } from '../record/skipped-revisions.ts';
 import {
@@ -48,7 +49,12 @@ export function judgeRevision(
 
   if (state !== 'failed' || !isDeployed) {
     const serves = serving === undefined ? '' : ` Revision ${serving} still serves.`;
-    return { rollout, isFailing: false, summary: `${recorded}${serves}`, notices: [] };
+    return {
+      rollout,
+      isFailing: false,
+      summary: `${recorded}${serves}`,
+      notices: nameFailedHooks(revisions),
+    };
   }
   if (isUnfinished || serving !== undefined)
     return { rollout, isFailing: true, summary: describeFailure(revisions), notices: undoAdvice };
@@ -61,4 +67,9 @@ export function judgeRevision(
     '\n',
   );
   return { rollout, isFailing: false, summary: recorded, notices: [notice] };
+}
+
+function nameFailedHooks({ newest: { status, hooks = [] } }: Revisions): string[] {
+  const failed = status === 'failed' ? hooks.filter(({ isUnfinished }) => isUnfinished) : [];
+  return failed.map((hook) => `helm stopped at hook ${describeHook(hook)}.`);
 }

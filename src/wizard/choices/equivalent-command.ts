@@ -58,6 +58,7 @@ export function chosenCommand(state: WizardState): TypedCommand {
       ['new-api-key', replacesApiKey(state) ? [true] : []],
       ['pipeline', choices.pipeline ? [choices.pipeline] : []],
       ['no-pipeline', choices.pipeline === false ? [true] : []],
+      ['wait-for-jobs', context.flags.isOn('wait-for-jobs') ? [true] : []],
       ...repeatedFlags.map((name) => [name, context.flags.list(name)] as const),
     ]),
   };

@@ -36,6 +36,8 @@ export class MemoryApi implements Transport {
   objects: Stored[] = [];
   /** The accepted writes, such as `DELETE secrets/xerv-api-key`. */
   readonly writes: string[] = [];
+  /** Each run of helm, and how long it would wait for a hook: not at all if it skips them. */
+  readonly helmRuns: { readonly request: string; readonly hookSeconds: number }[] = [];
   /**
    * Sees each request in that form first, and can refuse it with an HTTP status. With `cut`, the connection
    * breaks before the request arrives. With `lost`, a write takes effect, and the connection breaks then.

@@ -5,6 +5,7 @@ import { root } from '../../../scripts/setup.mjs';
 import { bundledChartVersion } from '../../../src/base/bundled-chart.ts';
 import { templateArguments } from '../../../src/cluster/helm/arguments.ts';
 import { classifyHelmError, lostServer } from '../../../src/cluster/helm/failures.ts';
+import { hookSeconds } from '../../../src/cluster/helm/hooks.ts';
 import { repeatChange } from '../../../src/cluster/helm/repeat-change.ts';
 import { isKeptByHelm, keyOf, parseManifest } from '../../../src/cluster/objects/manifest.ts';
 import type {
@@ -74,6 +75,7 @@ export function memoryHelm(api: MemoryApi, real: () => Promise<Helm>): Helm {
   /** @param lock does all that this helm gets done if `onRequest` cuts its connection, or answers `unclear with lock` */
   const change = (request: string, options: UninstallOptions, act: () => void, lock = () => {}) =>
     repeatChange(async (): Promise<HelmResult<string>> => {
+      api.helmRuns.push({ request, hookSeconds: options.noHooks ? 0 : hookSeconds(options) });
       const mishap = api.onRequest(request);
       if (mishap === 'unclear' || mishap === 'unclear with lock') {
         api.writes.push(request);

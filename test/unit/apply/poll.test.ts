@@ -76,3 +76,16 @@ test.each([
     expect(patience.seconds).toBe(60);
   },
 );
+
+test('a longer --timeout reaches helm, and lengthens its wait in an outage', async () => {
+  const { patience, waitForServer } = openClock();
+  const deps = { api: undefined as never, patience, hookOptions: { timeoutSeconds: 600 } };
+  const recover = async () => 'stop' as const;
+  const watch = { signal: new AbortController().signal, hasHooks: true, recover };
+  const seen: unknown[] = [];
+  await whileServerAnswers(deps, watch, async ({ timeoutSeconds }) => {
+    seen.push({ timeoutSeconds, isAway: await waitForServer(500) });
+    return { ok: true, value: '' };
+  });
+  expect(seen).toEqual([{ timeoutSeconds: 600, isAway: false }]);
+});

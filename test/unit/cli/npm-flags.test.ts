@@ -39,6 +39,12 @@ test.each<[typed: string, received: string, Record<string, string>, works: strin
     'npm create xerv-deploy -- upgrade shop xerv/xerv --rollback-on-failure -n shop',
   ],
   [
+    'npm create xerv-deploy upgrade --no-hooks',
+    'upgrade',
+    { npm_command: 'init', npm_config_hooks: '' },
+    'npm create xerv-deploy -- upgrade --no-hooks',
+  ],
+  [
     'npm create xerv-deploy install -n team',
     'install team',
     { npm_command: 'init', npm_config_yes: '' },

@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { hasLeftLock, mayHaveHooks } from '../../../src/apply/helm/recover.ts';
+import { hasLeftLock } from '../../../src/apply/helm/recover.ts';
 import { bundledChartVersion } from '../../../src/base/bundled-chart.ts';
 import { lostServer } from '../../../src/cluster/helm/failures.ts';
+import { mayHaveHooks } from '../../../src/cluster/helm/hooks.ts';
+import { storedHook } from '../../support/hooks.ts';
 import type { Stored } from '../../support/memory/api.ts';
 import { addRevision, editRecord, recordsOf } from '../../support/memory/helm.ts';
 import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
@@ -300,7 +302,7 @@ describe('helm runs again', () => {
 
   test.each<[string, (record: Stored) => unknown]>([
     ['other values', ({ config }) => (config.replicaCount = 7)],
-    ['a hook', (record) => (record.hooks = [{ events: ['test', 'pre-upgrade'] }])],
+    ['a hook', (record) => (record.hooks = [storedHook('test,pre-upgrade')])],
   ])('but the lock of a record with %s stays', async (_, edit) => {
     const lab = await openLab(raft);
     goAway(lab, /^helm /, { meanwhile: () => editRecord(lab.api, 2, edit) });
@@ -458,10 +460,9 @@ describe('if the server stays away', () => {
     expect(lab.waited()).toBeLessThan(80);
   });
 
-  test('a test hook does not run again', async () => {
-    const { change } = await storeRelease();
+  test('a test hook does not run again', () => {
     const extraObjects = [{ metadata: { annotations: { 'helm.sh/hook': 'test' } } }];
-    expect(mayHaveHooks({ ...change, values: { extraObjects } })).toBe(false);
+    expect(mayHaveHooks({ extraObjects })).toBe(false);
   });
 
   test('the advice warns that any other hook does', async () => {

@@ -20,7 +20,15 @@ const preview = {
 } as unknown as Preview;
 
 const manifest = { objects: [] };
-const change = { action: 'upgrade', live: { manifest }, running: [], manifest, steps, notes: {} };
+const change = {
+  action: 'upgrade',
+  target: {},
+  live: { manifest },
+  running: [],
+  manifest,
+  steps,
+  notes: {},
+};
 
 test('the screen of a change ends with every new risk, and names the earlier warnings', () => {
   const earlier = warning('XV-205');

@@ -22,6 +22,7 @@ const plan = {
     finding('XV-8', 'fail', { evidence: lines, remedies: [{ text: 'And this.' }] }),
   ],
   change: {
+    target: {},
     steps: [
       { kind: 'write-values', name: 'write the values' },
       { kind: 'helm', writes: true },
@@ -57,6 +58,12 @@ test('the wizard’s review shows failures, then the table, then the warnings, a
     ...['a notice', 'about XV-1 (XV-1)', 'about XV-2 (XV-2)', 'about XV-3 (XV-3)'],
     ...['about XV-4 (XV-4)', 'about XV-5 (XV-5)'],
   ]);
+});
+
+test('the wizard’s review names the hooks of each run of helm', () => {
+  const step = { step: 'helm', why: '', writes: true, hooks: ['Job/a'] };
+  const screen = reviewScreen({ ...plan, preview: { ...plan.preview, steps: [step, step] } });
+  expect(screen.map(({ text }) => text).join('; ')).toContain('Job/a; then again: Job/a');
 });
 
 test('the wizard’s review folds the topics that are off, and names new volumes once', () => {

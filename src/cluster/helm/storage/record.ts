@@ -9,6 +9,7 @@ import { isList, isTree, type Tree } from '../../../values/tree.ts';
 import { Manifest } from '../../objects/manifest.ts';
 import { listOf, mapOf } from '../../objects/parts.ts';
 import type { RecordChange, StoredRelease } from '../../types.ts';
+import { type Hook, isTestEvent, parseHooks } from '../hooks.ts';
 import { type FilesNote, filesNote, maxNoteBytes } from './files-note.ts';
 
 /**
@@ -39,6 +40,12 @@ const text = z._default(
 );
 const map = mapOf(z.unknown());
 
+const storedHook = z.looseObject({
+  manifest: text,
+  events: listOf(z.string()),
+  last_run: z.nullish(z.looseObject({ phase: text })),
+});
+
 /** The fields of helm's release record that we read. Source: helm, pkg/release. */
 const recordSchema = z.looseObject({
   name: z.string(),
@@ -47,7 +54,7 @@ const recordSchema = z.looseObject({
   manifest: text,
   config: map,
   apply_method: z.optional(z.string()),
-  hooks: listOf(z.looseObject({ events: listOf(z.string()) })),
+  hooks: listOf(storedHook),
   info: z.looseObject({
     status: z.string(),
     first_deployed: text,
@@ -75,7 +82,6 @@ export async function decodeRelease(stored: string): Promise<StoredRelease | und
 
 function toRelease(record: z.infer<typeof recordSchema>): StoredRelease {
   const { info, chart, hooks } = record;
-  const hasHooks = hooks.some(({ events }) => events.some((event) => event !== 'test'));
   return {
     name: record.name,
     namespace: record.namespace,
@@ -92,9 +98,16 @@ function toRelease(record: z.infer<typeof recordSchema>): StoredRelease {
     firstDeployed: info.first_deployed,
     notes: info.notes,
     chartValues: chart.values,
-    ...(hasHooks && { hasHooks }),
+    hooks: hooks.flatMap(toHooks),
     ...(record.apply_method !== undefined && { applyMethod: record.apply_method }),
   };
+}
+
+function toHooks({ manifest, events, last_run }: z.infer<typeof storedHook>): Hook[] {
+  // Every record has the chart's test, which is not worth parsing.
+  if (events.every(isTestEvent)) return [];
+  const isUnfinished = last_run?.phase === 'Running' || last_run?.phase === 'Failed';
+  return parseHooks(manifest).map((hook) => ({ ...hook, isUnfinished }));
 }
 
 /** Of a file within the chart's folder: it will be written to one. */

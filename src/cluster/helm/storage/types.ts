@@ -2,6 +2,7 @@ import type { revisionLabels } from '../../../base/labels.ts';
 import type { TreeNode } from '../../../values/tree.ts';
 import type { ApiResult } from '../../api/api-result.ts';
 import type { Manifest } from '../../objects/manifest.ts';
+import type { Hook } from '../hooks.ts';
 import type { FilesNote } from './files-note.ts';
 
 /** A revision of a release, as helm stored it. */
@@ -21,8 +22,8 @@ export interface Release {
   /** The user's values, without the chart's defaults. */
   readonly values: Readonly<Record<string, unknown>>;
   readonly manifest: Manifest;
-  /** Set if it has hooks other than tests. */
-  readonly hasHooks?: true;
+  /** Undefined if helm stores releases outside the cluster. */
+  readonly hooks?: readonly Hook[];
   /** See `noteInputs`. */
   readonly inputDigests?: InputDigests | undefined;
   /** See `noteFiles`. */

@@ -1,7 +1,13 @@
 // Advice for a failed container must change that container, and not XERV's.
 
 import { type ByQuestion, type QuestionId, questionFlag } from '../../../base/question-id.ts';
-import { advise, commandForValues, ownCommand, typedCommand } from '../../../cli/own-command.ts';
+import {
+  advise,
+  commandForValues,
+  hookFlags,
+  ownCommand,
+  typedCommand,
+} from '../../../cli/own-command.ts';
 import type { Pod } from '../../../cluster/objects/objects.ts';
 import { flag, type RepeatedFlags } from '../../../shell/cluster-commands.ts';
 import type { Command } from '../../../shell/command.ts';
@@ -84,6 +90,9 @@ const losesValues = ({ target, isTrial }: AdviceContext): boolean =>
 const typedFlag = ({ target }: AdviceContext, name: string): string[] =>
   target.typed?.().flags.get(name)?.map(String) ?? [];
 
+const upgradeWith = ({ target }: AdviceContext, ...args: readonly string[]): Command =>
+  ownCommand(target, 'upgrade', ...args, ...hookFlags(target));
+
 function repeatWith(context: AdviceContext, changes: RepeatedFlags): Command {
   const { target, isFirstInstall } = context;
   const planFile = typedFlag(context, 'plan').at(-1);
@@ -113,7 +122,7 @@ export function upgradeWithValues(
   const typedKind = typedSetKind(context, key);
   const isOfTypedList = typedKind !== undefined && typeof step === 'number';
   if (!losesValues(context) && !isOfTypedList)
-    return ownCommand(context.target, 'upgrade', ...sets.flatMap((set) => ['--set', set]));
+    return upgradeWith(context, ...sets.flatMap((set) => ['--set', set]));
   // The stronger kinds would turn `false` into a text.
   const isText = assignments.every(([, value]) => typeof value === 'string');
   const kind = isText ? overridingKinds[typedKind ?? 'set'] : 'set';
@@ -146,7 +155,7 @@ export function upgradeWithImage(
         ...({ image: [image], 'xerv-version': [] } satisfies ByQuestion<unknown>),
         set,
       })
-    : ownCommand(context.target, 'upgrade', questionFlag('image'), image, ...flag('set', sets));
+    : upgradeWith(context, questionFlag('image'), image, ...flag('set', sets));
 }
 
 /** The command that makes the failed change with another value of a flag. */
@@ -157,7 +166,7 @@ export function upgradeWithFlag(
 ): Command {
   return losesValues(context)
     ? repeatWith(context, { [name]: [value] })
-    : ownCommand(context.target, 'upgrade', `--${name}`, value);
+    : upgradeWith(context, `--${name}`, value);
 }
 
 /** The advice to change these values, as a command and as a fix that the wizard can apply. */

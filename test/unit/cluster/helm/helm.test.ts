@@ -98,6 +98,23 @@ describe('the arguments', () => {
     ]);
   });
 
+  test.each([
+    { options: {}, flags: [], minutes: 30 },
+    { options: { timeoutSeconds: 300 }, flags: [], minutes: 30 },
+    { options: { timeoutSeconds: 600 }, flags: ['--timeout=600s'], minutes: 60 },
+    { options: { timeoutSeconds: 2, noHooks: true }, flags: ['--no-hooks'], minutes: 30 },
+  ])('of every change have $flags for $options', async ({ options, flags, minutes }) => {
+    const { helm, calls } = helmThat({});
+    const changes = [helm.upgradeInstall, helm.rollback, helm.uninstall];
+    for (const run of changes) await run({ ...change, revision: 1, ...options });
+    expect(
+      calls.map((call) => [
+        call.args.filter((argument) => /^--(?:timeout|no-hooks|wait)/.test(argument)),
+        call.options.timeoutMilliseconds,
+      ]),
+    ).toEqual(changes.map(() => [flags, minutes * 60_000]));
+  });
+
   test('ignore variables that would change the target', async () => {
     const { helm, calls } = helmThat({});
     await helm.upgradeInstall(change);

@@ -41,6 +41,7 @@ describe('decoding', () => {
       manifest: new Manifest('---\nkind: Service\n'),
       description: 'Upgrade complete',
       firstDeployed: '2026-01-01T00:00:00Z',
+      hooks: [],
       notes: '',
       chartValues: { replicas: 1 },
     };

@@ -1,0 +1,80 @@
+import { expect, test } from 'vitest';
+import { jobManifest, withObjects } from '../../support/hooks.ts';
+import type { MemoryApi } from '../../support/memory/api.ts';
+import { openChange } from '../../support/memory/change.ts';
+import { openLab } from '../../support/memory/lab.ts';
+import { raftSet } from '../../support/memory/manifests.ts';
+
+const job = jobManifest({ name: 'seed' });
+const expiring = jobManifest({ name: 'seed' }, '1', { ttlSecondsAfterFinished: 0 });
+
+const endAs = (type: string) => (api: MemoryApi) =>
+  api.patch('Job', 'seed', { status: { conditions: [{ type, status: 'True' }] } });
+
+/** @param reasons how each Job of that name has ended, the oldest first */
+const removeAfter =
+  (...reasons: string[]) =>
+  (api: MemoryApi) => {
+    api.remove('Job', 'seed');
+    for (const [index, reason] of reasons.entries())
+      api.put({
+        kind: 'Event',
+        metadata: { name: reason },
+        involvedObject: { uid: reason },
+        lastTimestamp: `2026-01-01T00:00:0${index}Z`,
+        reason,
+      });
+  };
+
+test.each([
+  { that: 'completes', act: endAs('Complete'), passes: true },
+  { that: 'fails', act: endAs('Failed') },
+  { that: 'outlasts the time that the pods have left', act: () => {}, second: 12 },
+  { that: 'is deleted', act: removeAfter() },
+  { that: 'cannot be read', act: (api: MemoryApi) => api.refuse(/GET jobs/) },
+  { that: 'expires unseen', object: expiring, act: removeAfter(), passes: true, warnings: 1 },
+  { that: 'fails and expires', object: expiring, act: removeAfter('BackoffLimitExceeded') },
+  {
+    that: 'completes and expires, after an earlier one failed',
+    object: expiring,
+    act: removeAfter('BackoffLimitExceeded', 'Completed'),
+    passes: true,
+  },
+])(
+  'the wait for a Job that $that',
+  async ({ object = job, act, passes = false, second = 5, warnings = 0 }) => {
+    const change = await openChange({ from: [raftSet(), object], change: { jobsSeconds: 20 } });
+    change.progress.watchedSeconds = 8;
+    change.at(5, () => act(change.api));
+    const end = await change.run('wait for Job/seed');
+    expect([end === undefined, change.second(), change.warnings.length]).toEqual([
+      passes,
+      second,
+      warnings,
+    ]);
+  },
+);
+
+test('an endless Job triggers the automatic rollback, which waits for no Job', async () => {
+  const { run, waited } = await openLab(`install ${withObjects(job)}`);
+  const { code, text } = await run(
+    'upgrade --log-level debug --wait-for-jobs --timeout 40s --atomic --yes',
+  );
+  expect(text).toMatch(/Job seed did not finish within 40 s.*is rolled back/s);
+  expect(code).toBe(4);
+  expect(waited()).toBeLessThan(60);
+  expect((await run('history')).stdout).not.toContain('failed');
+});
+
+test.each([
+  { object: expiring, isMissing: false },
+  { object: job, isMissing: true },
+])(
+  'status misses a removed Job only if it has no TTL: $isMissing',
+  async ({ object, isMissing }) => {
+    const { run, api } = await openLab(`install ${withObjects(object)}`);
+    api.remove('Job', 'seed');
+    const { code, text } = await run('status');
+    expect([code, /Job.seed/.test(text)]).toEqual([Number(isMissing), isMissing]);
+  },
+);

@@ -3,20 +3,21 @@
 
 ## Common
 
-# Number of replicas. For raft, use 3, 5 or 7. XERV 0.1.0 gives each replica its own queue,
-# whatever the backend.
+# How many pods run XERV, unless autoscaling or keda is enabled. For raft, use 3, 5 or 7. XERV
+# 0.1.0 gives each replica its own queue, whatever the backend.
 replicaCount: 1
 
-# The XERV server image.
+# Which XERV the pods run, and where the nodes pull it from.
 image:
-  # Image repository, with its registry.
+  # Registry and name of the image, without a tag.
   repository: ghcr.io/ml-rust/xerv
-  # Image tag, or TAG@sha256:… to pin it. Empty: the chart's appVersion. Write a tag that looks
-  # like a decimal number (1.10) in quotes.
+  # The version of XERV, or any other tag of the image. TAG@sha256:… pins it. Empty: the chart's
+  # appVersion. Write a tag that looks like a decimal number (1.10) in quotes.
   tag: ""
-  # Image digest (sha256:…). Takes precedence over the tag, and over a digest in it.
+  # Pins the exact image, whatever the tag says. It has the form sha256:…, and also wins over a
+  # digest in the tag.
   digest: ""
-  # Image pull policy.
+  # When a node pulls the image: IfNotPresent, Always or Never.
   pullPolicy: IfNotPresent
 
 # Secrets that hold the credentials of a private registry.
@@ -52,18 +53,19 @@ global: {}
 # How work reaches the replicas. XERV 0.1.0 gives each pod its own queue and pipelines, whatever
 # the backend. It may ignore all of these settings.
 dispatch:
-  # Backend type: memory (one process), raft (fixed members, each with a volume), redis or nats
-  # (a Deployment that gets the URL of that server). XERV 0.1.0 gives each pod its own queue,
+  # Where the queue is meant to live: memory, raft, redis or nats. With memory, XERV is one
+  # process. With raft, it has fixed members, each with a volume. With redis or nats, it is a
+  # Deployment that gets the URL of that server. XERV 0.1.0 gives each pod its own queue,
   # whatever the backend.
   backend: memory
-  # Used with backend raft.
+  # How the members time their elections, if the backend is raft.
   raft:
     # Milliseconds without a heartbeat after which a new leader is elected; more than twice the
     # heartbeat interval. Not read by XERV 0.1.0.
     electionTimeoutMs: 1000
     # Milliseconds between the leader's heartbeats. Not read by XERV 0.1.0.
     heartbeatIntervalMs: 100
-  # Used with backend redis.
+  # Which Redis server to use and how, if the backend is redis.
   redis:
     # One Redis connection URL (redis://, rediss://). A URL with a password is put into a Secret
     # of the release.
@@ -98,7 +100,7 @@ dispatch:
     poolSize: 10
     # Consumer group that the replicas share. Not read by XERV 0.1.0.
     consumerGroup: xerv-workers
-  # Used with backend nats.
+  # Which NATS server to use and how, if the backend is nats.
   nats:
     # One NATS connection URL (nats://, tls://, ws://, wss://). A URL with a password is put
     # into a Secret of the release.
@@ -147,8 +149,8 @@ server:
 
 ## API key
 
-# An API key. XERV then listens only inside its pod, behind HAProxy. Only GET /api/v1/health and
-# GET /api/v1/metrics need no key.
+# Makes callers of the API send a key. XERV then listens only inside its pod, behind HAProxy.
+# Only GET /api/v1/health and GET /api/v1/metrics need no key.
 auth:
   # Require the key, in the header Authorization: Bearer or X-API-Key.
   enabled: false
@@ -190,16 +192,16 @@ executor:
 
 ## Storage (raft backend)
 
-# One volume for each raft replica (PVCs data-<name>-0, …). Class, size and access mode of a
-# running release cannot be changed by helm: resize the PVCs, delete the StatefulSet with
-# --cascade=orphan, then upgrade.
+# One volume for each replica, if the backend is raft. The PVCs are data-<name>-0, and so on.
+# Class, size and access mode of a running release cannot be changed by helm: resize the PVCs,
+# delete the StatefulSet with --cascade=orphan, then upgrade.
 storage:
-  # Storage class. Empty: the default class of the cluster. "-": no class (volumes provisioned
-  # by hand).
+  # The StorageClass that provisions the volumes. Empty: the default class of the cluster. "-":
+  # no class (volumes provisioned by hand).
   class: ""
-  # Storage size.
+  # Size of each volume, which many classes can grow but none can shrink.
   size: 10Gi
-  # Access mode.
+  # How many nodes or pods may mount a volume at once.
   accessMode: ReadWriteOnce
   # What Kubernetes does with the PVCs (1.27 and newer).
   retentionPolicy:
@@ -210,16 +212,17 @@ storage:
 
 ## Persistence (other backends)
 
-# One volume for a release without raft, used while there is one replica; several replicas never
-# write to the same directory.
+# A volume for a single replica, if the backend is not raft. Several replicas never write to the
+# same directory.
 persistence:
   # Keep /data on a PVC. The PVC <name>-data stays when the release is removed.
   enabled: false
   # Use this PVC instead of creating one.
   existingClaim: ""
-  # Storage class. Empty: the default class of the cluster. "-": no class.
+  # The StorageClass that provisions the volume. Empty: the default class of the cluster. "-":
+  # no class.
   storageClass: ""
-  # Storage size.
+  # Size of the volume, which many classes can grow but none can shrink.
   size: 10Gi
   # Access mode, also of an existing PVC. Several replicas keep no data: with ReadWriteMany,
   # each new pod starts in an empty folder, and otherwise they use scratch space.
@@ -229,9 +232,9 @@ persistence:
 
 ## Resources
 
-# Requests and limits of the container.
+# CPU and memory for XERV in each pod.
 resources:
-  # What the scheduler sets aside. Others (ephemeral-storage, …) may be added.
+  # What the scheduler reserves on the node. Others (ephemeral-storage, …) may be added.
   requests:
     # CPU request.
     cpu: 100m
@@ -248,7 +251,7 @@ resources:
 
 # The Service in front of the API. Without auth.enabled, it asks for no key.
 service:
-  # Service type.
+  # ClusterIP stays inside the cluster; NodePort and LoadBalancer open it up.
   type: ClusterIP
   # Annotations for the Service.
   annotations: {}
@@ -279,7 +282,7 @@ service:
   externalTrafficPolicy: ""
   # Where traffic from inside the cluster goes. Local: to pods on the same node only.
   internalTrafficPolicy: ""
-  # Which pods are preferred: PreferClose (Kubernetes 1.31 to 1.34), PreferSameZone or
+  # Which pods are preferred. Use PreferClose (Kubernetes 1.31 to 1.34), PreferSameZone or
   # PreferSameNode (newer). Empty: no preference.
   trafficDistribution: ""
   # Send requests to pods that are not ready too.
@@ -314,12 +317,14 @@ extraPorts: []
 
 ## Ingress and Gateway API
 
-# Ingress in front of the API. Set auth.enabled, or let the controller require a login.
-# /api/v1/metrics is reachable too, since an Ingress cannot exclude a path.
+# Publishes the API outside the cluster, through an ingress controller. Set auth.enabled, or let
+# the controller require a login. /api/v1/metrics is reachable too, since an Ingress cannot
+# exclude a path.
 ingress:
   # Create an Ingress.
   enabled: false
-  # Ingress class. Empty: the default one of the cluster.
+  # The IngressClass of the controller that serves the API. Empty: the default one of the
+  # cluster.
   className: ""
   # Labels for the Ingress.
   labels: {}
@@ -332,8 +337,9 @@ ingress:
   path: /
   # Path type for paths that set none.
   pathType: Prefix
-  # Host names, or maps with host and paths. A path is text, or a map with path, pathType and
-  # port (number or name of the Service's port). Empty: any host name.
+  # The host names at which the API answers. An entry may also be a map with host and paths. A
+  # path is text, or a map with path, pathType and port (number or name of the Service's port).
+  # Empty: any host name.
   # Example:
   #   hosts:
   #     - xerv.example.com
@@ -343,8 +349,8 @@ ingress:
   #           pathType: Prefix
   #           port: hooks
   hosts: []
-  # TLS settings, in the format of an Ingress. If exactly one entry has a secretName and no
-  # hosts, it gets the hosts that no other entry covers.
+  # The Secrets with the certificates for HTTPS, in the format of an Ingress. If exactly one
+  # entry has a secretName and no hosts, it gets the hosts that no other entry covers.
   # Example:
   #   tls:
   #     - secretName: xerv-tls
@@ -352,7 +358,7 @@ ingress:
   #         - xerv.example.com
   tls: []
 
-# HTTPRoute (gateway.networking.k8s.io/v1) from a Gateway to the API. Set auth.enabled, or let
+# Publishes the API through a Gateway (gateway.networking.k8s.io/v1). Set auth.enabled, or let
 # the Gateway require a login.
 httpRoute:
   # Create an HTTPRoute.
@@ -368,7 +374,7 @@ httpRoute:
   #       namespace: gateways
   #       sectionName: https
   parentRefs: []
-  # Host names. Empty: those of the listener.
+  # The host names at which the API answers. Empty: those of the listener.
   # Example:
   #   hostnames:
   #     - xerv.example.com
@@ -417,8 +423,8 @@ httpRoute:
 metrics:
   # Open a port for metrics on the pods and the Service.
   enabled: true
-  # Get them from the API: server.apiPort, path /api/v1/metrics. XERV 0.1.0 listens on its API
-  # port only.
+  # Read the metrics at /api/v1/metrics on the API port, not on their own port. XERV 0.1.0
+  # listens on its API port only.
   onApiPort: false
   # The Service's port for metrics, and without onApiPort the container's.
   port: 9090
@@ -427,8 +433,8 @@ metrics:
   # Expose the metrics port on the Service even if its type is NodePort or LoadBalancer.
   # Otherwise a separate Service <name>-metrics inside the cluster has it.
   exposeOutside: false
-  # Annotate the pods with prometheus.io/scrape, port and path, for a Prometheus without the
-  # operator. Then also set matchers. That Prometheus must rename the series itself:
+  # Annotate the pods for a Prometheus without the operator. They get prometheus.io/scrape, port
+  # and path. Then also set matchers. That Prometheus must rename the series itself:
   # metric_relabel_configs with source_labels [__name__], regex xerv_(xerv_.*), target_label
   # __name__.
   scrapeAnnotations: false
@@ -440,7 +446,7 @@ metrics:
   #     namespace: xerv
   #     app_kubernetes_io_instance: xerv
   matchers: {}
-  # ServiceMonitor for the Prometheus Operator.
+  # Tells the Prometheus Operator to scrape the pods behind the Service.
   serviceMonitor:
     # Create a ServiceMonitor. Not created without metrics.enabled.
     enabled: false
@@ -513,8 +519,8 @@ metrics:
     labelLimit: 0
     # Service labels to add to each series.
     targetLabels: []
-  # PodMonitor for the Prometheus Operator. One of the two monitors is enough; both would
-  # collect everything twice.
+  # Tells the Prometheus Operator to scrape the pods, without a Service. One of the two monitors
+  # is enough; both would collect everything twice.
   podMonitor:
     # Create a PodMonitor. Not created without metrics.enabled.
     enabled: false
@@ -678,7 +684,7 @@ monitoring:
     folder: ""
     # Annotation that tells the sidecar the folder.
     folderAnnotation: grafana_folder
-  # Logs of the server, on its standard output.
+  # How much XERV logs to its standard output, and in which format.
   logging:
     # Format (XERV_LOG_FORMAT). Empty: left to XERV. XERV 0.1.0 may ignore the format and write
     # coloured text.
@@ -690,7 +696,7 @@ monitoring:
     # Example:
     #   filter: warn,xerv=debug
     filter: ""
-  # OpenTelemetry traces. XERV 0.1.0 sends no traces.
+  # The OpenTelemetry collector that is meant to get traces. XERV 0.1.0 sends no traces.
   tracing:
     # Send traces (OTEL_ENABLED).
     enabled: false
@@ -721,14 +727,14 @@ monitoring:
 
 ## Service mesh
 
-# A service mesh, which encrypts traffic between pods and controls who may talk to whom. It must
-# already be installed.
+# Encrypts the traffic between pods, and controls who may talk to whom. The mesh must already be
+# installed.
 serviceMesh:
   # Join a mesh. Without it nothing in this section is created.
   enabled: false
-  # Provider: istio or linkerd.
+  # The mesh that runs in your cluster: istio or linkerd.
   provider: ""
-  # Used with provider istio.
+  # Sidecars, mTLS and routing, if the provider is istio.
   istio:
     # Sidecar injection, requested with pod labels.
     injection:
@@ -863,7 +869,7 @@ serviceMesh:
       #     - host: redis.example.com
       #       port: 6380
       hosts: []
-  # Used with provider linkerd.
+  # Proxies and routing, if the provider is linkerd.
   linkerd:
     # Proxy injection, requested with pod annotations.
     injection:
@@ -951,10 +957,10 @@ serviceMesh:
 
 ## Network policy
 
-# NetworkPolicy for the pods of this release. It allows only the connections that the backend,
-# raft peers, the mesh, metrics, traces, DNS and ingress need. It has no effect unless the
-# network plugin enforces such policies. Namespaces are selected by the label
-# kubernetes.io/metadata.name, which every namespace has.
+# Limits who may connect to the pods, and where they may connect to. The NetworkPolicy allows
+# only the connections that the backend, raft peers, the mesh, metrics, traces, DNS and ingress
+# need. It has no effect unless the network plugin enforces such policies. Namespaces are
+# selected by the label kubernetes.io/metadata.name, which every namespace has.
 networkPolicy:
   # Create a NetworkPolicy.
   enabled: false
@@ -973,8 +979,8 @@ networkPolicy:
   #         - protocol: TCP
   #           port: 8080
   ingress: []
-  # Additional rules for connections from the pods, in the format of a NetworkPolicy, for
-  # example to servers that your flows call.
+  # Additional rules for connections from the pods, in the format of a NetworkPolicy. Use them
+  # for servers that your flows call.
   # Example:
   #   egress:
   #     - to:
@@ -1066,21 +1072,23 @@ networkPolicy:
 
 ## Horizontal autoscaling
 
-# HorizontalPodAutoscaler. It then sets the number of replicas, instead of replicaCount. Not
-# created for raft, whose members are fixed, or together with keda.enabled.
+# Scales with a HorizontalPodAutoscaler; KEDA uses the block keda instead. The autoscaler then
+# sets the number of replicas, instead of replicaCount. Not created for raft, whose members are
+# fixed, or together with keda.enabled.
 autoscaling:
   # Create a HorizontalPodAutoscaler. The upgrade that first turns it on may leave one replica
   # until the autoscaler acts.
   enabled: false
   # Annotations for the HorizontalPodAutoscaler.
   annotations: {}
-  # Minimum replicas.
+  # The fewest pods that run, if autoscaling.enabled is true.
   minReplicas: 1
-  # Maximum replicas. If it is below minReplicas, minReplicas is used for both.
+  # The most pods that run, if autoscaling.enabled is true. If it is below minReplicas,
+  # minReplicas is used for both.
   maxReplicas: 10
-  # Average CPU usage, in percent of the request. 0 or empty: not used.
+  # The average CPU usage to aim for, in percent of the request. 0 or empty: not used.
   targetCPUUtilizationPercentage: 80
-  # Average memory usage, in percent of the request. 0 or empty: not used.
+  # The average memory usage to aim for, in percent of the request. 0 or empty: not used.
   # Example:
   #   targetMemoryUtilizationPercentage: 80
   targetMemoryUtilizationPercentage: ""
@@ -1138,8 +1146,9 @@ autoscaling:
 
 ## KEDA
 
-# KEDA ScaledObject. It then sets the number of replicas, instead of replicaCount. Not created
-# for raft, whose members are fixed, or together with autoscaling.enabled.
+# Lets KEDA add and remove pods as the load changes. Its ScaledObject then sets the number of
+# replicas, instead of replicaCount. Not created for raft, whose members are fixed, or together
+# with autoscaling.enabled.
 keda:
   # Create a ScaledObject. The upgrade that first turns it on may leave one replica until KEDA
   # acts.
@@ -1149,11 +1158,13 @@ keda:
   #   annotations:
   #     autoscaling.keda.sh/paused: "true"
   annotations: {}
-  # Minimum replicas. 0 needs a schedule (triggers.cron) or a trigger of your own
-  # (extraTriggers) to start XERV again, and a backend other than memory; otherwise one replica
-  # stays. At zero XERV 0.1.0 loses its deployed pipelines and queued work.
+  # The fewest pods that run, if keda.enabled is true. 0 needs a schedule (triggers.cron) or a
+  # trigger of your own (extraTriggers) to start XERV again, and a backend other than memory;
+  # otherwise one replica stays. At zero XERV 0.1.0 loses its deployed pipelines and queued
+  # work.
   minReplicaCount: 1
-  # Maximum replicas. If it is below the minimum, the minimum is used for both.
+  # The most pods that run, if keda.enabled is true. If it is below the minimum, the minimum is
+  # used for both.
   maxReplicaCount: 10
   # Replicas while no trigger is active. Must be below minReplicaCount, and KEDA accepts only 0.
   # Empty: minReplicaCount.
@@ -1197,7 +1208,7 @@ keda:
       #     name: platform
       #     kind: ClusterTriggerAuthentication
       authenticationRef: {}
-  # Triggers that set the number of replicas.
+  # What KEDA measures to choose the number of pods.
   triggers:
     # Prometheus trigger on pending workflow runs.
     pendingTraces:
@@ -1332,8 +1343,8 @@ keda:
   #         topic: work
   #         lagThreshold: "50"
   extraTriggers: []
-  # The field advanced of the ScaledObject: behavior and name of its HorizontalPodAutoscaler,
-  # scaling modifiers.
+  # The field advanced of the ScaledObject. It holds the behavior and name of its
+  # HorizontalPodAutoscaler, and scaling modifiers.
   # Example:
   #   advanced:
   #     horizontalPodAutoscalerConfig:
@@ -1350,10 +1361,11 @@ vpa:
   enabled: false
   # Annotations for the VerticalPodAutoscaler.
   annotations: {}
-  # Update mode: Off (recommendations only), Initial (at the start of a pod), Recreate (by
-  # replacing pods), InPlaceOrRecreate (without a restart where possible; Kubernetes 1.33 and
-  # VPA 1.5 or newer, Recreate before), InPlace (never by replacing pods; VPA 1.7 with its
-  # feature gate). Auto is the old name of Recreate.
+  # Whether and when the pods get the recommended requests. The modes are Off (recommendations
+  # only), Initial (at the start of a pod), Recreate (by replacing pods), InPlaceOrRecreate
+  # (without a restart where possible; Kubernetes 1.33 and VPA 1.5 or newer, Recreate before),
+  # InPlace (never by replacing pods; VPA 1.7 with its feature gate). Auto is the old name of
+  # Recreate.
   updateMode: Auto
   # Replicas that must be alive before a pod is replaced. With 1, a single replica is replaced
   # too, and is down while it restarts.
@@ -1366,8 +1378,9 @@ vpa:
   #         - memory
   #       changeRequirement: TargetHigherThanRequests
   evictionRequirements: []
-  # Bounds for each container. The one for * is for XERV: mesh proxies and other sidecars are
-  # left alone unless named. A resource that horizontal scaling follows is not controlled.
+  # The lowest and highest requests that each container may get. The one for * is for XERV: mesh
+  # proxies and other sidecars are left alone unless named. A resource that horizontal scaling
+  # follows is not controlled.
   containerPolicies:
     - containerName: "*"
       minAllowed:
@@ -1430,7 +1443,7 @@ lifecycle: {}
 # auth.enabled.
 command: []
 
-# Replaces the arguments (serve --host … --port …). Not with auth.enabled.
+# Replaces the arguments of XERV: serve, with --host and --port. Not with auth.enabled.
 args: []
 
 # Containers that run before XERV starts. One with restartPolicy Always is a sidecar that
@@ -1486,8 +1499,9 @@ startupProbe:
   # Failures in a row before Kubernetes acts.
   failureThreshold: 90
 
-# Whether the container must be restarted (TCP connect: XERV limits requests by client address,
-# so an API path could fail under load). With auth.enabled, curl connects inside the container.
+# Whether the container must be restarted. It uses a TCP connect: XERV limits requests by client
+# address, so an API path could fail under load. With auth.enabled, curl connects inside the
+# container.
 livenessProbe:
   # Use this probe.
   enabled: true
@@ -1520,13 +1534,13 @@ probeEveryContainer: false
 
 ## Scheduling
 
-# Keeps the replicas of this release apart. Not used where affinity.podAntiAffinity is set.
+# Keeps the replicas on different nodes, or in different zones. Not used where
+# affinity.podAntiAffinity is set.
 podAntiAffinity:
-  # preferred: apart if possible. required: a replica that would have to share stays Pending.
-  # none: no rule.
+  # How strictly: required (or the pod stays Pending), preferred or none. With preferred,
+  # replicas stay apart if possible.
   type: preferred
-  # Node label by which replicas are kept apart: nodes, or zones with
-  # topology.kubernetes.io/zone.
+  # Node label by which replicas are kept apart. For zones, use topology.kubernetes.io/zone.
   topologyKey: kubernetes.io/hostname
 
 # Topology spread constraints. One without a labelSelector gets this release's selector.
@@ -1603,7 +1617,7 @@ securityContext:
     drop:
       - ALL
 
-# For storage that ignores podSecurityContext.fsGroup, such as hostPath and many NFS servers:
+# For storage that ignores podSecurityContext.fsGroup, such as hostPath and many NFS servers.
 # XERV cannot write its data there.
 volumePermissions:
   # Let an init container make XERV the owner of its volume. It runs as root, which Pod Security

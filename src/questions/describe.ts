@@ -1,12 +1,14 @@
 import { serverOf } from '../base/backends.ts';
 import type { ByQuestion, QuestionId } from '../base/question-id.ts';
 import { maskValue } from '../base/suspected-passwords.ts';
+import { printPath } from '../values/path.ts';
 import { pipelineSecretPath } from '../values/pipeline.ts';
 import { scalerOf } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
 import { addressOf, encodeCredentials } from '../values/server-url.ts';
 import { areEqual, getNode, leaves, type Path, type Tree } from '../values/tree.ts';
 import { questions } from './catalogue.ts';
+import { findOffSwitch } from './effect.ts';
 import { describeUnexposed } from './network.ts';
 import { type Question, type Section, sections, yesNo } from './question.ts';
 
@@ -176,7 +178,7 @@ export function changedRows(before: Settings, after: Settings): readonly Changed
 
 /** The answers that the other side has, too, but without effect. */
 const losingEffect = (answers: AnswerTexts, others: AnswerTexts): AnswerTexts =>
-  only(answers, (id, text) => others.get(id) === markNoEffect(text));
+  only(answers, (id, text) => isMarkedForm(text, others.get(id)));
 
 const only = (
   answers: AnswerTexts,
@@ -256,10 +258,14 @@ function answersOf(settings: Settings, has: Row['has']): AnswerTexts {
 function textOf(question: Question, { values, texts = {} }: Settings): string | undefined {
   const text = question.id in texts ? texts[question.id] : summaryOf(question, values);
   const isIgnored = question.when?.(values) !== false && question.purpose?.holds(values) === false;
-  return text && isIgnored ? markNoEffect(text) : text;
+  if (!text || !isIgnored) return text;
+  return markNoEffect(text, findOffSwitch(pathsOf(question, values), values));
 }
 
-export const markNoEffect = (text: string): string => `${text} (no effect)`;
+export const markNoEffect = (text: string, offSwitch?: Path): string =>
+  `${text} (no effect${offSwitch ? `: ${printPath(offSwitch)} is false` : ''})`;
+
+const isMarkedForm = (text: string, other = ''): boolean => other.startsWith(`${text} (no effect`);
 
 /** If none of several answers has an effect, the text says so once. */
 function join(answers: AnswerTexts): string {

@@ -22,6 +22,16 @@ export function findIgnored(path: Path, values: Values): Ignored | undefined {
   return question && purpose && { question, purpose };
 }
 
+/** Returns the switch of the outermost block that is turned off and holds all these paths. */
+export function findOffSwitch(paths: readonly Path[], values: Values): Path | undefined {
+  const [first = []] = paths;
+  return first
+    .map((_, depth) => first.slice(0, depth))
+    .filter((block) => paths.every((path) => overlap(block, path)))
+    .map((block) => [...block, 'enabled'])
+    .find((path) => getNode(values, path) === false && !paths.some((own) => overlap(own, path)));
+}
+
 /** Returns the paths of all values, lists and maps that a question's answers write. */
 function pathsOf({ choices, example = '', write }: Question): readonly Path[] {
   return (choices ?? [example]).flatMap((text) => {

@@ -3,6 +3,7 @@ import { ownCommand } from '../../cli/own-command.ts';
 import { formatIdentity } from '../../cluster/kubeconfig/identity.ts';
 import { portablePath } from '../../files/stored-path.ts';
 import type { Target } from '../../release/target.ts';
+import { isDescription, withDescriptions } from '../../values/file/descriptions.ts';
 import { ValuesDocument } from '../../values/file/document.ts';
 import {
   type Checksums,
@@ -12,6 +13,7 @@ import {
 } from '../../values/file/header.ts';
 import { findComments, maskComments } from '../../values/file/source-text.ts';
 import type { Tree } from '../../values/tree.ts';
+import { listOfValues } from '../../values/validate.ts';
 
 /** Users commit the file, so the header's command must be the same on every machine and system. */
 export function headerFor(target: Target, shown: string, checksums?: Checksums): string {
@@ -31,23 +33,41 @@ export function headerFor(target: Target, shown: string, checksums?: Checksums):
   );
 }
 
+interface NewFileOptions {
+  /** Replaces the header of the base. Without a header, the file belongs to no release. */
+  readonly header?: string;
+  readonly isBundledChart: boolean;
+}
+
+const aboutChecksum =
+  'An install notes a checksum above, to recognise your edits. It is no secret.';
+
 /**
  * Returns the text of a new file.
  * @param base a file whose comments the new file gets, with their passwords masked
- * @param header replaces the header of the base. Without a header, the file belongs to no release
  */
-export function fileText(base: ValuesDocument | undefined, values: Tree, header?: string): string {
+export function fileText(
+  base: ValuesDocument | undefined,
+  values: Tree,
+  { header, isBundledChart }: NewFileOptions,
+): string {
   const document = base?.copy().with(values) ?? ValuesDocument.of(values);
   const text = maskComments(document.toString());
   // Users append lines to a release's file, and YAML allows none after `{}`.
-  return withHeader(header !== undefined && text.trim() === '{}' ? '' : text, header);
+  const body = header !== undefined && text.trim() === '{}' ? '' : text;
+  // Users lay out their own files, and our descriptions may be wrong for another chart.
+  if (base || !isBundledChart) return withHeader(body, header);
+
+  const notes = header === undefined ? [listOfValues] : [listOfValues, aboutChecksum];
+  return withHeader(notes.map((note) => `# ${note}\n`).join('') + withDescriptions(body), header);
 }
 
+/** Whether the new text lacks one of the user's comments. */
 export function losesComments(before: string, after: string): boolean {
   const commentsOf = (text: string) =>
     findComments(withoutHeaders(text)).map(([, , comment]) => comment.trimEnd());
   const kept = commentsOf(after);
-  return commentsOf(before).some((comment) => !kept.includes(comment));
+  return commentsOf(before).some((comment) => !kept.includes(comment) && !isDescription(comment));
 }
 
 /** Names the lines whose comments hold a password. */

@@ -91,7 +91,7 @@ export async function planKeptValues(
   const header = headerFor(target, shown, checksumsOf(values, release.revision));
   const text = document
     ? withHeader(document.with(values).toString(), header)
-    : fileText(undefined, values, header);
+    : fileText(undefined, values, { header, isBundledChart: release.chartName === 'xerv' });
   const keepsOld = !document || hasUserEdits(document, text);
   return {
     valuesFile: shown,

@@ -25,9 +25,10 @@ export async function planOfflineFile(
   // Without a cluster, nothing confirms that the old header fits these values.
   // The file therefore keeps its header only if the user gave this file as input.
   const chosen = (await includesFile(context, given.paths, path)) ? old.document : undefined;
+  const isBundledChart = context.flags.text('chart') === undefined;
   const text =
     chosen?.with(values).toString() ??
-    fileText(given.topmostFile?.document ?? old.document, values);
+    fileText(given.topmostFile?.document ?? old.document, values, { isBundledChart });
   const keepsMode = findNewPasswords(values, old.document?.toTree()).length === 0;
   return { file: { path, shown, text, keepsMode }, old };
 }

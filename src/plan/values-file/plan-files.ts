@@ -63,8 +63,11 @@ async function planFileIfWanted(
   if (request.valuesFilePolicy === 'none' || wantsNoFile(context))
     return { file: undefined, notices: [], editFiles: options.completeFiles ?? [], problems: [] };
 
-  const { session, values } = draft;
-  return planValuesFile(context, session.target, request.input, values, options);
+  const { session, values, chart } = draft;
+  return planValuesFile(context, session.target, request.input, values, {
+    ...options,
+    isBundledChart: chart.bundled,
+  });
 }
 
 /** Chooses what happens to an existing values file, now that the release's state is known. */

@@ -9,7 +9,7 @@ import type { Command } from '../../shell/command.ts';
 import type { Difference } from '../../values/diff.ts';
 import type { ValuesDocument } from '../../values/file/document.ts';
 import { checksumsOf } from '../../values/file/drift.ts';
-import { noChecksums, parseChecksums } from '../../values/file/header.ts';
+import { type Checksums, noChecksums, parseChecksums } from '../../values/file/header.ts';
 import { overlap } from '../../values/path.ts';
 import { findPlaceholders } from '../../values/template-file.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
@@ -67,6 +67,8 @@ export interface FileOptions {
   /** The arguments that the next edit needs besides the files. */
   readonly editArguments?: readonly string[];
   readonly policy?: UpdatePolicy;
+  /** By default, --chart decides. A saved plan names its chart without that flag. */
+  readonly isBundledChart?: boolean;
 }
 
 /**
@@ -84,6 +86,7 @@ export async function planValuesFile(
     completeFiles = [],
     editArguments = [],
     policy = 'update',
+    isBundledChart = context.flags.text('chart') === undefined,
   }: FileOptions = {},
 ): Promise<ValuesFileResult> {
   const { path, notice } = await choosePath(context, target, fallbackPath);
@@ -128,7 +131,7 @@ export async function planValuesFile(
   const { topmostFile } = input;
   const isTopmostFile = await includesFile(context, topmostFile ? [topmostFile.path] : [], path);
   const change = { ...file, live, old, topmostFile, isTopmostFile, destination, policy };
-  const planned = await planText(context, change);
+  const planned = await planText(context, { ...change, isBundledChart });
 
   // The next edit goes to the given files, unless this change rewrites one of them.
   let editFiles = completeFiles;
@@ -151,6 +154,7 @@ export async function planValuesFile(
 interface WantedChange extends Omit<FileChange, 'checksums'>, GivenValues {
   readonly live: LiveValues | undefined;
   readonly old: WrittenFile;
+  readonly isBundledChart: boolean;
 }
 
 /** @returns the file's text, the `values` that it will hold, and the notices about it */
@@ -164,10 +168,10 @@ async function planText(context: CommandContext, change: WantedChange) {
 
 /** Edits that the user saves during the review end up in the copy, too. */
 function planReplacement(wanted: WantedChange) {
-  const { target, shown, values, topmostFile } = wanted;
+  const { values } = wanted;
   const checksums = checksumsOf(values, undefined);
   const file = {
-    text: fileText(topmostFile?.document, values, headerFor(target, shown, checksums)),
+    text: newText(wanted, checksums),
     kind: 'replacement' as const,
     recordAsApplied: (text: string, revision: number) =>
       recordAsApplied(text, { ...wanted, checksums }, revision),
@@ -176,11 +180,17 @@ function planReplacement(wanted: WantedChange) {
 }
 
 /** A new file starts from the topmost given file. */
+function newText(wanted: WantedChange, checksums: Checksums): string {
+  const { target, shown, values, topmostFile, isBundledChart } = wanted;
+  const header = headerFor(target, shown, checksums);
+  return fileText(topmostFile?.document, values, { header, isBundledChart });
+}
+
 function planNewFile(context: CommandContext, wanted: WantedChange) {
-  const { target, shown, live, values, topmostFile } = wanted;
+  const { live, values } = wanted;
   const before = wanted.old.text;
   const checksums = checksumsOf(live?.values ?? values, live?.revision);
-  const text = fileText(topmostFile?.document, values, headerFor(target, shown, checksums));
+  const text = newText(wanted, checksums);
   const change = { ...wanted, checksums: parseChecksums(before) ?? noChecksums };
   return { values, notices: [], file: { text, before, ...laterUpdates(context, change) } };
 }

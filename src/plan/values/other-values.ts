@@ -1,5 +1,5 @@
 import { describedPaths, markNoEffect } from '../../questions/describe.ts';
-import { findIgnored, turnsOff } from '../../questions/effect.ts';
+import { findIgnored, findOffSwitch, turnsOff } from '../../questions/effect.ts';
 import { type Difference, describeValue, diffTrees } from '../../values/diff.ts';
 import { originOf, userValues } from '../../values/layers.ts';
 import { coalesce } from '../../values/merge.ts';
@@ -37,17 +37,20 @@ export function otherValues(
   return changes
     .filter((change) => !described.some((describedPath) => covers(describedPath, change)))
     .filter(({ path }) => !isMinimum || path[0] !== 'replicaCount')
-    .map((change) =>
-      chart.bundled && hasNoEffect(change, values, liveValues)
-        ? markNoEffect(describe(change))
-        : describe(change),
-    );
+    .map((change) => {
+      if (!chart.bundled || !hasNoEffect(change, values, liveValues)) return describe(change);
+      const paths = leavesAfter(change).map(({ path }) => path);
+      return markNoEffect(describe(change), findOffSwitch(paths, values));
+    });
 }
+
+const leavesAfter = (change: Difference) => [
+  ...leaves(change.kind === 'removed' ? null : change.after, change.path),
+];
 
 /** Turning a value off has an effect if the chart has used it so far. */
 function hasNoEffect(change: Difference, values: Values, live: Values | undefined): boolean {
-  const after = change.kind === 'removed' ? null : change.after;
-  return [...leaves(after, change.path)].every(
+  return leavesAfter(change).every(
     ({ path, node }) =>
       findIgnored(path, values) && (!turnsOff(node) || (live && findIgnored(path, live))),
   );

@@ -2,6 +2,7 @@ import { isMap, parseDocument } from 'yaml';
 import { mergeTrees } from '../merge.ts';
 import { deleteNode, getNode, type Path, setNode, type Tree } from '../tree.ts';
 import { helmYaml } from '../yaml.ts';
+import { isDescription } from './descriptions.ts';
 import { editText } from './edit-text.ts';
 import { formatYaml, lineBreakOf, styleOf } from './format.ts';
 import { endOf, findComments, lineStart, nextLine, startOf } from './source-text.ts';
@@ -33,9 +34,11 @@ export class ValuesDocument {
     const edited = editText(this.#text, mergeTrees(this.#ignored, values));
     if (edited !== undefined) return new ValuesDocument(edited, values, this.#ignored);
     // Rare syntax, such as explicit keys (`? a`), cannot be edited in place.
-    // We rewrite such a file, with all its comments at the top.
+    // We rewrite such a file, with the user's comments at the top.
     const lines = [
-      ...findComments(this.#text).map(([, , text]) => text.trimEnd()),
+      ...findComments(this.#text)
+        .map(([, , text]) => text.trimEnd())
+        .filter((comment) => !isDescription(comment)),
       formatYaml(values, styleOf(this.#text)),
     ];
     return new ValuesDocument(lines.join('\n').replaceAll('\n', lineBreakOf(this.#text)), values);

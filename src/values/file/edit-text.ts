@@ -14,6 +14,7 @@ import {
 } from 'yaml';
 import { areEqual, getNode, isList, isTree, type Tree, type TreeNode } from '../tree.ts';
 import { helmJson, helmYaml, maxAliasCount } from '../yaml.ts';
+import { isDescription } from './descriptions.ts';
 import { formatYaml, lineBreakOf, type Style, styleOf } from './format.ts';
 import {
   applySplices,
@@ -229,14 +230,22 @@ function removeInBlock(source: Source, pair: Pair, kept: readonly Pair[]): Splic
   const start = startOf(pair);
   // The first key of a list item leaves its dash to the first key that stays.
   if (!startsLine(text, start)) return [start, Math.max(start, startOf(kept[0])), ''];
+
   const above = withCommentsAbove(text, start);
   const below = nextLine(text, endOf(pair));
-  if (start !== startOf(document.contents)) return [above, below, ''];
-  // Comments above the file's first key may be about the whole file, so they stay.
+  const comments = text.slice(above, lineStart(text, start)).split(/(?<=\n)/);
+  const isFollowedDirectly = /^[^\r\n]/.test(text.slice(below));
+
+  // The user's comments above the file's first key may be about the whole file, so they stay.
   // A blank line sets them apart from the next key.
-  const line = lineStart(text, start);
-  const needsBlankLine = above < line && /^[^\r\n]/.test(text.slice(below));
-  return [line, below, needsBlankLine ? lineBreak : ''];
+  const usersComments = comments.filter((comment) => !isDescription(comment)).join('');
+  if (start === startOf(document.contents) && usersComments !== '')
+    return [above, below, isFollowedDirectly ? usersComments + lineBreak : usersComments];
+
+  // A block that we have described takes its blank line along, so that blank lines do not pile up.
+  const takesBlankLine =
+    comments.some(isDescription) && !isFollowedDirectly && text.endsWith(`\n${lineBreak}`, above);
+  return [takesBlankLine ? above - lineBreak.length : above, below, ''];
 }
 
 /**

@@ -5,7 +5,7 @@ import { object, optionalImage, optionalName, secretKey } from './formats.ts';
 
 export const auth = {
   auth: section(
-    'An API key. XERV then listens only inside its pod, behind HAProxy. Only GET /api/v1/health and GET /api/v1/metrics need no key.',
+    'Makes callers of the API send a key. XERV then listens only inside its pod, behind HAProxy. Only GET /api/v1/health and GET /api/v1/metrics need no key.',
     {
       enabled: value(
         z.boolean(),

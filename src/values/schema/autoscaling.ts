@@ -19,7 +19,7 @@ const podsMetric = (metric: string, target: string) =>
 
 export const autoscaling = {
   autoscaling: section(
-    'HorizontalPodAutoscaler. It then sets the number of replicas, instead of replicaCount. Not created for raft, whose members are fixed, or together with keda.enabled.',
+    'Scales with a HorizontalPodAutoscaler; KEDA uses the block keda instead. The autoscaler then sets the number of replicas, instead of replicaCount. Not created for raft, whose members are fixed, or together with keda.enabled.',
     {
       enabled: value(
         z.boolean(),
@@ -27,21 +27,21 @@ export const autoscaling = {
         'Create a HorizontalPodAutoscaler. The upgrade that first turns it on may leave one replica until the autoscaler acts.',
       ),
       annotations: value(stringMap, {}, 'Annotations for the HorizontalPodAutoscaler.'),
-      minReplicas: value(whole(1), 1, 'Minimum replicas.'),
+      minReplicas: value(whole(1), 1, 'The fewest pods that run, if autoscaling.enabled is true.'),
       maxReplicas: value(
         whole(1),
         10,
-        'Maximum replicas. If it is below minReplicas, minReplicas is used for both.',
+        'The most pods that run, if autoscaling.enabled is true. If it is below minReplicas, minReplicas is used for both.',
       ),
       targetCPUUtilizationPercentage: value(
         optionalWhole,
         80,
-        'Average CPU usage, in percent of the request. 0 or empty: not used.',
+        'The average CPU usage to aim for, in percent of the request. 0 or empty: not used.',
       ),
       targetMemoryUtilizationPercentage: value(
         optionalWhole,
         '',
-        'Average memory usage, in percent of the request. 0 or empty: not used.',
+        'The average memory usage to aim for, in percent of the request. 0 or empty: not used.',
         80,
       ),
       metrics: section(

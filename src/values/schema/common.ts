@@ -16,24 +16,28 @@ export const common = {
   replicaCount: value(
     whole(0),
     1,
-    'Number of replicas. For raft, use 3, 5 or 7. XERV 0.1.0 gives each replica its own queue, whatever the backend.',
+    'How many pods run XERV, unless autoscaling or keda is enabled. For raft, use 3, 5 or 7. XERV 0.1.0 gives each replica its own queue, whatever the backend.',
   ),
-  image: section('The XERV server image.', {
-    repository: value(imageRepository, defaultRepository, 'Image repository, with its registry.'),
+  image: section('Which XERV the pods run, and where the nodes pull it from.', {
+    repository: value(
+      imageRepository,
+      defaultRepository,
+      'Registry and name of the image, without a tag.',
+    ),
     tag: value(
       imageTag,
       '',
-      "Image tag, or TAG@sha256:… to pin it. Empty: the chart's appVersion. Write a tag that looks like a decimal number (1.10) in quotes.",
+      "The version of XERV, or any other tag of the image. TAG@sha256:… pins it. Empty: the chart's appVersion. Write a tag that looks like a decimal number (1.10) in quotes.",
     ),
     digest: value(
       imageDigest,
       '',
-      'Image digest (sha256:…). Takes precedence over the tag, and over a digest in it.',
+      'Pins the exact image, whatever the tag says. It has the form sha256:…, and also wins over a digest in the tag.',
     ),
     pullPolicy: value(
       z.enum(['Always', 'IfNotPresent', 'Never']),
       'IfNotPresent',
-      'Image pull policy.',
+      'When a node pulls the image: IfNotPresent, Always or Never.',
     ),
   }),
   imagePullSecrets: value(

@@ -51,9 +51,9 @@ export const dispatch = {
       backend: value(
         z.enum(backends),
         'memory',
-        'Backend type: memory (one process), raft (fixed members, each with a volume), redis or nats (a Deployment that gets the URL of that server). XERV 0.1.0 gives each pod its own queue, whatever the backend.',
+        'Where the queue is meant to live: memory, raft, redis or nats. With memory, XERV is one process. With raft, it has fixed members, each with a volume. With redis or nats, it is a Deployment that gets the URL of that server. XERV 0.1.0 gives each pod its own queue, whatever the backend.',
       ),
-      raft: section('Used with backend raft.', {
+      raft: section('How the members time their elections, if the backend is raft.', {
         electionTimeoutMs: value(
           whole(1),
           1000,
@@ -65,7 +65,7 @@ export const dispatch = {
           "Milliseconds between the leader's heartbeats. Not read by XERV 0.1.0.",
         ),
       }),
-      redis: section('Used with backend redis.', {
+      redis: section('Which Redis server to use and how, if the backend is redis.', {
         ...addressOf('redis'),
         useStreams: value(z.boolean(), true, 'Use Redis Streams. Not read by XERV 0.1.0.'),
         poolSize: value(
@@ -79,7 +79,7 @@ export const dispatch = {
           'Consumer group that the replicas share. Not read by XERV 0.1.0.',
         ),
       }),
-      nats: section('Used with backend nats.', {
+      nats: section('Which NATS server to use and how, if the backend is nats.', {
         ...addressOf('nats'),
         useJetstream: value(z.boolean(), true, 'Use JetStream. Not read by XERV 0.1.0.'),
         streamName: value(

@@ -33,10 +33,14 @@ const gatewayDuration = textMatching(
 /** Access to the API from outside the cluster. */
 export const ingress = {
   ingress: section(
-    'Ingress in front of the API. Set auth.enabled, or let the controller require a login. /api/v1/metrics is reachable too, since an Ingress cannot exclude a path.',
+    'Publishes the API outside the cluster, through an ingress controller. Set auth.enabled, or let the controller require a login. /api/v1/metrics is reachable too, since an Ingress cannot exclude a path.',
     {
       enabled: value(z.boolean(), false, 'Create an Ingress.'),
-      className: value(z.string(), '', 'Ingress class. Empty: the default one of the cluster.'),
+      className: value(
+        z.string(),
+        '',
+        'The IngressClass of the controller that serves the API. Empty: the default one of the cluster.',
+      ),
       labels: value(stringMap, {}, 'Labels for the Ingress.'),
       annotations: value(stringMap, {}, 'Annotations for the Ingress.', {
         'cert-manager.io/cluster-issuer': 'letsencrypt',
@@ -46,7 +50,7 @@ export const ingress = {
       hosts: value(
         z.array(host),
         [],
-        "Host names, or maps with host and paths. A path is text, or a map with path, pathType and port (number or name of the Service's port). Empty: any host name.",
+        "The host names at which the API answers. An entry may also be a map with host and paths. A path is text, or a map with path, pathType and port (number or name of the Service's port). Empty: any host name.",
         [
           'xerv.example.com',
           { host: 'hooks.example.com', paths: [{ path: '/', pathType: 'Prefix', port: 'hooks' }] },
@@ -55,13 +59,13 @@ export const ingress = {
       tls: value(
         objects,
         [],
-        'TLS settings, in the format of an Ingress. If exactly one entry has a secretName and no hosts, it gets the hosts that no other entry covers.',
+        'The Secrets with the certificates for HTTPS, in the format of an Ingress. If exactly one entry has a secretName and no hosts, it gets the hosts that no other entry covers.',
         [{ secretName: 'xerv-tls', hosts: ['xerv.example.com'] }],
       ),
     },
   ),
   httpRoute: section(
-    'HTTPRoute (gateway.networking.k8s.io/v1) from a Gateway to the API. Set auth.enabled, or let the Gateway require a login.',
+    'Publishes the API through a Gateway (gateway.networking.k8s.io/v1). Set auth.enabled, or let the Gateway require a login.',
     {
       enabled: value(z.boolean(), false, 'Create an HTTPRoute.'),
       labels: value(stringMap, {}, 'Labels for the HTTPRoute.'),
@@ -69,9 +73,12 @@ export const ingress = {
       parentRefs: value(objects, [], 'Gateways to attach to. Without one nothing is published.', [
         { name: 'public', namespace: 'gateways', sectionName: 'https' },
       ]),
-      hostnames: value(strings, [], 'Host names. Empty: those of the listener.', [
-        'xerv.example.com',
-      ]),
+      hostnames: value(
+        strings,
+        [],
+        'The host names at which the API answers. Empty: those of the listener.',
+        ['xerv.example.com'],
+      ),
       matches: value(
         objects,
         [{ path: { type: 'PathPrefix', value: '/' } }],

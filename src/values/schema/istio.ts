@@ -56,7 +56,7 @@ const trafficPolicy = openSection(
 
 const mtlsMode = z.enum(['UNSET', 'DISABLE', 'PERMISSIVE', 'STRICT']);
 
-export const istioSettings = section('Used with provider istio.', {
+export const istioSettings = section('Sidecars, mTLS and routing, if the provider is istio.', {
   injection: section('Sidecar injection, requested with pod labels.', {
     enabled: value(
       z.boolean(),

@@ -113,7 +113,7 @@ const backendTriggers = {
 
 export const kedaSettings = {
   keda: section(
-    'KEDA ScaledObject. It then sets the number of replicas, instead of replicaCount. Not created for raft, whose members are fixed, or together with autoscaling.enabled.',
+    'Lets KEDA add and remove pods as the load changes. Its ScaledObject then sets the number of replicas, instead of replicaCount. Not created for raft, whose members are fixed, or together with autoscaling.enabled.',
     {
       enabled: value(
         z.boolean(),
@@ -126,12 +126,12 @@ export const kedaSettings = {
       minReplicaCount: value(
         whole(0),
         1,
-        'Minimum replicas. 0 needs a schedule (triggers.cron) or a trigger of your own (extraTriggers) to start XERV again, and a backend other than memory; otherwise one replica stays. At zero XERV 0.1.0 loses its deployed pipelines and queued work.',
+        'The fewest pods that run, if keda.enabled is true. 0 needs a schedule (triggers.cron) or a trigger of your own (extraTriggers) to start XERV again, and a backend other than memory; otherwise one replica stays. At zero XERV 0.1.0 loses its deployed pipelines and queued work.',
       ),
       maxReplicaCount: value(
         whole(1),
         10,
-        'Maximum replicas. If it is below the minimum, the minimum is used for both.',
+        'The most pods that run, if keda.enabled is true. If it is below the minimum, the minimum is used for both.',
       ),
       idleReplicaCount: value(
         optionalWhole,
@@ -187,7 +187,7 @@ export const kedaSettings = {
         metadata,
         authentication: authentication('Prometheus', { bearerToken: 'token' }),
       }),
-      triggers: section('Triggers that set the number of replicas.', {
+      triggers: section('What KEDA measures to choose the number of pods.', {
         pendingTraces: prometheusTrigger(
           'pending workflow runs',
           'xerv_dispatch_queue_depth',
@@ -242,7 +242,7 @@ export const kedaSettings = {
       advanced: value(
         object,
         {},
-        'The field advanced of the ScaledObject: behavior and name of its HorizontalPodAutoscaler, scaling modifiers.',
+        'The field advanced of the ScaledObject. It holds the behavior and name of its HorizontalPodAutoscaler, and scaling modifiers.',
         {
           horizontalPodAutoscalerConfig: {
             behavior: { scaleDown: { stabilizationWindowSeconds: 300 } },

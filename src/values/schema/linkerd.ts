@@ -47,7 +47,7 @@ const routes = [
   { name: '/api/v1', condition: { pathRegex: '/api/v1/.*' }, timeout: '30s' },
 ];
 
-export const linkerdSettings = section('Used with provider linkerd.', {
+export const linkerdSettings = section('Proxies and routing, if the provider is linkerd.', {
   injection: section('Proxy injection, requested with pod annotations.', {
     enabled: value(
       z.boolean(),

@@ -102,7 +102,7 @@ export const metrics = {
     onApiPort: value(
       z.boolean(),
       false,
-      `Get them from the API: server.apiPort, path /api/v1/metrics. ${xervFeatures.metricsPort.missing}`,
+      `Read the metrics at /api/v1/metrics on the API port, not on their own port. ${xervFeatures.metricsPort.missing}`,
     ),
     port: value(
       port,
@@ -118,7 +118,7 @@ export const metrics = {
     scrapeAnnotations: value(
       z.boolean(),
       false,
-      `Annotate the pods with prometheus.io/scrape, port and path, for a Prometheus without the operator. Then also set matchers. That Prometheus must rename the series itself: ${renamingRule}.`,
+      `Annotate the pods for a Prometheus without the operator. They get prometheus.io/scrape, port and path. Then also set matchers. That Prometheus must rename the series itself: ${renamingRule}.`,
     ),
     matchers: value(
       z.record(
@@ -132,12 +132,15 @@ export const metrics = {
       "Labels by which alerts, the dashboard and scaling find this release's series. Empty: namespace, and job as the monitors below set it. A label cluster also limits the series of kube-state-metrics and the kubelet, if they have it.",
       { namespace: 'xerv', app_kubernetes_io_instance: 'xerv' },
     ),
-    serviceMonitor: section('ServiceMonitor for the Prometheus Operator.', {
-      ...monitor('ServiceMonitor'),
-      targetLabels: value(strings, [], 'Service labels to add to each series.'),
-    }),
+    serviceMonitor: section(
+      'Tells the Prometheus Operator to scrape the pods behind the Service.',
+      {
+        ...monitor('ServiceMonitor'),
+        targetLabels: value(strings, [], 'Service labels to add to each series.'),
+      },
+    ),
     podMonitor: section(
-      'PodMonitor for the Prometheus Operator. One of the two monitors is enough; both would collect everything twice.',
+      'Tells the Prometheus Operator to scrape the pods, without a Service. One of the two monitors is enough; both would collect everything twice.',
       monitor('PodMonitor'),
     ),
   }),

@@ -88,7 +88,7 @@ const alerts = section(
   },
 );
 
-const logging = section('Logs of the server, on its standard output.', {
+const logging = section('How much XERV logs to its standard output, and in which format.', {
   format: value(
     z.enum(['json', 'pretty', 'compact', '']),
     'json',
@@ -107,44 +107,47 @@ const logging = section('Logs of the server, on its standard output.', {
   ),
 });
 
-const tracing = section(`OpenTelemetry traces. ${xervFeatures.tracing.missing}`, {
-  enabled: value(z.boolean(), false, 'Send traces (OTEL_ENABLED).'),
-  endpoint: value(
-    z.string(),
-    '',
-    'Collector (OTEL_EXPORTER_OTLP_ENDPOINT); http:// is added if it has no scheme. Use its port for gRPC, usually 4317.',
-    'http://tempo.monitoring:4317',
-  ),
-  serviceName: value(z.string(), 'xerv', 'Name of the service (OTEL_SERVICE_NAME).'),
-  protocol: value(
-    z.enum(['', 'grpc', 'http/protobuf']),
-    '',
-    'OTEL_EXPORTER_OTLP_PROTOCOL. Empty: grpc, the only one that XERV supports.',
-  ),
-  sampler: value(
-    z.enum([
+const tracing = section(
+  `The OpenTelemetry collector that is meant to get traces. ${xervFeatures.tracing.missing}`,
+  {
+    enabled: value(z.boolean(), false, 'Send traces (OTEL_ENABLED).'),
+    endpoint: value(
+      z.string(),
       '',
-      'always_on',
-      'always_off',
-      'traceidratio',
-      'parentbased_always_on',
-      'parentbased_always_off',
-      'parentbased_traceidratio',
-    ]),
-    '',
-    "OTEL_TRACES_SAMPLER. Empty: XERV's own.",
-  ),
-  samplerArgument: value(scalar, '', 'OTEL_TRACES_SAMPLER_ARG, such as the share to keep.', 0.1),
-  resourceAttributes: value(stringMap, {}, 'OTEL_RESOURCE_ATTRIBUTES.', {
-    'deployment.environment': 'production',
-  }),
-  headersSecret: value(
-    optionalName,
-    '',
-    'Secret with headers for the collector (OTEL_EXPORTER_OTLP_HEADERS), such as a token.',
-  ),
-  headersSecretKey: value(z.string(), 'headers', 'Key of that Secret.'),
-});
+      'Collector (OTEL_EXPORTER_OTLP_ENDPOINT); http:// is added if it has no scheme. Use its port for gRPC, usually 4317.',
+      'http://tempo.monitoring:4317',
+    ),
+    serviceName: value(z.string(), 'xerv', 'Name of the service (OTEL_SERVICE_NAME).'),
+    protocol: value(
+      z.enum(['', 'grpc', 'http/protobuf']),
+      '',
+      'OTEL_EXPORTER_OTLP_PROTOCOL. Empty: grpc, the only one that XERV supports.',
+    ),
+    sampler: value(
+      z.enum([
+        '',
+        'always_on',
+        'always_off',
+        'traceidratio',
+        'parentbased_always_on',
+        'parentbased_always_off',
+        'parentbased_traceidratio',
+      ]),
+      '',
+      "OTEL_TRACES_SAMPLER. Empty: XERV's own.",
+    ),
+    samplerArgument: value(scalar, '', 'OTEL_TRACES_SAMPLER_ARG, such as the share to keep.', 0.1),
+    resourceAttributes: value(stringMap, {}, 'OTEL_RESOURCE_ATTRIBUTES.', {
+      'deployment.environment': 'production',
+    }),
+    headersSecret: value(
+      optionalName,
+      '',
+      'Secret with headers for the collector (OTEL_EXPORTER_OTLP_HEADERS), such as a token.',
+    ),
+    headersSecretKey: value(z.string(), 'headers', 'Key of that Secret.'),
+  },
+);
 
 const dashboards = section("ConfigMap with a dashboard, which Grafana's sidecar loads.", {
   enabled: value(z.boolean(), false, 'Create the ConfigMap.'),

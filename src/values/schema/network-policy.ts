@@ -29,7 +29,7 @@ const egressRules = z.array(z.strictObject({ to: z.optional(objects), ...rulePor
 /** Allowed connections to and from the pods. */
 export const networkPolicy = {
   networkPolicy: section(
-    'NetworkPolicy for the pods of this release. It allows only the connections that the backend, raft peers, the mesh, metrics, traces, DNS and ingress need. It has no effect unless the network plugin enforces such policies. Namespaces are selected by the label kubernetes.io/metadata.name, which every namespace has.',
+    'Limits who may connect to the pods, and where they may connect to. The NetworkPolicy allows only the connections that the backend, raft peers, the mesh, metrics, traces, DNS and ingress need. It has no effect unless the network plugin enforces such policies. Namespaces are selected by the label kubernetes.io/metadata.name, which every namespace has.',
     {
       enabled: value(z.boolean(), false, 'Create a NetworkPolicy.'),
       labels: value(stringMap, {}, 'Labels for the NetworkPolicy.'),
@@ -50,7 +50,7 @@ export const networkPolicy = {
       egress: value(
         egressRules,
         [],
-        'Additional rules for connections from the pods, in the format of a NetworkPolicy, for example to servers that your flows call.',
+        'Additional rules for connections from the pods, in the format of a NetworkPolicy. Use them for servers that your flows call.',
         [
           {
             to: [{ ipBlock: { cidr: '10.0.0.0/8' } }],

@@ -36,7 +36,7 @@ export const probes = {
     { initialDelaySeconds: 0, periodSeconds: 2, timeoutSeconds: 3, failureThreshold: 90 },
   ),
   livenessProbe: probe(
-    'Whether the container must be restarted (TCP connect: XERV limits requests by client address, so an API path could fail under load). With auth.enabled, curl connects inside the container.',
+    'Whether the container must be restarted. It uses a TCP connect: XERV limits requests by client address, so an API path could fail under load. With auth.enabled, curl connects inside the container.',
     { initialDelaySeconds: 0, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 3 },
   ),
   readinessProbe: probe(

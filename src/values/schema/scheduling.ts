@@ -4,17 +4,17 @@ import { object, objects, podShare, stringMap } from './formats.ts';
 
 export const scheduling = {
   podAntiAffinity: section(
-    'Keeps the replicas of this release apart. Not used where affinity.podAntiAffinity is set.',
+    'Keeps the replicas on different nodes, or in different zones. Not used where affinity.podAntiAffinity is set.',
     {
       type: value(
         z.enum(['preferred', 'required', 'none']),
         'preferred',
-        'preferred: apart if possible. required: a replica that would have to share stays Pending. none: no rule.',
+        'How strictly: required (or the pod stays Pending), preferred or none. With preferred, replicas stay apart if possible.',
       ),
       topologyKey: value(
         z.string().check(z.minLength(1)),
         'kubernetes.io/hostname',
-        'Node label by which replicas are kept apart: nodes, or zones with topology.kubernetes.io/zone.',
+        'Node label by which replicas are kept apart. For zones, use topology.kubernetes.io/zone.',
       ),
     },
   ),

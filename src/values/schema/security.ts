@@ -38,7 +38,7 @@ export const security = {
     }),
   }),
   volumePermissions: section(
-    'For storage that ignores podSecurityContext.fsGroup, such as hostPath and many NFS servers: XERV cannot write its data there.',
+    'For storage that ignores podSecurityContext.fsGroup, such as hostPath and many NFS servers. XERV cannot write its data there.',
     {
       enabled: value(
         z.boolean(),

@@ -5,14 +5,18 @@ import { linkerdSettings } from './linkerd.ts';
 
 export const serviceMesh = {
   serviceMesh: section(
-    'A service mesh, which encrypts traffic between pods and controls who may talk to whom. It must already be installed.',
+    'Encrypts the traffic between pods, and controls who may talk to whom. The mesh must already be installed.',
     {
       enabled: value(
         z.boolean(),
         false,
         'Join a mesh. Without it nothing in this section is created.',
       ),
-      provider: value(z.enum(['', 'istio', 'linkerd']), '', 'Provider: istio or linkerd.'),
+      provider: value(
+        z.enum(['', 'istio', 'linkerd']),
+        '',
+        'The mesh that runs in your cluster: istio or linkerd.',
+      ),
       istio: istioSettings,
       linkerd: linkerdSettings,
     },

@@ -25,7 +25,11 @@ const extraPort = z.strictObject({
 
 export const serviceSettings = {
   service: section('The Service in front of the API. Without auth.enabled, it asks for no key.', {
-    type: value(z.enum(['ClusterIP', 'NodePort', 'LoadBalancer']), 'ClusterIP', 'Service type.'),
+    type: value(
+      z.enum(['ClusterIP', 'NodePort', 'LoadBalancer']),
+      'ClusterIP',
+      'ClusterIP stays inside the cluster; NodePort and LoadBalancer open it up.',
+    ),
     annotations: value(stringMap, {}, 'Annotations for the Service.'),
     labels: value(stringMap, {}, 'Labels for the Service.'),
     clusterIP: value(
@@ -78,7 +82,7 @@ export const serviceSettings = {
     trafficDistribution: value(
       z.enum(['', 'PreferClose', 'PreferSameZone', 'PreferSameNode']),
       '',
-      'Which pods are preferred: PreferClose (Kubernetes 1.31 to 1.34), PreferSameZone or PreferSameNode (newer). Empty: no preference.',
+      'Which pods are preferred. Use PreferClose (Kubernetes 1.31 to 1.34), PreferSameZone or PreferSameNode (newer). Empty: no preference.',
     ),
     publishNotReadyAddresses: value(
       z.boolean(),

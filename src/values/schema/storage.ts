@@ -7,15 +7,23 @@ const retention = z.enum(['Retain', 'Delete']);
 /** Volumes of the raft backend: one for each replica, from the StatefulSet's claim template. */
 export const storage = {
   storage: section(
-    'One volume for each raft replica (PVCs data-<name>-0, …). Class, size and access mode of a running release cannot be changed by helm: resize the PVCs, delete the StatefulSet with --cascade=orphan, then upgrade.',
+    'One volume for each replica, if the backend is raft. The PVCs are data-<name>-0, and so on. Class, size and access mode of a running release cannot be changed by helm: resize the PVCs, delete the StatefulSet with --cascade=orphan, then upgrade.',
     {
       class: value(
         storageClassName,
         '',
-        'Storage class. Empty: the default class of the cluster. "-": no class (volumes provisioned by hand).',
+        'The StorageClass that provisions the volumes. Empty: the default class of the cluster. "-": no class (volumes provisioned by hand).',
       ),
-      size: value(quantity, '10Gi', 'Storage size.'),
-      accessMode: value(accessMode, 'ReadWriteOnce', 'Access mode.'),
+      size: value(
+        quantity,
+        '10Gi',
+        'Size of each volume, which many classes can grow but none can shrink.',
+      ),
+      accessMode: value(
+        accessMode,
+        'ReadWriteOnce',
+        'How many nodes or pods may mount a volume at once.',
+      ),
       retentionPolicy: section('What Kubernetes does with the PVCs (1.27 and newer).', {
         whenDeleted: value(
           retention,
@@ -35,7 +43,7 @@ export const storage = {
 /** Volume of the other backends: one PVC, created by the chart. */
 export const persistence = {
   persistence: section(
-    'One volume for a release without raft, used while there is one replica; several replicas never write to the same directory.',
+    'A volume for a single replica, if the backend is not raft. Several replicas never write to the same directory.',
     {
       enabled: value(
         z.boolean(),
@@ -46,9 +54,13 @@ export const persistence = {
       storageClass: value(
         storageClassName,
         '',
-        'Storage class. Empty: the default class of the cluster. "-": no class.',
+        'The StorageClass that provisions the volume. Empty: the default class of the cluster. "-": no class.',
       ),
-      size: value(quantity, '10Gi', 'Storage size.'),
+      size: value(
+        quantity,
+        '10Gi',
+        'Size of the volume, which many classes can grow but none can shrink.',
+      ),
       accessMode: value(
         accessMode,
         'ReadWriteOnce',

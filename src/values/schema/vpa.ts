@@ -20,7 +20,7 @@ export const vpaSettings = {
     updateMode: value(
       z.enum(['Off', 'Initial', 'Auto', 'Recreate', 'InPlaceOrRecreate', 'InPlace']),
       'Auto',
-      'Update mode: Off (recommendations only), Initial (at the start of a pod), Recreate (by replacing pods), InPlaceOrRecreate (without a restart where possible; Kubernetes 1.33 and VPA 1.5 or newer, Recreate before), InPlace (never by replacing pods; VPA 1.7 with its feature gate). Auto is the old name of Recreate.',
+      'Whether and when the pods get the recommended requests. The modes are Off (recommendations only), Initial (at the start of a pod), Recreate (by replacing pods), InPlaceOrRecreate (without a restart where possible; Kubernetes 1.33 and VPA 1.5 or newer, Recreate before), InPlace (never by replacing pods; VPA 1.7 with its feature gate). Auto is the old name of Recreate.',
     ),
     minReplicas: value(
       whole(1),
@@ -44,7 +44,7 @@ export const vpaSettings = {
           controlledValues: 'RequestsAndLimits',
         },
       ],
-      'Bounds for each container. The one for * is for XERV: mesh proxies and other sidecars are left alone unless named. A resource that horizontal scaling follows is not controlled.',
+      'The lowest and highest requests that each container may get. The one for * is for XERV: mesh proxies and other sidecars are left alone unless named. A resource that horizontal scaling follows is not controlled.',
     ),
     recommenders: value(objects, [], 'A recommender other than the default.', [{ name: 'custom' }]),
   }),

@@ -48,7 +48,7 @@ export const workloadSettings = {
   args: value(
     strings,
     [],
-    'Replaces the arguments (serve --host … --port …). Not with auth.enabled.',
+    'Replaces the arguments of XERV: serve, with --host and --port. Not with auth.enabled.',
   ),
   initContainers: value(
     named,
@@ -82,9 +82,9 @@ export const workloadSettings = {
 };
 
 export const resources = {
-  resources: section('Requests and limits of the container.', {
+  resources: section('CPU and memory for XERV in each pod.', {
     requests: sectionOf(
-      'What the scheduler sets aside. Others (ephemeral-storage, …) may be added.',
+      'What the scheduler reserves on the node. Others (ephemeral-storage, …) may be added.',
       {
         cpu: value(quantity, '100m', 'CPU request.'),
         memory: value(quantity, '256Mi', 'Memory request.'),

@@ -47,6 +47,14 @@ const openApplied = cacheLab(async (lines: string, install?: string) => {
 const withAppliedEdit = async (lines = label + slip, install?: string) =>
   withFiles(await openApplied(lines, install));
 
+test('a description that goes with its key needs no copy', async () => {
+  const { run, read, copies } = await withEdit('');
+  expect(read()).toContain('# How much XERV logs');
+  await run('upgrade --set monitoring=null --yes');
+  expect(read()).not.toContain('# How much XERV logs');
+  expect(copies()).toEqual([]);
+});
+
 describe('a rollback', () => {
   test('keeps the lines that it takes out in a private copy, after the older copies', async () => {
     const { run, read, path } = await withAppliedEdit();

@@ -78,7 +78,7 @@ test('an edit keeps the anchors, and a copy has none of their passwords', () => 
   const { document } = read(text);
   const values = { ...labels, replicaCount: 2 };
   expect(document.with(values).toString()).toBe(text.replace('Count: 1', 'Count: 2'));
-  const copy = fileText(document, values);
+  const copy = fileText(document, values, { isBundledChart: true });
   expect(copy).not.toContain('x-');
   expectNoSecret(copy, 'hunter2');
   expect(read(copy).document.toTree()).toEqual(values);

@@ -111,7 +111,10 @@ function openSite(files: Readonly<Record<string, Tree>> = team) {
     save: (name: string, values: Tree) => writeFileSync(join(home, name), stringify(values)),
     saveWritten(values: Tree) {
       const header = headerFor(target, 'xerv-values.yaml', checksumsOf(values, 1));
-      writeFileSync(join(home, 'xerv-values.yaml'), fileText(undefined, values, header));
+      writeFileSync(
+        join(home, 'xerv-values.yaml'),
+        fileText(undefined, values, { header, isBundledChart: true }),
+      );
     },
   };
 }

@@ -58,6 +58,18 @@ describe('the values file', () => {
     );
   });
 
+  it('has descriptions only if it is new, for the bundled chart, and made without -f', async () => {
+    const isDescribed = async (options: Parameters<typeof plan>[1]) =>
+      /# (All values|How many pods)/.test(
+        (await plan({ replicaCount: 3 }, options)).file?.text ?? '',
+      );
+    expect(await isDescribed({})).toBe(true);
+    expect(await isDescribed({ args: '--chart other' })).toBe(false);
+    expect(await isDescribed({ given: ['mine.yaml', ''] })).toBe(false);
+    write('xerv-values.yaml', 'replicaCount: 1\n');
+    expect(await isDescribed({})).toBe(false);
+  });
+
   it('names the edit that a command replaces', async () => {
     const before = await plan({ replicaCount: 3 });
     write('xerv-values.yaml', before.file?.text);
@@ -110,7 +122,7 @@ describe('the values file', () => {
     const target = { ...lab, flags, program: cmd`node /home/me/bin/create-xerv-deploy.js` };
     const { file } = await plan({}, { target, args: `--values-out ${path}` });
     expect(file?.text).toContain('create-xerv-deploy install -f elsewhere.yaml');
-    expect(file?.text).not.toContain('/');
+    expect(file?.text.replace(/https:\S+/, '')).not.toContain('/');
   });
 
   it('warns of a password in a comment, and copies it to no other file', async () => {

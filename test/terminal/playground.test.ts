@@ -107,6 +107,11 @@ describeCluster('the playground', (cluster) => {
       expect(wizard.screen()).not.toMatch(/^ *!/m);
       expect((await objects()).split('\n')).toContain(creates);
 
+      const status = await runProgram(['status'], { env });
+      expect(status.code, status.stdout).toBe(0);
+      expect(status.stdout).not.toMatch(/^ *[!?] /m);
+      expect(status.stdout).toContain(`mesh ${name === 'istio' ? 'istio' : 'none'}`);
+
       const removed = await runProgram(['uninstall', '--delete-data', '--confirm=xerv', '--yes'], {
         env,
       });

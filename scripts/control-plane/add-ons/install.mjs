@@ -49,7 +49,8 @@ const isPrometheus = (/** @type {{kind: string}} */ { kind }) => kind === 'Prome
 
 /** Linkerd and the VPA stay missing, so that users can see a check fail. */
 const OBJECTS = [
-  ...istio(),
+  // The injector registers its own webhook, because only it knows its port.
+  ...istio().filter(({ kind }) => kind !== 'MutatingWebhookConfiguration'),
   ...keda(),
   ...kubePrometheusStack().map((one) => (isPrometheus(one) ? { ...one, spec: SELECTS_ALL } : one)),
   deployment({ namespace: 'monitoring', name: 'prometheus-operated', image: 'prometheus:3' }),

@@ -1,5 +1,6 @@
 // Plays the controllers of the playground's add-ons: main.mjs DIRECTORY. It is a process of its own,
 // so that it can join a control plane that already runs.
+import { serveInjector } from './istio.mjs';
 import { createClient } from '../api.mjs';
 import { readKubeconfig } from '../kubeconfig.mjs';
 import { isAlive } from '../processes.mjs';
@@ -18,6 +19,8 @@ setInterval(() => {
 }, 1000);
 
 const client = createClient(await readKubeconfig(LAYOUT.kubeconfig(directory, 'admin')));
+// `ensureAddOns` waits for the metrics, so the injector must come first.
+await serveInjector(client, directory);
 await serveMetrics(client, directory);
 // A fault affects one object or one request; the others continue.
 process.on('uncaughtException', (error) => console.error(error));

@@ -1,7 +1,4 @@
-import { once } from 'node:events';
-import { readFile } from 'node:fs/promises';
-import { createServer } from 'node:https';
-import { LAYOUT } from '../roles.mjs';
+import { serveJson } from './serve.mjs';
 import { applyAll } from './apply.mjs';
 import { aggregatedApi } from './objects.mjs';
 
@@ -27,20 +24,10 @@ const usage = { cpu: '1m', memory: '16Mi' };
 /**
  * Serves the metrics APIs on a loopback port, and registers them with the API server.
  * @param {Client} client
- * @param {string} directory of the control plane, whose certificate it borrows
+ * @param {string} directory of the control plane
  */
 export async function serveMetrics(client, directory) {
-  const [cert, key] = await Promise.all([
-    readFile(LAYOUT.certificate(directory)),
-    readFile(LAYOUT.key(directory)),
-  ]);
-  const server = createServer({ cert, key }, async (request, response) => {
-    const body = await answer(client, new URL(request.url ?? '', 'https://metrics'));
-    response.writeHead(body ? 200 : 404, { 'content-type': 'application/json' });
-    response.end(JSON.stringify(body ?? {}));
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
+  const { port } = await serveJson(directory, ({ url = '' }) => answer(client, new URL(url, 'https://metrics')));
   const objects = Object.entries(METRICS_APIS).flatMap(([group, { service }]) =>
     aggregatedApi(group, service, port),
   );

@@ -27,8 +27,10 @@ const stepsAfterWizard = `
 
 const playgroundSteps = `
   See a check fail   npm start -s -- check --preset linkerd
-  Use kubectl        npm start -s -- kubectl get pods -A
-  Stop it all        npm start -- stop`;
+  Use kubectl        npm start -s -- kubectl get pods -A`;
+
+const stillRuns = `
+The playground still runs. To stop it: npm start -- stop`;
 
 if (args[0] === 'stop') {
   process.exitCode = await stopPlayground();
@@ -56,5 +58,6 @@ async function runOnPlayground(tools) {
   });
   if (firstRun && code === 0)
     console.log((isTour ? stepsAfterTour : stepsAfterWizard) + playgroundSteps);
+  if (firstRun) console.log(stillRuns);
   return code;
 }

@@ -1,4 +1,5 @@
 // `npm run build`: bundles the program into dist/ and packs the chart. npm also runs it as `prepare`.
+import { digestFile, digestInputs } from './build-inputs.mjs';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile } from 'node:fs/promises';
 import { basename, join, relative, sep } from 'node:path';
@@ -18,6 +19,8 @@ const dist = join(root, 'dist');
 const { npm_lifecycle_event: event, npm_config_ignore_scripts: ignoresScripts } = process.env;
 if (event === 'prepare' && ignoresScripts === 'true' && existsSync(dist)) process.exit();
 
+// A file that changes during the build must cause another one.
+const digest = digestInputs(root);
 const { metafile, outputFiles } = await build({
   absWorkingDir: root,
   entryPoints: ['src/main.ts'],
@@ -61,6 +64,7 @@ await replaceFiles(
   ]),
 );
 await packChart(join(root, 'charts'));
+await replaceFile(join(root, digestFile), digest);
 
 /**
  * Packs `xerv/` as `xerv.tgz` like `helm package`, but without helm: leaves out what .helmignore

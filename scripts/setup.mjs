@@ -1,3 +1,4 @@
+import { isBuildCurrent } from './build-inputs.mjs';
 import { createHash } from 'node:crypto';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -42,9 +43,7 @@ const options = {
  */
 export async function setUp({ forTests = false } = {}) {
   if (forTests) checkNodeForTests();
-  const bundle = ensurePackages().then(() =>
-    runOrThrow(process.execPath, [join(root, 'scripts/build.mjs')]),
-  );
+  const bundle = ensurePackages().then(ensureBuild);
   const install = async () => {
     if (!forTests) return ensurePrograms('playground', options);
     const programs = await ensureTestedPrograms(options);
@@ -66,6 +65,12 @@ export async function setUp({ forTests = false } = {}) {
     helm4: join(programs, executable('helm')),
     kubectl: join(programs, executable('kubectl')),
   };
+}
+
+async function ensureBuild() {
+  if (isBuildCurrent(root)) return;
+  say('Building the program');
+  await runOrThrow(process.execPath, [join(root, 'scripts/build.mjs')]);
 }
 
 /** On these versions, npm silently leaves out the native parts of vitest and knip. */

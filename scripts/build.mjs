@@ -1,5 +1,5 @@
 // `npm run build`: bundles the program into dist/ and packs the chart. npm also runs it as `prepare`.
-import { digestFile, digestInputs } from './build-inputs.mjs';
+
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile } from 'node:fs/promises';
 import { basename, join, relative, sep } from 'node:path';
@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import ignore from 'ignore';
 import { create } from 'tar';
+import { digestFile, digestInputs } from './build-inputs.mjs';
 import { bundledPackages } from './bundled-packages.mjs';
 import { licenceNotices } from './licences.mjs';
 import { replaceFile, replaceFiles } from './replace-file.mjs';

@@ -1,8 +1,8 @@
-import { isBuildCurrent } from './build-inputs.mjs';
 import { createHash } from 'node:crypto';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isBuildCurrent } from './build-inputs.mjs';
 import { cacheDirectory } from './cache.mjs';
 import { executable } from './programs/conda-forge.mjs';
 import { ensureGo, GoFailed, MissingGo } from './programs/go.mjs';

@@ -15,7 +15,9 @@ import { findShortfall, type Shortfall } from '../release/autoscalers/autoscaler
 import type { ReleaseEvent } from '../release/events.ts';
 import { concludeDone, concludeFailed, notice, type Outcome } from '../release/outcome.ts';
 import { hasPipelines } from '../release/pods/ask-xerv.ts';
+import { describeMissingProxies } from '../release/pods/missing-proxies.ts';
 import { objectProblems, readObjectStates } from '../release/record/object-states.ts';
+import { meshProviderOf } from '../release/record/selected-mesh.ts';
 import { withSkipped } from '../release/record/skipped-revisions.ts';
 import { isJob } from '../release/rollout/jobs.ts';
 import type { RolloutState } from '../release/rollout/rollout-state.ts';
@@ -101,11 +103,24 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
     state: [deployed, ...callers].join(' '),
     next: [...notices, ...nextSteps(attempt, addresses)],
     xerv: progress.xervAnswers,
+    warnings: warnOfMissingProxies(attempt),
     brief: {
       ...briefOutcome(change, addresses, deployed, newCallers, notices),
       result: result.join(' '),
     },
   });
+}
+
+/** Pods become ready without their proxy, so only this warning tells that the injector has failed. */
+function warnOfMissingProxies({ change, progress }: Attempt): string[] {
+  const { values = {} } = change.action === 'restart' ? (change.live ?? {}) : change;
+  const provider = meshProviderOf({ values, chartValues: {} });
+  return describeMissingProxies(
+    progress.xervPods ?? [],
+    change.manifest.objects,
+    provider,
+    change.target,
+  );
 }
 
 /** helm's own rollback takes the revision before the newest, which is now a failed copy of this change. */

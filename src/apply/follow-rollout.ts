@@ -72,13 +72,14 @@ export async function* awaitReadyPods(
 
   progress.rollout = result.state;
   progress.pods = result.pods;
+  progress.xervPods = result.xervPods;
   return undefined;
 }
 
 /** Ready pods are not enough: the revision must still be ours, and XERV becomes ready even if it cannot write its data. */
 async function* confirmRevisionRuns(
   attempt: Attempt,
-  { state, pods, spentSeconds }: Ready,
+  { state, pods, xervPods, spentSeconds }: Ready,
   adviceContext: AdviceContext,
 ): StepRun {
   const { deps, change, signal, progress } = attempt;
@@ -104,6 +105,7 @@ async function* confirmRevisionRuns(
   progress.rollout = state;
   progress.watchedSeconds = spentSeconds;
   progress.pods = pods;
+  progress.xervPods = xervPods;
   progress.xervAnswers = await answers;
   return undefined;
 }

@@ -119,6 +119,7 @@ function formatOutcome(
     palette.strong(headline),
     ...(state ? indented(state, 2) : []),
     ...summariseXerv(event.xerv ?? []).flatMap((line) => indented(line, 2)),
+    ...(event.warnings ?? []).flatMap((text) => hanging(palette.careful(signs.warning), text)),
     ...describeCopies(event).flatMap((line) => indented(line, 2)),
     ...diagnoses.flatMap((diagnosis) =>
       formatDiagnosis(diagnosis, palette, event.brief?.quotedCause),

@@ -177,6 +177,8 @@ export type ReleaseEvent =
         /** The revision to return to. */
         readonly revision?: number;
       };
+      /** What is wrong with the pods, although they are ready. */
+      readonly warnings?: readonly string[];
       /** What XERV itself says, once its pods are ready. */
       readonly xerv?: readonly XervAnswer[];
       /** The copies of values files that the command has made. */

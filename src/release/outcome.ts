@@ -20,6 +20,7 @@ interface OutcomeParts {
   readonly next?: readonly string[];
   readonly diagnoses?: readonly Diagnosis[];
   readonly problems?: readonly Problem[];
+  readonly warnings?: readonly string[];
   readonly brief?: OutcomeEvent['brief'];
   readonly xerv?: readonly XervAnswer[] | undefined;
 }
@@ -28,7 +29,16 @@ interface OutcomeParts {
 export async function* conclude(
   outcome: OutcomeEvent['outcome'],
   exitCode: ExitCode,
-  { message, state, next = [], diagnoses = [], problems = [], xerv, brief }: OutcomeParts,
+  {
+    message,
+    state,
+    next = [],
+    diagnoses = [],
+    problems = [],
+    warnings = [],
+    xerv,
+    brief,
+  }: OutcomeParts,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   yield {
     type: 'outcome',
@@ -38,6 +48,7 @@ export async function* conclude(
     diagnoses,
     problems,
     next,
+    ...(warnings.length > 0 && { warnings }),
     ...(xerv && { xerv }),
     ...(brief && { brief }),
   };

@@ -80,7 +80,7 @@ function summarise({ event }: Followed, later: readonly Followed[]): Followed['e
   const { next = [], addresses = [] } = event.brief ?? {};
   const repeated = later.flatMap((change) => change.event.brief?.next ?? change.event.next);
   const advice = next.filter((line) => !addresses.includes(line) && !repeated.includes(line));
-  return { ...event, xerv: [], brief: { ...event.brief, state: '', next: advice } };
+  return { ...event, xerv: [], warnings: [], brief: { ...event.brief, state: '', next: advice } };
 }
 
 /** The brief outcome omits addresses that stay. The full one replaces it if an earlier change had new addresses. */

@@ -25,7 +25,9 @@ const SELECTORS = [
   {
     name: 'namespace.sidecar-injector.istio.io',
     namespaceSelector: { matchLabels: { [NAMESPACE_LABEL]: 'enabled' } },
-    objectSelector: { matchExpressions: [{ key: POD_LABEL, operator: 'NotIn', values: ['false'] }] },
+    objectSelector: {
+      matchExpressions: [{ key: POD_LABEL, operator: 'NotIn', values: ['false'] }],
+    },
   },
   {
     name: 'object.sidecar-injector.istio.io',
@@ -40,7 +42,9 @@ const SELECTORS = [
  * @param {string} directory of the control plane
  */
 export async function serveInjector(client, directory) {
-  const { port, caBundle } = await serveJson(directory, async (request) => inject(await json(request)));
+  const { port, caBundle } = await serveJson(directory, async (request) =>
+    inject(await json(request)),
+  );
   const plain = webhookObject('Mutating', {
     name: 'istio-sidecar-injector',
     labels: { app: 'istiod', 'istio.io/rev': 'default' },

@@ -1,12 +1,13 @@
 // Plays the controllers of the playground's add-ons: main.mjs DIRECTORY. It is a process of its own,
 // so that it can join a control plane that already runs.
-import { serveInjector } from './istio.mjs';
+
 import { createClient } from '../api.mjs';
 import { readKubeconfig } from '../kubeconfig.mjs';
 import { isAlive } from '../processes.mjs';
 import { LAYOUT } from '../roles.mjs';
 import { readState } from '../state.mjs';
 import { playIngressController } from './ingress.mjs';
+import { serveInjector } from './istio.mjs';
 import { playKeda } from './keda.mjs';
 import { serveMetrics } from './metrics.mjs';
 

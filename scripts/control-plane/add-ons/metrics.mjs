@@ -1,6 +1,6 @@
-import { serveJson } from './serve.mjs';
 import { applyAll } from './apply.mjs';
 import { aggregatedApi } from './objects.mjs';
+import { serveJson } from './serve.mjs';
 
 /** @typedef {import('../api.mjs').Client} Client */
 
@@ -27,7 +27,9 @@ const usage = { cpu: '1m', memory: '16Mi' };
  * @param {string} directory of the control plane
  */
 export async function serveMetrics(client, directory) {
-  const { port } = await serveJson(directory, ({ url = '' }) => answer(client, new URL(url, 'https://metrics')));
+  const { port } = await serveJson(directory, ({ url = '' }) =>
+    answer(client, new URL(url, 'https://metrics')),
+  );
   const objects = Object.entries(METRICS_APIS).flatMap(([group, { service }]) =>
     aggregatedApi(group, service, port),
   );

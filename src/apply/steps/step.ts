@@ -73,6 +73,8 @@ export interface Progress {
   watchedSeconds?: number;
   /** The pods when the rollout became ready. With OnDelete or a partition, some may lack this change. */
   pods?: readonly Pod[];
+  /** XERV's own pods, without those of a bundled server or of the user's workloads. */
+  xervPods?: readonly Pod[];
   /** The answer of XERV in each ready pod. */
   xervAnswers?: readonly XervAnswer[];
 }

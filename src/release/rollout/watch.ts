@@ -32,7 +32,7 @@ import {
   readSnapshot,
 } from './read-snapshot.ts';
 import { type RolloutState, rolloutState } from './rollout-state.ts';
-import { isPodReady, type Snapshot } from './snapshot.ts';
+import { isPodReady, type Snapshot, xervWorkloads } from './snapshot.ts';
 import { timeContainers, type Unproven } from './staying-up.ts';
 
 /** Polling intervals in milliseconds: short at first, then longer to spare the server. */
@@ -74,6 +74,7 @@ export type WatchResult =
       readonly pods: readonly Pod[];
       /** How much of the time limit the watch has used. */
       readonly spentSeconds: number;
+      readonly xervPods: readonly Pod[];
     }
   /** It fails for a reason that waiting will not fix. */
   | {
@@ -215,7 +216,8 @@ async function* handleSnapshot(
   const isComplete = done && !awaited;
   if (isComplete || options.isEnough?.(state) || (options.act && (yield* options.act(snapshot)))) {
     const pods = podsOf(snapshot).filter((pod) => isPodReady(pod) || podsOf(judged).includes(pod));
-    return { kind: 'ready', state, pods, spentSeconds: timeLimit.spentSeconds(time) };
+    const xervPods = xervWorkloads(snapshot).flatMap((workload) => workload.pods);
+    return { kind: 'ready', state, pods, xervPods, spentSeconds: timeLimit.spentSeconds(time) };
   }
 
   const unproven = awaited?.unproven ?? containers.filter(({ hasStayedUp }) => !hasStayedUp);

@@ -6,13 +6,13 @@ import { describeMeshRefusals } from '../addresses/mesh-refusals.ts';
 import { describeAddresses, firstCommands, row } from '../addresses/next-steps.ts';
 import type { readAddresses } from '../addresses/read-addresses.ts';
 import { uncordon } from '../events.ts';
+import { describeMissingProxies } from '../pods/missing-proxies.ts';
 import type { PossibleCause } from '../rollout/causes/possible-cause.ts';
 import { toDiagnoses } from '../rollout/diagnose.ts';
 import type { RolloutState } from '../rollout/rollout-state.ts';
 import { isPodReady, type Snapshot } from '../rollout/snapshot.ts';
 import type { Target } from '../target.ts';
 import { runningVersion, versionIn } from '../xerv-version.ts';
-import { describeMissingProxies } from './missing-proxies.ts';
 import { outsideAccessOf } from './outside-access.ts';
 import { type ReleaseStatus, reported } from './release-status.ts';
 import { leftoverNotices, podsOf, toWorkloadStatus } from './status-pods.ts';
@@ -47,7 +47,7 @@ export function describeRunning(
 ) {
   const callersRow = [callers.protection, callers.advice].filter(Boolean).join('. ');
   const wanted = rollout.done ? objects : [];
-  const missingProxies = describeMissingProxies(snapshot, wanted, meshProvider, target);
+  const missingProxies = describeMissingProxies(podsOf(snapshot), wanted, meshProvider, target);
   const mesh = meshOfPods(snapshot) ?? (missingProxies.length > 0 ? 'none' : undefined);
   return {
     ...(mesh && { mesh }),

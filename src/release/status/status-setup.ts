@@ -1,7 +1,6 @@
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { autoscalerKinds, xervAutoscalers } from '../../cluster/objects/xerv-objects.ts';
 import { xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
-import type { StoredRelease } from '../../cluster/types.ts';
 import { getNode } from '../../values/tree.ts';
 import { type Snapshot, xervWorkloads } from '../rollout/snapshot.ts';
 
@@ -25,24 +24,6 @@ export function meshOfPods(snapshot: Snapshot): string | undefined {
       return isAmbient ? 'istio (ambient)' : [];
     });
   return meshes[0];
-}
-
-type RecordedValues = Pick<StoredRelease, 'values' | 'chartValues'>;
-
-const meshValue = ({ values, chartValues }: RecordedValues, ...keys: string[]) =>
-  getNode(values, ['serviceMesh', ...keys]) ?? getNode(chartValues, ['serviceMesh', ...keys]);
-
-/** The mesh that the values select: `istio`, `linkerd` or `none`. */
-export function meshProviderOf(record: RecordedValues): string {
-  const provider = meshValue(record, 'provider');
-  return meshValue(record, 'enabled') && provider ? String(provider) : 'none';
-}
-
-/** Names the selected mesh for users, with Istio's ambient mode. */
-export function meshOf(record: RecordedValues): string {
-  const provider = meshProviderOf(record);
-  const isAmbient = provider === 'istio' && meshValue(record, 'istio', 'ambient', 'enabled');
-  return isAmbient ? 'istio (ambient)' : provider;
 }
 
 /** Such as `HPA (2 to 10 replicas)`, or `none`. The fallbacks are the defaults of each API. */

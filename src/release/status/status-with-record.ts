@@ -18,6 +18,7 @@ import { describeState, recoveryCommands } from '../record/describe-state.ts';
 import { type ObjectState, readObjectStates } from '../record/object-states.ts';
 import { readRunning } from '../record/read-running.ts';
 import { releaseStateProblems } from '../record/release-state.ts';
+import { meshOf, meshProviderOf } from '../record/selected-mesh.ts';
 import {
   lastWorkingRevision,
   type Revisions,
@@ -51,7 +52,7 @@ import {
 import { findScaledDown } from './scaled-down.ts';
 import { podsOf, readLeftWorkloads, runningSpecs } from './status-pods.ts';
 import { describeRunning } from './status-running.ts';
-import { autoscalerOf, meshOf, meshProviderOf } from './status-setup.ts';
+import { autoscalerOf } from './status-setup.ts';
 
 /** Reads the status of a release that helm has a record of. */
 export async function readRecordedRelease(

@@ -34,7 +34,10 @@ describe.runIf(process.platform === 'linux')('the set-up', () => {
     const installed = { code: 0, stderr: expect.stringContaining('Installing the npm packages') };
     expect(await setUp('22.11.0')).toMatchObject(installed);
     expect(await setUp('22.12.0', true)).toMatchObject(installed);
-    expect(await setUp('22.12.0', true)).toMatchObject({ code: 0, stderr: '' });
+    expect(await setUp('22.12.0', true)).toMatchObject({
+      code: 0,
+      stderr: '[setup] Building the program\n',
+    });
   });
 
   test.each(['list', 'build'])('explains a failed `go %s` without a stack trace', async (step) => {

@@ -5,7 +5,13 @@ import { digestFile, digestInputs, isBuildCurrent } from '../../../scripts/build
 import { foldersWith } from '../../support/folders.ts';
 
 const files = [
-  ...['package.json', 'package-lock.json', 'tsconfig.json', 'src/main.ts', 'charts/xerv/Chart.yaml'],
+  ...[
+    'package.json',
+    'package-lock.json',
+    'tsconfig.json',
+    'src/main.ts',
+    'charts/xerv/Chart.yaml',
+  ],
   ...['build', 'bundled-packages', 'licences', 'sbom'].map((name) => `scripts/${name}.mjs`),
   ...['dist/main.js', 'charts/xerv.tgz'],
 ];

@@ -44,11 +44,14 @@ test.each(['install', 'kubectl'])(
   },
 );
 
-test.each([0, 4, 130])('a first run with exit code %i ends with how to stop the playground', async (code) => {
-  const clone = await makeClone();
-  await writeFile(join(clone, 'bin/create-xerv-deploy.js'), `process.exit(${code});`);
+test.each([0, 4, 130])(
+  'a first run with exit code %i ends with how to stop the playground',
+  async (code) => {
+    const clone = await makeClone();
+    await writeFile(join(clone, 'bin/create-xerv-deploy.js'), `process.exit(${code});`);
 
-  const result = await runCommand(process.execPath, ['scripts/start.mjs'], { cwd: clone });
-  expect(result.code).toBe(code);
-  expect(result.stdout).toMatch(/The playground still runs\. To stop it: npm start -- stop\n$/);
-});
+    const result = await runCommand(process.execPath, ['scripts/start.mjs'], { cwd: clone });
+    expect(result.code).toBe(code);
+    expect(result.stdout).toMatch(/The playground still runs\. To stop it: npm start -- stop\n$/);
+  },
+);

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { autoscalerOf, meshOf } from '../../../../src/release/status/status-setup.ts';
+import { meshOf } from '../../../../src/release/record/selected-mesh.ts';
+import { autoscalerOf } from '../../../../src/release/status/status-setup.ts';
 import { scaledBy } from '../../../support/check-facts.ts';
 
 test.each([

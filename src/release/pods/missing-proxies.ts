@@ -2,9 +2,8 @@ import { counted } from '../../base/text.ts';
 import { asksForProxy, isProxyExpected } from '../../checks/shared/proxies.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
-import type { Snapshot } from '../rollout/snapshot.ts';
+import type { Pod } from '../../cluster/objects/objects.ts';
 import type { Target } from '../target.ts';
-import { podsOf } from './status-pods.ts';
 
 /**
  * Warns of pods that run without the mesh's proxy that they or the values ask for.
@@ -12,13 +11,13 @@ import { podsOf } from './status-pods.ts';
  * @param provider the mesh that the values select, or `none`; undefined without helm's record
  */
 export function describeMissingProxies(
-  snapshot: Snapshot,
+  xervPods: readonly Pod[],
   wanted: readonly ManifestObject[],
   provider: string | undefined,
   target: Target,
 ): string[] {
   const template = workloadsOf(wanted)[0]?.object.spec.template?.metadata;
-  const pods = podsOf(snapshot).filter(({ metadata }) => !metadata.deletionTimestamp);
+  const pods = xervPods.filter(({ metadata }) => !metadata.deletionTimestamp);
   return Object.entries(asksForProxy).flatMap(([proxy, asks]) => {
     const without = pods.filter(
       ({ spec }) =>

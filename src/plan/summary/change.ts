@@ -11,7 +11,7 @@ import {
 } from '../../questions/describe.ts';
 import type { Preview } from '../../release/preview.ts';
 import type { Change } from '../../release/types.ts';
-import { chartClaims, wantedSizes } from '../../release/volumes/claim-sizes.ts';
+import { chartClaims, dataSizes } from '../../release/volumes/claim-sizes.ts';
 import { imageVersion, isBareVersion, isRetagged } from '../../values/image-name.ts';
 import { originOf } from '../../values/layers.ts';
 import { isSmaller } from '../../values/quantity.ts';
@@ -132,8 +132,8 @@ function compareImages(former: Rendered, wanted: Rendered, objects: Preview['obj
 
 /** Compares the sizes of the volumes themselves, which grow but never shrink, whatever the values say. */
 function compareSizes(former: Rendered, wanted: Rendered, data: Preview['data']) {
-  const formerSizes = wantedSizes(former.objects);
-  const newSizes = wantedSizes(wanted.objects);
+  const formerSizes = dataSizes(former.objects);
+  const newSizes = dataSizes(wanted.objects);
   const [before] = formerSizes.values();
   const [after] = newSizes.values();
   const [smallest] = data

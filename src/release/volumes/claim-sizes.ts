@@ -4,6 +4,8 @@ import {
   claimsOf,
   foreignClaimNames,
   type ManifestObject,
+  workloadsOf,
+  xervWorkloadsIn,
 } from '../../cluster/objects/manifest.ts';
 import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
@@ -17,6 +19,16 @@ export type ClaimSize = readonly [name: string, size: string];
 /** Size of each PVC of the manifest, with those of claim templates for every replica. */
 export function wantedSizes(objects: readonly ManifestObject[]): Map<string, string> {
   return new Map([...chartClaims(objects), ...templateClaims(objects)]);
+}
+
+/** Like {@link wantedSizes}, but only for the PVCs that hold XERV's data. */
+export function dataSizes(objects: readonly ManifestObject[]): Map<string, string> {
+  const volumes = workloadsOf(objects)[0]?.object.spec.template?.spec.volumes;
+  const mounted = volumes?.find(({ name }) => name === 'data')?.persistentVolumeClaim?.claimName;
+  return new Map([
+    ...chartClaims(objects).filter(([name]) => name === mounted),
+    ...templateClaims(xervWorkloadsIn(objects)),
+  ]);
 }
 
 /** Names of the PVCs that the manifest creates, or that its pods mount. */

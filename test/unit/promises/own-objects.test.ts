@@ -81,3 +81,12 @@ test('status shows neither the worker’s autoscaler nor its Ingress as XERV’s
   expect(code).toBe(0);
   expect(text).not.toMatch(/HPA|HorizontalPodAutoscaler|From outside/);
 });
+
+test('the review names the new size of XERV’s volume, beside a PVC of the user’s', async () => {
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+  const claim = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'a' }, spec };
+  const { run } = await openLab(`install --persistence --persistence-size 5Gi ${extra(claim)}`);
+  expect((await run('upgrade --persistence-size 20Gi --dry-run')).text).toMatch(
+    /Volumes .*5Gi → 20Gi/,
+  );
+});

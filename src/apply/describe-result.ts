@@ -86,7 +86,8 @@ function describeVersion(change: InstallChange): string | undefined {
   if (!before || !after || before === after) return undefined;
   if (isNewer(after, before)) return `Upgraded to ${after}.`;
   // Leaving a version that never ran is no downgrade.
-  const isDowngrade = isNewer(before, after) && workingRevision === live?.revision;
+  const hasRun = workingRevision === live?.revision && !change.notes.isImageUnstarted;
+  const isDowngrade = isNewer(before, after) && hasRun;
   return `${isDowngrade ? 'Downgraded' : 'Switched'} to ${after}.`;
 }
 

@@ -12,7 +12,7 @@ import type {
   RecordChange,
   ReleaseHistory,
 } from '../cluster/types.ts';
-import type { Action, ReleaseEvent } from '../release/events.ts';
+import { type Action, type ReleaseEvent, verbOf } from '../release/events.ts';
 import { notice, step } from '../release/outcome.ts';
 import {
   describeMoved,
@@ -100,7 +100,7 @@ export function unservedProblems(
   if (moved.length > 0)
     problems.push({
       message: `The cluster serves ${describeMoved(moved)}.`,
-      why: `helm’s record of release ${target.release} names the old version, so helm cannot ${action} it.`,
+      why: `helm’s record of release ${target.release} names the old version, so helm cannot ${verbOf(action)} the release.`,
       next: `Write the served version into helm’s record. The repair deletes no object:\n${command()}`,
     });
   return problems;

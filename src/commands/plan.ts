@@ -3,6 +3,7 @@ import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { maskFixValues } from '../base/suspected-passwords.ts';
 import { describeTakenSettings } from '../checks/release/take-over.ts';
 import { findingForJson } from '../checks/results.ts';
+import type { Finding } from '../checks/types.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import { formatFindings } from '../plain/finding-lines.ts';
 import { formatHeading } from '../plain/heading.ts';
@@ -95,13 +96,20 @@ const isOnStderr = ({ kind }: Warning): boolean => kind === 'input' || kind === 
 
 function formatText({ palette }: CommandContext, plan: DraftPlan, startsFromLive: boolean): string {
   const { session, findings, preview, review, draft, noEffect } = plan;
+  // Only the text leaves out a rollback that undoes nothing, because scripts may read the JSON key.
+  const { wayBack: _, ...withoutUndo } = preview;
+  const markEarlier = (finding: Finding): Finding =>
+    review.earlierWarnings?.includes(finding)
+      ? { ...finding, message: `${finding.message} This change is not the cause.` }
+      : finding;
+
   const { above, below } = placeWarnings(warningsOf(plan).filter((one) => !isOnStderr(one)));
   const notes = [...(review.undoNotes ?? []), ...notesIn(review.notices).map(noticeText)];
   const taken = describeTakenSettings(review.takenSettings);
   const lines = [
     ...formatHeading('plan', { target: session.target, live: draft.live, startsFromLive }, palette),
     ...formatLines(above, palette),
-    ...formatPreview(preview, noEffect, palette),
+    ...formatPreview(review.hasNoUndo ? withoutUndo : preview, noEffect, palette),
     ...(taken.length > 0
       ? ['', palette.strong('Take-over:'), ...taken.map((line) => `  ${line}`)]
       : []),
@@ -110,7 +118,7 @@ function formatText({ palette }: CommandContext, plan: DraftPlan, startsFromLive
     '',
     palette.strong('Checks:'),
     '',
-    ...formatFindings(findings, palette, false),
+    ...formatFindings(findings.map(markEarlier), palette, false),
   ];
   return `${lines.join('\n')}\n`;
 }

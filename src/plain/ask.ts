@@ -11,7 +11,7 @@ export interface Ask {
     message: string,
     choices: readonly { readonly value: T; readonly name: string }[],
   ) => Promise<T>;
-  /** Asks for a word to be typed; true where it is exactly the expected one. */
+  /** Whether the user types the expected word. On a terminal, a wrong one gets another try, and none declines. */
   readonly typed: (message: string, expected: string) => Promise<boolean>;
 }
 
@@ -28,10 +28,18 @@ export function createAsk(signal: AbortSignal, shell: Shell): Ask {
       answered(confirm({ message: toMessage(question, shell), default: false }, context)),
     choose: (question, choices) =>
       answered(select({ message: toMessage(question, shell), choices }, context)),
-    typed: async (question, expected) =>
-      (await answered(input({ message: toMessage(question, shell) }, context))).trim() === expected,
+    typed: async (question, expected) => {
+      const message = toMessage(question, shell);
+      const validate = (text: string) =>
+        [expected, ''].includes(text.trim()) || toMessage(describeWrongWord(expected), shell);
+      const theme = { validationFailureMode: 'clear' } as const;
+      return (await answered(input({ message, validate, theme }, context))).trim() === expected;
+    },
   };
 }
+
+export const describeWrongWord = (expected: string): string =>
+  `That is not ${expected}. Try again, or press Enter to cancel.`;
 
 /** Inquirer neither cleans its text nor wraps it between words. */
 function toMessage(question: string, shell: Shell): string {

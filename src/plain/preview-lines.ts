@@ -1,4 +1,4 @@
-import { firstShown } from '../base/text.ts';
+import { counted, cut as cutList, firstShown } from '../base/text.ts';
 import { type FieldChange, type PlannedObject, type Preview, tally } from '../release/preview.ts';
 import { indented } from './indented.ts';
 import type { Palette } from './palette.ts';
@@ -37,7 +37,9 @@ export function formatPreview(
     ...shown.flatMap(({ object, action, changes, because }) => [
       `  ${signs[action]} ${object}${action === 'changed' ? '' : ` (${action})`}`,
       ...(because ? [faint(`      ${because}`)] : []),
-      ...changes.map((change) => `      ${describeChange(change)}`),
+      ...changes
+        .flatMap((change) => describeLines(change) ?? describeChange(change))
+        .map((line) => `      ${line}`),
     ]),
     ...section('Stays behind', preview.staysBehind ?? [], (object) => `  ${object}`),
     ...section('Data', data, ({ claim, size, fate, message }) => {
@@ -71,6 +73,25 @@ function section<T>(
   format: (item: T, index: number) => string,
 ): string[] {
   return items.length === 0 ? [] : ['', `${title}:`, ...items.map(format)];
+}
+
+const maxLines = 6;
+
+/** Describes a text that only gains or loses a run of whole lines, as the list of Raft's members does. */
+function describeLines({ path, before, after }: FieldChange): string[] | undefined {
+  if (typeof before !== 'string' || typeof after !== 'string') return undefined;
+  const [old, wanted] = [before.split('\n'), after.split('\n')];
+  const grows = wanted.length > old.length;
+  const [short, long] = grows ? [old, wanted] : [wanted, old];
+  const start = long.findIndex((line, index) => line !== short[index]);
+  const count = long.length - short.length;
+  if (count === 0 || long.toSpliced(start, count).join('\n') !== short.join('\n')) return undefined;
+
+  const lines = long.slice(start, start + count).map((line) => `${grows ? '+' : '-'} ${cut(line)}`);
+  return [
+    `${path}: ${grows ? 'gains' : 'loses'} ${counted(count, 'line')}`,
+    ...cutList(lines, maxLines).map((line) => `  ${line}`),
+  ];
 }
 
 function describeChange({ kind, path, before, after }: FieldChange): string {

@@ -1,4 +1,5 @@
 import type { Problem } from '../base/errors.ts';
+import { isOutdated, type PodState } from '../release/rollout/pod-state.ts';
 import type { ReleaseStatus } from '../release/status/release-status.ts';
 import { describeTarget, formatDiagnosis } from './event-lines.ts';
 import { formatFinding } from './finding-lines.ts';
@@ -25,7 +26,7 @@ import { describeAnswer } from './xerv-lines.ts';
  * ```
  */
 export function formatStatus(status: ReleaseStatus, palette: Palette): string[] {
-  const { pods, xerv, claims, ledger, diagnoses, notices, problems, next } = status;
+  const { pods, claims, ledger, diagnoses, notices, problems, next } = status;
   const { findings = [], unchecked } = status;
   const width = Math.max(0, ...[...pods, ...claims, ...ledger].map(({ name }) => name.length));
   const claimNames = new Set(claims.map(({ name }) => name));
@@ -53,12 +54,7 @@ export function formatStatus(status: ReleaseStatus, palette: Palette): string[] 
     ...describeVersions(status),
     ...describeSetup(status),
     ...(isFault ? advice : []),
-    ...section(
-      pods.map((pod) => {
-        const answer = xerv.find((one) => one.pod === pod.name);
-        return `${formatPod(pod, palette, width)}${answer ? `  ${describeAnswer(answer)}` : ''}`;
-      }),
-    ),
+    ...section(podLines(status, palette, width)),
     ...section([
       ...claims.map(
         ({ name, phase, size, storageClass }) =>
@@ -85,6 +81,20 @@ export function formatStatus(status: ReleaseStatus, palette: Palette): string[] 
     ...section(unchecked ? indented(unchecked, 2).map(palette.faint) : []),
     ...(isFault ? [] : advice),
     ...section(firstSteps.map((line) => `  ${line}`)),
+  ];
+}
+
+/** The ready pods of an earlier revision share a heading, because a mark would make each row wrap. */
+function podLines({ pods, xerv }: ReleaseStatus, palette: Palette, width: number): string[] {
+  const lineOf = (pod: PodState) => {
+    const answer = xerv.find((one) => one.pod === pod.name);
+    return `${formatPod(pod, palette, width)}${answer ? `  ${describeAnswer(answer)}` : ''}`;
+  };
+  const earlier = pods.filter((pod) => pod[isOutdated] && pod.state === 'ready');
+  return [
+    ...pods.filter((pod) => !earlier.includes(pod)).map(lineOf),
+    ...(earlier.length > 0 ? ['   Still on an earlier revision:'] : []),
+    ...earlier.map(({ [isOutdated]: _, ...unmarked }) => lineOf(unmarked)),
   ];
 }
 

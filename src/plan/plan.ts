@@ -145,6 +145,7 @@ export async function makePlan(
       editedPipeline: compared.pipelines.edited,
       summary: review.summary ?? [],
       skippedRevisions: skippedByUndo(revisions, steps.some(isFinalHelm)),
+      isImageUnstarted: review.isImageUnstarted ?? false,
       onlyStoresValues:
         valueChanges.length > 0 &&
         live?.status === 'deployed' &&

@@ -188,3 +188,7 @@ export type ReleaseEvent =
     };
 
 export type Action = 'install' | 'upgrade' | 'rollback' | 'restart' | 'uninstall' | 'hand-over';
+
+/** The verb for an action, such as `roll back`. */
+export const verbOf = (action: Action): string =>
+  action === 'rollback' ? 'roll back' : action.replace('-', ' ');

@@ -108,6 +108,8 @@ interface ChangeNotes {
   readonly skippedRevisions?: readonly number[];
   /** Set if the values change, but no object, Secret, volume or pod does. */
   readonly onlyStoresValues?: boolean;
+  /** Set if no container of the current image has ever started. */
+  readonly isImageUnstarted?: boolean;
   /** Says which class or access mode the existing PVCs keep, against the values. */
   readonly keptVolumes?: readonly string[];
   /** Access paths to the API that will not work, and why. */

@@ -181,7 +181,7 @@ function nameStoppingPods({ disruption, steps }: Preview, showsSteps: boolean): 
 
 function undoLines(plan: Plan, describe: (revision: number) => string): readonly Line[] {
   const { change, preview, review } = plan;
-  if (change.action === 'restart') return [];
+  if (change.action === 'restart' || review.hasNoUndo) return [];
   const { workingRevision, live, manifest } = change;
   if (workingRevision === undefined)
     return [
@@ -229,7 +229,7 @@ function newCheckLines({ findings, review }: Plan, linesOf: FindingLayout): read
 /** Sums up in one line what passed, and what does not change. */
 function allClearLines(plan: Plan): readonly Line[] {
   // Below a failure, or the warning of a forgotten file, these words would mislead.
-  const stays = !isRefused(plan) && !plan.preview.forgottenFiles && 'Everything else stays';
+  const stays = !isRefused(plan) && !plan.preview.forgottenFiles && 'Nothing else changes';
   const summary = [describePassed(plan), stays].filter(Boolean).join('. ');
   return summary ? [{ text: `${summary}.`, sign: 'done' }] : [];
 }

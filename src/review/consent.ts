@@ -8,7 +8,7 @@ import { describeTarget } from '../plain/event-lines.ts';
 import { readTargetFlags } from '../plan/input/target-flags.ts';
 import type { Consent } from '../plan/session.ts';
 import { type PlannedEffects, typedNameFor } from '../plan/summary/typed-name.ts';
-import type { Action } from '../release/events.ts';
+import { type Action, verbOf } from '../release/events.ts';
 import { concludeCancelled } from '../release/outcome.ts';
 import type { Target } from '../release/target.ts';
 
@@ -48,7 +48,7 @@ export async function askToChange(
       next: `Preview it with --dry-run, then add --yes${flagPosition}.`,
       where: '--yes',
     });
-  const verb = action.replace('-', ' ');
+  const verb = verbOf(action);
   const isAgreed = typed
     ? await ask.typed(`${typed.why} To ${verb}, type ${typed.what} (${typed.word}):`, typed.word)
     : await ask.confirm(`${capitalise(verb)} ${describeTarget(target)}?`);

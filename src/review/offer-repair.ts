@@ -9,7 +9,7 @@ import type { ManifestObject } from '../cluster/objects/manifest.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Reporter } from '../plain/reporter.ts';
 import type { Session } from '../plan/session.ts';
-import type { Action } from '../release/events.ts';
+import { type Action, verbOf } from '../release/events.ts';
 import { notice } from '../release/outcome.ts';
 import { warnOfRunningHooks } from '../release/record/release-state.ts';
 import { readTargetState } from '../release/record/target-state.ts';
@@ -59,7 +59,7 @@ export async function offerRepair(
   if (history?.newest.chartName !== 'xerv') return false;
   const damage = await findDamage(api, history, action, signal, objects);
   if (!damage) return false;
-  const why = `helm cannot ${action} release ${name} as it is. A repair ${describeRepair(damage)}; the old record stays in the cluster as a Secret.`;
+  const why = `helm cannot ${verbOf(action)} release ${name} as it is. A repair ${describeRepair(damage)}; the old record stays in the cluster as a Secret.`;
   const warnings = damage.isLocked ? warnOfRunningHooks(history.newest) : [];
   if (isConfirmed) for (const warning of warnings) report?.(notice(warning, 'warning'));
   else if (!(await confirm([why, ...warnings].join(' '), name))) return false;

@@ -76,6 +76,7 @@ export function Choice(props: ChoiceProps) {
         ...(takesPath ? ['tab complete'] : []),
         ...(offersReview ? [trail ? 'tab review now' : 'tab review'] : []),
       ]}
+      above={screen.panel && <Overview panel={screen.panel} optionRows={options.length} />}
       below={
         <>
           {matches !== '' && (
@@ -108,7 +109,6 @@ export function Choice(props: ChoiceProps) {
         )
       }
     >
-      {screen.panel && <Overview panel={screen.panel} optionRows={options.length} />}
       {lines.length > 0 && (
         <Box marginBottom={1}>
           <Lines lines={lines} />

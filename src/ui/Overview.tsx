@@ -10,6 +10,8 @@ import { Text } from './Text.tsx';
 
 /** On a very small screen the options scroll instead. */
 const minRows = 4;
+/** The cause of a failure matters more than the options, which then scroll in this many rows. */
+const optionRowsOnFailure = 5;
 
 /** The pods, the facts beside them and the notes below, in the rows that the options leave. */
 export function Overview({
@@ -21,7 +23,9 @@ export function Overview({
 }) {
   const size = useWindowSize();
   const columns = size.columns - 2;
-  const room = Math.max(minRows, size.rows - frameRows - optionRows - 1);
+  const hasFailure = [...panel.pods, ...panel.notes].some(({ sign }) => sign === 'failed');
+  const menuRows = hasFailure ? Math.min(optionRows, optionRowsOnFailure) : optionRows;
+  const room = Math.max(minRows, size.rows - frameRows - menuRows - 1);
   const { pods, facts, longFacts, notes, podColumns, hasGap } = fitPanel(
     panel,
     columns,
@@ -36,7 +40,7 @@ export function Overview({
   maxHeight.current = Math.min(room, Math.max(maxHeight.current, needed));
 
   return (
-    <Box flexDirection="column" height={maxHeight.current} marginBottom={1}>
+    <Box flexDirection="column" flexShrink={0} height={maxHeight.current} marginBottom={1}>
       <Box columnGap={columnGap}>
         <Box width={podColumns} flexShrink={0}>
           <Rows lines={pods} />

@@ -24,6 +24,8 @@ interface ScreenProps {
   readonly sign?: Sign | undefined;
   readonly banner?: Banner | undefined;
   readonly lines?: readonly Line[] | undefined;
+  /** Stays in sight above the content while that scrolls. */
+  readonly above?: ReactNode;
   /** These follow the content, and stay in sight while it scrolls. If too long, they scroll after it. */
   readonly pinned?: readonly Line[] | undefined;
   readonly trail?: Trail | undefined;
@@ -162,6 +164,7 @@ function Frame(props: FrameProps) {
         )}
       </Box>
       <BannerRow banner={props.banner} />
+      {props.above}
       <Box
         ref={viewport}
         flexDirection="column"

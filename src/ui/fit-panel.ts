@@ -122,8 +122,7 @@ function foldFacts(facts: readonly Line[], hiddenCount: number, rows: number): r
   if (hiddenCount === 0 && facts.length <= rows) return facts;
   const shown = facts.slice(0, rows - 1);
   const count = facts.length - shown.length + hiddenCount;
-  const noun = shown.length > 0 || count === 1 ? 'more' : 'facts';
-  return [...shown, { label: `${count} ${noun}`, text: pressD }];
+  return [...shown, { label: shown.length > 0 ? `${count} more` : 'Details', text: pressD }];
 }
 
 /** The name, the state and the details of a pod's row, each with the spaces before it. */

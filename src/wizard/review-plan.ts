@@ -11,6 +11,7 @@ import type { Session } from '../plan/session.ts';
 import { notesIn } from '../plan/summary/notice.ts';
 import { typedNameFor } from '../plan/summary/typed-name.ts';
 import { writesToCluster } from '../release/preview.ts';
+import { imageIn } from '../release/xerv-version.ts';
 import { consentGiven } from '../review/consent.ts';
 import { reviewScreen } from '../review/layout.ts';
 import { noteLines } from '../review/rows.ts';
@@ -275,10 +276,7 @@ async function showPlan(
   const keys = lacksAddOn ? [checkAgainKey, ...fixes, edit] : [...fixes, edit, checkAgainKey];
 
   const typed = typedNameFor(findings, target, preview);
-  const isUpgrade = review.summary?.some(({ id = '' }) =>
-    ['version', 'image', 'chart'].includes(id),
-  );
-  const verb = isUpgrade ? 'Upgrade' : 'Change';
+  const verb = isUpgrade(plan) ? 'Upgrade' : 'Change';
   const screen = {
     title: `${action === 'install' ? 'Install' : verb} ${target.release === defaultRelease ? 'XERV' : target.release} on ${target.context}?`,
     lines: reviewScreen(shown, { keys, hasSeenLimits }),
@@ -338,4 +336,12 @@ function describeUpToDate(plan: DraftPlan): readonly Line[] {
     ...noteLines(notesIn(notices).filter(({ isAboutWrite }) => !isAboutWrite)),
     ...warningsOf(plan).map(warningLine),
   ];
+}
+
+/** Whether the release gets another chart or image. Undoing a manual image keeps the release's own. */
+function isUpgrade({ review: { summary = [] }, change: { live, manifest } }: DraftPlan): boolean {
+  const isNewImage = imageIn(live?.manifest.objects ?? []) !== imageIn(manifest.objects);
+  return summary.some(
+    ({ id }) => id === 'chart' || (isNewImage && (id === 'version' || id === 'image')),
+  );
 }

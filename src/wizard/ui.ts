@@ -138,7 +138,7 @@ export interface Advice {
   readonly actions: readonly KeyAction[];
 }
 
-/** A release at a glance. It takes only the rows that the options leave. */
+/** A release at a glance. Unless it shows a failure, it takes only the rows that the options leave. */
 export interface Panel {
   readonly pods: readonly PodRow[];
   /** Labelled rows beside the pods. */

@@ -18,7 +18,9 @@ const keys: Readonly<Record<string, string>> = {
   'ctrl-e': '\u0005',
 };
 
-const home = /Change settings[\s\S]*Uninstall[\s\S]*esc quit/;
+/** Below a failure the menu scrolls, so no entry is sure to be in sight. */
+const home = /❯ [\s\S]*d details\s+r check\s[\s\S]*esc quit/;
+const highlightedIn = (screen: string) => /^ ❯ (.+?)(?: {2}|$)/m.exec(screen)?.[1];
 
 /** The wizard on a terminal, driven as a user does it: read the screen, then press a key. */
 export interface WizardRun extends TerminalRun {
@@ -69,12 +71,15 @@ export function runWizard(
     sessions: `${state}/create-xerv-deploy`,
     on,
     open: async (entry) => {
-      const rows = (await on(home)).split('\n');
-      const [from = 0, to = 0] = [/^ ❯ /, new RegExp(`^ [❯ ] ${entry}  `)].map((row) =>
-        rows.findLastIndex((one) => row.test(one)),
-      );
-      if (to === -1) throw new Error(`the menu has no ${entry}:\n${rows.join('\n')}`);
-      await on(home, ...Array(Math.abs(to - from)).fill(to > from ? 'down' : 'up'));
+      for (let moves = 0; ; moves += 1) {
+        const screen = await on(home);
+        const current = highlightedIn(screen);
+        if (current === entry) break;
+        if (moves > 30) throw new Error(`the menu has no ${entry}:\n${screen}`);
+        const isAbove = new RegExp(`^ {3}${entry}  .*^ ❯ `, 'ms').test(screen);
+        await on(home, isAbove ? 'up' : 'down');
+        await on(new RegExp(`^ ❯ (?!${current?.replace(/[^\w ]/g, '.')}  )`, 'm'));
+      }
       await on(new RegExp(`❯ ${entry}`), 'enter');
     },
     quit: () => on(home, 'escape'),

@@ -106,7 +106,7 @@ describeCluster('the guide', (cluster) => {
     });
     const forgetful = await run(fromClone);
     expect(forgetful).toContain('The last deploy used secrets.yaml, but this one does not.');
-    expect(forgetful).not.toContain('Everything else stays');
+    expect(forgetful).not.toContain('Nothing else changes');
     const before = {
       key: atob(await read('secret/xerv-api-key', '.data.api-key')),
       template: await read('deployment/xerv', '.spec.template'),

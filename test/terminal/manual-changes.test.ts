@@ -35,6 +35,24 @@ describeCluster('an image that somebody set with kubectl', (cluster) => {
     expect(await image()).toBe(repaired);
   });
 
+  it('stays in sight above the menu if it fails, and Enter undoes it', async () => {
+    const place = await newPlace(cluster);
+    expect((await place.run(['install', '--persistence', '--yes'])).code).toBe(0);
+    await place.kubectl('set', 'image', 'deployment/xerv', 'xerv=ghcr.io/unpullable/xerv:1.0');
+    await expect
+      .poll(async () => (await place.run(['status'])).stdout, { timeout: 60_000 })
+      .toContain('cannot start');
+
+    const wizard = runWizard(place);
+    const cause = /✗ xerv-\S+ {2}.*cannot start.*Changed by hand.*the\s+release\s+has/s;
+    expect(await wizard.on(/❯ Undo manual changes.*more lines/s, 'up')).toMatch(cause);
+    expect(await wizard.on(/❯ Uninstall/, 'down')).toMatch(cause);
+    await wizard.on(/❯ Undo manual changes/, 'enter');
+    expect(await wizard.on(/Change XERV on.*\by upgrade/s, 'y')).not.toContain('may not read');
+    expect(await wizard.quit()).toContain('Switched to 0.1.0.');
+    expect(await wizard.exit).toMatchObject({ code: 0 });
+  });
+
   it('is asked about before an upgrade or a rollback', async () => {
     const { place, image } = await placeWithFix();
     const upgrade = runWizard(place, ['upgrade', '--log-level', 'warn'], size);
@@ -46,7 +64,7 @@ describeCluster('an image that somebody set with kubectl', (cluster) => {
     await place.kubectl('scale', 'deployment/xerv', '--replicas=2');
     const rollback = runWizard(place, ['rollback'], size);
     await rollback.on(/changed by hand[\s\S]*❯ Keep/, 'down', 'enter');
-    await rollback.on(/Rollback release xerv [\s\S]*\(y\/N\)/, 'y', 'enter');
+    await rollback.on(/Roll back release xerv [\s\S]*\(y\/N\)/, 'y', 'enter');
     expect(await rollback.exit, rollback.screen()).toMatchObject({ code: 0 });
     expect(await image()).toBe('ghcr.io/ml-rust/xerv:0.1.0');
   });

@@ -50,7 +50,7 @@ describeCluster('the review of a change', (cluster) => {
     expect(unlimited).toMatch(
       /Resources +CPU 500m \(limit 2\) → CPU 500m with no limit\n +Changes/,
     );
-    expect(unlimited).toContain('Everything else stays');
+    expect(unlimited).toContain('Nothing else changes');
     expect(unlimited).not.toMatch(/Backend|XV-210/);
     expect(await review('--replicas', '4')).toContain('(XV-205)');
     expect(await review('--xerv-version', '0.2.0')).not.toContain('XV-210');

@@ -19,6 +19,8 @@ describeCluster('install on a terminal', (cluster) => {
     const mistyped = runInTerminal(open, options);
     await mistyped.until(/The API has no protection .* type the release's name \(xerv\)/);
     mistyped.write('yes\r');
+    await mistyped.until(/That is not xerv\. Try again/);
+    mistyped.write('\r');
     expect((await mistyped.exit).code).toBe(130);
     expect(mistyped.screen()).toContain('Nothing was changed');
     expect(await names()).toBe('');

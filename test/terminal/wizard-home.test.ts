@@ -73,7 +73,9 @@ describeCluster('the home of a running release', (cluster) => {
     await wizard.on(/Upgrading XERV failed/, 'escape');
 
     await wizard.on(/✗ xerv runs XERV 0\.1\.0 [\s\S]*ERROR xerv[\s\S]*x discard/, 'x');
-    expect(await wizard.until(/d details +r check +esc quit/)).toContain('❯ Roll back');
+    expect(await wizard.until(/d details +r check\s+(pgdn more\s+)?esc quit/)).toContain(
+      '❯ Roll back',
+    );
     await wizard.open('Roll back');
     await wizard.on(/❯ Revision 1/, 'enter');
     await wizard.on(/\by roll back/, 'y');

@@ -210,7 +210,10 @@ function describeSeparatePods(
     );
 
   if (version)
-    return warn(`XERV ${version} is not known to keep its queue in ${place}.`, { evidence });
+    return warn(
+      `XERV ${version} may ignore ${place} and keep a queue in each pod, as ${bundledServerVersion} does. Read its release notes before you rely on a shared queue.`,
+      { evidence },
+    );
   return warn(
     max === 1
       ? `The queue is in the pod. Keeping it in ${place} needs a later XERV than ${bundledServerVersion}.`

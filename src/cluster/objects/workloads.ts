@@ -54,6 +54,7 @@ export const workload = z.looseObject({
       /** Of a DaemonSet, which has no replicas. */
       desiredNumberScheduled: optionalNumber,
       numberReady: optionalNumber,
+      currentRevision: optionalText,
       updateRevision: optionalText,
       conditions: z.optional(
         z.nullable(

@@ -32,6 +32,7 @@ export interface Comparison {
   /** The results of the check that needs the steps, XV-312. */
   readonly findings: readonly Finding[];
   readonly liveObjects: ReadonlyMap<string, LiveObject>;
+  readonly workloads: readonly WorkloadChange[];
   readonly pipelines: PipelinePlan;
   readonly restarts: PasswordRestarts['restarts'];
   /** Notices about untried images, new passwords and access to the API. */
@@ -71,6 +72,7 @@ export async function compareWithLive(
     steps,
     findings,
     liveObjects: cluster.objects.live,
+    workloads: cluster.workloads,
     pipelines,
     restarts: password.restarts,
     notices: [...untried, ...apiKey.notices, ...outside.notices, ...password.notices],

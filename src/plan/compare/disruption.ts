@@ -96,10 +96,9 @@ function describeUpdate(
 }
 
 function describeStops(count: number, scalesDown: boolean): string {
-  const stop = podsWithVerb(count, 'stop');
-  if (scalesDown) return `${stop} for good`;
+  if (scalesDown) return `${podsWithVerb(count, 'stop')} for good`;
   // A failed rollout has left more pods than replicas, and the extra pods get no successor.
-  return `${stop} and ${count === 1 ? 'is' : 'are'} not replaced`;
+  return `${counted(count, 'extra pod')} from the unfinished rollout ${count === 1 ? 'stops' : 'stop'}`;
 }
 
 const currentReplicas = (change: WorkloadChange): number =>

@@ -28,12 +28,16 @@ export interface ChangeSummary {
   readonly undoNotes?: readonly string[];
 }
 
-/** Compares the settings of the live release with those of an upgrade or rollback. */
+/**
+ * Compares the settings of the live release with those of an upgrade or rollback.
+ * @param isImageUnstarted whether no container of the current image has ever started
+ */
 export async function describeChange(
   draft: Draft,
   { action, target, manifest, secrets }: Pick<Change, 'action' | 'target' | 'manifest' | 'secrets'>,
   { data, objects }: Pick<Preview, 'data' | 'objects'>,
   signal: AbortSignal,
+  isImageUnstarted = false,
 ): Promise<ChangeSummary> {
   const { api, chartVersion, chartDefaults, effective, live } = draft;
   if (!live) return { summary: [], risks: [] };
@@ -63,6 +67,7 @@ export async function describeChange(
   const isRetag = action !== 'rollback' && rows.some((row) => isRetagged(row.before, row.after));
   const hasVolumes = data.length > 0 || newSettings.values.persistence.enabled;
   const storesData = hasVolumes || newSettings.values.dispatch.backend !== 'memory';
+  const mayHaveWritten = storesData && !isImageUnstarted;
 
   return {
     undoNotes:
@@ -83,7 +88,7 @@ export async function describeChange(
     risks: [
       ...(isRetag ? describeKeptDigest(draft) : []),
       ...(sizes.grows ? ['Volumes cannot shrink again.'] : []),
-      ...(version && storesData && action !== 'rollback' ? describeDowngrade(version) : []),
+      ...(version && mayHaveWritten && action !== 'rollback' ? describeDowngrade(version) : []),
       ...describeLeftQueue(oldQueue, newQueue, oldSettings.values),
       ...(moves ? describeUnusedLogin(newQueue, newSettings.values) : []),
     ],

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { isFinalHelm } from '../../apply/steps/step-kind.ts';
 import { compareTakenSettings, type TakenSetting } from '../../checks/release/take-over.ts';
 import type { Finding } from '../../checks/types.ts';
@@ -6,6 +7,7 @@ import type { CommandContext } from '../../command-context.ts';
 import type { ChangedRow, ReviewRow } from '../../questions/describe.ts';
 import { changesPods } from '../../release/preview.ts';
 import { describeSkipped, skippedByUndo } from '../../release/record/skipped-revisions.ts';
+import { lastWorkingRevision } from '../../release/record/working-revisions.ts';
 import { findOutdated } from '../../release/start-inputs/outdated.ts';
 import { type Difference, describeTransition } from '../../values/diff.ts';
 import { typedValuesFor } from '../input/chart.ts';
@@ -26,6 +28,7 @@ import {
 } from './notices.ts';
 import type { Planned } from './planned.ts';
 import { describeTotals } from './totals.ts';
+import { hasUnstartedImage } from './unstarted-image.ts';
 
 /** What the review says of a change. */
 export interface Review extends InstallRows, ChangeRows {
@@ -59,6 +62,10 @@ interface ChangeRows {
   readonly merge?: FileMerge | undefined;
   /** What to know before a rollback of this change. */
   readonly undoNotes?: readonly string[] | undefined;
+  /** Whether a rollback would undo no part of this change. */
+  readonly hasNoUndo?: boolean;
+  /** Whether no container of the current image has ever started. */
+  readonly isImageUnstarted?: boolean;
   /** The findings that the live release has, too. The review only counts them. */
   readonly earlierWarnings?: readonly Finding[];
   /** Whether the pods stay, although an input such as a Secret changed after they started. */
@@ -83,7 +90,8 @@ export async function writeReview(
   const keepsPods = live && !preview.objects.some(changesPods) && restarts.length === 0;
 
   const outdated = keepsPods ? await findOutdated(api, target, live, signal) : undefined;
-  const change = await describeChange(draft, withoutSteps, preview, signal);
+  const isImageUnstarted = await hasUnstartedImage(api, withoutSteps, compared.workloads, signal);
+  const change = await describeChange(draft, withoutSteps, preview, signal, isImageUnstarted);
   const install = await describeFirstInstall(context, planned);
   const description = reviewDescription(readDescription(flags), makesRevision);
   const passwords = describeMovedPasswords(draft.movedPasswords);
@@ -119,11 +127,25 @@ export async function writeReview(
       ...describeSkipped(skippedByUndo(planned.revisions, makesRevision)),
       ...(change.undoNotes ?? []),
     ],
+    hasNoUndo: hasNoUndo(planned, planned.valueChanges, change.summary),
+    isImageUnstarted,
     otherValues: otherValues(draft, live && describeTransition),
     earlierWarnings: await findEarlierWarnings(context, draft, manifest, { findings, preview }),
     notices: [...losses, ...valuesNotices(context, planned), ...cluster, ...inputAndOutput],
     isOutdated: outdated?.isOutdated ?? false,
   };
+}
+
+/** A rollback undoes neither a repair, which applies the live revision again, nor the growth of volumes. */
+function hasNoUndo(
+  { withoutSteps: { live, manifest }, revisions }: Planned,
+  valueChanges: readonly Difference[],
+  summary: readonly ChangedRow[],
+): boolean {
+  if (!live || !revisions || lastWorkingRevision(revisions) !== live.revision) return false;
+  if (valueChanges.length === 0) return isDeepStrictEqual(live.manifest.objects, manifest.objects);
+  const onlyGrows = summary.length > 0 && summary.every(({ grows }) => grows);
+  return onlyGrows && valueChanges.every(({ path }) => path.at(-1) === 'size');
 }
 
 /** Returns the parts of the review that only a first install has. */

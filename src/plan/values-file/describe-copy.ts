@@ -27,8 +27,8 @@ export async function describeCopy(
   const { short, verb } = wordings[file.kind ?? 'edit'];
   const note = {
     label: 'Values file',
-    text: `${short} A copy stays in ${copy}.`,
-    fullText: `This ${verb} ${file.shown}. A copy stays in ${copy}.`,
+    text: `${short} Its old text stays in ${copy}.`,
+    fullText: `This ${verb} ${file.shown}. Its old text stays in ${copy}.`,
     isAboutWrite: true,
   };
 

@@ -66,4 +66,4 @@ function describeDrop(draft: Draft, path: Path): string {
 
 /** Says what the merge means, in a review and in a run that changes nothing. */
 export const mergeNote = ({ files }: FileMerge): string =>
-  `Merges ${files} into the release's values. A value that has run stays, even if you delete its line.`;
+  `Merges ${files} into the release's values. Deleting a line does not remove its value from the release.`;

@@ -119,7 +119,7 @@ export function findUnapplied(file: Tree, values: Tree): Difference[] {
   return compareValues(values, withoutRefusedNulls(file)).filter(({ kind }) => kind !== 'removed');
 }
 
-export function describeUnapplied(shown: string, unapplied: readonly Difference[]): string[] {
+function describeUnapplied(shown: string, unapplied: readonly Difference[]): string[] {
   if (unapplied.length === 0) return [];
-  return [`This install does not apply these values of ${shown}: ${listPaths(unapplied)}.`];
+  return [`This install ignores these values in ${shown}: ${listPaths(unapplied)}.`];
 }

@@ -26,12 +26,7 @@ import {
   rewrite,
   type UpdatePolicy,
 } from './rewrite.ts';
-import {
-  describeUnapplied,
-  explainUnwritten,
-  findUnapplied,
-  type GivenValues,
-} from './unwritten.ts';
+import { explainUnwritten, findUnapplied, type GivenValues } from './unwritten.ts';
 import { choosePath, describeOtherOwner, namedPath } from './values-path.ts';
 import {
   isOnlySaved,
@@ -234,14 +229,19 @@ function describeLosses(
     [...pendingEdits, ...lostEdits].some((edit) => overlap(edit.path, value.path));
   // Without a release, the file may hold the values of an uninstalled one. The install does not use them.
   const oldValues = !live && destination === 'usual' ? findUnapplied(inFile, values) : [];
+  const dropped = oldValues.filter((value) => isByUser(value) && !isNamed(value));
   return [
     ...(lostEdits.length > 0
       ? [`This replaces your edits in ${shown}: ${listPaths(lostEdits)}.`]
       : []),
-    ...describeUnapplied(
-      shown,
-      oldValues.filter((value) => isByUser(value) && !isNamed(value)),
-    ).map((text) => ({ label: 'Values file', text })),
+    ...(dropped.length > 0
+      ? [
+          {
+            label: 'Values file',
+            text: `This install overwrites ${shown}, and drops its values for ${listPaths(dropped)}.`,
+          },
+        ]
+      : []),
   ];
 }
 

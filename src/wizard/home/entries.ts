@@ -21,6 +21,7 @@ import { hasUnnamedFile, mergeFiles } from './merge-files.ts';
 import { showPortForward } from './open-api.ts';
 import {
   type ConnectedState,
+  hasBrokenPods,
   isStopped,
   type ReleaseOverview,
   skippedByAdvice,
@@ -89,6 +90,8 @@ export function suggestedRepair({ status }: ReleaseOverview): string | undefined
 
 const draftLabel = 'Review my changes';
 const finishLabel = 'Finish the change';
+const undoLabel = 'Undo manual changes';
+const keepLabel = 'Keep manual changes';
 const mergeLabel = 'Merge my files';
 
 const needsRepair = ({ status }: Situation): boolean =>
@@ -125,14 +128,14 @@ const repairEntries: readonly Entry[] = [
     blocked: whyNoChange,
     run: (state) => reviewPlan({ ...state, isRetry: true }),
   },
-  manualEntry('overwrite', 'Undo manual changes', 'return to the release’s values'),
-  manualEntry('keep', 'Keep manual changes', 'as values of the release'),
+  manualEntry('overwrite', undoLabel, 'return to the release’s values'),
+  manualEntry('keep', keepLabel, 'as values of the release'),
   ...repairs.map(
     ({ label, hint = '', isNewer, isFor, ask }): Entry => ({
       label,
       hint,
       isNewer,
-      // Beside the row for the user's changes, one more would push the cause off a small screen.
+      // Beside the row for the user's changes, a small screen has no room for one more repair.
       isOffered: (situation) =>
         needsRepair(situation) &&
         situation.status.diagnoses.some((diagnosis) => isFor(diagnosis, situation.isScripted)) &&
@@ -322,7 +325,18 @@ export function firstChoice(situation: Situation): string | undefined {
   if (situation.hasDraft) return undefined;
   if (situation.isScripted) return suggestedRepair(situation);
   // The files of this folder may belong to another environment.
-  return menuOptions(situation).find(({ label }) => label !== mergeLabel)?.label;
+  const skipped = [mergeLabel, ...(hasOtherCause(situation) ? [undoLabel, keepLabel] : [])];
+  return menuOptions(situation).find(({ label }) => !skipped.includes(label))?.label;
+}
+
+/** Whether pods are broken although no manual change has touched them, or caused a fault. */
+function hasOtherCause(situation: Situation): boolean {
+  const changes = situation.checkAnswer?.checks?.manualChanges ?? [];
+  return (
+    hasBrokenPods(situation) &&
+    !changes.some(({ path }) => path.startsWith('spec.template.')) &&
+    !situation.status[faults]?.some(({ isUndoable }) => isUndoable)
+  );
 }
 
 /** Puts the user's changes first, and then what the failure screen offered. */

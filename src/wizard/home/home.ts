@@ -25,6 +25,7 @@ import { describeDropped, keepDraft } from './keep-draft.ts';
 import {
   type CheckAnswer,
   type ConnectedState,
+  hasBrokenPods,
   type ReleaseOverview,
   readOverview,
 } from './overview.ts';
@@ -87,8 +88,7 @@ async function runRound(home: Home): Promise<Home | ReleaseResult> {
   const { draws } = state.context.terminal;
   const { reply, shown } = await showHome(state, {
     overview: opening,
-    // A drawn screen adds the answer when it comes. Numbered lines must wait for it.
-    checkAnswer: draws ? home.checkAnswer : await waitForChecks(state, opening),
+    checkAnswer: await openingAnswer(home, state, opening),
     offers: home.offers,
     isStale: home.cachedOverview !== undefined,
     selected: repair ?? home.selected,
@@ -125,6 +125,22 @@ function waitForChecks(state: ConnectedState, overview: ReleaseOverview): Promis
   return runHomeChecks(state, overview, state.context.signal);
 }
 
+function checkRelease(state: ConnectedState, overview: ReleaseOverview): Promise<CheckAnswer> {
+  return state.ui.busy('Checking the release', () => waitForChecks(state, overview));
+}
+
+/** Numbered lines must wait for the checks. A drawn screen usually adds their answer when it comes. */
+async function openingAnswer(
+  home: Home,
+  state: ConnectedState,
+  overview: ReleaseOverview,
+): Promise<CheckAnswer | undefined> {
+  if (!state.context.terminal.draws) return waitForChecks(state, overview);
+  // Only the checks know whether a manual change broke the pods, and that decides where the cursor starts.
+  const placesCursor = home.selected === undefined && hasBrokenPods(overview);
+  return placesCursor ? checkRelease(state, overview) : home.checkAnswer;
+}
+
 /** The refresh key needs no case here, because the next round reads the release again. */
 async function handleKey(
   home: Home,
@@ -141,9 +157,7 @@ async function handleKey(
   }
   if (id === detailsKey.id) {
     const state = { ...home.draft, cluster: home.cluster };
-    const checkAnswer =
-      home.checkAnswer ??
-      (await state.ui.busy('Checking the release', () => waitForChecks(state, overview)));
+    const checkAnswer = home.checkAnswer ?? (await checkRelease(state, overview));
     const status = {
       ...addAnswerToOverview(overview, checkAnswer).status,
       notices: noticesOf(overview),

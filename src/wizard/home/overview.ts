@@ -165,3 +165,7 @@ export function skippedByAdvice({ history, status: { rollout } }: ReleaseOvervie
   if (!history || !rollout) return [];
   return skippedRevisions({ ...history, serving: rollout.serving }, rollout.ranBefore);
 }
+
+/** A healthy release may have diagnoses, too: those of pods that are still starting. */
+export const hasBrokenPods = ({ status }: ReleaseOverview): boolean =>
+  status.health !== 'healthy' && status.diagnoses.length > 0;

@@ -79,7 +79,7 @@ export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel
     : [];
   const notices = noticesOf(overview).filter((notice) => notice !== undo);
   const notes = [
-    ...faultsOf(withoutDenial(overview)),
+    ...faultsOf(withoutDenial(overview), suspectsOf(overview)),
     ...news,
     ...outside.flatMap((one) => addressWarning(one, status)),
     ...(status.findings ?? []).map((finding) => noteOf(finding, overview)),
@@ -186,8 +186,16 @@ export function noticesOf({
   );
 }
 
+/** The manual changes, if they may be why the release is not healthy. */
+function suspectsOf(overview: ReleaseOverview): readonly Note[] {
+  const { health, findings = [] } = overview.status;
+  return findings
+    .filter(({ check }) => check === manualChangesCheck.id && health !== 'healthy')
+    .map((finding) => noteOf(finding, overview));
+}
+
 /** Causes come before the summary: a small screen has room for only a few lines. */
-function faultsOf(status: ReleaseStatus): readonly Note[] {
+function faultsOf(status: ReleaseStatus, suspects: readonly Note[]): readonly Note[] {
   const { health, release, summary, diagnoses, problems } = status;
   // Without a release, the summary repeats the title or the first problem.
   // While helm is at work, a notice says so.
@@ -213,6 +221,7 @@ function faultsOf(status: ReleaseStatus): readonly Note[] {
       // The panel would cut a long command.
       ...(needsCommand(status, message) ? [{ text: 'Press d to see the repair.' }] : []),
     ]),
+    ...suspects,
     ...(isAlreadyShown ? [] : [{ text: status[podSummary] ?? summary, sign: healthSigns[health] }]),
   ];
 }

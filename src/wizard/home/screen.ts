@@ -88,9 +88,18 @@ export async function showHome(
       const isOutdated = hasMovedOn(opening.overview.status, shown.overview.status);
       show(screenOf(shown, isOutdated ? [] : opening.news));
     };
-    const reportOverview = (overview: ReleaseOverview) => report({ overview, isStale: false });
     const check = async () =>
       report({ checkAnswer: await runHomeChecks(state, shown.overview, signal) });
+    const reportError = (error: unknown) =>
+      show(screenOf(shown, [{ text: `This screen no longer updates: ${error}`, sign: 'failed' }]));
+    const reportOverview = (overview: ReleaseOverview) => {
+      const startsFailing =
+        overview.status.health === 'failing' && shown.overview.status.health !== 'failing';
+      report({ overview, isStale: false });
+      // The cause may be a manual change, which only the checks find.
+      if (startsFailing) check().catch(reportError);
+    };
+
     try {
       if (opening.isStale) reportOverview(await readOverview(state, signal));
       await Promise.all([
@@ -98,8 +107,7 @@ export async function showHome(
         watchOverview(state, reportOverview, signal),
       ]);
     } catch (error) {
-      const text = `This screen no longer updates: ${error}`;
-      show(screenOf(shown, [{ text, sign: 'failed' }]));
+      reportError(error);
     }
   };
 

@@ -1,7 +1,7 @@
 import { pipeline } from '../pipeline.ts';
 import type { MemoryApi } from './api.ts';
 import { addRevision, editRecord, recordsOf } from './helm.ts';
-import { xervIn } from './workloads.ts';
+import { rollOut, xervIn } from './workloads.ts';
 
 // What colleagues and tools do to the release `xerv`.
 
@@ -43,4 +43,15 @@ export function syncWithFlux(api: MemoryApi, controller: 'helm' | 'kustomize' = 
       api.patch(kind, metadata.name, {
         metadata: { labels: fluxLabels(controller), managedFields },
       });
+}
+
+/** Does what `kubectl set image` does to Raft's StatefulSet. */
+export function setImage(api: MemoryApi, image: string): void {
+  const set = api.find('StatefulSet', 'xerv') ?? {};
+  const container = { 'f:containers': { 'k:{"name":"xerv"}': { 'f:image': {} } } };
+  const fieldsV1 = { 'f:spec': { 'f:template': { 'f:spec': container } } };
+  set.metadata.managedFields = [{ manager: 'kubectl-set', operation: 'Update', fieldsV1 }];
+  set.spec = structuredClone(set.spec);
+  set.spec.template.spec.containers[0].image = image;
+  rollOut(api, set);
 }

@@ -84,7 +84,7 @@ describe('--rollback-on-failure', () => {
     expect(stdout).toMatch(
       /1 of 1 ready.*Cause: The rollout failed: [^\n]*unpullable[^\n]*\n.*image \(--image\)\.\n$/s,
     );
-    expect(stdout).toMatch(/Pods +1 pod stops and is not replaced/);
+    expect(stdout).toMatch(/Pods +1 extra pod from the unfinished rollout stops/);
     expect(stdout).not.toContain('Nothing was rolled back');
     expect(await readFile(file, 'utf8')).toBe(edited);
     expect(await outputOf(lab, 'status')).toContain('1 edit that does not run yet');

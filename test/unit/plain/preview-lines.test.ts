@@ -58,3 +58,11 @@ test('shows a text that is a prefix of the other', () => {
   const output = describe({ kind: 'changed', path: 'data.a', before: start, after: `${start}b` });
   expect(output).toBe(`data.a: ...${'a'.repeat(10)} -> ...${'a'.repeat(10)}b`);
 });
+
+test.each([
+  ['1:a\n2:b\n3:c\n', '1:a\n', 'loses 2 lines - 2:b - 3:c'],
+  ['1:a\n3:c', '1:a\n2:b\n3:c', 'gains 1 line + 2:b'],
+  ['1:a\n2:b', '1:c', '1:a 2:b -> 1:c'],
+])('lists the lines that come or go, if no other changes: %j to %j', (before, after, text) => {
+  expect(describe({ kind: 'changed', path: 'data.a', before, after })).toBe(`data.a: ${text}`);
+});

@@ -13,7 +13,7 @@ const here = '--context lab';
 const label = 'podLabels: {team: orders}\n';
 const slip = 'image: {repository: registry.example/unpullable}\n';
 const variable = (name: string) => `extraEnv: [{name: ${name}, value: a}]\n`;
-const inReview = (number = 1) => `A copy stays in ./${file}.${number}.`;
+const inReview = (number = 1) => `Its old text stays in ./${file}.${number}.`;
 const inOutcome = (number = 1) => `The old content of ./${file} is kept in ./${file}.${number}.`;
 const outcomeOf = (stdout: string) => JSON.parse(stdout.trim().split('\n').at(-1) ?? '');
 
@@ -323,7 +323,9 @@ test.each(['text', 'json'])('an uninstall names its copy, as %s', async (format)
   const { run, directory } = await withEdit(label, raft);
   writeFileSync(join(directory, 'xerv-values-lab-xerv-xerv-kept.yaml'), label);
   const { stdout } = await run(`uninstall --yes -o ${format}`);
-  expect(stdout).toMatch(/A copy stays in \S+-kept\.yaml\.1\..*is kept in \S+-kept\.yaml\.1\./s);
+  expect(stdout).toMatch(
+    /Its old text stays in \S+-kept\.yaml\.1\..*is kept in \S+-kept\.yaml\.1\./s,
+  );
 });
 
 test('plan --out names the copy of the file that it replaces', async () => {

@@ -63,7 +63,7 @@ describe('a call without values', () => {
     const { run, read, saved } = await installed();
     const { code, stdout, stderr } = await run(`${line} --yes`);
     expect(code).toBe(0);
-    expect(stdout).toContain('A copy stays in ./xerv-values.yaml.1.');
+    expect(stdout).toContain('Its old text stays in ./xerv-values.yaml.1.');
     expect(await read('xerv-values.yaml.1')).toBe(saved);
     expect(await read('xerv-values.yaml')).not.toContain('auth:');
     expect(/^.*\n\n.*install has no values/.test(stdout)).toBe(warns);

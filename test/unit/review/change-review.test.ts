@@ -50,7 +50,7 @@ test('the screen of a change ends with every new risk, and names the earlier war
     ...['roll back to revision 4', '', 'about XV-205 (XV-205, as before)'],
     'Volumes cannot shrink again.',
     ...fresh.map(({ check }) => `about ${check} (${check})`),
-    '1 check passed. Everything else stays.',
+    '1 check passed. Nothing else changes.',
   ]);
 });
 

@@ -55,7 +55,7 @@ const cases: readonly Case[] = [
     bad: review([
       change,
       '',
-      '✓ 43 checks passed. Everything else stays. One check has',
+      '✓ 43 checks passed. Nothing else changes. One check has',
       '  warned before, too.',
     ]),
   },
@@ -71,8 +71,8 @@ const cases: readonly Case[] = [
   },
   {
     fault: 'ticks: an all-clear on a refused review',
-    good: review([change, '', '✓ Everything else stays.']),
-    bad: review([failure, '', change, '', 'Everything else stays.'], ['esc home']),
+    good: review([change, '', '✓ Nothing else changes.']),
+    bad: review([failure, '', change, '', 'Nothing else changes.'], ['esc home']),
   },
   {
     fault: 'cut text: the screen scrolls on',

@@ -134,11 +134,13 @@ test('facts that do not fit are counted, and a long one ends in an ellipsis', ()
 
 test('a failure whose first sentence is too long still shows its start', () => {
   const notes = [{ text: `xerv-0 ${'word '.repeat(80)}fails.`, sign: 'failed' } as const];
-  expect(fitPanel({ ...panelWith(3, 0), notes }, 78, 4).notes).toMatchObject([
+  const fitted = fitPanel({ ...panelWith(3, 0), notes }, 78, 4);
+  expect(fitted.notes).toMatchObject([
     { text: expect.stringMatching(/^xerv-0/), sign: 'failed' },
     { text: expect.stringMatching(/…$/) },
     { text: 'Press d for the rest.' },
   ]);
+  expect(fitted.facts).toEqual([{ label: 'Details', text: 'press d' }]);
 });
 
 const word = fc.oneof(
@@ -175,7 +177,7 @@ function joined(rows: readonly Line[], starts: (row: Line) => boolean): Line[] {
   return all;
 }
 const isWholeOrMarked = (shown: string, whole = '') => shown === whole || shown.includes('…');
-const numberIn = (text = '') => Number(/(\d+) (?:more|pods|facts)/.exec(text)?.[1] ?? 0);
+const numberIn = (text = '') => Number(/(\d+) (?:more|pods)/.exec(text)?.[1] ?? 0);
 
 test('every pod, fact and note is whole, ends in an ellipsis, or is counted', () => {
   const sizes = [fc.integer({ min: 58, max: 140 }), fc.integer({ min: 4, max: 24 })] as const;
@@ -203,7 +205,8 @@ test('every pod, fact and note is whole, ends in an ellipsis, or is counted', ()
 
     const factOf = ({ label }: Line) => panel.facts.find((fact) => fact.label === label);
     const shownFacts = [...facts, ...joined(longFacts, ({ label }) => label !== '')].filter(factOf);
-    expect(shownFacts.length + numberIn(facts.at(-1)?.label)).toBe(panel.facts.length);
+    if (facts[0]?.label !== 'Details')
+      expect(shownFacts.length + numberIn(facts.at(-1)?.label)).toBe(panel.facts.length);
     expect(shownFacts.filter((row) => !isWholeOrMarked(row.text, factOf(row)?.text))).toEqual([]);
 
     const countRow = notes.find(({ text }) => text.startsWith('Press d'));

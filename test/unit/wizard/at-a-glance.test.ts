@@ -14,7 +14,7 @@ describe('a tick', () => {
   test('does not stand before a warning that still applies', async () => {
     const { wizard } = await openLab(`${evaluation} ${open}`);
     const { last } = await wizard(['enter'], `${here} --log-level error`);
-    expect(signed(last, 'done')?.join()).toMatch(/^\d+ checks passed\. Everything else stays\.$/);
+    expect(signed(last, 'done')?.join()).toMatch(/^\d+ checks passed\. Nothing else changes\.$/);
     expect(signed(last, 'warning')).toContain(
       'The API has no protection that this program recognises. (XV-701, as before)',
     );

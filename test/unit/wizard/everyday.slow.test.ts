@@ -126,7 +126,7 @@ describe('the text', () => {
   test('counts no limit of XERV as an earlier warning', async () => {
     const lab = await openLab('install --preset production-raft');
     const { text } = await lab.run('upgrade --xerv-version 0.1.1 --dry-run');
-    expect(text).toMatch(/Everything else stays\.$/m);
+    expect(text).toMatch(/Nothing else changes\.$/m);
   });
 
   test('does not warn of a password that goes into a Secret', async () => {

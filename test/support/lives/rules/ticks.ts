@@ -21,6 +21,6 @@ export const noTitleOfACheck: Rule = ({ whole, columns }) =>
 export const refusalIsNoAllClear: Rule = ({ whole, columns }) =>
   isRefused(whole)
     ? paragraphsOf(whole.body, columns)
-        .filter(({ sign, text }) => sign === '✓' || text.includes('Everything else stays'))
+        .filter(({ sign, text }) => sign === '✓' || text.includes('Nothing else changes'))
         .map(({ text }) => `an all-clear on a refused review: ${text}`)
     : [];

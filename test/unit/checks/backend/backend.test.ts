@@ -95,6 +95,7 @@ describe('what several pods offer today', () => {
   test.each([
     [backend('raft', { replicaCount: 5 }), /^Each pod has its own queue and pipelines\. .* raft /],
     [backend('redis', { replicaCount: 1 }), /^The queue is in the pod\. .* Redis /],
+    [backend('raft', { image: { tag: '0.1.1' } }), /may ignore raft .* Read its release notes/],
   ])('XV-210 gives no advice against the choice of %j', async (values, message) => {
     const [result] = await runCheck('XV-210', { values });
     expect(result?.message).toMatch(message);

@@ -68,7 +68,7 @@ test.for([
   ['StatefulSet', 5, 5, 1, ['1 pod restarts']],
   ['StatefulSet', 3, 3, 3, ['3 pods restart, one at a time']],
   ['StatefulSet', 3, 2, 0, ['1 pod starts']],
-  ['Deployment', 1, 2, 1, ['1 pod stops and is not replaced']],
+  ['Deployment', 1, 2, 1, ['1 extra pod from the unfinished rollout stops']],
   ['Deployment', 1, 1, 0, []],
   ['Deployment', 1, 1, 1, ['1 pod restarts: a new pod starts first']],
   ['Deployment', 1, 0, 0, ['1 pod starts']],
@@ -77,7 +77,7 @@ test.for([
     3,
     4,
     2,
-    ['1 pod stops and is not replaced', '1 pod restarts: a new pod starts first'],
+    ['1 extra pod from the unfinished rollout stops', '1 pod restarts: a new pod starts first'],
   ],
 ] as const)(
   'a rollback of a %s with %d replicas and %d pods, %d of them outdated, says %j',

@@ -155,7 +155,7 @@ describe('the values file', () => {
       expect.stringContaining('has 1 edit that does not run yet: auth.enabled. Apply it'),
     ]);
     const unwritten = await plan({ replicaCount: 3, ...password });
-    expect(unwritten.notices.at(-1)).toMatch(/does not apply these values of .*: auth.enabled.$/);
+    expect(unwritten.notices.at(-1)).toMatch(/ignores these values in .*: auth.enabled.$/);
   });
 
   it('names the values of an uninstalled release that a new install drops', async () => {
@@ -164,7 +164,7 @@ describe('the values file', () => {
       {
         label: 'Values file',
         text: native(
-          'This install does not apply these values of ./xerv-values.yaml: auth.enabled.',
+          'This install overwrites ./xerv-values.yaml, and drops its values for auth.enabled.',
         ),
       },
     ]);

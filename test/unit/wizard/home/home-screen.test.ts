@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest';
-import { type Lab, openLab } from '../../../support/memory/lab.ts';
-import { lockRecord, syncWithFlux, upgradeAsColleague } from '../../../support/memory/others.ts';
+import { type Lab, openLab, raft, unpullable } from '../../../support/memory/lab.ts';
+import {
+  lockRecord,
+  setImage,
+  syncWithFlux,
+  upgradeAsColleague,
+} from '../../../support/memory/others.ts';
 
 const exposed =
   'install --ingress-host flows.test --require-api-key --ingress-tls-secret flows-tls';
@@ -69,4 +74,36 @@ test('an unfinished change of helm is named once, to the second', async () => {
   expect((await readHome(lab)).rowsWith(/pending-upgrade/)).toHaveLength(1);
   const { screens } = await readHome(lab, 'Roll back', 'enter');
   expect(screens[2]?.text.match(/ ago \(.*?\)/g)).toEqual([expect.stringMatching(/:\d\dZ\)$/)]);
+});
+
+const missingImage = 'registry.example/unpullable:1.0';
+
+test('a manual image that fails is named at once, and the cursor starts on its undo', async () => {
+  const lab = await openLab(raft);
+  setImage(lab.api, missingImage);
+  const { screens, pages } = await lab.wizard(['d'], '--context lab');
+  expect(screens[0]?.cursor).toBe('Undo manual changes');
+  expect(screens[0]?.panel?.notes.filter(({ sign }) => sign)[1]?.text).toMatch(/^Changed by hand/);
+  expect(pages[0]).toMatch(/✗ xerv-2 .*\n +Still on an earlier revision:\n +✓ xerv-0 [^(\n]*\n/);
+});
+
+test('the cursor skips the undo of a manual change that has not touched the pods', async () => {
+  const lab = await openLab(`install ${unpullable}`);
+  const fieldsV1 = { 'f:spec': { 'f:minReadySeconds': {} } };
+  const metadata = { managedFields: [{ manager: 'kubectl-edit', operation: 'Update', fieldsV1 }] };
+  lab.api.patch('Deployment', 'xerv', { metadata, spec: { minReadySeconds: 7 } });
+  const { last } = await lab.wizard([], '--context lab');
+  expect(last?.options?.[0]?.label).toBe('Undo manual changes');
+  expect(last?.cursor).toBe('Choose another image');
+});
+
+test('an open screen looks for manual changes when the release starts to fail', async () => {
+  const lab = await openLab(raft);
+  const keys = ['d', 'wait'];
+  // The details run the checks, so the second screen opens with an answer that knows no change.
+  const { last } = await lab.wizard(() => {
+    if (keys[0] === 'wait') setImage(lab.api, missingImage);
+    return keys.shift();
+  }, '--context lab');
+  expect(last?.panel?.notes.map(({ text }) => text).join()).toContain('Changed by hand');
 });

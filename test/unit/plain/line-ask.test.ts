@@ -1,0 +1,16 @@
+import { PassThrough } from 'node:stream';
+import { expect, test } from 'vitest';
+import { createLineAsk } from '../../../src/plain/line-ask.ts';
+
+test.each([
+  ['gets another try on a terminal', true, ['y', 'xerv'], true],
+  ['and then an empty line decline', true, ['y', '', 'xerv'], false],
+  ['from a pipe declines at once', false, ['y', 'xerv'], false],
+])('a wrong name %s', async (_, isTTY, answers, agrees) => {
+  const stdin = Object.assign(new PassThrough(), { isTTY });
+  const write = (text: string) => {
+    if (text === 'Name: ') stdin.write(`${answers.shift()}\n`);
+  };
+  const ask = createLineAsk({ stdin, write, signal: new AbortController().signal });
+  expect(await ask.typed('Name:', 'xerv')).toBe(agrees);
+});

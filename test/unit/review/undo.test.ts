@@ -1,0 +1,33 @@
+import { expect, test } from 'vitest';
+import { openLab, raft } from '../../support/memory/lab.ts';
+import { setImage } from '../../support/memory/others.ts';
+
+test.each([
+  ['upgrade --dry-run --storage-size 100Gi', false],
+  ['plan --reuse-values --storage-size 100Gi', false],
+  ['upgrade --dry-run --storage-size 100Gi --set podLabels.team=a', true],
+])('“To undo” needs a part that a rollback undoes: %s', async (line, hasRow) => {
+  const { code, text } = await (await openLab(raft)).run(line);
+  expect(code, text).toBe(0);
+  expect(text.includes('To undo')).toBe(hasRow);
+});
+
+test('the repair of a deleted Service has nothing to undo', async () => {
+  const { api, run } = await openLab(raft);
+  api.remove('Service', 'xerv');
+  const { text } = await run('upgrade --dry-run');
+  expect(text).toContain('Service/xerv');
+  expect(text).not.toContain('To undo');
+});
+
+test.each([
+  ['registry.example/unpullable:1.0', false, 'Switched to 0.1.0.'],
+  ['registry.example/xerv:1.0', true, 'Downgraded to 0.1.0.'],
+])('undoing the manual image %s is a downgrade: %s', async (image, warns, result) => {
+  const { api, wizard } = await openLab(raft);
+  setImage(api, image);
+  const { screens, last } = await wizard(['wait', 'Undo manual changes', 'y'], '--context lab');
+  expect(screens[2]?.title).toBe('Change XERV on lab?');
+  expect(screens[2]?.text.includes('may not read the data')).toBe(warns);
+  expect(last?.panel?.notes[0]?.text).toContain(result);
+});

@@ -65,7 +65,7 @@ export async function compareUpgrades(setting, times) {
     run: () => runQuietly(helm, [...upgrade, ...set()], farEnv),
   };
   const byUs = {
-    name: '`upgrade` that replaces its five pods, API server 100 ms away',
+    name: '`upgrade` that replaces five Raft members, API server 100 ms away',
     run: () => runOwn(setting, 'by-us', ['upgrade', ...set()]),
   };
   return compare(byHelm, [byUs], times);

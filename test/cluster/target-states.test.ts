@@ -44,7 +44,7 @@ interface State {
   readonly answers: Partial<Record<CommandName, Answer>>;
   /** No command says this. */
   readonly never?: RegExp;
-  /** Without the guide's Role, the user is a viewer. */
+  /** Without the manual's Role, the user is a viewer. */
   readonly isViewer?: true;
 }
 
@@ -231,8 +231,8 @@ const states: Readonly<Record<string, State>> = {
   },
 };
 
-const guide = await readFile(join(packageRoot, 'docs/guide.md'), 'utf8');
-const [, role = ''] = /^# role\.yaml\n([^`]*)```/m.exec(guide) ?? [];
+const page = await readFile(join(packageRoot, 'docs/production.md'), 'utf8');
+const [, role = ''] = /^# role\.yaml\n([^`]*)```/m.exec(page) ?? [];
 
 test('the table has every command that looks at a release', () => {
   const onRelease = Object.entries(commandTable).filter(([, { groups }]) =>

@@ -184,15 +184,15 @@ describeCluster('hand-over', (cluster) => {
     expect(await handOver(0, release)).toContain('Nothing to do');
   });
 
-  test('needs only the guide’s Role, and says what it cannot reach', async () => {
+  test('needs only the manual’s Role, and says what it cannot reach', async () => {
     const place = await open('helm3');
     const { namespace, directory, env, run, handOver, heldByHelm, records } = place;
     const inConfigMaps = { env: { ...env, HELM_DRIVER: 'configmap' } };
     const install = ['install', 'xerv', bundledChart, '-n', namespace];
     await runCommand(cluster.tools.helm3, install, inConfigMaps);
     await applyAsArgoCd(cluster, { namespace });
-    const guide = await readFile(join(packageRoot, 'docs/guide.md'), 'utf8');
-    const [, role = ''] = /^# role\.yaml\n([^`]*)/m.exec(guide) ?? [];
+    const page = await readFile(join(packageRoot, 'docs/production.md'), 'utf8');
+    const [, role = ''] = /^# role\.yaml\n([^`]*)/m.exec(page) ?? [];
     const grant = async (text: string) => {
       await writeFile(join(directory, 'role.yaml'), text);
       await place.kubectl('apply', '-f', join(directory, 'role.yaml'));

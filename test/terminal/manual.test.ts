@@ -8,15 +8,18 @@ import { openWorkplace } from '../support/on-cluster.ts';
 import { expectNoSecret } from '../support/secrets.ts';
 import { program } from '../support/terminal.ts';
 
-const guide = await readPage('guide.md');
 const gitOps = await readPage('gitops.md');
-const recipes = sectionOf(guide, 'Several environments');
+const pipelines = sectionOf(await readPage('operations.md'), 'Pipelines');
+const recipes = pipelines + (await readPage('environments.md'));
 
-const steps = stepsOf(guide.replace(recipes, ''));
+/** In this order, the examples of these pages lead one release from its install to its removal. */
+const topics = ['production', 'exposing-the-api', 'images', 'ci', 'troubleshooting', 'uninstalling'];
+const pages = await Promise.all(topics.map((topic) => readPage(`${topic}.md`)));
+const steps = pages.flatMap(stepsOf);
 const commands = steps.flatMap(({ command }) => command || []);
 const grantsRole = (command: string) => /^kubectl .* role/.test(command);
 
-/** The guide's prerequisites. */
+/** The examples' prerequisites. */
 const variables =
   'REDIS_URL=redis://:old-password@redis.example.com:6379 NEW_REDIS_URL=redis://:new-password@redis.example.com:6379';
 const preparations = [
@@ -24,7 +27,7 @@ const preparations = [
   'kubectl -n xerv create secret generic xerv-tls --type kubernetes.io/tls --from-literal tls.crt=a --from-literal tls.key=b',
 ];
 
-describeCluster('the guide', (cluster) => {
+describeCluster('the manual', (cluster) => {
   test('its commands work in order, with only its Role', { timeout: 400_000 }, async () => {
     const namespace = await makeNamespace(cluster);
     const { directory, paste, kubectl } = await openWorkplace(cluster, namespace);

@@ -20,8 +20,8 @@ export function checksPage(): string {
   return [
     '# Checks',
     '',
-    'Made from the catalogue in `src/checks` by `npm run generate`; `create-xerv-deploy explain ID`',
-    'prints the same. An id never changes its meaning.',
+    'Made from the catalogue in `src/checks` by `npm run generate`. `create-xerv-deploy explain ID`',
+    'also lists what a check reads. An id never changes its meaning.',
     '',
     'A check passes, warns, fails, or reports that it could not tell (unknown). A failure stops an',
     'install and an upgrade with exit code 3, unless you skip the check: `--skip-check ID=REASON`.',
@@ -59,15 +59,13 @@ function consentText({ needsTypedName }: Pick<Check, 'needsTypedName'>): string 
 }
 
 function section(check: Check): string[] {
-  const { id, title, why, fix, reads, consent } = referenceOf(check);
+  const { id, title, why, fix, consent } = referenceOf(check);
   return [
     `### ${id}: ${title}`,
     '',
     why,
     '',
     `Fix: ${fix}`,
-    '',
-    `Reads: ${reads}.`,
     '',
     ...(consent === undefined ? [] : [consent, '']),
   ];

@@ -106,7 +106,7 @@ export interface Check {
   readonly why: string;
   /** How to fix it in general, for `explain` and the docs. A result names the exact values. */
   readonly fix: string;
-  /** What it reads, for the reference in docs/checks.md. */
+  /** What it reads, for `explain`. */
   readonly reads: string;
   /** Set if the check also applies to charts other than ours. */
   readonly anyChart?: true;

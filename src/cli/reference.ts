@@ -1,4 +1,3 @@
-import { environmentVariable } from '../base/environment-variable.ts';
 import { exitCodeMeanings } from '../base/exit-codes.ts';
 import { type CommandName, commandNames } from '../shell/typed-command.ts';
 import { commandsByTask, commandTable, type FlagGroup } from './command-table.ts';
@@ -25,8 +24,8 @@ export function commandLinePage(): string {
     'Without a command, a terminal gets the wizard. Otherwise a call with values is `install`, and one without values is\n`upgrade --install`, which keeps the values of an installed release. `--version` prints the version.',
     "The program also takes [helm's commands and variables](helm.md).",
     '',
-    'Every flag but `--help` has an environment variable, which the flag overrides. In a variable, a repeated flag',
-    'has one value per line. A URL with a password is read only from its variable or from a values file,',
+    'Every flag but `--help` has an environment variable, which the flag overrides: `--storage-size` is `XERV_DEPLOY_STORAGE_SIZE`.',
+    'In a variable, a repeated flag has one value per line. A URL with a password is read only from its variable or from a values file,',
     'never from the argument list.',
     '',
     'A flag never takes the next flag as its value. Attach a value that looks like one: `--values-out=-a.yaml`.',
@@ -57,7 +56,7 @@ export function commandLinePage(): string {
     '',
     '## Commands',
     '',
-    'Each also takes the flags under [Screen](#screen).',
+    'Each command links to its groups of flags. All of them also take the flags under [Screen](#screen).',
     '',
     ...commandNames.flatMap(commandSection),
     '## Flags',
@@ -87,7 +86,7 @@ const titles: Readonly<Record<FlagGroup, string>> = {
 function commandSection(name: CommandName): string[] {
   const { examples, groups: own } = commandTable[name];
   const flags = own.flatMap((group) => (group === 'screen' ? [] : flagsOf([group])));
-  const listed = [...new Set(flags.map(sectionOf))];
+  const links = [...new Set(flags.map(sectionOf))].map((group) => groupLink(group, flags));
   return [
     `### ${name}`,
     '',
@@ -95,11 +94,7 @@ function commandSection(name: CommandName): string[] {
     ...examples.map((example) => `$ ${example}`),
     '```',
     '',
-    ...listed.map((group) => {
-      const names = flagNames(flags.filter((flag) => sectionOf(flag) === group));
-      return `- [${titles[group]}](#${anchorOf(titles[group])}): ${names}`;
-    }),
-    ...(listed.length > 0 ? [''] : []),
+    ...(links.length > 0 ? [`Flags: ${links.join(', ')}.`, ''] : []),
   ];
 }
 
@@ -109,12 +104,15 @@ function sectionOf(flag: Flag): FlagGroup {
   return groups.find((group) => flagsOf([group]).some(isSame)) ?? flag.group;
 }
 
-/** A long group is only begun: its table has all of it. */
-function flagNames(flags: readonly Flag[]): string {
-  const names = flags.map((flag) => `\`${flagText(flag)}\``);
-  return names.length <= 12
-    ? names.join(', ')
-    : `${names.slice(0, 3).join(', ')} and ${names.length - 3} more`;
+const rowsOf = (group: FlagGroup): Flag[] =>
+  flagsOf([group]).filter((flag) => sectionOf(flag) === group);
+
+/** Links to a group's table: by its title if the command takes all of several flags, or else by each flag. */
+function groupLink(group: FlagGroup, ofCommand: readonly Flag[]): string {
+  const taken = ofCommand.filter((flag) => sectionOf(flag) === group);
+  const isWhole = taken.length > 1 && taken.length === rowsOf(group).length;
+  const labels = isWhole ? [titles[group]] : taken.map((flag) => `\`${flagText(flag)}\``);
+  return labels.map((label) => `[${label}](#${anchorOf(titles[group])})`).join(', ');
 }
 
 /** A bar would end the table's cell, even in code. */
@@ -131,7 +129,7 @@ function anchorOf(title: string): string {
 }
 
 function flagSection(group: FlagGroup): string[] {
-  const flags = flagsOf([group]).filter((flag) => sectionOf(flag) === group);
+  const flags = rowsOf(group);
   if (flags.length === 0) return [];
   return [
     `### ${titles[group]}`,
@@ -153,8 +151,8 @@ function tableHead({ heading }: Flag, before: Flag | undefined): string[] {
   return [
     ...(before ? [''] : []),
     ...(heading === undefined ? [] : [`#### ${heading}`, '']),
-    '| flag | variable | what |',
-    '| --- | --- | --- |',
+    '| flag | what |',
+    '| --- | --- |',
   ];
 }
 
@@ -162,6 +160,5 @@ function flagRow(flag: Flag): string {
   const value = flag.kind === 'boolean' ? '' : ` ${inCell(flag.placeholder ?? '')}`;
   const short = flag.short ? `\`-${flag.short}\`, ` : '';
   const opposite = flag.hasOpposite ? `, \`--no-${flag.name}\`` : '';
-  const variable = flag.name === 'help' ? 'none' : `\`${environmentVariable(flag)}\``;
-  return `| ${short}\`--${flag.name}${value}\`${opposite} | ${variable} | ${flag.help.replaceAll('<', '&lt;')} |`;
+  return `| ${short}\`--${flag.name}${value}\`${opposite} | ${flag.help.replaceAll('<', '&lt;')} |`;
 }

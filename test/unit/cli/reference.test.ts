@@ -21,5 +21,5 @@ it('explains each flag once, and links every command to that place', () => {
   const page = commandLinePage();
   const rows = page.split('\n').filter((line) => line.startsWith('| `-'));
   expect(rows).toEqual([...new Set(rows)]);
-  expect(page).toContain('- [Checks](#checks): `--skip-check`\n');
+  expect(page).toContain('Flags: [Where](#where), [`--skip-check`](#checks), [Consent](#consent)');
 });

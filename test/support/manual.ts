@@ -24,3 +24,16 @@ export const stepsOf = (text: string): Step[] =>
   [...text.replaceAll('\\\n', '').matchAll(/^```yaml\n# (\S+)\n([^`]*)```|^\$ (.*)/gm)].map(
     ([, file, content = '', command = '']) => ({ file, content, command }),
   );
+
+/** A command for the playground, and the output that a page shows below it. */
+interface Example {
+  readonly args: readonly string[];
+  /** The runs of lines between the page's "…" lines. */
+  readonly excerpts: readonly string[];
+}
+
+export const examplesOf = (page: string): Example[] =>
+  [...page.matchAll(/^\$ npm start -s -- (.*)\n([^`]*)```/gm)].map(([, line = '', shown = '']) => ({
+    args: line.split(' '),
+    excerpts: shown.split(/^…\n/m).filter(Boolean),
+  }));

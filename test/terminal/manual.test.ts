@@ -13,7 +13,14 @@ const pipelines = sectionOf(await readPage('operations.md'), 'Pipelines');
 const recipes = pipelines + (await readPage('environments.md'));
 
 /** In this order, the examples of these pages lead one release from its install to its removal. */
-const topics = ['production', 'exposing-the-api', 'images', 'ci', 'troubleshooting', 'uninstalling'];
+const topics = [
+  'production',
+  'exposing-the-api',
+  'images',
+  'ci',
+  'troubleshooting',
+  'uninstalling',
+];
 const pages = await Promise.all(topics.map((topic) => readPage(`${topic}.md`)));
 const steps = pages.flatMap(stepsOf);
 const commands = steps.flatMap(({ command }) => command || []);

@@ -8,6 +8,7 @@ import { isAlive } from '../../scripts/control-plane/processes.mjs';
 import { startControlPlane } from '../../scripts/control-plane/start.mjs';
 import { bringUpPlayground } from '../../scripts/playground.mjs';
 import { describeCluster, type SharedCluster } from '../support/cluster.ts';
+import { examplesOf, readPage } from '../support/manual.ts';
 import { findingsOf } from '../support/on-cluster.ts';
 import { runProgram } from '../support/run.ts';
 import { runCommand } from '../support/run-command.ts';
@@ -67,8 +68,28 @@ async function enterUntilReview(wizard: WizardRun): Promise<string> {
   return wizard.on(/Install XERV on playground\?[\s\S]*\by install/);
 }
 
+/** A pod's node, age and restarts differ from run to run. On a busy machine, its pipelines may go unread. */
+const stablePartOf = (text: string) =>
+  text.replaceAll(/node-\d.*/g, 'NODE').replaceAll(/\d+ restarts?/g, 'RESTARTS');
+
+/** Runs the examples of the README and of "Getting started", and expects the output that they show. */
+async function followFirstPages(playground: Record<string, string>): Promise<void> {
+  const pages = await Promise.all(['../README.md', 'getting-started.md'].map(readPage));
+  const env = { ...playground, XERV_DEPLOY_YES: 'true' };
+
+  const codes: number[] = [];
+  for (const { args, excerpts } of pages.flatMap(examplesOf)) {
+    const { code, stdout, stderr } = await runProgram(args, { env });
+    const output = stablePartOf(stdout + stderr);
+    for (const excerpt of excerpts) expect(output).toContain(stablePartOf(excerpt));
+    if (code === 0) expect(output).not.toMatch(/^ *[!?] (?!XERV already runs)/m);
+    codes.push(code);
+  }
+  expect(codes).toEqual([3, 0, 0, 0, 4, 0, 0]);
+}
+
+/** "Getting started" installs the fourth main preset, production-raft. */
 const presets = [
-  { name: 'raft', label: 'Production Raft', creates: 'statefulset.apps/xerv' },
   { name: 'redis', label: 'Redis backend', creates: 'deployment.apps/xerv-bundled-redis' },
   {
     name: 'istio',
@@ -80,13 +101,15 @@ const presets = [
 ];
 
 describeCluster('the playground', (cluster) => {
-  test('installs the four main presets with Enter and y, and uninstalls them', async () => {
+  test('follows “Getting started”, and installs the other main presets with Enter and y', {
+    timeout: 400_000,
+  }, async () => {
     const { cache, said, start, kubectl } = await newPlayground(cluster);
     const playground = await start();
     expect(said.join('\n')).toContain('simulated add-ons');
     const journeys = presets.map(async ({ name, label, isAddition, creates }) => {
       const namespace = `try-${name}`;
-      // With a namespace and a values file each, the four can run side by side.
+      // With a namespace and a values file each, they can run side by side.
       const directory = await mkdtemp(join(cache, name));
       const env = { ...playground, XERV_DEPLOY_NAMESPACE: namespace, XERV_PLAYGROUND: directory };
       const objects = () =>
@@ -118,7 +141,8 @@ describeCluster('the playground', (cluster) => {
       expect(removed.code, removed.stdout + removed.stderr).toBe(0);
       expect(await objects()).toBe('');
     });
-    // The playground must outlive every wizard, also after a failure.
+    journeys.push(followFirstPages(playground));
+    // The playground must outlive every journey, also after a failure.
     await Promise.allSettled(journeys);
     await Promise.all(journeys);
   });

@@ -5,7 +5,6 @@ import { exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
 import { releaseRecordCheck } from '../checks/release/release-record.ts';
 import type { Finding } from '../checks/types.ts';
-import { hooksDiffer } from '../cluster/helm/hooks.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Preview } from '../release/preview.ts';
 import { describeOtherInstalls } from '../release/record/find-other-releases.ts';
@@ -20,6 +19,7 @@ import type { InstallChange } from '../release/types.ts';
 import { diffTrees } from '../values/diff.ts';
 import type { Tree } from '../values/tree.ts';
 import { checkDraft, renderDraftHooks } from './check-draft.ts';
+import { chartChangesHooks } from './compare/changed-hooks.ts';
 import { compareWithLive } from './compare/compare.ts';
 import type { LiveObject } from './compare/objects.ts';
 import type { Draft } from './draft.ts';
@@ -116,8 +116,7 @@ export async function makePlan(
         dryRuns: report.dryRuns,
         serverSide: report.serverSide,
         changesValues: valueChanges.length > 0,
-        // The hooks of the bundled chart come from its values alone.
-        changesHooks: !draft.chart.bundled && hooksDiffer(live?.hooks, hooks),
+        changesHooks: await chartChangesHooks(draft, hooks, signal),
         isRetry: request.isRetry || hasYetToRun(state.history),
       },
       signal,

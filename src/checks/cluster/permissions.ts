@@ -68,11 +68,15 @@ async function permissionProblems(
     objects.flatMap((object): Permission[] => {
       const resource = resources.get(kindKey(object));
       if (!resource) return [];
+      // A shared namespace may grant each team only its own objects. A plain create has no name to grant, but an apply does.
+      const isElsewhere = resource.namespaced && namespaceOf(object) !== namespace;
+      const hasName = (verb: string) => verb !== 'create' || verbs.includes('patch');
       return verbs.map((verb) => ({
         verb,
         group: groupOf(object.apiVersion),
         resource: resource.plural,
         ...(resource.namespaced ? { namespace: namespaceOf(object) } : {}),
+        ...(isElsewhere && hasName(verb) ? { name: object.metadata.name } : {}),
       }));
     });
   const needed = uniquePermissions([...work.flatMap(permissionsFor), ...ownPermissions(namespace)]);

@@ -1,6 +1,7 @@
 // A Service, autoscaler or route is XERV's if it targets XERV, even if it comes from `extraObjects`.
 
-import { keyOf, type ManifestObject, xervWorkloadsIn } from './manifest.ts';
+import { bundledServerOf } from '../../values/bundled-server.ts';
+import { isWorkload, keyOf, type ManifestObject, xervWorkloadsIn } from './manifest.ts';
 import { listAt, textAt, textsAt } from './rendered.ts';
 import { isOfXervChart } from './xerv-workloads.ts';
 
@@ -95,6 +96,14 @@ export function xervRoutes(objects: Objects): ManifestObject[] {
     metadata.name === main.metadata.name && isOfXervChart(metadata);
   const found = routes.filter((route) => isOfChart(route) || leadsToXerv(route));
   return namesakeFirst(found, main.metadata.name);
+}
+
+/** The workloads, Services and routes that belong neither to XERV nor to a bundled server. */
+export function otherObjects(objects: Objects): ManifestObject[] {
+  const own = [...xervWorkloadsIn(objects), ...xervServices(objects), ...xervRoutes(objects)];
+  return objects
+    .filter((one) => isWorkload(one) || one.kind === 'Service' || one.kind in backendReaders)
+    .filter((one) => !own.includes(one) && !bundledServerOf(one));
 }
 
 /** Each reader lists the Services behind a route: the name, and then the namespace if the route gives one. */

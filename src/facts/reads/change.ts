@@ -103,6 +103,8 @@ export const manualChanges = defineRead({
       live: z.optional(z.json()),
       /** The `name` beside the field, in the release and in the cluster. `maskField` needs it. */
       namesBeside: z.optional(names),
+      /** Set if the object is the user's own, so that no value of XERV describes it. */
+      isExtra: z.optional(z.literal(true)),
       /** Set if the chart's own PVC has grown. Nothing can undo that. */
       isGrownVolume: z.optional(z.literal(true)),
     }),

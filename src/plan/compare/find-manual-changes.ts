@@ -1,6 +1,6 @@
 import { fieldManager, isController } from '../../cluster/objects/field-managers.ts';
 import { isBuiltIn, keyOf, workloadsOf } from '../../cluster/objects/manifest.ts';
-import { xervClaim } from '../../cluster/objects/xerv-objects.ts';
+import { otherObjects, xervClaim } from '../../cluster/objects/xerv-objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { ManualChange } from '../../facts/reads/change.ts';
 import { ReadError } from '../../facts/reads.ts';
@@ -51,6 +51,7 @@ export async function findManualChanges(
   const unreadable = findUnreadable(recorded).map(({ object }) => keyOf(object));
   // A controller that updates its custom resource drops the fields that are `false`.
   const custom = recorded.filter((object) => !isBuiltIn(object)).map(keyOf);
+  const extra = otherObjects(recorded).map(keyOf);
   const kept = keepReplicas({ wanted, dryRuns, recorded, live });
   const planned = planObjects({ ...kept, claimsToKeep: [], serverSide });
   const found = planned.flatMap(({ object: name, action, changes }): ManualChange[] => {
@@ -68,6 +69,7 @@ export async function findManualChanges(
         release: readField(inRelease, path),
         live: readField(inCluster, path),
         namesBeside: namesOf([readParent(inRelease, path), readParent(inCluster, path)]),
+        ...(extra.includes(name) && { isExtra: true }),
       }))
       .filter(({ by, release, live: current }) => {
         if (hasValue(current, release, custom.includes(name))) return false;

@@ -36,7 +36,7 @@ export function valuesToKeep(
 ): Tree {
   const typed = layers.flatMap((layer) => layer.typed ?? []);
   return changes
-    .filter(mayBecomeValue)
+    .filter((change) => !change.isExtra && mayBecomeValue(change))
     .reduce<Tree>(
       (kept, change) =>
         mergeTrees(kept, valuesFor(change, mergeTrees(effective, kept), typed) ?? {}),

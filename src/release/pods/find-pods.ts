@@ -1,8 +1,9 @@
 import { exitCodes } from '../../base/exit-codes.ts';
 import { throwIfProblems } from '../../base/refuse.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
-import { allWorkloadsOf, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { allWorkloadsOf, type ManifestWorkload } from '../../cluster/objects/manifest.ts';
 import { type Pod, pod } from '../../cluster/objects/objects.ts';
+import { hasXervApi } from '../../cluster/objects/pick-xerv.ts';
 import { releaseLabel, xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
 import type { ApiResult } from '../../cluster/types.ts';
 import { locateRelease } from '../record/context-namespace.ts';
@@ -20,13 +21,15 @@ export interface ReleasePods extends Pick<ReleaseReader, 'api' | 'access' | 'sle
 /** How often `logs --follow` and `port-forward` look for replaced pods. */
 export const refreshMilliseconds = 2000;
 
-/** Whether a pod has a container of XERV's name, but belongs to none of XERV's workloads. */
-function isLookalike({ metadata, spec }: Pod, workloadNames: readonly string[]): boolean {
+/** Whether a pod has a container of XERV's name, but runs something else, such as the user's worker. */
+function isLookalike({ metadata, spec }: Pod, workloads: readonly ManifestWorkload[]): boolean {
   const [owner] = metadata.ownerReferences;
   if (!owner || !xervContainerOf(spec)) return false;
   // A ReplicaSet has its Deployment's name, followed by a hash.
   const name = owner.kind === 'ReplicaSet' ? owner.name.replace(/-[^-]+$/, '') : owner.name;
-  return !workloadNames.includes(name);
+  const workload = workloads.find((one) => one.name === name);
+  // A tool such as Argo Rollouts runs XERV's pods under an owner of its own.
+  return workload ? Boolean(workload.isExtra) : !hasXervApi({ spec });
 }
 
 /**
@@ -44,16 +47,16 @@ export async function findPods(
   if (state.kind === 'flux-record') throwIfProblems(exitCodes.notReady, state.problems);
   const doing = `read the pods of release ${target.release}`;
   if (!state.workloads.ok) throw readError({ access, target }, doing, state.workloads.failure);
-  const selectors = allWorkloadsOf(state.workloads.value).map(({ object }) =>
+  const workloads = allWorkloadsOf(state.workloads.value);
+  const selectors = workloads.map(({ object }) =>
     Object.entries(object.spec.selector?.matchLabels ?? {}),
   );
   if (selectors.length === 0) throw notFoundError(target, 'XERV pods');
 
-  const names = workloadsOf(state.workloads.value).map(({ name }) => name);
   const isOwn = (one: Pod) =>
     selectors.some((selector) =>
       selector.every(([key, value]) => one.metadata.labels[key] === value),
-    ) && !isLookalike(one, names);
+    ) && !isLookalike(one, workloads);
   const path = paths.pods(target.namespace) + labelQuery({ [releaseLabel]: target.release });
   const refresh = async (): Promise<ApiResult<Pod[]>> => {
     const all = await api.list(path, pod, signal);

@@ -42,9 +42,40 @@ test('status and list count only XERV’s pods', async () => {
 
 test('logs reads only XERV’s pods', async () => {
   const { run } = await openLab(install);
-  const { text } = await run('logs --previous');
-  expect(text).toContain('xerv-');
+  const { text } = await run('logs');
+  // The lab has no logs, so the error names each pod that was asked.
+  expect(text).toContain('log of xerv-');
   expect(text).not.toContain('job-');
+});
+
+test('logs reads a copy of XERV, such as the pod of an Argo Rollout', async () => {
+  const { api, run } = await openLab(install);
+  const pod = api.all('Pod').find(({ metadata }) => metadata.name.startsWith('xerv-'));
+  const ownerReferences = [{ kind: 'ReplicaSet', name: 'rollout-abc', uid: 'rollout' }];
+  api.put({ ...pod, metadata: { ...pod?.metadata, name: 'rollout-abc-1', ownerReferences } });
+  expect((await run('logs')).text).toContain('rollout-abc-1');
+});
+
+test('a manual change of the user’s object never becomes a value of XERV', async () => {
+  const service = {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name: 'job' },
+    spec: { type: 'NodePort', ports: [{ port: 80 }] },
+  };
+  const { api, run } = await openLab(`install --require-api-key ${extra(worker(), service)}`);
+  const changedByHand = (field: string, value: unknown) => ({
+    metadata: {
+      managedFields: [{ manager: 'kubectl', fieldsV1: { 'f:spec': { [`f:${field}`]: {} } } }],
+    },
+    spec: { [field]: value },
+  });
+  api.patch('Deployment', 'job', changedByHand('replicas', 5));
+  api.patch('Service', 'job', changedByHand('type', 'LoadBalancer'));
+
+  const { stdout } = await run('plan --manual-changes keep --skip-check XV-907=test -o json');
+  expect(JSON.parse(stdout).values).not.toHaveProperty('replicaCount');
+  expect(JSON.parse(stdout).values).not.toHaveProperty('service');
 });
 
 test('a change waits for the worker', async () => {

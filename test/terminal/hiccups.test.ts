@@ -35,7 +35,8 @@ const hook = {
 };
 
 describeCluster('hiccups of the API server', (cluster) => {
-  test.concurrent.for(fixed)(
+  // The rows take turns, because on an overloaded machine requests time out that the proxy did not disturb.
+  test.for(fixed)(
     '$name with $helm ends as usual: $way at $at',
     async ({ name, helm, way, at }, { expect, onTestFinished }) => {
       const open = () => openScenario(cluster, scenarios[name], helm, onTestFinished);
@@ -46,8 +47,8 @@ describeCluster('hiccups of the API server', (cluster) => {
         disturbed.disturb({ way, at }),
       ]);
 
-      expect(requests).toContain(at);
       expect(code, text).toBe(0);
+      expect(requests).toContain(at);
       expect(text).not.toMatch(/ReverseProxy|nother command/);
       expect(await disturbed.readState()).toEqual(await calm.readState());
     },

@@ -23,7 +23,7 @@ import { settings } from './settings.ts';
 
 const typo = '--image=ghcr.io/ml-rust/xerv:0.1.4-unpullable';
 
-/** Histories that always run. Unlike seeds, they outlast changes to the tables. */
+/** Fixed histories. Unlike seeds, they outlast changes to the tables. */
 const known: Readonly<Record<string, History>> = {
   'an upgrade without consent while volumes wait for a restart': {
     helm: 'helm3',
@@ -182,6 +182,13 @@ const known: Readonly<Record<string, History>> = {
   },
 };
 
+/** The gate runs one history for each helm, and one of a team. `test:extended` runs the others. */
+const inGate = [
+  'an upgrade without consent while volumes wait for a restart',
+  'killed jobs, then a revision of plain helm that ran, and an edit',
+  'a team with secrets in its files, whose commands overlap',
+];
+
 const found = await ensureControlPlane({ cacheDirectory: cacheDirectory(), log: console.log });
 if (found.kind === 'unusable' && process.env.CI) throw new Error(found.reason);
 
@@ -211,7 +218,9 @@ describe.skipIf(found.kind === 'unusable').concurrent('the promises hold', () =>
 
   const given: typeof known = settings.replay ? { replay: JSON.parse(settings.replay) } : known;
   for (const [name, history] of Object.entries(given))
-    test(name, async () => report(name, [await replay(cluster, history)]));
+    test(name, { tags: inGate.includes(name) ? [] : ['extended'] }, async () =>
+      report(name, [await replay(cluster, history)]),
+    );
 
   if (settings.replay) return;
   const seeds = (length: number) =>

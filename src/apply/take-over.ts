@@ -1,5 +1,5 @@
+import { locateObjects } from '../cluster/api/address.ts';
 import { optional } from '../cluster/api/api-result.ts';
-import { locateObjects } from '../cluster/api/resources.ts';
 import { withHelmMetadata } from '../cluster/objects/as-helm.ts';
 import { helmAnnotations } from '../cluster/objects/helm-fields.ts';
 import { isPartOfRelease, type ManifestObject } from '../cluster/objects/manifest.ts';

@@ -1,7 +1,7 @@
 // helm only logs the failure of some of its requests, and exits with 0. This does what they have left undone.
 
+import { findAddress } from '../../cluster/api/address.ts';
 import { optional } from '../../cluster/api/api-result.ts';
-import { findPath } from '../../cluster/api/read-kind.ts';
 import { metHiccup } from '../../cluster/hiccups/recognise.ts';
 import { isKeptByHelm, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
@@ -56,7 +56,7 @@ async function deleteIfLeft(
   { deps: { api }, change: { target } }: Attempt,
   object: ManifestObject,
 ): Promise<ApiResult<unknown>> {
-  const path = await findPath(api, object, target.namespace);
+  const { path } = await findAddress(api, target.namespace, object);
   if (!path) return nothingToDo;
   const read = await optional(api.get(path, anyObject));
   if (!read.ok || !read.value) return read;

@@ -1,5 +1,5 @@
 import { ownCommand } from '../../cli/own-command.ts';
-import { findPath } from '../../cluster/api/read-kind.ts';
+import { findAddress } from '../../cluster/api/address.ts';
 import { hooksToRun } from '../../cluster/helm/hooks.ts';
 import { repeatIfTransient } from '../../cluster/helm/repeat-change.ts';
 import { fieldManager } from '../../cluster/objects/field-managers.ts';
@@ -87,7 +87,7 @@ async function refusesDeletion(
   { target, manifest }: UninstallPlan,
 ): Promise<boolean> {
   for (const object of manifest.filter((one) => !isKeptOnUninstall(one))) {
-    const path = await findPath(api, object, target.namespace);
+    const { path } = await findAddress(api, target.namespace, object);
     if (!path) return true;
     const { result } = await api.dryRun({ method: 'delete', path, object, fieldManager });
     if (!result.ok && result.failure.kind !== 'not-found') return true;

@@ -1,6 +1,5 @@
-import { groupOf } from '../../cluster/api/resources.ts';
+import { groupOf, pluralOf } from '../../cluster/api/resources.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import { pluralOf } from '../../cluster/objects/rendered.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { matchesRule, webhooks } from '../../facts/reads/webhooks.ts';
 import type { ClusterReader, ValueOf } from '../../facts/reads.ts';

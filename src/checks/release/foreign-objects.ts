@@ -1,5 +1,5 @@
+import { locateObjects } from '../../cluster/api/address.ts';
 import { optional } from '../../cluster/api/api-result.ts';
-import { locateObjects } from '../../cluster/api/resources.ts';
 import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { anyObject, type Metadata } from '../../cluster/objects/objects.ts';

@@ -1,6 +1,6 @@
-import { groupOf } from '../../cluster/api/resources.ts';
+import { groupOf, pluralOf } from '../../cluster/api/resources.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import { pluralOf, textAt } from '../../cluster/objects/rendered.ts';
+import { textAt } from '../../cluster/objects/rendered.ts';
 import type { quotas } from '../../facts/reads/quotas.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import { sumOf } from '../../facts/scheduling/pods.ts';

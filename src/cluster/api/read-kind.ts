@@ -1,43 +1,36 @@
-import * as z from 'zod/mini';
-import type { ManifestObject } from '../objects/manifest.ts';
 import { apiGroups } from '../objects/objects.ts';
-import type { ReadApi } from '../types.ts';
+import type { ApiFailure, ReadApi } from '../types.ts';
 import {
   discoverResources,
-  findResources,
   groupOf,
   type KindReference,
   kindKey,
+  pluralOf,
   type Resource,
-  resourcePath,
-  servedVersions,
-  versionPath,
 } from './resources.ts';
 
-/** Whether the cluster serves a kind, and as which resource. `moved`: only in another version. */
-export type ServedKind =
-  | { readonly state: 'served' | 'moved'; readonly apiVersion: string; readonly resource: Resource }
-  | { readonly state: 'not-served' }
-  | { readonly state: 'unknown'; readonly why: string };
+/** A kind that the cluster serves. `moved`: only in another version. */
+export interface ServedKind {
+  readonly state: 'served' | 'moved';
+  readonly apiVersion: string;
+  readonly resource: Resource;
+}
 
-const anything = z.record(z.string(), z.unknown());
+export type MissingKind =
+  | { readonly state: 'not-served' }
+  | { readonly state: 'unknown'; readonly failure: ApiFailure };
 
 /** Looks up a kind, and distinguishes "not served" from a failed lookup. */
 export async function readKind(
   api: ReadApi,
   object: KindReference,
   signal?: AbortSignal,
-): Promise<ServedKind> {
-  const resources = await findResources(api, [object], signal);
-  const resource = resources.get(kindKey(object));
-  const { apiVersion } = object;
-  if (resource) return { state: 'served', apiVersion, resource };
-  const isServed = await servedVersions(api, signal);
-  if (isServed(apiVersion)) {
-    const answer = await api.get(versionPath(apiVersion), anything, signal);
-    if (!answer.ok && answer.failure.kind !== 'not-found')
-      return { state: 'unknown', why: answer.failure.message };
-  }
+): Promise<ServedKind | MissingKind> {
+  const { found, failed } = await discoverResources(api, [object], signal);
+  const resource = found.get(kindKey(object));
+  if (resource) return { state: 'served', apiVersion: object.apiVersion, resource };
+  const [unread] = failed;
+  if (unread && !unread.ok) return { state: 'unknown', failure: unread.failure };
   return findOtherVersion(api, object, signal);
 }
 
@@ -46,9 +39,9 @@ async function findOtherVersion(
   api: ReadApi,
   { apiVersion, kind }: KindReference,
   signal: AbortSignal | undefined,
-): Promise<ServedKind> {
+): Promise<ServedKind | MissingKind> {
   const listed = await api.get('/apis', apiGroups, signal);
-  if (!listed.ok) return { state: 'unknown', why: listed.failure.message };
+  if (!listed.ok) return { state: 'unknown', failure: listed.failure };
   const group = listed.value.groups.find(({ name }) => name === groupOf(apiVersion));
   const others = (group?.versions ?? [])
     .map(({ groupVersion }) => ({ apiVersion: groupVersion, kind }))
@@ -61,7 +54,7 @@ async function findOtherVersion(
   }
   const [unread] = failed;
   return unread && !unread.ok
-    ? { state: 'unknown', why: unread.failure.message }
+    ? { state: 'unknown', failure: unread.failure }
     : { state: 'not-served' };
 }
 
@@ -69,22 +62,5 @@ async function findOtherVersion(
 export function crdName({ apiVersion, kind }: KindReference): string | undefined {
   const [group = '', version] = apiVersion.split('/');
   if (version === undefined || !group.includes('.')) return undefined;
-  return `${pluralOf(kind.toLowerCase())}.${group}`;
-}
-
-function pluralOf(word: string): string {
-  if (/[^aeiou]y$/.test(word)) return `${word.slice(0, -1)}ies`;
-  return /(s|x|ch|sh)$/.test(word) ? `${word}es` : `${word}s`;
-}
-
-/** Returns the API path of a release's object, or undefined if its kind is not known to be served. */
-export async function findPath(
-  api: ReadApi,
-  object: ManifestObject,
-  releaseNamespace: string,
-): Promise<string | undefined> {
-  const kind = await readKind(api, object);
-  if (kind.state === 'not-served' || kind.state === 'unknown') return undefined;
-  const { name, namespace = releaseNamespace } = object.metadata;
-  return resourcePath(kind.apiVersion, kind.resource, namespace, name);
+  return `${pluralOf(kind)}.${group}`;
 }

@@ -42,7 +42,7 @@ export function knownKinds(apiVersion: string): readonly string[] {
  * Reads which API versions the server has.
  * @returns a test that is always true if the user may not read the list
  */
-export async function servedVersions(
+async function servedVersions(
   api: ReadApi,
   signal?: AbortSignal,
 ): Promise<(apiVersion: string) => boolean> {
@@ -100,34 +100,11 @@ export async function discoverResources(
   return { found, failed };
 }
 
-interface NamedObject extends KindReference {
-  readonly metadata: { readonly name: string; readonly namespace?: string | undefined };
-}
-
-interface LocatedObject<T> {
-  readonly object: T;
-  readonly resource: Resource;
-  readonly path: string;
-}
-
-/**
- * Finds the API path of each object. Leaves out kinds that are not served or could not be looked up.
- * @param defaultNamespace for the objects that name none
- */
-export async function locateObjects<T extends NamedObject>(
-  api: ReadApi,
-  defaultNamespace: string,
-  objects: readonly T[],
-): Promise<{ readonly located: LocatedObject<T>[]; readonly failed: ApiResult<never>[] }> {
-  const { found, failed } = await discoverResources(api, objects);
-  const located = objects.flatMap((object) => {
-    const resource = found.get(kindKey(object));
-    if (!resource) return [];
-    const { name, namespace } = object.metadata;
-    const path = resourcePath(object.apiVersion, resource, namespace ?? defaultNamespace, name);
-    return [{ object, resource, path }];
-  });
-  return { located, failed };
+/** Guesses the name of a kind's resource, without asking the server. */
+export function pluralOf(kind: string): string {
+  const word = kind.toLowerCase();
+  if (/[^aeiou]y$/.test(word)) return `${word.slice(0, -1)}ies`;
+  return /(s|x|ch|sh)$/.test(word) ? `${word}es` : `${word}s`;
 }
 
 export function kindKey({ apiVersion, kind }: KindReference): string {

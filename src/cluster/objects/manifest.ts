@@ -67,6 +67,8 @@ export function toObjects(data: unknown): ManifestObject[] {
     return (items ?? []).flatMap(toObjects);
 
   const object = { ...data, ...readFields(objectHeader, { apiVersion, kind, metadata }) };
+  // helm treats an empty namespace as a missing one, so no reader needs to know both.
+  if (object.metadata.namespace === '') delete object.metadata.namespace;
   documents.set(object, data);
   return [object];
 }

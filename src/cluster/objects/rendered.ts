@@ -24,10 +24,3 @@ export const textsAt = (value: unknown, ...path: readonly string[]): Record<stri
       typeof text === 'string' ? [[key, text]] : [],
     ),
   );
-
-/** Guesses the plural of a kind as Kubernetes does (meta.UnsafeGuessKindToResource). */
-export function pluralOf(kind: string): string {
-  const name = kind.toLowerCase();
-  if (name.endsWith('s')) return `${name}es`;
-  return name.endsWith('y') ? `${name.slice(0, -1)}ies` : `${name}s`;
-}

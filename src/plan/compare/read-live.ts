@@ -1,6 +1,5 @@
 import * as z from 'zod/mini';
-import { readKind } from '../../cluster/api/read-kind.ts';
-import { resourcePath } from '../../cluster/api/resources.ts';
+import { findAddress } from '../../cluster/api/address.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
 import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { type Workload, workload } from '../../cluster/objects/objects.ts';
@@ -22,17 +21,11 @@ export async function readLiveObjects(
   const lookups = shareReads(api);
   const found = await Promise.all(
     [...byKey].map(async ([key, object]): Promise<[string, LiveObject]> => {
-      const kind = await readKind(lookups, object, signal);
-      if (kind.state === 'not-served') return [key, { state: 'absent' }];
-      if (kind.state === 'unknown') return [key, kind];
-      const { metadata } = object;
-      const path = resourcePath(
-        kind.apiVersion,
-        kind.resource,
-        metadata.namespace ?? namespace,
-        metadata.name,
-      );
-      const answer = await api.get(path, anyTree, signal);
+      const address = await findAddress(lookups, namespace, object, signal);
+      if (address.state === 'not-served') return [key, { state: 'absent' }];
+      if (address.state === 'unknown')
+        return [key, { state: 'unknown', why: address.failure.message }];
+      const answer = await api.get(address.path, anyTree, signal);
       if (answer.ok) return [key, { state: 'present', object: answer.value as Tree }];
       return answer.failure.kind === 'not-found'
         ? [key, { state: 'absent' }]

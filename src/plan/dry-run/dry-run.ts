@@ -123,7 +123,8 @@ async function dryRunObject(
 ): Promise<ObjectDryRun> {
   const kind = await readKind(lookups, object, signal);
   const name = `${object.kind}/${object.metadata.name}`;
-  if (kind.state === 'unknown') return notSent(name, object, 'unknown', 'failed', kind.why);
+  if (kind.state === 'unknown')
+    return notSent(name, object, 'unknown', 'failed', kind.failure.message);
   if (kind.state === 'not-served')
     return notSent(name, object, 'refused', 'not-served', describeUnserved(object));
   if (kind.state === 'moved') {

@@ -1,6 +1,7 @@
 import * as z from 'zod/mini';
 import type { ReleaseObject } from '../../apply/hand-over.ts';
 import type { Problem } from '../../base/errors.ts';
+import { findAddress } from '../../cluster/api/address.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { labelQuery } from '../../cluster/api/paths.ts';
 import { readKind } from '../../cluster/api/read-kind.ts';
@@ -74,14 +75,14 @@ async function readObject(
   signal: AbortSignal,
 ): Promise<{ readonly object?: ReleaseObject; readonly problem?: Problem }> {
   const { kind } = object;
-  const { name, namespace = target.namespace } = object.metadata;
+  const { name } = object.metadata;
   const unread = (failure: ApiFailure) => ({
     problem: describeApiFailure(failure, { doing: `read ${kind} ${name}`, access }),
   });
-  const served = await readKind(api, object, signal);
-  if (served.state === 'not-served') return {};
-  if (served.state === 'unknown') return unread({ kind: 'other', message: served.why });
-  const path = resourcePath(served.apiVersion, served.resource, namespace, name);
+  const address = await findAddress(api, target.namespace, object, signal);
+  if (address.state === 'not-served') return {};
+  if (address.state === 'unknown') return unread(address.failure);
+  const { path } = address;
   const read = await optional(api.get(path, managedObject, signal));
   if (!read.ok) return unread(read.failure);
   return read.value ? { object: { kind, path, metadata: read.value.metadata } } : {};

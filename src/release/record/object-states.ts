@@ -1,8 +1,7 @@
 import type { Problem } from '../../base/errors.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
+import { findAddress } from '../../cluster/api/address.ts';
 import { optional } from '../../cluster/api/api-result.ts';
-import { readKind } from '../../cluster/api/read-kind.ts';
-import { resourcePath } from '../../cluster/api/resources.ts';
 import { describeHeld } from '../../cluster/objects/finalizers.ts';
 import { isPartOfRelease, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
@@ -36,14 +35,11 @@ export async function readObjectStates(
   return Promise.all(
     objects.filter(isPartOfRelease).map(async (object): Promise<ObjectState> => {
       const namespace = object.metadata.namespace ?? ofRelease;
-      const kind = await readKind(api, object, signal);
-      const moved = kind.state === 'moved' && { servedAs: kind.apiVersion };
+      const address = await findAddress(api, ofRelease, object, signal);
+      const moved = address.state === 'moved' && { servedAs: address.apiVersion };
       const base = { object, namespace, finalizers: [], ...moved };
-      if (kind.state === 'not-served' || kind.state === 'unknown')
-        return { ...base, state: kind.state };
-      const { name } = object.metadata;
-      const path = resourcePath(kind.apiVersion, kind.resource, namespace, name);
-      const found = await optional(api.get(path, anyObject, signal));
+      if (address.path === undefined) return { ...base, state: address.state };
+      const found = await optional(api.get(address.path, anyObject, signal));
       if (!found.ok) return { ...base, state: 'unknown' };
       if (!found.value) return { ...base, state: 'missing' };
       const { deletionTimestamp, finalizers, annotations } = found.value.metadata;

@@ -1,4 +1,5 @@
 import type { ManifestObject } from '../cluster/objects/manifest.ts';
+import { localObjects } from '../cluster/objects/manifest.ts';
 import { servicesOf } from '../values/addresses.ts';
 import { getChild, getNode, isList, isTree, type Tree, type TreeNode } from '../values/tree.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from './scheduling/workloads.ts';
@@ -41,7 +42,9 @@ export function readScopeOf({
   const workloads = scheduledWorkloads(objects);
   const [main] = workloads;
   const namesOf = (kind: string) =>
-    objects.filter((object) => object.kind === kind).map(({ metadata }) => metadata.name);
+    localObjects(objects)
+      .filter((object) => object.kind === kind)
+      .map(({ metadata }) => metadata.name);
   const without = (names: readonly string[], own: readonly string[]) =>
     names.filter((name) => !own.includes(name));
 
@@ -49,7 +52,7 @@ export function readScopeOf({
     ...target,
     fullname: main?.name ?? target.release,
     kinds: uniqueKinds(objects),
-    secrets: without(secretsIn(objects), [
+    secrets: without(secretsIn(localObjects(objects)), [
       ...namesOf('Secret'),
       ...plannedSecrets.map(({ name }) => name),
     ]),

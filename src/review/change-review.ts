@@ -6,7 +6,7 @@ import { byCause, isLimit } from '../checks/causes.ts';
 import type { Finding } from '../checks/types.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import { blocksRollback } from '../cluster/objects/immutable-fields.ts';
-import { workloadsOf } from '../cluster/objects/manifest.ts';
+import { workloadsElsewhere, workloadsOf } from '../cluster/objects/manifest.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
 import { mergeNote } from '../plan/values-file/merged-files.ts';
@@ -162,7 +162,9 @@ function podLines(plan: Plan, { showsSteps }: { showsSteps: boolean }): readonly
     ...nameStoppingPods(preview, showsSteps),
     ...(preview.disruption.length > 0 ? describeSuccessors(plan) : []),
   ];
-  return labelled('Pods', texts.length > 0 ? texts : ['none stops']);
+  const { recorded, target } = plan.change;
+  const where = workloadsElsewhere(recorded).length > 0 ? ` in namespace ${target.namespace}` : '';
+  return labelled('Pods', texts.length > 0 ? texts : [`none stops${where}`]);
 }
 
 function nameStoppingPods({ disruption, steps }: Preview, showsSteps: boolean): string[] {

@@ -2,6 +2,7 @@ import { collectionOf, paths } from '../../cluster/api/paths.ts';
 import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
 import {
   allWorkloadsOf,
+  localObjects,
   Manifest,
   type ManifestObject,
   type ManifestWorkload,
@@ -66,6 +67,7 @@ export async function handOverReplicas(attempt: Attempt): Promise<StepEnd | unde
     const removeReplicas = editObjects({
       kind,
       names: [name],
+      namespace: target.namespace,
       edit: (object) => deleteNode(object, ['spec', 'replicas']),
     });
     // helm compares a rollback with the newest revision, and an upgrade with the deployed one if
@@ -91,6 +93,7 @@ export function withReplicas(manifest: Manifest, count: number): Manifest {
   const edit = editObjects({
     kind,
     names: [name],
+    namespace: main.object.metadata.namespace,
     edit: (object) => setNode(object, ['spec', 'replicas'], count),
   });
   return new Manifest(edit(manifest.text));
@@ -116,8 +119,10 @@ export function autoscalersForKeda(
   former: readonly ManifestObject[],
   planned: readonly ManifestObject[],
 ): string[] {
-  const targets = planned.filter(({ kind }) => kind === 'ScaledObject').map(scaleTargetOf);
-  return former
+  const targets = localObjects(planned)
+    .filter(({ kind }) => kind === 'ScaledObject')
+    .map(scaleTargetOf);
+  return localObjects(former)
     .filter((one) => one.kind === 'HorizontalPodAutoscaler' && targets.includes(scaleTargetOf(one)))
     .map(({ metadata }) => metadata.name);
 }

@@ -5,7 +5,7 @@ import type { Problem } from '../../base/errors.ts';
 import type { QuestionId } from '../../base/question-id.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import { paths } from '../../cluster/api/paths.ts';
-import { unbundledWorkloadsOf } from '../../cluster/objects/manifest.ts';
+import { localObjects, unbundledWorkloadsOf } from '../../cluster/objects/manifest.ts';
 import { mapOf } from '../../cluster/objects/parts.ts';
 import type { ApiFailure, ReadApi } from '../../cluster/types.ts';
 import { type CheckInput, takesValues } from '../../facts/check-input.ts';
@@ -57,7 +57,7 @@ export async function referenceProblems(
   const serverSecret = server && getNode(effective, connectionPaths(server).existingSecret);
   const own = new Set([
     ...plannedSecrets.map(({ name }) => `Secret ${name}`),
-    ...objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`),
+    ...localObjects(objects).map(({ kind, metadata }) => `${kind} ${metadata.name}`),
   ]);
   const needed = (
     input.isRestart ? neededForRestart(objects) : neededObjects(unbundledWorkloadsOf(objects))

@@ -5,6 +5,7 @@ import { bundledLoginNote, describeMissing, hasFeature } from '../../base/xerv-f
 import { paths } from '../../cluster/api/paths.ts';
 import type { Service } from '../../cluster/objects/cluster.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { localObjects } from '../../cluster/objects/manifest.ts';
 import { secret } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
@@ -192,7 +193,9 @@ async function findUrl(
 }
 
 const namesOf = (wanted: string, objects: readonly ManifestObject[]) =>
-  objects.filter(({ kind }) => kind === wanted).map(({ metadata }) => metadata.name);
+  localObjects(objects)
+    .filter(({ kind }) => kind === wanted)
+    .map(({ metadata }) => metadata.name);
 
 /** Only a plain URL fails: it may be a preset's example. Any other is the user's, whose server may come later. */
 function judgeMissing(

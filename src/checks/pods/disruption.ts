@@ -2,6 +2,7 @@ import * as z from 'zod/mini';
 import { majorityOf } from '../../base/backends.ts';
 import { counted } from '../../base/text.ts';
 import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
+import { localObjects } from '../../cluster/objects/manifest.ts';
 import { objectMetadata } from '../../cluster/objects/parts.ts';
 import { inPods } from '../../cluster/objects/rolling-update.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
@@ -83,7 +84,7 @@ export const disruptionChecks: readonly Check[] = [
       const labels = scheduledWorkloads(objects)
         .filter(({ server, isExtra }) => !server && !isExtra)
         .map((workload) => workload.labels);
-      const own = objects
+      const own = localObjects(objects)
         .filter(({ kind }) => kind === 'PodDisruptionBudget')
         .map(({ metadata }) => metadata.name);
       const others = (await cluster.read(disruptionBudgets)).filter(

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { localObjects } from '../../cluster/objects/manifest.ts';
 import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import { authContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
@@ -340,8 +341,8 @@ async function findForbiddenClaims(
   const { objects, values } = input;
   const path = storageClassPath(values)?.slice(0, -1);
   const claims = [
-    ...objects.filter(({ kind }) => kind === 'PersistentVolumeClaim'),
-    ...objects.flatMap((object) => listAt(object, 'spec', 'volumeClaimTemplates')),
+    ...localObjects(objects).filter(({ kind }) => kind === 'PersistentVolumeClaim'),
+    ...localObjects(objects).flatMap((object) => listAt(object, 'spec', 'volumeClaimTemplates')),
   ];
   const bounds = ranges.flatMap(({ name, limits }) =>
     limits

@@ -1,4 +1,4 @@
-import { keyOf } from '../../cluster/objects/manifest.ts';
+import { keyOf, localObjects } from '../../cluster/objects/manifest.ts';
 import { type CheckInput, takesValues } from '../../facts/check-input.ts';
 import { isTemplatePod, templatePodOf } from '../../facts/reads/change.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
@@ -63,7 +63,7 @@ export async function judgeDryRun(
   const changes = await rolloutsOf(input, cluster);
   if (takesValues(input) && !returnsToRunningPods(input, changes)) return results;
 
-  const atStake = input.objects
+  const atStake = localObjects(input.objects)
     .filter((one) => rollingKinds.includes(one.kind) && !changes[keyOf(one)]?.keepsReadyPods)
     .map(({ metadata }) => templatePodOf(metadata.name));
   const blocking = answers.filter(
@@ -83,8 +83,9 @@ export const failOnlyIfReadyPodsStop =
     const results = [await run(input, cluster)].flat();
     if (!results.some(isFailure)) return results;
     const changes = await rolloutsOf(input, cluster);
-    const objects = input.objects.filter((one) => !changes[keyOf(one)]?.keepsReadyPods);
-    if (objects.length === input.objects.length) return results;
+    const local = localObjects(input.objects);
+    const objects = local.filter((one) => !changes[keyOf(one)]?.keepsReadyPods);
+    if (objects.length === local.length) return results;
     const others = hasPods(objects) ? [await run({ ...input, objects }, cluster)].flat() : [];
     return others.some(isFailure) ? others : results.map(asPrediction);
   };

@@ -1,3 +1,4 @@
+import { localObjects } from '../../cluster/objects/manifest.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { server } from '../../facts/reads/server.ts';
 import { vpa } from '../../facts/reads/vpa.ts';
@@ -137,7 +138,7 @@ async function judgeVolumes(
     });
   }
 
-  const claims = objects.filter((one) => {
+  const claims = localObjects(objects).filter((one) => {
     const modes = getNode(one, ['spec', 'accessModes']);
     return (
       one.kind === 'PersistentVolumeClaim' &&

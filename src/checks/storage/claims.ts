@@ -1,4 +1,5 @@
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { localObjects } from '../../cluster/objects/manifest.ts';
 import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import { claimName } from '../../cluster/objects/stateful-set-claims.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
@@ -24,7 +25,7 @@ export function newClaims(
   existing: readonly string[],
 ): readonly NewClaim[] {
   const workloads = new Map(scheduledWorkloads(objects).map((one) => [one.name, one]));
-  return objects
+  return localObjects(objects)
     .flatMap((object) => {
       if (object.kind === 'PersistentVolumeClaim') return [toClaim(object.metadata.name, object)];
       const workload = workloads.get(object.metadata.name);

@@ -12,7 +12,7 @@ import {
 import { mapOf, text } from './parts.ts';
 import { hasXervApi, pickXerv } from './pick-xerv.ts';
 import { readFields } from './read-fields.ts';
-import { isCanary } from './xerv-workloads.ts';
+import { isCanary, isOfXervChart } from './xerv-workloads.ts';
 
 /** The fields that every object has. */
 export const objectHeader = z.looseObject({
@@ -97,13 +97,36 @@ export interface ManifestWorkload {
 }
 
 /**
+ * Leaves out the objects in another namespace than XERV's workload, which the chart puts into the
+ * release's. Only among the rest does a name identify a workload, or something that its pods use.
+ * @param objects with XERV's workload, or else none can be ruled out
+ */
+export function localObjects(objects: readonly ManifestObject[]): readonly ManifestObject[] {
+  // A workload elsewhere may have every mark of XERV, but lacks the rest of the chart.
+  const countChartObjects = (namespace: string | undefined): number =>
+    objects.filter(({ metadata }) => metadata.namespace === namespace && isOfXervChart(metadata))
+      .length;
+  const [home] = pickXerv(objects.filter(isWorkload))
+    .map(({ metadata }) => metadata.namespace)
+    .sort((one, other) => countChartObjects(other) - countChartObjects(one));
+  return home ? objects.filter(({ metadata }) => (metadata.namespace ?? home) === home) : objects;
+}
+
+/** The workloads in other namespaces. Only helm handles them: the functions below leave them out. */
+export function workloadsElsewhere(objects: readonly ManifestObject[]): ManifestObject[] {
+  const local = localObjects(objects);
+  return objects.filter((object) => isWorkload(object) && !local.includes(object));
+}
+
+/**
  * XERV's workloads, the main one first and a canary last.
  * @param objects with all workloads of the release, because the choice compares them
  */
 export function xervWorkloadsIn(objects: readonly ManifestObject[]): ManifestObject[] {
+  const local = localObjects(objects);
   const hasService = ({ metadata: { name } }: ManifestObject) =>
-    objects.some(({ kind, metadata }) => kind === 'Service' && metadata.name === name);
-  return pickXerv(objects.filter(isWorkload)).sort(
+    local.some(({ kind, metadata }) => kind === 'Service' && metadata.name === name);
+  return pickXerv(local.filter(isWorkload)).sort(
     (one, other) =>
       Number(isCanary(one)) - Number(isCanary(other)) ||
       Number(hasService(other)) - Number(hasService(one)) ||
@@ -120,14 +143,15 @@ export function workloadsOf(objects: readonly ManifestObject[]): ManifestWorkloa
 export function unbundledWorkloadsOf(objects: readonly ManifestObject[]): ManifestWorkload[] {
   const own = xervWorkloadsIn(objects);
   const extra = parseWorkloads(
-    objects.filter((one) => !own.includes(one) && !bundledServerOf(one)),
+    localObjects(objects).filter((one) => !own.includes(one) && !bundledServerOf(one)),
   );
   return [...parseWorkloads(own), ...extra.map((one) => ({ ...one, isExtra: true }))];
 }
 
 /** XERV's workloads, then the user's, and last that of a bundled Redis or NATS. */
 export function allWorkloadsOf(objects: readonly ManifestObject[]): ManifestWorkload[] {
-  return [...unbundledWorkloadsOf(objects), ...parseWorkloads(objects.filter(bundledServerOf))];
+  const servers = localObjects(objects).filter(bundledServerOf);
+  return [...unbundledWorkloadsOf(objects), ...parseWorkloads(servers)];
 }
 
 /** XERV's workloads, then any of the user's that serves the API, too. It needs protection, and holds pipelines. */
@@ -145,8 +169,9 @@ function parseWorkloads(objects: readonly ManifestObject[]): ManifestWorkload[] 
   });
 }
 
+/** The PVCs in the release's namespace. */
 export function claimsOf(objects: readonly ManifestObject[]): PersistentVolumeClaim[] {
-  return objects
+  return localObjects(objects)
     .filter(({ kind }) => kind === 'PersistentVolumeClaim')
     .map((object) => readFields(persistentVolumeClaim, object));
 }

@@ -3,10 +3,12 @@ import { type Step, shownSteps } from '../../apply/steps/step.ts';
 import type { Finding } from '../../checks/types.ts';
 import { refuseGaps } from '../../cluster/hiccups/complete-reads.ts';
 import { stayingBehind } from '../../cluster/objects/current-objects.ts';
+import { describeObject } from '../../cluster/objects/identity.ts';
 import {
   backendOf,
   keyOf,
   type ManifestObject,
+  workloadsElsewhere,
   workloadsOf,
 } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
@@ -75,8 +77,20 @@ export async function compareWithLive(
     workloads: cluster.workloads,
     pipelines,
     restarts: password.restarts,
-    notices: [...untried, ...apiKey.notices, ...outside.notices, ...password.notices],
+    notices: [
+      ...untried,
+      ...apiKey.notices,
+      ...outside.notices,
+      ...password.notices,
+      ...describeUnwatched(input.change),
+    ],
   };
+}
+
+function describeUnwatched({ manifest, target }: CompareInput['change']): string[] {
+  return workloadsElsewhere(manifest.objects).map(
+    (one) => `The pods of ${describeObject(one, target.namespace)} are not checked or watched.`,
+  );
 }
 
 function toStepsInput(

@@ -1,4 +1,4 @@
-import { isWorkload } from '../../cluster/objects/manifest.ts';
+import { isWorkload, localObjects } from '../../cluster/objects/manifest.ts';
 import { type Pod, workload } from '../../cluster/objects/objects.ts';
 import { readFields } from '../../cluster/objects/read-fields.ts';
 import type { ReadApi } from '../../cluster/types.ts';
@@ -31,8 +31,8 @@ export async function findRollouts(
   { namespace, serverSide, secrets, ...input }: RolloutsInput,
   signal?: AbortSignal,
 ): Promise<Rollouts> {
-  const wanted = input.wanted.filter(isWorkload);
-  const recorded = input.recorded.filter(isWorkload);
+  const wanted = localObjects(input.wanted).filter(isWorkload);
+  const recorded = localObjects(input.recorded).filter(isWorkload);
   const [live, dryRuns] = await Promise.all([
     readLiveObjects(api, namespace, wanted, signal),
     input.dryRuns,

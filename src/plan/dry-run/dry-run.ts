@@ -9,7 +9,12 @@ import { readConflicts } from '../../cluster/failures/refusal.ts';
 import { isTestEvent } from '../../cluster/helm/hooks.ts';
 import { withHelmMetadata } from '../../cluster/objects/as-helm.ts';
 import { isController } from '../../cluster/objects/field-managers.ts';
-import { hooksOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { otherNamespaceOf } from '../../cluster/objects/identity.ts';
+import {
+  hooksOf,
+  type ManifestObject,
+  workloadsElsewhere,
+} from '../../cluster/objects/manifest.ts';
 import { toolOfManager } from '../../cluster/objects/object-owner.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
 import { mayTakeOver, type Taker } from '../../cluster/objects/owner.ts';
@@ -81,11 +86,12 @@ export async function dryRunObjects(
   const accounts = objects
     .filter(({ kind }) => kind === 'ServiceAccount')
     .map(({ metadata }) => metadata.name);
+  const withoutPod = input.leavesOutPods ? objects : workloadsElsewhere(objects);
   const sending = Promise.all([
     ...(input.state === 'absent' ? [dryRunNamespace(api, input, signal)] : []),
     ...objects.flatMap((object) => [
       dryRunObject(api, lookups, input, object, signal),
-      input.leavesOutPods ? undefined : dryRunPod(api, input, object, accounts, signal),
+      withoutPod.includes(object) ? undefined : dryRunPod(api, input, object, accounts, signal),
     ]),
   ]);
   const [results, growth] = await Promise.all([
@@ -164,7 +170,8 @@ async function dryRunObject(
     ...(isContested && { isContested }),
   });
 
-  if (object.kind === 'StatefulSet' && isRefusedFor(answer, 'immutable')) {
+  const isReplaceable = object.kind === 'StatefulSet' && !otherNamespaceOf(object, input.namespace);
+  if (isReplaceable && isRefusedFor(answer, 'immutable')) {
     const replaced = await dryRunReplacement(api, request, signal);
     if (replaced) return { ...toDryRun(replaced), needs: 'replacement' };
   }

@@ -12,7 +12,8 @@ import { ownCommand, typedCommand } from '../../cli/own-command.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { refuseGaps } from '../../cluster/hiccups/complete-reads.ts';
-import { isWorkload } from '../../cluster/objects/manifest.ts';
+import { describeObject } from '../../cluster/objects/identity.ts';
+import { isWorkload, localObjects, workloadsElsewhere } from '../../cluster/objects/manifest.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { describeUnreadableRecord } from '../../facts/unreadable.ts';
@@ -138,6 +139,9 @@ export async function makeRestartPlan(
         ...secrets.map(describeRegenerated),
         ...restarting.flatMap(describeUnfinished),
         ...describeUnreadableRecord(manifest.objects),
+        ...workloadsElsewhere(manifest.objects).map(
+          (one) => `${describeObject(one, target.namespace)} does not restart.`,
+        ),
         ...pipelines.notices,
       ],
     },
@@ -160,7 +164,7 @@ async function checkRestart(
   signal: AbortSignal,
 ): Promise<Finding[]> {
   const { target, record } = judged;
-  const recorded = record?.manifest.objects.filter(isWorkload) ?? [];
+  const recorded = localObjects(record?.manifest.objects ?? []).filter(isWorkload);
   const live = await readAsTheyRun(api, target.namespace, recorded, signal);
   const { input, cluster } = openLiveWorkloads(api, { ...judged, live }, signal);
   const findings = await checkNextPods(input, cluster);

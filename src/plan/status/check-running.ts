@@ -1,5 +1,6 @@
 // `status` and the home screen ask three questions about a running release: could its next pod start, can
 // callers reach its API, and has someone changed it by hand? The checks judge live objects, so helm renders nothing.
+
 import { withTimeLimit } from '../../base/time-limit.ts';
 import { catalogue } from '../../checks/catalogue.ts';
 import { byCause } from '../../checks/causes.ts';
@@ -11,6 +12,7 @@ import { shareReads } from '../../cluster/api/share-reads.ts';
 import {
   isPartOfRelease,
   isWorkload,
+  localObjects,
   type ManifestObject,
   workloadsOf,
 } from '../../cluster/objects/manifest.ts';
@@ -104,7 +106,7 @@ async function simulateRestart(
   // The snapshot has the state of the pods, but only the whole workloads have their complete templates.
   const [snapshot, whole] = await Promise.all([
     readSnapshot(api, target.namespace, releaseShape(objects), signal),
-    readAsTheyRun(api, target.namespace, objects.filter(isWorkload), signal),
+    readAsTheyRun(api, target.namespace, localObjects(objects).filter(isWorkload), signal),
   ]);
   const isRolling = snapshot.ok && !rolloutState(withoutPause(snapshot.value), now()).done;
   if (isRolling || isPending(record?.status ?? '')) return undefined;

@@ -13,6 +13,8 @@ export type ManifestEdit = (manifest: string) => string;
 interface ObjectEdit {
   readonly kind: string;
   readonly names: readonly string[];
+  /** Set to leave alone the objects that name another namespace. */
+  readonly namespace?: string | undefined;
   readonly edit: (object: Tree) => Tree;
 }
 
@@ -50,7 +52,7 @@ export const withoutObjects =
 /** Splits the text, so that unchanged documents keep their formatting. */
 export const documentsOf = (manifest: string): string[] => manifest.split(/^(?=---)/m);
 
-function editManifest(manifest: string, { kind, names, edit }: ObjectEdit): string {
+function editManifest(manifest: string, { kind, names, namespace, edit }: ObjectEdit): string {
   return documentsOf(manifest)
     .map((text) => {
       if (!text.includes(kind)) return text;
@@ -58,6 +60,8 @@ function editManifest(manifest: string, { kind, names, edit }: ObjectEdit): stri
       const [object] = readYaml(body);
       if (!isTree(object) || object.kind !== kind) return text;
       if (!names.includes(String(getNode(object, ['metadata', 'name'])))) return text;
+      const named = getNode(object, ['metadata', 'namespace']);
+      if (namespace && named && named !== namespace) return text;
       return `---\n${new ValuesDocument(body, object).with(edit(object))}`;
     })
     .join('');

@@ -2,6 +2,7 @@ import * as z from 'zod/mini';
 import { labelPairs } from '../../cluster/api/paths.ts';
 import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { localObjects } from '../../cluster/objects/manifest.ts';
 import { mapOf } from '../../cluster/objects/parts.ts';
 import { readFields } from '../../cluster/objects/read-fields.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
@@ -14,7 +15,9 @@ import { podsOf } from './status-pods.ts';
 const service = z.looseObject({ spec: z.looseObject({ selector: mapOf(z.string()) }) });
 
 function selectorIn(objects: readonly ManifestObject[], name: string) {
-  const found = objects.find(({ kind, metadata }) => kind === 'Service' && metadata.name === name);
+  const found = localObjects(objects).find(
+    ({ kind, metadata }) => kind === 'Service' && metadata.name === name,
+  );
   return found && readFields(service, found).spec.selector;
 }
 

@@ -1,4 +1,4 @@
-import { allWorkloadsOf } from '../../objects/manifest.ts';
+import { workloadsOf } from '../../objects/manifest.ts';
 import { type Owner, ownerOf } from '../../objects/object-owner.ts';
 import type { StoredRelease } from '../../types.ts';
 
@@ -10,7 +10,7 @@ export function copiedFrom(release: StoredRelease): string | undefined {
   const { copiedFrom, chartName, namespace, manifest } = release;
   if (copiedFrom !== undefined || chartName !== 'xerv') return copiedFrom;
   // Someone may have corrected the record, but not its manifest, by which helm finds the objects.
-  return allWorkloadsOf(manifest.objects)
+  return workloadsOf(manifest.objects)
     .map(({ object }) => object.metadata.namespace)
     .find((named) => named !== undefined && named !== namespace);
 }
@@ -30,7 +30,7 @@ export function asFluxRecord(release: StoredRelease): FluxRecord | undefined {
   const runsIn = copiedFrom(release);
   if (runsIn === undefined) return undefined;
   const owner = ownerOf(
-    ...allWorkloadsOf(release.manifest.objects).map(({ object }) => object.metadata),
+    ...workloadsOf(release.manifest.objects).map(({ object }) => object.metadata),
   );
   return owner?.kind === 'HelmRelease' ? { runsIn, owner } : undefined;
 }

@@ -38,6 +38,10 @@ export interface CheckInput {
   /** Undefined if it is unknown whether the release exists. A rollback is an upgrade, too. */
   readonly action: 'install' | 'upgrade' | undefined;
   readonly isRollback?: boolean;
+  /** The revision that a rollback restores. `manualValues` are those of its values that the rollback has added. */
+  readonly goal?:
+    | { readonly revision: number; readonly values: unknown; readonly manualValues?: Tree }
+    | undefined;
   /** Set if `objects` are only the live workloads, so that nothing creates what their pods lack. */
   readonly isRestart?: boolean;
   /** Complete: a default that the user removed with null is present here. */

@@ -86,7 +86,7 @@ export async function checkDraft(
   const serverSide = usesServerSideApply(session.helmVersion, revision ?? live);
   const hasFiles = draft.layers.some(({ origin }) => origin.kind === 'file');
   const inherited = hasFiles && !revision ? findInherited(draft) : [];
-  const input = { ...toCheckInput(draft, objects, action), serverSide, inherited };
+  const input = { ...toCheckInput(draft, objects, action), serverSide, inherited, goal: revision };
   const lazyDryRun =
     manifest && dryRun ? prepareDryRun(draft, objects, serverSide, signal) : undefined;
   const cluster = openClusterReader(

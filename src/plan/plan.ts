@@ -27,6 +27,7 @@ import type { PlanRequest } from './input/request.ts';
 import { skipFindings } from './input/skips.ts';
 import { isTargetTyped } from './input/target-flags.ts';
 import { toInstallChange } from './install-change.ts';
+import { findBlockingClaim } from './rollback/larger-claims.ts';
 import { chooseOnFailure, type OnFailure } from './rollback/on-failure.ts';
 import type { Session } from './session.ts';
 import { withTerminatingFindings } from './steps/terminating-claims.ts';
@@ -132,15 +133,19 @@ export async function makePlan(
   // Summarise. helm's record names every skipped check, also the one that needed the steps.
   const withoutSteps = toChange(findings);
   const planned = { request, draft, report, findings, files, withoutSteps, compared, revisions };
-  const preview = completePreview(planned);
+  const workingRevision = revisions && lastWorkingRevision(revisions);
+  const { objects } = withoutSteps.manifest;
+  const blockingClaim = await findBlockingClaim(draft, objects, workingRevision, signal);
+  const preview = completePreview(planned, blockingClaim ? undefined : workingRevision);
   const review = await writeReview(context, { ...planned, valueChanges, otherInstalls, hooks });
   const change = {
     ...withoutSteps,
     steps,
-    workingRevision: revisions && lastWorkingRevision(revisions),
+    workingRevision,
     atRisk: preview.forgotten,
     notes: {
       ...withoutSteps.notes,
+      blockingClaim,
       editedPipeline: compared.pipelines.edited,
       summary: review.summary ?? [],
       skippedRevisions: skippedByUndo(revisions, steps.some(isFinalHelm)),

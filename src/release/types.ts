@@ -106,6 +106,8 @@ interface ChangeNotes {
   readonly summary?: readonly ChangedRow[];
   /** The revisions that a rollback to `workingRevision` skips, although they may have run. */
   readonly skippedRevisions?: readonly number[];
+  /** The PVC whose larger size will block a rollback to `workingRevision`. */
+  readonly blockingClaim?: string | undefined;
   /** Set if the values change, but no object, Secret, volume or pod does. */
   readonly onlyStoresValues?: boolean;
   /** Set if no container of the current image has ever started. */

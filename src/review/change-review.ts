@@ -196,6 +196,11 @@ function undoLines(plan: Plan, describe: (revision: number) => string): readonly
         text: 'a rollback would be refused: it changes an immutable field (XV-903)',
       },
     ];
+  const { blockingClaim } = change.notes;
+  if (blockingClaim)
+    return labelled('To undo', [
+      `PVC ${blockingClaim} cannot shrink, so a rollback only prints the upgrade that leads back`,
+    ]);
   const canRollBack =
     change.action === 'rollback'
       ? workingRevision === live?.revision && workingRevision !== change.revision

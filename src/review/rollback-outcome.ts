@@ -55,7 +55,7 @@ export function cancelledBeforeUndo({ event }: HeldOutcome): HeldOutcome {
 /** The user has to run the rollback or uninstall, after a consent or a fix. */
 export function refusedUndo(
   ended: HeldOutcome,
-  { change: { target }, progress }: Attempt,
+  { change: { target, notes }, progress }: Attempt,
   undo: UndoGoal,
   problems: readonly Problem[],
 ): HeldOutcome {
@@ -65,13 +65,16 @@ export function refusedUndo(
     undo.action === 'uninstall'
       ? `Remove it (the PVCs are kept): ${ownCommand(target, 'uninstall', '--keep-data')}`
       : `${withSkipped(`Roll back to revision ${undo.revision}`, undo.skipped)}: ${ownCommand(target, 'rollback', String(undo.revision))}`;
+  // The same rollback would be refused again, and the problem names the upgrade that leads back.
+  const isBlocked = notes.blockingClaim && problems.some(({ where }) => where === 'XV-903');
+  const next = isBlocked ? [status] : [command, status];
   return {
     exitCode,
     event: {
       ...event,
       problems: [...event.problems, ...problems],
       // Without a new revision there is nothing to roll back: `status` says how to recover.
-      next: progress.createdRevision || progress.failedTrial ? [command, status] : [status],
+      next: progress.createdRevision || progress.failedTrial ? next : [status],
       rollback: { result: 'skipped', ...revisionOf(undo) },
     },
   };

@@ -20,6 +20,19 @@ describeCluster('a rollback that helm alone cannot do', (cluster) => {
     expect(back.stdout).toContain(`XERV is running: ${before} of ${before} ready`);
   });
 
+  test('keeps the size of a PVC that the failed upgrade has grown', async () => {
+    const { run, kubectl } = await openWorkplace(cluster, await makeNamespace(cluster));
+    await run(['install', '--persistence', '--persistence-size', '5Gi', '--yes']);
+    const broken = ['--image', 'ghcr.io/ml-rust/xerv:0.1.0-crash-loop', '--persistence-size=20Gi'];
+
+    const { stdout, stderr } = await run(['upgrade', ...broken, '--rollback-on-failure', '--yes']);
+
+    expect(stdout + stderr).toContain('The change failed, and is rolled back.');
+    const size = await kubectl('get', 'pvc', '-o', 'jsonpath={..requests.storage}');
+    expect(size.stdout).toBe('20Gi');
+    expect(await run(['status'])).toMatchObject({ code: 0 });
+  });
+
   test('removes added raft members and keeps larger volumes, also after a failed upgrade', async () => {
     const namespace = await makeNamespace(cluster);
     const { run, kubectl } = await openWorkplace(cluster, namespace, { helm: 'helm3' });

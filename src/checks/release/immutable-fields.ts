@@ -36,6 +36,7 @@ import {
   type KeptSetting,
   warnOfKept,
 } from './kept-volumes.ts';
+import { adviseUpgradeBack } from './upgrade-back.ts';
 
 /** A rendered object, compared with the live one. */
 interface Comparison {
@@ -48,6 +49,8 @@ interface Comparison {
 /** A change that the API server would refuse. */
 interface Refusal {
   readonly difference: ImmutableDifference;
+  /** Every volume of the release that is larger than in the manifest. */
+  readonly grown: readonly ImmutableDifference[];
   /** What the existing PVCs keep in that field, even if their StatefulSet is replaced. */
   readonly keptSetting: KeptSetting | undefined;
 }
@@ -69,12 +72,14 @@ async function findProblems(
   ]);
   const comparisons = [...workloads, ...pvcs];
 
-  const refusals = comparisons
-    .flatMap(({ differences }) => differences)
+  const changes = comparisons.flatMap(({ differences }) => differences);
+  const grown = changes.filter(shrinks);
+  const refusals = changes
     .filter((difference) => !isReplaceable(difference) || (shrinks(difference) && !isRollback))
     .map(
       (difference): Refusal => ({
         difference,
+        grown,
         keptSetting: keptSettings.find(
           ({ statefulSet, field }) => statefulSet === difference.name && field === difference.field,
         ),
@@ -132,7 +137,7 @@ function judgeKeptSetting(
 
 /** Reports a refusal as a failure, with a way out: undo the change, or delete empty PVCs. */
 async function reportRefusal(
-  { difference, keptSetting }: Refusal,
+  { difference, grown, keptSetting }: Refusal,
   input: CheckInput,
   api: ReadApi,
   cluster: ClusterReader,
@@ -142,7 +147,10 @@ async function reportRefusal(
   const problem: Problem = {
     message: `${kind} ${name}: ${field} cannot be changed from ${live} to ${wanted}.`,
     why: 'This field of an existing object is immutable.',
-    next: advise(difference, input, keptSetting),
+    next:
+      input.goal && shrinks(difference)
+        ? adviseUpgradeBack(input.goal, grown, input)
+        : advise(difference, input, keptSetting),
   };
 
   // A class that has given no volume is probably the mistake, so the fix must not return to it.
@@ -178,7 +186,7 @@ async function findEmptyClaims(
 }
 
 function shrinks({ field, live, wanted }: ImmutableDifference): boolean {
-  return field.endsWith(sizeField) && isSmaller(wanted, live);
+  return `.${field}`.endsWith(sizeField) && isSmaller(wanted, live);
 }
 
 /** Says how to go on: undo the change or, where that helps, replace the object. */
@@ -189,7 +197,7 @@ function advise(
 ): string {
   const { target, isRollback } = input;
   if (kind === 'PersistentVolumeClaim')
-    return 'Set it back to the live value. Smaller or different volumes need a new PVC and a copy of the data.';
+    return `${isRollback ? 'Choose another revision' : 'Set it back to the live value'}. Smaller or different volumes need a new PVC and a copy of the data.`;
 
   const undoAdvice = isRollback ? 'Choose another revision' : `Set the value back to ${live}`;
   if (field.endsWith('.storage')) return `${undoAdvice}: volumes cannot shrink.`;

@@ -10,21 +10,24 @@ import type { CommandContext } from '../../command-context.ts';
 import type { Cleanup } from '../../files/cleanup.ts';
 import type { Chart } from '../../release/types.ts';
 import { mergeTrees } from '../../values/merge.ts';
-import type { Tree } from '../../values/tree.ts';
+import { overlap } from '../../values/path.ts';
+import { leaves, type Tree } from '../../values/tree.ts';
 import { renderDraft } from '../check-draft.ts';
 import type { Draft } from '../draft.ts';
 import { readManualValues } from '../values/manual-changes.ts';
+import { readKeptSize, sizePath } from './larger-claims.ts';
 
 /** An earlier revision with other values, and the chart to apply them with. */
 export interface KeptRevision extends StoredRelease {
   readonly chart: Chart;
-  /** Those of its values that keep manual changes. */
+  /** Those of its values that keep manual changes, or the size of XERV's PVC. */
   readonly manualValues: Tree;
+  readonly hasManualChanges: boolean;
 }
 
 /**
- * Adds the manual changes to the values of an earlier revision, and renders them with the
- * chart that made it, which helm keeps in its record.
+ * Adds the manual changes and the size of a larger PVC to the values of an earlier revision, and
+ * renders them with the chart that made it, which helm keeps in its record.
  * @param draft the revision, in the form that the checks read
  * @param earlierChanges manual changes that have become values since that revision
  * @returns undefined if a rollback would revert nothing
@@ -38,8 +41,11 @@ export async function keepInRevision(
 ): Promise<KeptRevision | undefined> {
   const { session, live } = draft;
   const manual = await readManualValues(context, draft, 'rollback', revision);
-  if (!manual && !earlierChanges) return undefined;
-  const kept = mergeTrees(earlierChanges ?? {}, manual ?? {});
+  const size = await readKeptSize(draft, revision.manifest.objects, context.signal);
+  const kept = mergeTrees(mergeTrees(earlierChanges ?? {}, manual ?? {}), size ?? {});
+  const hasManualChanges = [...leaves(kept)].some(({ path }) => !overlap(path, sizePath));
+  if (!hasManualChanges && !size) return undefined;
+
   const read = await session.releases.chart(revision, context.signal);
   if (!read.ok) {
     const doing = `read the chart of revision ${revision.revision}`;
@@ -53,7 +59,15 @@ export async function keepInRevision(
   // An upgrade keeps the apply method of the newest revision.
   const { applyMethod: _, ...withoutMethod } = revision;
   const method = live?.applyMethod === undefined ? {} : { applyMethod: live.applyMethod };
-  return { ...withoutMethod, ...method, chart, values, manifest, manualValues: kept };
+  return {
+    ...withoutMethod,
+    ...method,
+    chart,
+    values,
+    manifest,
+    manualValues: kept,
+    hasManualChanges,
+  };
 }
 
 /** Writes a chart's files to a folder that lasts as long as this process. */

@@ -55,7 +55,9 @@ function onFailedUpgrade(
   if (revision === undefined) return noUndo('no earlier revision is known to have run');
   const skipped = notes.skippedRevisions?.filter((one) => one > revision);
   const rollback = withSkipped(`roll back to revision ${revision}`, skipped);
-  const text = `${rollback}, unless that needs separate consent`;
+  const text = notes.blockingClaim
+    ? `print the upgrade that leads back if PVC ${notes.blockingClaim} has grown by then, or else ${rollback}`
+    : `${rollback}, unless that needs separate consent`;
   return { action: 'rollback', revision, skipped, kept, text };
 }
 

@@ -62,6 +62,7 @@ import { type PlannedValuesFile, planValuesFile } from '../values-file/values-fi
 import { wantsNoFile } from '../values-file/values-path.ts';
 import { describeFormerPassword } from './former-password.ts';
 import { keepInRevision } from './kept-revision.ts';
+import { withKeptSize } from './larger-claims.ts';
 import { readRollbackRevision, withLeftObjects } from './rollback-revision.ts';
 
 /**
@@ -153,7 +154,7 @@ export async function makeRollbackPlan(
       changed: {
         chart: kept.chart,
         values: draft.values,
-        description: `Rollback to ${goal.revision}, with manual changes`,
+        description: `Rollback to ${goal.revision}${kept.hasManualChanges ? ', with manual changes' : ''}`,
       },
     }),
     target,
@@ -326,7 +327,7 @@ async function writeRollbackReview(
 
 async function planRollbackFile(
   context: CommandContext,
-  { session: { target, releases }, values }: Draft,
+  { session: { target, releases }, values, manualValues }: Draft,
   live: StoredRelease,
   { writesValuesFile, failed }: RollbackRequest,
 ): Promise<PlannedValuesFile> {
@@ -339,7 +340,11 @@ async function planRollbackFile(
   });
   throwIfProblems(exitCodes.usage, problems);
 
-  const planned = failed ? restoreValuesFile(failed.valuesFile, usual, live.revision) : usual;
+  const planned = failed
+    ? restoreValuesFile(failed.valuesFile, usual, live.revision, (text) =>
+        withKeptSize(context, text, manualValues),
+      )
+    : usual;
   const copy = await describeCopy(context, planned.file);
   return { ...planned, notices: [...planned.notices, ...copy] };
 }

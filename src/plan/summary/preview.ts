@@ -3,21 +3,19 @@ import { ownCommand } from '../../cli/own-command.ts';
 import { blocksRollback } from '../../cluster/objects/immutable-fields.ts';
 import type { Manifest, ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Preview } from '../../release/preview.ts';
-import { lastWorkingRevision } from '../../release/record/working-revisions.ts';
 import { notesBetween, versionOf } from '../../release/upgrade-notes.ts';
 import type { Draft } from '../draft.ts';
 import type { Planned } from './planned.ts';
 
-/** Adds to the preview what the values files and helm's history say. */
-export function completePreview({
-  draft,
-  files,
-  withoutSteps,
-  compared,
-  revisions,
-}: Planned): Preview {
+/**
+ * Adds to the preview what the values files and helm's history say.
+ * @param workingRevision the last revision that ran, unless a PVC will block the way to it
+ */
+export function completePreview(
+  { draft, files, withoutSteps, compared }: Planned,
+  workingRevision: number | undefined,
+): Preview {
   const { forgotten: forgottenFiles, merge } = files;
-  const workingRevision = revisions && lastWorkingRevision(revisions);
   return {
     ...compared.preview,
     ...(forgottenFiles && { forgottenFiles }),

@@ -8,11 +8,13 @@ import type { PlannedValuesFile } from './values-file.ts';
  * @param failed the file that the failed change wrote
  * @param usual what a plain rollback would write
  * @param revision the release's newest revision
+ * @param adjust adds to the old text what the rollback cannot undo
  */
 export function restoreValuesFile(
   failed: PlannedFile | undefined,
   usual: PlannedValuesFile,
   revision: number,
+  adjust = (text: string): string => text,
 ): PlannedValuesFile {
   const { file, editFiles } = usual;
   // The notices say why the file keeps the values of the failed change.
@@ -24,5 +26,9 @@ export function restoreValuesFile(
   // The failed change created the file, so there is no old text.
   if (!failed.before) return usual;
   const { recordAsApplied: _, ...unmarked } = file;
-  return { file: { ...unmarked, text: failed.before, keepsOld: false }, notices: [], editFiles };
+  return {
+    file: { ...unmarked, text: adjust(failed.before), keepsOld: false },
+    notices: [],
+    editFiles,
+  };
 }

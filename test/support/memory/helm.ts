@@ -160,7 +160,7 @@ export function addRevision(api: MemoryApi, record: Stored): void {
       'meta.helm.sh/release-namespace': namespace,
     };
     const marked = { ...object, metadata: { ...object.metadata, annotations } };
-    if (object.kind === 'PersistentVolumeClaim') bindClaim(api, marked);
+    if (object.kind === 'PersistentVolumeClaim') applyClaim(api, marked);
     else if (object.apiVersion === 'apps/v1') rollOut(api, api.put(marked));
     else api.put(marked);
   }
@@ -168,6 +168,11 @@ export function addRevision(api: MemoryApi, record: Stored): void {
   if (previous > 0)
     editRecord(api, previous, ({ info }) => Object.assign(info, { status: 'superseded' }), name);
   putRecord(api, record, 'deployed', record.description);
+}
+
+function applyClaim(api: MemoryApi, claim: Stored): void {
+  bindClaim(api, claim);
+  api.patch(claim.kind, claim.metadata.name, { spec: { resources: claim.spec.resources } });
 }
 
 function putRecord(

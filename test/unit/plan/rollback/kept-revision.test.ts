@@ -14,7 +14,9 @@ test('the chart of a revision goes into a private folder, which is removed even 
   const context = { cleanup: deps.cleanup } as CommandContext;
   const session: Partial<Draft['session']> = { releases: deps.releases };
   const { newest } = await readHistory();
-  await expect(keepInRevision(context, { session } as Draft, newest, {})).rejects.toThrow('helm');
+  await expect(
+    keepInRevision(context, { session } as Draft, newest, { replicaCount: 2 }),
+  ).rejects.toThrow('helm');
   const folder = render.mock.lastCall?.[0].chart.reference ?? '';
   expect(readdirSync(folder).sort()).toEqual(['Chart.yaml', 'values.yaml']);
   expectMode(folder, 0o700);

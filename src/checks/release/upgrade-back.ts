@@ -1,0 +1,72 @@
+import { bundledChartVersion } from '../../base/bundled-chart.ts';
+import { hookFlags, ownCommand } from '../../cli/own-command.ts';
+import type { ImmutableDifference } from '../../cluster/objects/immutable-fields.ts';
+import { workloadsOf } from '../../cluster/objects/manifest.ts';
+import { xervClaim } from '../../cluster/objects/xerv-objects.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
+import { onCluster } from '../../shell/cluster-commands.ts';
+import { cmd, mapCalls } from '../../shell/command.ts';
+import { recognised } from '../../values/mask.ts';
+import { maskValues } from '../../values/masked-manifest.ts';
+import { areEqual, getNode, type Path, type Tree } from '../../values/tree.ts';
+import { findExtraIndex } from '../cluster/extra-objects.ts';
+import { setFlagsOf } from '../describe-remedy.ts';
+
+/**
+ * Advises the upgrade that takes the place of a rollback: the revision's values, with today's sizes.
+ * @param grown every volume that is larger than in the revision, because an upgrade may shrink none
+ */
+export function adviseUpgradeBack(
+  { revision, values, manualValues: kept }: NonNullable<CheckInput['goal']>,
+  grown: readonly ImmutableDifference[],
+  input: CheckInput,
+): string {
+  const { target } = input;
+  const file = `${target.release}-revision-${revision}.yaml`;
+
+  // Our own `get values` masks passwords, and the upgrade must not deploy the masks.
+  const hasPasswords = !areEqual(maskValues(values as Tree, recognised), values as Tree);
+  const get = hasPasswords
+    ? onCluster(
+        target,
+        cmd`helm get values ${target.release} -n ${target.namespace} --revision ${revision} -o yaml`,
+      )
+    : ownCommand(target, 'get', 'values', '--revision', String(revision));
+  const save = mapCalls(get, (call) => ({ ...call, output: file }));
+
+  const sizes = grown.map((volume) => ({ ...volume, path: findSizePath(volume, input) }));
+  const flags = sizes.flatMap(({ path, live }) => (path ? setFlagsOf({ path, value: live }) : []));
+  // The rollback may already keep the size of XERV's PVC, but the saved values lack it.
+  const keptSize = getNode(kept, ['persistence', 'size']);
+  if (keptSize !== undefined)
+    flags.push(...setFlagsOf({ path: ['persistence', 'size'], value: keptSize }));
+  const args = ['--reset-values', '-f', file, ...flags, ...hookFlags(target)];
+
+  return [
+    `A PVC cannot shrink, so return to the values of revision ${revision} with an upgrade. It uses chart ${bundledChartVersion}, unless you add --chart.`,
+    `Save the values${hasPasswords ? ', and keep the file private, because it holds passwords' : ''}: ${save}`,
+    ...sizes
+      .filter(({ path }) => !path)
+      .map(({ kind, name, live }) => `In that file, set the size of ${kind} ${name} to ${live}.`),
+    `Apply them: ${ownCommand(target, 'upgrade', ...args)}`,
+  ].join('\n');
+}
+
+/** Finds the value that sets a volume's size. Undefined if only the user knows it, as in a template. */
+function findSizePath({ kind, name }: ImmutableDifference, input: CheckInput): Path | undefined {
+  const { objects } = input;
+  const [object, namesake] = objects.filter(
+    (one) => one.kind === kind && one.metadata.name === name,
+  );
+  if (!object || namesake) return undefined;
+  if (kind === 'StatefulSet')
+    return workloadsOf(objects).some((one) => one.kind === kind && one.name === name)
+      ? ['storage', 'size']
+      : undefined;
+
+  if (object === xervClaim(objects)) return ['persistence', 'size'];
+  const index = findExtraIndex(object, input);
+  return index === undefined
+    ? undefined
+    : ['extraObjects', index, 'spec', 'resources', 'requests', 'storage'];
+}

@@ -2,7 +2,7 @@ import type { Problem } from '../base/errors.ts';
 import { advise, ownCommand } from '../cli/own-command.ts';
 import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
 import { noticeGaps } from '../cluster/hiccups/complete-reads.ts';
-import { keyOf } from '../cluster/objects/manifest.ts';
+import { idsOf, type ObjectId, objectsNotIn, workloadId } from '../cluster/objects/identity.ts';
 import type { ApiFailure } from '../cluster/types.ts';
 import { concludeFailed } from '../release/outcome.ts';
 import { isInstalled } from '../release/record/release-state.ts';
@@ -75,10 +75,15 @@ export async function findConflictWithSteps(
 export async function findLaterConflict(attempt: Attempt): Promise<Conflict | undefined> {
   const { deps, change, steps, progress } = attempt;
   const { createdRevision, removedStatefulSets } = progress;
-  const wanted = change.manifest.objects.map(keyOf);
+  const { namespace } = change.target;
   const removed = [
-    ...removedStatefulSets.map((set) => `StatefulSet/${getNode(set, ['metadata', 'name'])}`),
-    ...change.recorded.map(keyOf).filter((key) => !wanted.includes(key)),
+    ...removedStatefulSets.map((set) =>
+      workloadId(
+        { kind: 'StatefulSet', name: String(getNode(set, ['metadata', 'name'])) },
+        namespace,
+      ),
+    ),
+    ...idsOf(objectsNotIn(change.recorded, change.manifest.objects, namespace), namespace),
   ];
   const outdated = await findOutdatedStep(deps, steps, removed);
 
@@ -100,7 +105,7 @@ export async function findConflictAfterWait(attempt: Attempt): Promise<Conflict 
 async function findOutdatedStep(
   deps: ReleaseWriter,
   steps: readonly Step[],
-  removed?: readonly string[],
+  removed?: readonly ObjectId[],
 ): Promise<Conflict | undefined> {
   const preconditions = new Set([
     ...steps.flatMap((step) => step.precondition ?? []),

@@ -23,6 +23,7 @@ import { concludeConflict, findConflict } from './find-conflict.ts';
 
 /** A live object of the release. */
 export interface ReleaseObject {
+  readonly apiVersion: string;
   readonly kind: string;
   /** Its path in the API. */
   readonly path: string;

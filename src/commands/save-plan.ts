@@ -4,6 +4,7 @@ import { exitCodes } from '../base/exit-codes.ts';
 import { withUnixLineEnds } from '../base/line-ends.ts';
 import { maskUrl } from '../base/url-credentials.ts';
 import { ownCommand } from '../cli/own-command.ts';
+import { storedKeys } from '../cluster/objects/identity.ts';
 import type { CommandContext } from '../command-context.ts';
 import { shownBackup } from '../files/shown-path.ts';
 import { writeFileAtomically } from '../files/write-file.ts';
@@ -77,7 +78,10 @@ export async function bindPlan({ signal }: CommandContext, plan: DraftPlan): Pro
       : {}),
     namespace: draft.state.namespace,
     objects: Object.fromEntries(
-      [...liveObjects].map(([name, object]) => [name, fingerprintOf(object)]),
+      [...storedKeys(liveObjects.keys())].map(([key, id]) => [
+        key,
+        fingerprintOf(liveObjects.get(id)),
+      ]),
     ),
     ...(generates.length > 0 && { generates }),
   };

@@ -1,5 +1,4 @@
-import type { ManifestObject } from '../cluster/objects/manifest.ts';
-import { localObjects } from '../cluster/objects/manifest.ts';
+import { localObjects, type ManifestObject } from '../cluster/objects/manifest.ts';
 import { servicesOf } from '../values/addresses.ts';
 import { getChild, getNode, isList, isTree, type Tree, type TreeNode } from '../values/tree.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from './scheduling/workloads.ts';

@@ -1,5 +1,12 @@
 import { counted, cut as cutList, firstShown } from '../base/text.ts';
-import { type FieldChange, type PlannedObject, type Preview, tally } from '../release/preview.ts';
+import { describeName } from '../cluster/objects/identity.ts';
+import {
+  describeStaying,
+  type FieldChange,
+  type PlannedObject,
+  type Preview,
+  tally,
+} from '../release/preview.ts';
 import { indented } from './indented.ts';
 import type { Palette } from './palette.ts';
 
@@ -34,14 +41,14 @@ export function formatPreview(
 
   return [
     strong(`Plan: ${tally(objects)}${steps.some(({ hooks }) => hooks) ? '; hooks run' : ''}`),
-    ...shown.flatMap(({ object, action, changes, because }) => [
-      `  ${signs[action]} ${object}${action === 'changed' ? '' : ` (${action})`}`,
+    ...shown.flatMap(({ action, changes, because, ...name }) => [
+      `  ${signs[action]} ${describeName(name)}${action === 'changed' ? '' : ` (${action})`}`,
       ...(because ? [faint(`      ${because}`)] : []),
       ...changes
         .flatMap((change) => describeLines(change) ?? describeChange(change))
         .map((line) => `      ${line}`),
     ]),
-    ...section('Stays behind', preview.staysBehind ?? [], (object) => `  ${object}`),
+    ...section('Stays behind', describeStaying(preview), (object) => `  ${object}`),
     ...section('Data', data, ({ claim, size, fate, message }) => {
       const line = `  ${claim}  ${size}  ${message}`;
       return fate === 'deleted' ? bad(line) : line;

@@ -5,6 +5,7 @@ import { exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
 import { releaseRecordCheck } from '../checks/release/release-record.ts';
 import type { Finding } from '../checks/types.ts';
+import type { ObjectId } from '../cluster/objects/identity.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Preview } from '../release/preview.ts';
 import { describeOtherInstalls } from '../release/record/find-other-releases.ts';
@@ -58,8 +59,8 @@ export interface Plan {
 export interface DraftPlan extends Plan {
   readonly change: Extract<SteppedChange, InstallChange>;
   readonly draft: Draft;
-  /** The live objects that the plan was compared with, by `Kind/name`. */
-  readonly liveObjects: ReadonlyMap<string, LiveObject>;
+  /** The live objects that the plan was compared with. */
+  readonly liveObjects: ReadonlyMap<ObjectId, LiveObject>;
   /** Changed values that affect no object; empty unless `findsNoEffect`. */
   readonly noEffect: readonly string[];
 }
@@ -165,7 +166,7 @@ export async function makePlan(
     preview,
     review,
     ...(flags.isOn('rollback-on-failure') && {
-      onFailure: chooseOnFailure(change, preview, revisions, draft.manualValues),
+      onFailure: chooseOnFailure(change, compared.objects, revisions, draft.manualValues),
     }),
     draft,
     liveObjects: compared.liveObjects,

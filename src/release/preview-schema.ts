@@ -5,6 +5,15 @@ import { atRiskPipelines, forgottenFiles, lostMajority, objectActions } from './
 const text = z.string();
 const count = z.int().check(z.minimum(0));
 
+const objectName = {
+  /** `Kind/name`. */
+  object: text,
+  /** Set if it is not the release's. */
+  namespace: z.optional(text),
+  /** Set if only the API group tells it from another object. */
+  group: z.optional(text),
+};
+
 /** A value to show; secrets are masked. */
 const shown = z.optional(z.unknown());
 
@@ -30,10 +39,11 @@ export const planOutput = z.strictObject({
   onlyInRelease: z.optional(z.array(text)),
   /** The release's objects that the manifest lacks and helm does not remove, as `Kind/name`. */
   staysBehind: z.optional(z.array(text)),
+  /** The same objects with their namespaces, if any lies outside the release's. */
+  staysBehindObjects: z.optional(z.array(z.strictObject(objectName))),
   objects: z.array(
     z.strictObject({
-      /** `Kind/name`. */
-      object: text,
+      ...objectName,
       action: z.enum(objectActions),
       changes: z.array(
         z.strictObject({

@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { describeName, type ObjectId, type ObjectName } from '../cluster/objects/identity.ts';
 import type { Target } from './target.ts';
 import type { UpgradeNote } from './upgrade-notes.ts';
 
@@ -23,13 +24,15 @@ export const objectActions = [
 export type ObjectAction = (typeof objectActions)[number];
 
 /** What happens to one object. */
-export interface PlannedObject {
-  /** `Kind/name`. */
-  readonly object: string;
+export interface ObjectChange extends ObjectName {
   readonly action: ObjectAction;
   readonly changes: readonly FieldChange[];
   /** Why, unless the action says it all. */
   readonly because?: string;
+}
+
+export interface PlannedObject extends ObjectChange {
+  readonly id: ObjectId;
 }
 
 /** What happens to a PVC and its data. */
@@ -149,7 +152,9 @@ export interface Preview {
   readonly onlyInRelease?: readonly string[];
   /** The release's objects that the manifest lacks and helm does not remove, as `Kind/name`. */
   readonly staysBehind?: readonly string[];
-  readonly objects: readonly PlannedObject[];
+  /** The same objects with their namespaces, if any lies outside the release's. */
+  readonly staysBehindObjects?: readonly ObjectName[];
+  readonly objects: readonly ObjectChange[];
   readonly data: readonly PlannedData[];
   readonly disruption: readonly Disruption[];
   /** What happens to the release's own pipeline; absent if it has none. */
@@ -163,8 +168,13 @@ export interface Preview {
   readonly wayBack?: string;
 }
 
+export const describeStaying = ({
+  staysBehind = [],
+  staysBehindObjects,
+}: Preview): readonly string[] => staysBehindObjects?.map(describeName) ?? staysBehind;
+
 /** Such as "3 created, 1 removed", without unchanged objects. */
-export function tally(objects: readonly PlannedObject[]): string {
+export function tally(objects: readonly ObjectChange[]): string {
   const counts = new Map<string, number>();
   for (const { action } of objects) counts.set(action, (counts.get(action) ?? 0) + 1);
   const changes = [...counts].filter(([action]) => action !== 'unchanged' && action !== 'kept');
@@ -172,5 +182,5 @@ export function tally(objects: readonly PlannedObject[]): string {
 }
 
 /** Whether the pod template changes, which is what makes a controller replace pods. */
-export const changesPods = ({ changes }: PlannedObject): boolean =>
+export const changesPods = ({ changes }: ObjectChange): boolean =>
   changes.some(({ path }) => path.startsWith('spec.template'));

@@ -1,4 +1,5 @@
 import { type HandOverPlan, handOverSteps, helmMarksOf, nameOf } from '../apply/hand-over.ts';
+import { idOf, objectName } from '../cluster/objects/identity.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import type { Reporter } from '../plain/reporter.ts';
@@ -56,13 +57,15 @@ function describeLimits({ keepsAnnotations }: HandOverPlan): string[] {
 
 function previewOf(plan: HandOverPlan): Preview {
   const removed = (path: string): FieldChange => ({ kind: 'removed', path });
-  const objects = plan.objects.map(({ kind, metadata }) => {
+  const { namespace } = plan.target;
+  const objects = plan.objects.map(({ apiVersion, kind, metadata }) => {
     const { managers, annotations } = helmMarksOf(metadata, plan.keepsAnnotations);
     const changes = [
       ...managers.map((manager) => removed(`metadata.managedFields[${manager}]`)),
       ...annotations.map((key) => removed(`metadata.annotations."${key}"`)),
     ];
-    return { object: `${kind}/${metadata.name}`, action: 'changed', changes } as const;
+    const name = objectName(idOf({ apiVersion, kind, metadata }, namespace), namespace);
+    return { ...name, action: 'changed', changes } as const;
   });
   const steps = handOverSteps(plan).map(({ run: _, ...shown }) => shown);
   return { action, target: plan.target, objects, data: [], disruption: [], steps };

@@ -3,6 +3,7 @@ import { describeTakenSettings } from '../checks/release/take-over.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { ReviewRow } from '../questions/describe.ts';
+import { describeStaying } from '../release/preview.ts';
 import { type FixKeys, findingOnScreen } from './finding-on-screen.ts';
 import {
   blank,
@@ -120,7 +121,7 @@ function effectLines(plan: Plan): readonly Line[] {
   const { preview } = plan;
   return [
     ...labelled('Take-over', describeTakenSettings(plan.review.takenSettings)),
-    ...labelled('Stays behind', preview.staysBehind ? [preview.staysBehind.join(', ')] : []),
+    ...labelled('Stays behind', preview.staysBehind ? [describeStaying(preview).join(', ')] : []),
     ...labelled(
       'Pods',
       preview.disruption.map(({ workload, message }) => `${workload}: ${message}`),

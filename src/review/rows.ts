@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { counted, cut } from '../base/text.ts';
+import { describeName } from '../cluster/objects/identity.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
 import { type Notice, notesIn } from '../plan/summary/notice.ts';
@@ -28,7 +29,7 @@ export function objectLines({ preview }: Plan, max?: number): readonly Line[] {
   return verbs.flatMap(([action, label]) => {
     const objects = preview.objects
       .filter((planned) => planned.action === action)
-      .map(({ object }) => object);
+      .map(describeName);
     const isInstall = action === 'created' && preview.action === 'install';
     const names = isInstall ? countKinds(objects) : cutForScreen(objects, max);
     return objects.length === 0 ? [] : [{ label, text: names.join(', ') }];

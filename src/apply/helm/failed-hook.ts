@@ -1,4 +1,5 @@
 import { describeHook, type Hook } from '../../cluster/helm/hooks.ts';
+import { namespaceOf } from '../../cluster/objects/identity.ts';
 import type { HelmFailure } from '../../cluster/types.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 
@@ -28,7 +29,8 @@ export function withFailedHook(
 ): HelmFailure {
   if (failure.isHiccup || failure.kind === 'cancelled') return failure;
   const isLate = failure.kind === 'timeout';
-  const failed = findNamed(failure.detail, hooks) ?? (isLate ? findUnfinished(hooks) : undefined);
+  const failed =
+    findNamed(failure.detail, hooks, target) ?? (isLate ? findUnfinished(hooks) : undefined);
   if (!failed) return withUnstartedHook(failure, hooks);
 
   const name = failed.name || `${failed.hook?.object.metadata.generateName}*`;
@@ -52,13 +54,20 @@ function withUnstartedHook(failure: HelmFailure, hooks: readonly Hook[]): HelmFa
   return { ...failure, message: `${failure.message} The cause is hook ${describeHook(hook)}.` };
 }
 
-function findNamed(detail: string, hooks: readonly Hook[]): FailedHook | undefined {
+function findNamed(
+  detail: string,
+  hooks: readonly Hook[],
+  target: CommandTarget,
+): FailedHook | undefined {
   const named = wordings.map((wording) => wording.exec(detail)?.groups).find(Boolean);
   if (!named) return undefined;
   const { name = '', namespace } = named;
   const kind = named.kind?.toLowerCase() === 'job' ? 'Job' : 'Pod';
   const hook = hooks
     .filter(({ object }) => object.kind === kind)
+    .filter(({ object }) => !namespace || namespaceOf(object, target.namespace) === namespace)
+    // helm 3 names no namespace, but its record says which hook has not finished.
+    .toSorted((a, b) => Number(b.isUnfinished ?? 0) - Number(a.isUnfinished ?? 0))
     .find(({ object: { metadata } }) =>
       metadata.name ? metadata.name === name : name.startsWith(String(metadata.generateName)),
     );

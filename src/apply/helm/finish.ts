@@ -3,7 +3,8 @@
 import { findAddress } from '../../cluster/api/address.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { metHiccup } from '../../cluster/hiccups/recognise.ts';
-import { isKeptByHelm, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { idOf, objectsNotIn } from '../../cluster/objects/identity.ts';
+import { isKeptByHelm, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
 import { belongsTo } from '../../cluster/objects/owner.ts';
 import type { ApiResult, ReleaseHistory } from '../../cluster/types.ts';
@@ -43,18 +44,19 @@ export async function finishRemovals(
   attempt: Attempt,
   deployed: readonly ManifestObject[],
 ): Promise<ApiResult<unknown>> {
-  const { recorded, manifest } = attempt.change;
-  const wanted = new Set([...manifest.objects, ...deployed].map(keyOf));
-  const removed = recorded.filter(
-    (object) => !wanted.has(keyOf(object)) && object.kind !== 'PersistentVolumeClaim',
+  const { recorded, manifest, target } = attempt.change;
+  const wanted = [...manifest.objects, ...deployed];
+  const removed = objectsNotIn(recorded, wanted, target.namespace).filter(
+    (object) => object.kind !== 'PersistentVolumeClaim',
   );
-  const results = await Promise.all(removed.map((object) => deleteIfLeft(attempt, object)));
+  const results = await Promise.all(removed.map((object) => deleteIfLeft(attempt, object, wanted)));
   return results.find(metHiccup) ?? nothingToDo;
 }
 
 async function deleteIfLeft(
   { deps: { api }, change: { target } }: Attempt,
   object: ManifestObject,
+  wanted: readonly ManifestObject[],
 ): Promise<ApiResult<unknown>> {
   const { path } = await findAddress(api, target.namespace, object);
   if (!path) return nothingToDo;
@@ -64,5 +66,10 @@ async function deleteIfLeft(
   const { metadata } = read.value;
   const { uid = '', deletionTimestamp, annotations } = metadata;
   if (deletionTimestamp || isKeptByHelm(annotations) || !belongsTo(target, metadata)) return read;
+
+  // A custom kind may have no namespace, so the object may still be wanted under another one.
+  const bareId = (one: ManifestObject) =>
+    idOf({ ...one, metadata: { name: one.metadata.name } }, '');
+  if (!metadata.namespace && wanted.map(bareId).includes(bareId(object))) return read;
   return api.delete(path, { uid, propagationPolicy: 'Background' });
 }

@@ -106,6 +106,10 @@ async function keepBase(
   const isRollback = change.action === 'rollback' && !change.changed;
   if (!change.live || (!isRollback && before?.deployedRevision !== undefined)) return true;
   const base = before?.newest ?? change.live;
-  const { text } = mixManifests([base.manifest, record.manifest], record.manifest);
+  const { text } = mixManifests(
+    [base.manifest, record.manifest],
+    record.manifest,
+    change.target.namespace,
+  );
   return (await deps.releases.change(record, { manifest: () => text, mark: 'mixed' })).ok;
 }

@@ -1,3 +1,4 @@
+import { type WorkloadReference, workloadId } from '../../cluster/objects/identity.ts';
 import { backendOf, workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Workload } from '../../cluster/objects/objects.ts';
 import { changesPods, type PlannedObject } from '../../release/preview.ts';
@@ -9,8 +10,8 @@ import type { Attempt, StepEnd } from './step.ts';
 
 interface GrowthInput {
   readonly change: Attempt['change'];
-  /** Reads a live workload by `Kind/name`. */
-  readonly live: (object: string) => Workload | undefined;
+  /** Reads a live workload. */
+  readonly live: (workload: WorkloadReference) => Workload | undefined;
   readonly objects: readonly PlannedObject[];
 }
 
@@ -24,9 +25,8 @@ export function findInterimReplicas({ change, live, objects }: GrowthInput): num
   const plannedObjects = change.manifest.objects;
   const [main] = workloadsOf(plannedObjects);
   if (change.action !== 'upgrade' || !change.chart.bundled || !main) return undefined;
-  const name = `${main.kind}/${main.name}`;
-  const planned = objects.find(({ object }) => object === name);
-  const running = live(name);
+  const planned = objects.find(({ id }) => id === workloadId(main, change.target.namespace));
+  const running = live(main);
   const [before, after] = [running, main.object].map((workload) => workload?.spec.replicas ?? 0);
   if (!planned || !changesPods(planned) || !before || !after || before >= after) return undefined;
   // Pods that were scaled down by hand need no extra step: a revision without them would change

@@ -1,7 +1,8 @@
 import { mayHaveHappened, optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
-import { keyOf, unbundledWorkloadsOf } from '../../cluster/objects/manifest.ts';
+import { idOf, idsOf } from '../../cluster/objects/identity.ts';
+import { unbundledWorkloadsOf } from '../../cluster/objects/manifest.ts';
 import { anyObject, workload } from '../../cluster/objects/objects.ts';
 import type { ApiFailure, Release } from '../../cluster/types.ts';
 import type { PlannedObject } from '../../release/preview.ts';
@@ -54,10 +55,10 @@ export async function applyTakenObjects(
 ): Promise<StepResult> {
   const { deps, change, progress } = attempt;
   progress.podsNeedCreatedSecrets = true;
-  const unchanged = planned
-    .filter(({ action }) => action === 'unchanged')
-    .map(({ object }) => object);
-  const objects = change.manifest.objects.filter((object) => !unchanged.includes(keyOf(object)));
+  const unchanged = planned.filter(({ action }) => action === 'unchanged').map(({ id }) => id);
+  const objects = change.manifest.objects.filter(
+    (object) => !unchanged.includes(idOf(object, change.target.namespace)),
+  );
   const applied = await applyAsHelm(deps.api, change.target, objects);
   return applied.ok
     ? undefined
@@ -152,11 +153,10 @@ export async function recordLeftObjects(attempt: Attempt, live: Release): Promis
 export function keptObjects(
   live: Release | undefined,
   objects: readonly PlannedObject[],
-): readonly string[] {
-  const recorded = new Set((live?.manifest.objects ?? []).map(keyOf));
-  return objects
-    .filter(({ object, action }) => !recorded.has(object) && action !== 'created')
-    .map(({ object }) => object);
+  namespace: string,
+): readonly PlannedObject[] {
+  const recorded = idsOf(live?.manifest.objects ?? [], namespace);
+  return objects.filter(({ id, action }) => !recorded.has(id) && action !== 'created');
 }
 
 /**
@@ -165,11 +165,13 @@ export function keptObjects(
  */
 export async function recordKeptObjects(
   attempt: Attempt,
-  kept: readonly string[],
+  kept: readonly PlannedObject[],
 ): Promise<StepEnd | undefined> {
   const { deps, change } = attempt;
   if (!change.live) return undefined;
-  const objects = change.manifest.objects.filter((object) => kept.includes(keyOf(object)));
+  const objects = change.manifest.objects.filter((object) =>
+    kept.some(({ id }) => id === idOf(object, change.target.namespace)),
+  );
   const recorded = await deps.releases.change(change.live, { manifest: addObjects(objects) });
   if (!recorded.ok)
     return stepFailure(attempt, recorded.failure, 'change helm’s record of the release');

@@ -1,4 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
+import type { ObjectId } from '../../cluster/objects/identity.ts';
 import type { Manifest } from '../../cluster/objects/manifest.ts';
 import type { Pod, Workload } from '../../cluster/objects/objects.ts';
 import type { HelmFailure } from '../../cluster/types.ts';
@@ -165,12 +166,12 @@ export interface Step extends Omit<PlanStep, 'step'> {
   readonly doneText?: string;
   /**
    * Runs before the first step, after each trial, and after a wait for the API server.
-   * @param removed is set once the change may have written to the release. It lists the objects that it may have deleted, as `Kind/name`.
+   * @param removed is set once the change may have written to the release. It lists the objects that it may have deleted.
    * @returns a problem if this step would no longer do what was reviewed
    */
   readonly precondition?: (
     deps: ReleaseWriter,
-    removed?: readonly string[],
+    removed?: readonly ObjectId[],
   ) => Promise<Problem | undefined>;
   /** A second precondition: nobody has deleted a PVC of the pods that stop. */
   readonly claimsPrecondition?: (deps: ReleaseWriter) => Promise<Problem | FailedLook | undefined>;

@@ -4,8 +4,7 @@ import { hasPassword } from '../../base/url-credentials.ts';
 import { bundledLoginNote, describeMissing, hasFeature } from '../../base/xerv-features.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import type { Service } from '../../cluster/objects/cluster.ts';
-import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import { localObjects } from '../../cluster/objects/manifest.ts';
+import { localObjects, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { secret } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
@@ -122,7 +121,7 @@ export async function serverAddressProblems(
     },
   ];
 
-  const own = namesOf('Service', objects);
+  const own = namesOf('Service', localObjects(objects));
   // In the whole URL, a comma could make a part of the password look like a host.
   const hosts = addressOf(server, text) ?? '';
   const { missing, existing, unseen } = await findServices(api, hosts, {
@@ -176,7 +175,7 @@ async function findUrl(
     const text = read(url);
     return text === '' ? undefined : { text, name: inValues, isSecret: false };
   }
-  if (namesOf('Secret', objects).includes(secretName)) return undefined;
+  if (namesOf('Secret', localObjects(objects)).includes(secretName)) return undefined;
   const planned = plannedSecrets.find(({ name }) => name === secretName);
   if (planned) {
     const text = planned.pending.material.reveal();

@@ -1,4 +1,5 @@
 import { explainRefusal } from '../../cluster/failures/refusal.ts';
+import { idOf, otherNamespaceOf } from '../../cluster/objects/identity.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { type CheckInput, takesValues } from '../../facts/check-input.ts';
 import { dryRun } from '../../facts/reads/change.ts';
@@ -254,10 +255,9 @@ function judgeQuota(
 
   // The dry run judged each object alone; together they may exceed the quota. Existing objects
   // already count as used.
-  const created = new Set(results.filter(({ isNew }) => isNew).map(({ object }) => object));
+  const created = new Set(results.filter(({ isNew }) => isNew).map(({ id }) => id));
   const added = objects.filter(
-    ({ kind, metadata }) =>
-      created.has(`${kind}/${metadata.name}`) && (metadata.namespace ?? namespace) === namespace,
+    (object) => created.has(idOf(object, namespace)) && !otherNamespaceOf(object, namespace),
   );
   const secrets = futureSecrets(input);
   const short = objectShortages(quotas, [...added, ...secrets]);

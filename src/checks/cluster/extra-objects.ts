@@ -1,4 +1,10 @@
-import { isPartOfRelease, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { findById, idOf, type ObjectId } from '../../cluster/objects/identity.ts';
+import {
+  isPartOfRelease,
+  keyOf,
+  type ManifestObject,
+  toObjects,
+} from '../../cluster/objects/manifest.ts';
 import { isOfXervChart } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { cmd } from '../../shell/command.ts';
@@ -19,10 +25,19 @@ export function findExtraIndex(object: ManifestObject, input: CheckInput): numbe
   const items = [...itemsOf(input).entries()].filter(
     ([, item]) => getNode(item, ['kind']) === object.kind,
   );
-  const named = items.find(
+  const { namespace } = input.target;
+  const named = items.filter(
     ([, item]) => getNode(item, ['metadata', 'name']) === object.metadata.name,
   );
-  if (named) return named[0];
+  const same = named.find(([, item]) =>
+    findById(toObjects(item), idOf(object, namespace), namespace),
+  );
+  // An item's namespace may be a template. Then its name decides, unless another object has it, too.
+  const hasNamesake = input.objects.some(
+    (one) => keyOf(one) === keyOf(object) && idOf(one, namespace) !== idOf(object, namespace),
+  );
+  const found = same ?? (hasNamesake ? undefined : named[0]);
+  if (found) return found[0];
 
   // A name may be a template. helm keeps the order within a kind, except that it puts hooks last.
   // An item that is a text may add any number of objects.
@@ -32,9 +47,9 @@ export function findExtraIndex(object: ManifestObject, input: CheckInput): numbe
   return isInOrder ? items[rendered.indexOf(object)]?.[0] : undefined;
 }
 
-/** Finds the rendered object `Kind/name`, if it comes from `extraObjects`. */
-export function findExtraObject(key: string, input: CheckInput): ManifestObject | undefined {
-  const object = input.objects.find((one) => keyOf(one) === key);
+/** Finds a rendered object, if it comes from `extraObjects`. */
+export function findExtraObject(id: ObjectId, input: CheckInput): ManifestObject | undefined {
+  const object = findById(input.objects, id, input.target.namespace);
   if (!object || itemsOf(input).length === 0) return undefined;
   return isForeign(object) || findExtraIndex(object, input) !== undefined ? object : undefined;
 }

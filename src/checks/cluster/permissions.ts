@@ -5,7 +5,8 @@ import {
   type Permission,
 } from '../../cluster/api/permissions.ts';
 import { discoverResources, groupOf, kindKey } from '../../cluster/api/resources.ts';
-import { isKeptOnUninstall, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { objectsNotIn } from '../../cluster/objects/identity.ts';
+import { isKeptOnUninstall, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { orPass, report, skip, unanswered } from '../results.ts';
@@ -125,13 +126,13 @@ async function judgePermissions(
   if (objects.length === 0) return [skip('There are no rendered objects to check.')];
   const live = record?.status === 'uninstalled' ? undefined : record;
   const former = live?.manifest.objects ?? [];
-  const [before, wanted] = [former, objects].map((some) => new Set(some.map(keyOf)));
+  const created = objectsNotIn(objects, former, namespace);
   const work = [
-    { objects: objects.filter((one) => !before?.has(keyOf(one))), verbs: creating(serverSide) },
-    { objects: objects.filter((one) => before?.has(keyOf(one))), verbs: changing },
+    { objects: created, verbs: creating(serverSide) },
+    { objects: objects.filter((one) => !created.includes(one)), verbs: changing },
     // helm 3 reports success even if it may not delete them.
     {
-      objects: former.filter((one) => !wanted?.has(keyOf(one)) && !isKeptOnUninstall(one)),
+      objects: objectsNotIn(former, objects, namespace).filter((one) => !isKeptOnUninstall(one)),
       verbs: deleting,
     },
   ];

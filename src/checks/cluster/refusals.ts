@@ -8,6 +8,13 @@ import {
   readConflicts,
   readRefusal,
 } from '../../cluster/failures/refusal.ts';
+import {
+  idOf,
+  inNamespace,
+  type ObjectId,
+  otherNamespaceOf,
+  workloadId,
+} from '../../cluster/objects/identity.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { ownerOf, toolOfManager, whereToEdit } from '../../cluster/objects/object-owner.ts';
 import { describeDoubt } from '../../cluster/objects/owner.ts';
@@ -71,7 +78,7 @@ export function describeRefusal(
   input: CheckInput,
   live: LiveWorkload,
 ): CheckResult {
-  const { object, reason, message } = result;
+  const { id, object, reason, message } = result;
   const refusal = readRefusal(originalMessage(result)) ?? {
     reason: reason as RefusalReason,
     names: [],
@@ -82,7 +89,7 @@ export function describeRefusal(
     ...more
   } = explainRefusal(refusal, { ...input.target, takesValues: takesValues(input) });
   const groups = input.objects
-    .filter(({ kind, metadata }) => `${kind}/${metadata.name}` === object)
+    .filter((one) => idOf(one, input.target.namespace) === id)
     .map(({ apiVersion }) => groupOf(apiVersion));
 
   const [tool] = readConflicts(message).flatMap(({ manager }) => toolOfManager(manager) ?? []);
@@ -105,7 +112,7 @@ export function describeRefusal(
     ...(reason === 'not-served' && { [subjects]: groups }),
     remedies: [
       ...(reason === 'conflict' && /\.spec\.replicas\b/.test(message)
-        ? replicaRemedies(object, input, live)
+        ? replicaRemedies(id, input, live)
         : []),
       ...probeRemedies(message, input),
       { text, ...more },
@@ -115,10 +122,10 @@ export function describeRefusal(
 
 /** Explains the refusal if it is about an immutable field of an extra object. */
 export function describeImmutableExtra(
-  { object, reason, message, causes }: DryRunResult,
+  { id, reason, message, causes }: DryRunResult,
   input: CheckInput,
 ): CheckResult | undefined {
-  const extra = reason === 'immutable' && findExtraObject(object, input);
+  const extra = reason === 'immutable' && findExtraObject(id, input);
   if (!extra) return undefined;
 
   // Kubernetes quotes the whole field, which for a Job is a page of JSON.
@@ -126,7 +133,7 @@ export function describeImmutableExtra(
     (cause) => `${cause.field}: ${cause.message.replace(/^Invalid value: .*\}: /s, '')}`,
   );
   return fail(
-    `The change touches an immutable field of ${extra.kind} ${extra.metadata.name} in extraObjects.`,
+    `The change touches an immutable field of ${extra.kind} ${inNamespace(extra.metadata.name, otherNamespaceOf(extra, input.target.namespace))} in extraObjects.`,
     { evidence: evidence ?? [message], remedies: adviseOnImmutable(extra, input) },
   );
 }
@@ -146,11 +153,11 @@ function probeRemedies(message: string, { values, effective }: CheckInput): Reme
 
 /** Someone else scaled the workload. If both set the same number, there is no conflict. */
 function replicaRemedies(
-  object: string,
+  id: ObjectId,
   { values, target }: CheckInput,
   live: LiveWorkload,
 ): Remedy[] {
-  if (!live || object !== `${live.kind}/${live.name}`) return [];
+  if (!live || id !== workloadId(live, target.namespace)) return [];
   const { kind, name, replicas } = live;
   const keep: Remedy = {
     text: `Keep the current number of replicas: ${replicas}.`,

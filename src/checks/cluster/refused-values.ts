@@ -1,6 +1,7 @@
 import { asClause, joinWithAnd } from '../../base/text.ts';
 import { explainRefusal, readRefusal } from '../../cluster/failures/refusal.ts';
 import { type RefusedField, refusedFields } from '../../cluster/failures/refused-fields.ts';
+import { findById, idOf } from '../../cluster/objects/identity.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { valueBehind } from '../../cluster/objects/value-behind.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
@@ -55,13 +56,17 @@ const isAboutFields = ({ reason }: DryRunResult) =>
   reason === 'invalid' || reason === 'unknown-field';
 
 function trace(result: DryRunResult, input: CheckInput, injectsByDefault: boolean) {
-  const object = input.objects.find(
-    ({ kind, metadata: { name }, ...rest }) =>
-      result.object === `${kind}/${name}` ||
-      (result.object === templatePodOf(name) && getNode(rest, ['spec', 'template', 'spec'])),
-  );
+  const { namespace } = input.target;
+  const itself = findById(input.objects, result.id, namespace);
+  const object =
+    itself ??
+    input.objects.find(
+      (one) =>
+        result.id === idOf(templatePodOf(one.metadata), namespace) &&
+        getNode(one, ['spec', 'template', 'spec']),
+    );
   if (!object || !input.layers) return { object, found: [], isComplete: false };
-  const above = result.object === `${object.kind}/${object.metadata.name}` ? [] : template;
+  const above = itself ? [] : template;
   const sent = getNode(object, above) as Tree;
   const fields = refusedFields(result, sent);
 

@@ -1,5 +1,5 @@
 import { groupOf } from '../../cluster/api/resources.ts';
-import { keyOf } from '../../cluster/objects/manifest.ts';
+import { findById } from '../../cluster/objects/identity.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { locateValue, nameValue } from '../../values/name-value.ts';
 import { fail } from '../results.ts';
@@ -9,13 +9,13 @@ import type { DryRunResult } from './refusals.ts';
 
 /** Explains the refusal if the cluster serves the object's kind in another version. */
 export function describeOtherVersion(
-  { object: key, message, servedAs }: DryRunResult,
+  { id, object: name, message, servedAs }: DryRunResult,
   input: CheckInput,
 ): CheckResult | undefined {
-  const object = input.objects.find((one) => keyOf(one) === key);
+  const object = findById(input.objects, id, input.target.namespace);
   if (!servedAs || !object) return undefined;
   const refuse = (text: string, about: readonly string[]) =>
-    fail(`${key}: the cluster serves this kind as ${servedAs}, not as ${object.apiVersion}.`, {
+    fail(`${name}: the cluster serves this kind as ${servedAs}, not as ${object.apiVersion}.`, {
       evidence: [message],
       remedies: [{ text }],
       [subjects]: about,
@@ -25,7 +25,7 @@ export function describeOtherVersion(
     return refuse('Let the program repair helm’s record, or choose another revision.', [
       'recordedVersion',
     ]);
-  if (!findExtraObject(key, input))
+  if (!findExtraObject(id, input))
     return refuse(
       `Install a version of the add-on that serves ${object.apiVersion}, or turn off what needs it in the values.`,
       [groupOf(object.apiVersion)],

@@ -1,5 +1,6 @@
 import { joinWithAnd } from '../../base/text.ts';
-import { isWorkload, keyOf } from '../../cluster/objects/manifest.ts';
+import { idOf } from '../../cluster/objects/identity.ts';
+import { isWorkload } from '../../cluster/objects/manifest.ts';
 import { type CheckInput, takesValues } from '../../facts/check-input.ts';
 import { templatePodOf } from '../../facts/reads/change.ts';
 import { findUnreadable, nameUnreadable, type Unreadable } from '../../facts/unreadable.ts';
@@ -18,12 +19,13 @@ export function describeUnreadableObjects(
   input: CheckInput,
 ): CheckResult[] {
   if (!takesValues(input)) return [];
-  const refused = results.flatMap(({ object, outcome }) => (outcome === 'refused' ? object : []));
+  const { namespace } = input.target;
+  const refused = results.flatMap(({ id, outcome }) => (outcome === 'refused' ? id : []));
   return findUnreadable(input.objects)
-    .filter(({ object }) => !refused.includes(keyOf(object)))
+    .filter(({ object }) => !refused.includes(idOf(object, namespace)))
     .filter(
       ({ object }) =>
-        !(isWorkload(object) && refused.includes(templatePodOf(object.metadata.name))),
+        !(isWorkload(object) && refused.includes(idOf(templatePodOf(object.metadata), namespace))),
     )
     .map((unreadable) =>
       fail(`Could not read ${nameUnreadable(unreadable)}, so the change cannot be checked.`, {

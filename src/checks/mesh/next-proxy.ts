@@ -38,7 +38,7 @@ export function nextProxyRules(
     run: async (input, cluster) => {
       const workload = findAsking(input);
       if (!workload) return [];
-      const next = await admittedPodOf(workload.name, cluster);
+      const next = await admittedPodOf(workload.name, input.target.namespace, cluster);
       const isInjected = next !== undefined && hasProxy(next);
       const pods = (await rolloutsOf(input, cluster))[`${workload.kind}/${workload.name}`]?.pods;
 

@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { namespaceOf } from '../../cluster/objects/identity.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { listOf, objectMetadata, optionalText, text } from '../../cluster/objects/parts.ts';
 import { readFields } from '../../cluster/objects/read-fields.ts';
@@ -25,7 +26,7 @@ export const servedHostsCheck: Check = {
     const wanted = objects.flatMap((object) => sitesOf(object, readForCheck));
     const own = objects
       .filter(({ kind }) => kind === 'Service')
-      .map(({ metadata }) => `${target.namespace}/${metadata.name}`);
+      .map((one) => `${namespaceOf(one, target.namespace)}/${one.metadata.name}`);
     const { sites, isComplete } = await cluster.read(servedHosts);
 
     // Only rules without a host are told apart by their class.

@@ -1,3 +1,4 @@
+import { coreId, idsOf } from '../../cluster/objects/identity.ts';
 import { type Service, service } from '../../cluster/objects/objects.ts';
 import { readFields } from '../../cluster/objects/read-fields.ts';
 import type { ReadApi } from '../../cluster/types.ts';
@@ -25,9 +26,9 @@ async function findTaken(
   if (numbers.length === 0) return [];
 
   const all = await api.list('/api/v1/services', service);
-  const own = wanted.map(({ metadata }) => metadata.name);
+  const own = idsOf(objects, target.namespace);
   const others = unwrap(all).filter(
-    ({ metadata }) => metadata.namespace !== target.namespace || !own.includes(metadata.name),
+    ({ metadata }) => !own.has(coreId('Service', metadata.name, metadata.namespace ?? '')),
   );
 
   return others.flatMap((other) =>

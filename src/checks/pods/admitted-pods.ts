@@ -1,3 +1,4 @@
+import { idOf } from '../../cluster/objects/identity.ts';
 import { dryRun, templatePodOf } from '../../facts/reads/change.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
 import type { PodSpec } from '../../facts/scheduling/pods.ts';
@@ -18,8 +19,10 @@ export const unlessAdmitted =
 /** The next pod of a workload as the API server would store it; undefined unless the dry run accepted it. */
 export async function admittedPodOf(
   workload: string,
+  namespace: string,
   cluster: ClusterReader,
 ): Promise<PodSpec | undefined> {
   const answers = await cluster.hint(dryRun);
-  return answers?.find(({ object }) => object === templatePodOf(workload))?.admitted;
+  return answers?.find(({ id }) => id === idOf(templatePodOf({ name: workload }), namespace))
+    ?.admitted;
 }

@@ -31,7 +31,7 @@ export async function judgeNextNodes(
   const [room, rollouts, admitted] = await Promise.all([
     findRoom(input, cluster),
     rolloutsOf(input, cluster),
-    Promise.all(templates.map(({ name }) => admittedPodOf(name, cluster))),
+    Promise.all(templates.map(({ name }) => admittedPodOf(name, input.target.namespace, cluster))),
   ]);
   const workloads = templates.map((one, index) => ({ ...one, pod: admitted[index] ?? one.pod }));
   const staying = Object.values(rollouts).flatMap((rollout) => rollout.staying ?? []);

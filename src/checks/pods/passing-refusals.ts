@@ -1,3 +1,4 @@
+import { idOf } from '../../cluster/objects/identity.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { templatePodOf } from '../../facts/reads/change.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
@@ -23,8 +24,10 @@ export async function findPassingRefusals(
   // Unknown defaults must not turn the result into "unknown": the refusal itself is known.
   const workloads = await workloadsWithKnownDefaults(input.objects, cluster);
 
-  return refusals.filter(({ object, message }) => {
-    const workload = workloads.find(({ name }) => object === templatePodOf(name));
+  return refusals.filter(({ id, message }) => {
+    const workload = workloads.find(
+      ({ name }) => id === idOf(templatePodOf({ name }), input.target.namespace),
+    );
     const change = workload && changes[`${workload.kind}/${workload.name}`];
     if (!change) return false;
     const { replicas, startsFirst } = workload;

@@ -1,3 +1,4 @@
+import { idOf } from '../../cluster/objects/identity.ts';
 import { keyOf, localObjects } from '../../cluster/objects/manifest.ts';
 import { type CheckInput, takesValues } from '../../facts/check-input.ts';
 import { isTemplatePod, templatePodOf } from '../../facts/reads/change.ts';
@@ -65,9 +66,9 @@ export async function judgeDryRun(
 
   const atStake = localObjects(input.objects)
     .filter((one) => rollingKinds.includes(one.kind) && !changes[keyOf(one)]?.keepsReadyPods)
-    .map(({ metadata }) => templatePodOf(metadata.name));
+    .map(({ metadata }) => idOf(templatePodOf(metadata), input.target.namespace));
   const blocking = answers.filter(
-    ({ object }) => !isTemplatePod(object) || atStake.includes(object),
+    ({ id, object }) => !isTemplatePod(object) || atStake.includes(id),
   );
   const others = [await judge(blocking)].flat();
   return others.some(isFailure) ? others : results.map(asPrediction);

@@ -1,7 +1,8 @@
 import { locateObjects } from '../../cluster/api/address.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
-import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { objectsNotIn } from '../../cluster/objects/identity.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { anyObject, type Metadata } from '../../cluster/objects/objects.ts';
 import { mayTakeOver, type Unrecorded } from '../../cluster/objects/owner.ts';
 import type { ReadApi } from '../../cluster/types.ts';
@@ -39,8 +40,7 @@ export async function findForeignObjects(
 ): Promise<ForeignObjects> {
   const { target, record } = input;
   const live = record?.status === 'uninstalled' ? undefined : record;
-  const known = new Set((live?.manifest.objects ?? []).map(keyOf));
-  const created = input.objects.filter((object) => !known.has(keyOf(object)));
+  const created = objectsNotIn(input.objects, live?.manifest.objects ?? [], target.namespace);
   const { found, unseen } = await cluster.ask(sameNames, (api) =>
     findExisting(api, target, created),
   );

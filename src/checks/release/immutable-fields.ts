@@ -2,6 +2,7 @@ import type { Problem } from '../../base/errors.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { collectionOf, paths } from '../../cluster/api/paths.ts';
+import { coreId, workloadId } from '../../cluster/objects/identity.ts';
 import {
   claimDifferences,
   type ImmutableDifference,
@@ -9,7 +10,7 @@ import {
   sizeField,
   workloadDifferences,
 } from '../../cluster/objects/immutable-fields.ts';
-import { allWorkloadsOf, claimsOf } from '../../cluster/objects/manifest.ts';
+import { allWorkloadsOf, claimsOf, localObjects } from '../../cluster/objects/manifest.ts';
 import { persistentVolumeClaim, workload } from '../../cluster/objects/objects.ts';
 import type { ApiResult, ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
@@ -112,7 +113,8 @@ function compareWorkloads({ target, objects }: CheckInput, api: ReadApi): Promis
 
 function compareClaims({ target, objects }: CheckInput, api: ReadApi): Promise<Comparison[]> {
   return Promise.all(
-    claimsOf(objects).map(async (claim) => {
+    // The dry run judges the PVCs of other namespaces.
+    claimsOf(localObjects(objects)).map(async (claim) => {
       const { name } = claim.metadata;
       const path = `${paths.claims(target.namespace)}/${name}`;
       const live = await optional(api.get(path, persistentVolumeClaim));
@@ -161,9 +163,12 @@ async function reportRefusal(
   }
 
   // The chart's values for volumes do not reach an extra object.
-  const fixes = findExtraObject(object, input)
-    ? []
-    : await offerLiveValue(difference, input, cluster);
+  const { namespace } = input.target;
+  const id =
+    kind === 'PersistentVolumeClaim'
+      ? coreId(kind, name, namespace)
+      : workloadId(difference, namespace);
+  const fixes = findExtraObject(id, input) ? [] : await offerLiveValue(difference, input, cluster);
   return { ...report('fail', problem, fixes), [subjects]: [object] };
 }
 
@@ -201,7 +206,10 @@ function advise(
 
   const undoAdvice = isRollback ? 'Choose another revision' : `Set the value back to ${live}`;
   if (field.endsWith('.storage')) return `${undoAdvice}: volumes cannot shrink.`;
-  if (kind !== 'StatefulSet' && findExtraObject(`${kind}/${name}`, input))
+  if (
+    kind !== 'StatefulSet' &&
+    findExtraObject(workloadId({ kind, name }, target.namespace), input)
+  )
     return `${undoAdvice}. Or delete ${kind} ${name}, which stops its pods, then run this again: ${kubectlCommand(target, 'delete', 'deployment', name)}`;
   if (kind !== 'StatefulSet')
     return `${undoAdvice}, or uninstall and install again: ${ownCommand(target, 'uninstall', '--keep-data')}`;

@@ -1,6 +1,7 @@
 import type { Problem } from '../../base/errors.ts';
 import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
-import { keyOf, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { describeObject } from '../../cluster/objects/identity.ts';
+import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import {
   markedOwnerOf,
   type Owner,
@@ -53,7 +54,7 @@ function ownershipFailures(
         return {
           ...result,
           remedies: [...useExisting(one, input), ...remedies],
-          [subjects]: [keyOf(one.object)],
+          [subjects]: [describeObject(one.object, target.namespace)],
         };
       }),
   ];

@@ -1,10 +1,10 @@
 import type { QuestionId } from '../../base/question-id.ts';
 import { joinWithAnd } from '../../base/text.ts';
 import { isNewer } from '../../base/versions.ts';
+import { idsOf, workloadId } from '../../cluster/objects/identity.ts';
 import {
   allWorkloadsOf,
   backendOf,
-  keyOf,
   type ManifestObject,
   type ManifestWorkload,
   workloadsOf,
@@ -82,9 +82,13 @@ export const describeTakenSettings = (settings: readonly TakenSetting[] = []): s
   );
 
 /** The live workloads that the new manifest lacks. Without a record, helm does not remove them. */
-function findLeftOut({ workloads }: Unrecorded, wanted: readonly ManifestObject[]) {
-  const kept = new Set(wanted.map(keyOf));
-  return allWorkloadsOf(workloads).filter(({ kind, name }) => !kept.has(`${kind}/${name}`));
+function findLeftOut(
+  { workloads }: Unrecorded,
+  wanted: readonly ManifestObject[],
+  namespace: string,
+) {
+  const kept = idsOf(wanted, namespace);
+  return allWorkloadsOf(workloads).filter((workload) => !kept.has(workloadId(workload, namespace)));
 }
 
 const servesRequests = ({ object, isExtra }: ManifestWorkload): boolean =>
@@ -199,7 +203,7 @@ export const takeOverCheck: Check = {
     // Without objects, the chart has refused the values.
     const leftOut =
       unrecorded && input.objects.length > 0
-        ? findLeftOut(unrecorded, input.objects)
+        ? findLeftOut(unrecorded, input.objects, input.target.namespace)
             .filter(servesRequests)
             .map((workload) => refuseLeftOut(workload, unrecorded, input))
         : [];

@@ -1,7 +1,10 @@
-import { isKeptByHelm, keyOf, type ManifestObject } from './manifest.ts';
+import { objectsNotIn } from './identity.ts';
+import { isKeptByHelm, type ManifestObject } from './manifest.ts';
 
 /** The objects of a release before a change. */
 export interface CurrentObjects {
+  /** The release's namespace, which holds the objects that name none. */
+  readonly releaseNamespace: string;
   /**
    * What runs. Data, disruption and exposure are judged by it. Workloads, Services and routes come from
    * the cluster. The record supplies the other kinds, and stands in for a missing or unreadable object.
@@ -17,12 +20,11 @@ export interface CurrentObjects {
 
 /** Finds the objects that a manifest lacks, and that helm does not remove. The review of the data covers PVCs. */
 export function stayingBehind(
-  { running, recorded }: CurrentObjects,
+  { running, recorded, releaseNamespace }: CurrentObjects,
   wanted: readonly ManifestObject[],
 ): ManifestObject[] {
   const removable = recorded.filter(({ metadata }) => !isKeptByHelm(metadata.annotations));
-  const managed = new Set([...wanted, ...removable].map(keyOf));
-  return running.filter(
-    (object) => object.kind !== 'PersistentVolumeClaim' && !managed.has(keyOf(object)),
+  return objectsNotIn(running, [...wanted, ...removable], releaseNamespace).filter(
+    ({ kind }) => kind !== 'PersistentVolumeClaim',
   );
 }

@@ -61,3 +61,83 @@ export const inNamespace = (name: string, otherNamespace: string | undefined): s
 /** Names an object on a screen: `Role/reader`, or `Role/reader in namespace jobs`. */
 export const describeObject = (object: ObjectReference, releaseNamespace: string): string =>
   inNamespace(`${object.kind}/${object.metadata.name}`, otherNamespaceOf(object, releaseNamespace));
+
+export const idsOf = (
+  objects: readonly ObjectReference[],
+  releaseNamespace: string,
+): ReadonlySet<ObjectId> => new Set(objects.map((object) => idOf(object, releaseNamespace)));
+
+export const findById = <T extends ObjectReference>(
+  objects: readonly T[],
+  id: ObjectId,
+  releaseNamespace: string,
+): T | undefined => objects.find((object) => idOf(object, releaseNamespace) === id);
+
+export function objectsNotIn<T extends ObjectReference>(
+  objects: readonly T[],
+  others: readonly ObjectReference[],
+  releaseNamespace: string,
+): T[] {
+  const ids = idsOf(others, releaseNamespace);
+  return objects.filter((object) => !ids.has(idOf(object, releaseNamespace)));
+}
+
+/** Identifies an object of the core group, such as a Service or a PVC. */
+export const coreId = (kind: string, name: string, namespace: string): ObjectId =>
+  idOf({ apiVersion: 'v1', kind, metadata: { name } }, namespace);
+
+export interface WorkloadReference {
+  readonly kind: string;
+  readonly name: string;
+  /** Without it, the workload is in the release's namespace. */
+  readonly object?: Pick<ObjectReference, 'metadata'>;
+}
+
+/** Identifies a Deployment or a StatefulSet. */
+export const workloadId = (
+  { kind, name, object }: WorkloadReference,
+  releaseNamespace: string,
+): ObjectId =>
+  idOf({ apiVersion: 'apps/v1', kind, metadata: object?.metadata ?? { name } }, releaseNamespace);
+
+/** How JSON names an object. */
+export interface ObjectName {
+  /** `Kind/name`. */
+  readonly object: string;
+  /** Set if it is not the release's. */
+  readonly namespace?: string;
+  /** Set if only the API group tells it from another object. The core group has no name. */
+  readonly group?: string;
+}
+
+function partsOf(id: ObjectId): Required<ObjectName> {
+  const [group = '', kind, namespace = '', ...name] = id.split('/');
+  return { object: [kind, ...name].join('/'), namespace, group };
+}
+
+/** @param among the objects that it must not be mistaken for */
+export function objectName(
+  id: ObjectId,
+  releaseNamespace: string,
+  among: Iterable<ObjectId> = [],
+): ObjectName {
+  const { object, namespace, group } = partsOf(id);
+  const needsGroup = [...among]
+    .map(partsOf)
+    .some((one) => one.object === object && one.namespace === namespace && one.group !== group);
+  return {
+    object,
+    ...(namespace && namespace !== releaseNamespace && { namespace }),
+    ...(group && needsGroup && { group }),
+  };
+}
+
+export const describeName = ({ object, namespace, group }: ObjectName): string =>
+  inNamespace(group ? `${object} of ${group}` : object, namespace);
+
+/** Maps the keys of a stored file to their objects. A key is `Kind/name`, or the whole id if two would collide. */
+export function storedKeys(ids: Iterable<ObjectId>): ReadonlyMap<string, ObjectId> {
+  const all = [...ids].map((id) => ({ id, key: partsOf(id).object }));
+  const collides = (key: string) => all.filter((one) => one.key === key).length > 1;
+  return new Map(all.map(({ id, key }) => [collides(key) ? id : key, id]));
+}

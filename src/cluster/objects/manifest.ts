@@ -29,7 +29,7 @@ export const objectHeader = z.looseObject({
 /** An object of a manifest: helm's output, or its record. */
 export type ManifestObject = z.infer<typeof objectHeader>;
 
-/** `Kind/name`, which identifies an object within a release. */
+/** `Kind/name`, for screens and JSON. Two objects may share it, so compare them with `idOf`. */
 export const keyOf = ({ kind, metadata }: Pick<ManifestObject, 'kind' | 'metadata'>): string =>
   `${kind}/${metadata.name}`;
 

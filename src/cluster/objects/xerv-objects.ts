@@ -1,7 +1,7 @@
 // A Service, autoscaler or route is XERV's if it targets XERV, even if it comes from `extraObjects`.
 
 import { bundledServerOf } from '../../values/bundled-server.ts';
-import { isWorkload, keyOf, type ManifestObject, xervWorkloadsIn } from './manifest.ts';
+import { isBuiltIn, isWorkload, type ManifestObject, xervWorkloadsIn } from './manifest.ts';
 import { listAt, textAt, textsAt } from './rendered.ts';
 import { isOfXervChart } from './xerv-workloads.ts';
 
@@ -20,17 +20,17 @@ export function scaleTargetOf(autoscaler: unknown): string {
   return read('name') && `${read('kind') || 'Deployment'}/${read('name')}`;
 }
 
-/** The autoscalers of any workload, by default those that set its number of pods. */
+/** The autoscalers of a workload in XERV's namespace, by default those that set its number of pods. */
 export function autoscalersOf(
   objects: Objects,
   { kind, name }: { readonly kind: string; readonly name: string },
   kinds: readonly AutoscalerKind[] = horizontalKinds,
 ): ManifestObject[] {
   const key = `${kind}/${name}`;
-  const workload = objects.find((one) => keyOf(one) === key);
+  const [main] = xervWorkloadsIn(objects);
   const found = objects
     .filter((one) => kinds.some((wanted) => wanted === one.kind) && scaleTargetOf(one) === key)
-    .filter(({ metadata }) => isNamespaceOf(workload, metadata.namespace));
+    .filter(({ metadata }) => isNamespaceOf(main, metadata.namespace));
   return namesakeFirst(found, name);
 }
 
@@ -49,8 +49,14 @@ export const xervScaledObject = (objects: Objects): ManifestObject | undefined =
 /** The PVC whose size `persistence.size` sets. */
 export function xervClaim(objects: Objects): ManifestObject | undefined {
   const [main] = xervWorkloadsIn(objects);
-  const key = main && `PersistentVolumeClaim/${main.metadata.name}-data`;
-  return objects.find((one) => keyOf(one) === key && isOfXervChart(one.metadata));
+  if (!main) return undefined;
+  return objects.find(
+    ({ kind, metadata }) =>
+      kind === 'PersistentVolumeClaim' &&
+      metadata.name === `${main.metadata.name}-data` &&
+      isNamespaceOf(main, metadata.namespace) &&
+      isOfXervChart(metadata),
+  );
 }
 
 /** Whether a Service selects a workload's pods. An empty selector selects nothing. */
@@ -64,7 +70,7 @@ export function selectsPodsOf(service: ManifestObject, workload: unknown): boole
 export function xervServices(objects: Objects): ManifestObject[] {
   const workloads = xervWorkloadsIn(objects);
   const [main] = workloads;
-  const services = objects.filter(({ kind }) => kind === 'Service');
+  const services = objects.filter((one) => one.kind === 'Service' && isBuiltIn(one));
   if (!main) return services;
 
   // The chart's Service stays XERV's, even if someone has broken its selector.
@@ -93,7 +99,9 @@ export function xervRoutes(objects: Objects): ManifestObject[] {
     );
   // The chart's route stays XERV's, even if someone has changed its backend.
   const isOfChart = ({ metadata }: ManifestObject) =>
-    metadata.name === main.metadata.name && isOfXervChart(metadata);
+    metadata.name === main.metadata.name &&
+    isNamespaceOf(main, metadata.namespace) &&
+    isOfXervChart(metadata);
   const found = routes.filter((route) => isOfChart(route) || leadsToXerv(route));
   return namesakeFirst(found, main.metadata.name);
 }

@@ -1,6 +1,7 @@
 import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
+import { findById, idOf } from '../../cluster/objects/identity.ts';
 import { findClass, ingressClassOf } from '../../cluster/objects/ingress-class.ts';
-import { apiWorkloadsOf, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { apiWorkloadsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import { requiresApiKey, xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
 import { admitsEveryone } from '../../values/address-ranges.ts';
@@ -115,8 +116,10 @@ function servingController(
   { classes = [], current }: Surroundings,
 ): string | undefined {
   // Kubernetes writes the default class into a new Ingress. It stays when the default changes.
-  const live = current?.running.find((one) => keyOf(one) === keyOf(ingress));
-  const recorded = current?.recorded.find((one) => keyOf(one) === keyOf(ingress));
+  const find = (among: 'running' | 'recorded') =>
+    current &&
+    findById(current[among], idOf(ingress, current.releaseNamespace), current.releaseNamespace);
+  const [live, recorded] = [find('running'), find('recorded')];
   const kept = live && !(recorded && ingressClassOf(recorded)) ? ingressClassOf(live) : '';
   const name = ingressClassOf(ingress) || kept;
   const isAmbiguous = !name && classes.filter(({ isDefault }) => isDefault).length > 1;

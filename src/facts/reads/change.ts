@@ -1,6 +1,7 @@
 import * as z from 'zod/mini';
 import type { Problem } from '../../base/errors.ts';
 import { originalMessage } from '../../cluster/api/api-result.ts';
+import type { ObjectId, ObjectReference } from '../../cluster/objects/identity.ts';
 import type { Owner } from '../../cluster/objects/object-owner.ts';
 import type { Unrecorded } from '../../cluster/objects/owner.ts';
 import { SecretMaterial } from '../../values/secret-material.ts';
@@ -12,10 +13,17 @@ import { isRefusedTooEarly } from './early-refusals.ts';
 /** Reads about the change itself. The command that makes the change supplies them, and no file holds them. */
 
 /** What the dry run calls the pod that it builds from a workload's template. */
-export const templatePodOf = (workload: string): string => `Pod/${workload}-*`;
+export const templatePodOf = ({
+  name,
+  namespace,
+}: ObjectReference['metadata']): ObjectReference => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name: `${name}-*`, namespace },
+});
 
 /** False for a plain Pod of the release, which helm itself creates. */
-export const isTemplatePod = (object: string): boolean => /^Pod\/.+-\*$/.test(object);
+export const isTemplatePod = (object: string): boolean => /^Pod\/.+-\*(?: |$)/.test(object);
 
 /** The API server's answer to each rendered object, sent as a dry run. */
 export const dryRun = defineRead({
@@ -24,7 +32,8 @@ export const dryRun = defineRead({
   isSaved: false,
   schema: z.array(
     z.strictObject({
-      /** `Kind/name`. */
+      id: z.custom<ObjectId>(),
+      /** Its name on a screen, such as `Role/reader in namespace jobs`. */
       object: z.string(),
       outcome: z.enum(['accepted', 'refused', 'unknown', 'skipped']),
       /** admission, invalid, forbidden, not-served, quota, conflict …; empty if accepted. */
@@ -54,8 +63,8 @@ export const dryRun = defineRead({
 });
 
 /**
- * The change's effect on each rendered workload, by `Kind/name`: its current replicas, and
- * whether its pods restart. Leaves out workloads whose effect is unknown.
+ * The change's effect on each Deployment and StatefulSet in the release's namespace, where `Kind/name` is
+ * unique: its current replicas, and whether its pods restart. Leaves out workloads whose effect is unknown.
  */
 export const rollouts = defineRead({
   name: 'rollouts',
@@ -91,7 +100,8 @@ export const manualChanges = defineRead({
   isSaved: false,
   schema: z.array(
     z.strictObject({
-      /** `Kind/name`. */
+      id: z.custom<ObjectId>(),
+      /** Its name on a screen, such as `Role/reader in namespace jobs`. */
       object: z.string(),
       /** Such as `spec.template.spec.containers[xerv].image`. */
       path: z.string(),

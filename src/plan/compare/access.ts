@@ -1,5 +1,6 @@
+import { findById, idOf } from '../../cluster/objects/identity.ts';
 import { ingressClassOf } from '../../cluster/objects/ingress-class.ts';
-import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
 import { readFields } from '../../cluster/objects/read-fields.ts';
 import type { ReadApi } from '../../cluster/types.ts';
@@ -40,8 +41,9 @@ export async function compareAccess(
 ): Promise<AccessChange> {
   if (change.running.length === 0) return { opens: [], notices: [] };
 
+  const { namespace } = objects;
   const before = change.running.map((object) => {
-    const live = objects.live.get(keyOf(object));
+    const live = objects.live.get(idOf(object, namespace));
     return live?.state === 'present' ? asStored(object, live.object) : object;
   });
   const wanted = objects.wanted.map((one) => afterChange(one, objects));
@@ -54,11 +56,19 @@ export async function compareAccess(
   const open = hasApiKey(after) ? [] : judgeProtection(after, surroundings).filter(isOpen);
 
   return {
-    opens: open.filter((address) => wasProtected(address, former, hadKey)).map(describeOpening),
+    opens: open
+      .filter((address) => wasProtected(address, former, hadKey, namespace))
+      .map(describeOpening),
     // For an open address, XV-701 names the annotations.
     notices: after
       .filter((object) => !open.some(({ exposure }) => exposure.object === object))
-      .flatMap((object) => describeLostAnnotations(object, before, surroundings)),
+      .flatMap((object) =>
+        describeLostAnnotations(
+          object,
+          findById(before, idOf(object, namespace), namespace),
+          surroundings,
+        ),
+      ),
   };
 }
 
@@ -69,8 +79,9 @@ const asStored = (object: ManifestObject, stored: Tree | undefined): ManifestObj
 
 /** A setting that the values drop counts as gone, even if the dry run keeps it for another owner. */
 function afterChange(wanted: ManifestObject, objects: ObjectsInput): ManifestObject {
-  const stored = objectAfter(keyOf(wanted), objects);
-  const recorded = objects.recorded.find((one) => keyOf(one) === keyOf(wanted)) ?? {};
+  const id = idOf(wanted, objects.namespace);
+  const stored = objectAfter(id, objects);
+  const recorded = findById(objects.recorded, id, objects.namespace) ?? {};
   return asStored(wanted, stored && dropRemoved(stored, recorded as Tree, wanted as Tree));
 }
 
@@ -84,8 +95,10 @@ function wasProtected(
   { exposure }: Protection,
   former: readonly Protection[],
   hadKey: boolean,
+  namespace: string,
 ): boolean {
-  const same = former.filter((one) => keyOf(one.exposure.object) === keyOf(exposure.object));
+  const id = idOf(exposure.object, namespace);
+  const same = former.filter((one) => idOf(one.exposure.object, namespace) === id);
   const compared = same.length > 0 ? same : former;
   return compared.length > 0 && (hadKey || !compared.some(isOpen));
 }
@@ -95,10 +108,9 @@ const describeOpening = ({ exposure, text }: Protection): string =>
 
 function describeLostAnnotations(
   object: ManifestObject,
-  before: readonly ManifestObject[],
+  former: ManifestObject | undefined,
   surroundings: Surroundings,
 ): string[] {
-  const former = before.find((one) => keyOf(one) === keyOf(object));
   if (object.kind !== 'Ingress' || !former) return [];
 
   const ignoredBefore = findIgnoredAnnotations(former, surroundings) ?? [];

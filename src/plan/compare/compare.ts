@@ -3,14 +3,14 @@ import { type Step, shownSteps } from '../../apply/steps/step.ts';
 import type { Finding } from '../../checks/types.ts';
 import { refuseGaps } from '../../cluster/hiccups/complete-reads.ts';
 import { stayingBehind } from '../../cluster/objects/current-objects.ts';
-import { describeObject } from '../../cluster/objects/identity.ts';
 import {
-  backendOf,
-  keyOf,
-  type ManifestObject,
-  workloadsElsewhere,
-  workloadsOf,
-} from '../../cluster/objects/manifest.ts';
+  describeObject,
+  idOf,
+  type ObjectId,
+  objectName,
+  workloadId,
+} from '../../cluster/objects/identity.ts';
+import { backendOf, workloadsElsewhere, workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import type { Preview } from '../../release/preview.ts';
 import { chooseSteps } from '../steps/choose-steps.ts';
@@ -30,10 +30,12 @@ import { findChangeSinceReview } from './unchanged-since.ts';
 
 export interface Comparison {
   readonly preview: Preview;
+  /** The preview's objects, with their ids. */
+  readonly objects: Effects['objects'];
   readonly steps: readonly Step[];
   /** The results of the check that needs the steps, XV-312. */
   readonly findings: readonly Finding[];
-  readonly liveObjects: ReadonlyMap<string, LiveObject>;
+  readonly liveObjects: ReadonlyMap<ObjectId, LiveObject>;
   readonly workloads: readonly WorkloadChange[];
   readonly pipelines: PipelinePlan;
   readonly restarts: PasswordRestarts['restarts'];
@@ -71,6 +73,7 @@ export async function compareWithLive(
   const { pipelines, untried, apiKey, outside, password } = effects;
   return {
     preview: { ...preview, data },
+    objects: effects.objects,
     steps,
     findings,
     liveObjects: cluster.objects.live,
@@ -115,7 +118,7 @@ function toStepsInput(
 
   return {
     change,
-    live: (object) => parseLiveWorkload(live.get(object)),
+    live: (workload) => parseLiveWorkload(live.get(workloadId(workload, target.namespace))),
     objects,
     dryRuns,
     serverSide,
@@ -129,7 +132,7 @@ function toStepsInput(
     leftovers: stallingPods(workloads, stoppingPods),
     trials,
     endedTrials,
-    raft: raftOf(manifest.objects, workloads)?.after,
+    raft: raftOf(change, workloads)?.after,
     restarts: effects.password.restarts,
     precondition,
   };
@@ -144,9 +147,11 @@ function toPreview(
   const { action, target, running, claimsToKeep } = change;
   const wanted = change.manifest.objects;
 
-  const raft = raftOf(wanted, workloads);
+  const raft = raftOf(change, workloads);
   const lostMajority = raft && findLostMajority(target, raft.members, steps);
-  const staysBehind = stayingBehind(change, wanted).map(keyOf);
+  const staysBehind = stayingBehind(change, wanted).map((object) =>
+    objectName(idOf(object, target.namespace), target.namespace),
+  );
   const data = planData({
     wanted,
     running,
@@ -163,8 +168,9 @@ function toPreview(
     ...(apiKey.opensApi && { opensApi: true }),
     ...(outside.opens.length > 0 && { opens: outside.opens }),
     ...(untried.length > 0 && { untried }),
-    ...(staysBehind.length > 0 && { staysBehind }),
-    objects,
+    ...(staysBehind.length > 0 && { staysBehind: staysBehind.map(({ object }) => object) }),
+    ...(staysBehind.some(({ namespace }) => namespace) && { staysBehindObjects: staysBehind }),
+    objects: objects.map(({ id: _, ...shown }) => shown),
     data,
     disruption,
     ...(pipelines.change && { pipeline: pipelines.change }),
@@ -189,10 +195,14 @@ function stallingPods(workloads: readonly WorkloadChange[], stopping: readonly P
 }
 
 /** Returns Raft's current members, and their StatefulSet after the change. */
-function raftOf(wanted: readonly ManifestObject[], workloads: readonly WorkloadChange[]) {
+function raftOf(
+  { manifest, target }: CompareInput['change'],
+  workloads: readonly WorkloadChange[],
+) {
+  const wanted = manifest.objects;
   const name = workloadsOf(wanted)[0]?.name ?? '';
-  const { before, after, pods } =
-    workloads.find((workload) => workload.object === `StatefulSet/${name}`) ?? {};
+  const id = workloadId({ kind: 'StatefulSet', name }, target.namespace);
+  const { before, after, pods } = workloads.find((workload) => workload.id === id) ?? {};
   if (backendOf(wanted) !== 'raft' || !pods) return undefined;
   const replicas = asWorkload(before)?.spec.replicas ?? undefined;
   return { members: { name, replicas, pods }, after: asWorkload(after) };

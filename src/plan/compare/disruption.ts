@@ -1,6 +1,6 @@
 import { servers } from '../../base/backends.ts';
 import { counted } from '../../base/text.ts';
-import { keyOf } from '../../cluster/objects/manifest.ts';
+import type { ObjectId } from '../../cluster/objects/identity.ts';
 import { type Workload, workload } from '../../cluster/objects/objects.ts';
 import { readFields } from '../../cluster/objects/read-fields.ts';
 import { deploymentLimits, statefulSetUnavailable } from '../../cluster/objects/rolling-update.ts';
@@ -12,22 +12,22 @@ import type { WorkloadChange } from './stopping-pods.ts';
 /**
  * Estimates how many pods stop or restart, and how many at a time.
  * @param isRollback whether to name the pods that start, too
- * @param restarted the workloads, as `Kind/name`, that already have a row for a restart of all their pods
+ * @param restarted the workloads that already have a row for a restart of all their pods
  */
 export function estimateDisruption(
   objects: readonly PlannedObject[],
   workloads: readonly WorkloadChange[],
   isRollback = false,
-  restarted: readonly string[] = [],
+  restarted: readonly ObjectId[] = [],
 ): Disruption[] {
   return objects.flatMap((planned): Disruption[] => {
-    const { object, action } = planned;
-    const change = workloads.find((candidate) => candidate.object === object);
+    const { id, action } = planned;
+    const change = workloads.find((candidate) => candidate.id === id);
     if (!change || action === 'kept') return [];
     if (action === 'removed' || action === 'replaced') return [describeRemoval(change, action)];
     const update = describeUpdate(change, {
       rolls: changesPods(planned) || change.outdated.length > 0,
-      hasRestartRow: restarted.includes(object),
+      hasRestartRow: restarted.includes(id),
       isRollback,
     });
     return [...update, ...describeScaleDown(change, objects)];
@@ -42,8 +42,8 @@ function describeScaleDown(
   change: WorkloadChange,
   objects: readonly PlannedObject[],
 ): Disruption[] {
-  const { object, scaler } = change;
-  const planned = scaler && objects.find((candidate) => candidate.object === keyOf(scaler));
+  const { object, scaler, scalerId } = change;
+  const planned = scaler && objects.find((candidate) => candidate.id === scalerId);
   if (!planned || !mayChangeSpec(planned)) return [];
 
   // While no trigger is active, KEDA goes down to its idle count.

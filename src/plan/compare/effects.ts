@@ -1,4 +1,5 @@
 import { findSupersededSecrets } from '../../apply/delete-secrets.ts';
+import { workloadId } from '../../cluster/objects/identity.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import type { XervAccess } from '../../release/pods/request-xerv.ts';
@@ -15,7 +16,7 @@ import { type ApiKeyChange, compareApiKey } from './api-key.ts';
 import { estimateDisruption } from './disruption.ts';
 import { describeMissedTrials, findTrials } from './find-trial.ts';
 import { findPasswordRestarts, type PasswordRestarts } from './new-password.ts';
-import { type LiveObject, planObjects } from './objects.ts';
+import { planObjects } from './objects.ts';
 import { type PipelinePlan, planPipelines } from './pipelines.ts';
 import { type PlannedTrials, planTrials } from './plan-trials.ts';
 import type { ClusterState, CompareInput } from './read-cluster.ts';
@@ -60,7 +61,7 @@ export async function findEffects(
     changesValues ||
     changesHooks ||
     !isSame(change.live, objects) ||
-    isUnfinished(change.live, cluster.objects.live);
+    isUnfinished(change.live, cluster.objects);
   const smallClaims = findSmallClaims(change.manifest.objects, cluster);
   const password = await findPasswordRestarts(api, change, workloads, runsHelm, signal);
   const causes = { objects, runsHelm, smallClaims, password };
@@ -96,15 +97,15 @@ function findSmallClaims(
 }
 
 function findPodEffects(
-  { action }: CompareInput['change'],
+  { action, target }: CompareInput['change'],
   workloads: readonly WorkloadChange[],
   causes: Pick<Effects, 'objects' | 'runsHelm' | 'smallClaims' | 'password'>,
 ): PodEffects {
   const { objects, runsHelm, smallClaims, password } = causes;
 
-  const restartKeys = password.restarts.map(({ kind, name }) => `${kind}/${name}`);
+  const restarted = password.restarts.map((workload) => workloadId(workload, target.namespace));
   const disruption = [
-    ...(runsHelm ? estimateDisruption(objects, workloads, action === 'rollback', restartKeys) : []),
+    ...(runsHelm ? estimateDisruption(objects, workloads, action === 'rollback', restarted) : []),
     ...password.restarts.map(describeRestart),
   ];
 
@@ -126,9 +127,12 @@ function isSame(live: Change['live'], objects: readonly PlannedObject[]): boolea
 }
 
 /** Whether an earlier change stopped halfway. Only a new revision ends it, even with equal values. */
-function isUnfinished(release: Change['live'], live: ReadonlyMap<string, LiveObject>): boolean {
+function isUnfinished(
+  release: Change['live'],
+  { live, namespace }: ClusterState['objects'],
+): boolean {
   const [main] = workloadsOf(release?.manifest.objects ?? []);
   if (!release || !main) return false;
-  const running = parseLiveWorkload(live.get(`${main.kind}/${main.name}`));
+  const running = parseLiveWorkload(live.get(workloadId(main, namespace)));
   return Object.keys(unfinishedChange(running, release.revision)).length > 0;
 }

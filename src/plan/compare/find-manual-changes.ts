@@ -1,5 +1,6 @@
 import { fieldManager, isController } from '../../cluster/objects/field-managers.ts';
-import { isBuiltIn, keyOf, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { describeName, idOf, idsOf, workloadId } from '../../cluster/objects/identity.ts';
+import { isBuiltIn, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { otherObjects, xervClaim } from '../../cluster/objects/xerv-objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { ManualChange } from '../../facts/reads/change.ts';
@@ -35,12 +36,14 @@ export async function findManualChanges(
   signal?: AbortSignal,
 ): Promise<ManualChange[]> {
   const { namespace, wanted, recorded, serverSide, isDeployed } = input;
-  const before = new Map(recorded.map((object) => [keyOf(object), object as unknown as Tree]));
+  const before = new Map(
+    recorded.map((object) => [idOf(object, namespace), object as unknown as Tree]),
+  );
   const [live, dryRuns] = await Promise.all([
     readLiveObjects(
       api,
       namespace,
-      wanted.filter((object) => before.has(keyOf(object))),
+      wanted.filter((object) => before.has(idOf(object, namespace))),
       signal,
     ),
     input.dryRuns,
@@ -48,33 +51,37 @@ export async function findManualChanges(
   for (const object of live.values())
     if (object.state === 'unknown') throw new ReadError('failed', object.why);
 
-  const unreadable = findUnreadable(recorded).map(({ object }) => keyOf(object));
+  const unreadable = findUnreadable(recorded).map(({ object }) => idOf(object, namespace));
   // A controller that updates its custom resource drops the fields that are `false`.
-  const custom = recorded.filter((object) => !isBuiltIn(object)).map(keyOf);
-  const extra = otherObjects(recorded).map(keyOf);
-  const kept = keepReplicas({ wanted, dryRuns, recorded, live });
+  const custom = idsOf(
+    recorded.filter((object) => !isBuiltIn(object)),
+    namespace,
+  );
+  const extra = idsOf(otherObjects(recorded), namespace);
+  const kept = keepReplicas({ namespace, wanted, dryRuns, recorded, live });
   const planned = planObjects({ ...kept, claimsToKeep: [], serverSide });
-  const found = planned.flatMap(({ object: name, action, changes }): ManualChange[] => {
-    const object = live.get(name);
-    const given = before.get(name);
+  const found = planned.flatMap(({ id, action, changes, ...name }): ManualChange[] => {
+    const object = live.get(id);
+    const given = before.get(id);
     if (action !== 'changed' || object?.state !== 'present' || !given) return [];
     // `plannable` drops kubectl's copy of the object from the annotations.
     const [inRelease, inCluster] = [plannable(withEncodedData(given)), plannable(object.object)];
     return changes
       .filter((change) => !isRestart(change) && !isOmittedZero(change, given))
       .map(({ path }) => ({
-        object: name,
+        id,
+        object: describeName(name),
         path,
         by: managersOf(object.object, path).filter((manager) => !isProgram(manager)),
         release: readField(inRelease, path),
         live: readField(inCluster, path),
         namesBeside: namesOf([readParent(inRelease, path), readParent(inCluster, path)]),
-        ...(extra.includes(name) && { isExtra: true }),
+        ...((extra.has(id) || name.namespace !== undefined) && { isExtra: true }),
       }))
       .filter(({ by, release, live: current }) => {
-        if (hasValue(current, release, custom.includes(name))) return false;
+        if (hasValue(current, release, custom.has(id))) return false;
         // The API server itself may have dropped a field that we cannot read.
-        if (current === undefined && unreadable.includes(name)) return false;
+        if (current === undefined && unreadable.includes(id)) return false;
         // Nobody owns a field that was removed, nor replicas that were scaled to zero.
         return current === undefined || (current === 0 && release !== undefined)
           ? isDeployed
@@ -87,12 +94,12 @@ export async function findManualChanges(
 /** Marks the growth of the chart's PVC. It leaves it out if the PVC is to grow further, which loses nothing. */
 function markGrownVolume(
   changes: readonly ManualChange[],
-  { wanted }: ManualChangesInput,
+  { wanted, namespace }: ManualChangesInput,
 ): ManualChange[] {
   const claim = xervClaim(wanted);
   return changes.flatMap((change): ManualChange[] => {
-    const { object, path, live } = change;
-    if (!claim || object !== keyOf(claim) || path !== 'spec.resources.requests.storage')
+    const { id, path, live } = change;
+    if (!claim || id !== idOf(claim, namespace) || path !== 'spec.resources.requests.storage')
       return [change];
     const wantedSize = String(getNode(claim, path.split('.')));
     return isSmaller(wantedSize, String(live)) ? [{ ...change, isGrownVolume: true }] : [];
@@ -108,8 +115,8 @@ async function withoutIdleZero(
 ): Promise<ManualChange[]> {
   const [main] = workloadsOf(recorded);
   if (!main) return changes;
-  const isZero = ({ object, path, live }: ManualChange) =>
-    object === `${main.kind}/${main.name}` && path === 'spec.replicas' && live === 0;
+  const isZero = ({ id, path, live }: ManualChange) =>
+    id === workloadId(main, namespace) && path === 'spec.replicas' && live === 0;
   const isIdle =
     changes.some(isZero) && mayScaleToZero(await readLiveAutoscalers(api, namespace, main, signal));
   return isIdle ? changes.filter((change) => !isZero(change)) : changes;

@@ -2,7 +2,12 @@ import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod/mini';
 import { describeTrial } from '../../apply/trial/trial.ts';
 import { placementOf, type Trial } from '../../apply/trial/trial-pod.ts';
-import { allWorkloadsOf, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { idOf, type ObjectId, workloadId } from '../../cluster/objects/identity.ts';
+import {
+  allWorkloadsOf,
+  localObjects,
+  type ManifestObject,
+} from '../../cluster/objects/manifest.ts';
 import { type Pod, pod as podSchema } from '../../cluster/objects/objects.ts';
 import { deploymentLimits } from '../../cluster/objects/rolling-update.ts';
 import { sourceOfPod } from '../../release/pipelines/own.ts';
@@ -45,10 +50,13 @@ export function findTrials(
   // A rollback is urgent, and returns to images that have run.
   if (change.action === 'rollback') return [];
 
+  const { namespace } = change.target;
   const wanted = change.manifest.objects;
-  const written = wanted.filter((object) => isWritten(object, objects));
-  return allWorkloadsOf(wanted).flatMap(({ kind, name, object }): DueTrial[] => {
-    const workload = workloads.find((one) => one.object === `${kind}/${name}`);
+  const written = localObjects(wanted).filter((object) =>
+    isWritten(idOf(object, namespace), objects),
+  );
+  return allWorkloadsOf(wanted).flatMap((rendered): DueTrial[] => {
+    const workload = workloads.find(({ id }) => id === workloadId(rendered, namespace));
     const template = asWorkload(workload?.after)?.spec.template;
     const own = workload ? findExposedPods(workload, workloads) : [];
     const exposed = workload && own.length === 0 ? exposedByOthers(workload, workloads) : own;
@@ -67,7 +75,7 @@ export function findTrials(
 
     const trial = {
       template,
-      selectedLabels: findSelectedLabels(object, [...wanted, ...change.running]),
+      selectedLabels: findSelectedLabels(rendered.object, [...wanted, ...change.running]),
       newImages,
       hasNewPipeline,
       exposedPod: (first.stopsInstead ?? first.pod).metadata.name,
@@ -184,8 +192,8 @@ function stopsFirst(change: WorkloadChange): ExposedPod[] {
 }
 
 /** Whether helm creates or alters an object. Labels do not count: they hold XERV's version. */
-function isWritten(object: ManifestObject, planned: readonly PlannedObject[]): boolean {
-  const { action, changes = [] } = planned.find((entry) => entry.object === keyOf(object)) ?? {};
+function isWritten(id: ObjectId, planned: readonly PlannedObject[]): boolean {
+  const { action, changes = [] } = planned.find((entry) => entry.id === id) ?? {};
   if (action === 'changed') return changes.some(({ path }) => !path.startsWith('metadata.labels'));
   return action !== 'unchanged';
 }

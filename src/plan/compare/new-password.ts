@@ -1,4 +1,5 @@
 import { servers } from '../../base/backends.ts';
+import { workloadId } from '../../cluster/objects/identity.ts';
 import { allWorkloadsOf } from '../../cluster/objects/manifest.ts';
 import { apiKeySourceOf } from '../../cluster/objects/xerv-workloads.ts';
 import type { ReadApi } from '../../cluster/types.ts';
@@ -49,8 +50,9 @@ export async function findPasswordRestarts(
 
   const workloads = allWorkloadsOf(manifest.objects)
     .toReversed()
-    .flatMap(({ kind, name, isExtra }) => {
-      const workload = compared.find(({ object }) => object === `${kind}/${name}`);
+    .flatMap((wanted) => {
+      const { kind, name, isExtra } = wanted;
+      const workload = compared.find(({ id }) => id === workloadId(wanted, target.namespace));
       const { after, pods = [], outdated = [] } = workload ?? {};
       const live = asWorkload(after);
       const staying = pods.filter((pod) => !(runsHelm && outdated.includes(pod)));

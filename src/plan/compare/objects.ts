@@ -1,8 +1,15 @@
 import { findReplicaHandOvers } from '../../apply/steps/hand-over-replicas.ts';
 import {
+  findById,
+  idOf,
+  type ObjectId,
+  objectName,
+  objectsNotIn,
+  workloadId,
+} from '../../cluster/objects/identity.ts';
+import {
   isKeptByHelm,
   isPartOfRelease,
-  keyOf,
   type ManifestObject,
 } from '../../cluster/objects/manifest.ts';
 import { objectActions, type PlannedObject } from '../../release/preview.ts';
@@ -20,13 +27,14 @@ export type LiveObject =
   | { readonly state: 'unknown'; readonly why: string };
 
 export interface ObjectsInput {
+  /** The release's namespace. */
+  readonly namespace: string;
   readonly wanted: readonly ManifestObject[];
   /** The API server's dry-run results. */
   readonly dryRuns: readonly ObjectDryRun[];
   /** Objects in the live release's manifest. */
   readonly recorded: readonly ManifestObject[];
-  /** The live objects, by `Kind/name`. */
-  readonly live: ReadonlyMap<string, LiveObject>;
+  readonly live: ReadonlyMap<ObjectId, LiveObject>;
   /** PVCs that are kept although the new manifest lacks them. */
   readonly claimsToKeep: readonly string[];
   /**
@@ -38,9 +46,8 @@ export interface ObjectsInput {
 /** Plans what happens to every object of the release. Removals come first. */
 export function planObjects(input: ObjectsInput): PlannedObject[] {
   const wanted = input.wanted.filter(isPartOfRelease);
-  const names = new Set(wanted.map(keyOf));
-  const gone = input.recorded.filter(
-    (object) => isPartOfRelease(object) && !names.has(keyOf(object)),
+  const gone = objectsNotIn(input.recorded.filter(isPartOfRelease), wanted, input.namespace).filter(
+    (object) => !isWantedUnderOtherId(object, input),
   );
   const planned = [
     ...gone.flatMap((object) => planRemoval(object, input)),
@@ -49,10 +56,27 @@ export function planObjects(input: ObjectsInput): PlannedObject[] {
   return planned.sort((a, b) => objectActions.indexOf(a.action) - objectActions.indexOf(b.action));
 }
 
+/** A custom kind may have no namespace. Then two ids that differ in it lead to one object. */
+function isWantedUnderOtherId(object: ManifestObject, input: ObjectsInput): boolean {
+  const uidOf = (one: ManifestObject) => {
+    const live = input.live.get(idOf(one, input.namespace));
+    return live?.state === 'present' ? getNode(live.object, ['metadata', 'uid']) : undefined;
+  };
+  const uid = uidOf(object);
+  return (
+    uid !== undefined && input.wanted.filter(isPartOfRelease).some((one) => uidOf(one) === uid)
+  );
+}
+
+function identify(object: ManifestObject, { namespace, live }: ObjectsInput) {
+  const id = idOf(object, namespace);
+  return { id, ...objectName(id, namespace, live.keys()) };
+}
+
 function planRemoval(object: ManifestObject, input: ObjectsInput): PlannedObject[] {
-  const key = keyOf(object);
-  const live = input.live.get(key);
-  const keep = { object: key, action: 'kept' as const, changes: [] };
+  const identity = identify(object, input);
+  const live = input.live.get(identity.id);
+  const keep = { ...identity, action: 'kept' as const, changes: [] };
   if (live?.state === 'absent') return [];
 
   const { name } = object.metadata;
@@ -69,7 +93,7 @@ function planRemoval(object: ManifestObject, input: ObjectsInput): PlannedObject
   // On an upgrade, helm reads the live object's annotation (pkg/kube/client.go, Update).
   if (live?.state === 'present' && isKeptByHelm(annotationsOf(live.object)))
     return [{ ...keep, because: `${use}; marked to be kept` }];
-  return [{ object: key, action: 'removed', changes: [] }];
+  return [{ ...identity, action: 'removed', changes: [] }];
 }
 
 function annotationsOf({ metadata }: Tree): Readonly<Record<string, string>> {
@@ -78,18 +102,17 @@ function annotationsOf({ metadata }: Tree): Readonly<Record<string, string>> {
 }
 
 function planObject(source: ManifestObject, input: ObjectsInput): PlannedObject {
-  const object = keyOf(source);
-  const live = input.live.get(object);
-  const dryRun = input.dryRuns.find(
-    (result) => result.source === source || result.entry.object === object,
-  );
-  if (live?.state === 'absent') return { object, action: 'created', changes: [] };
+  const identity = identify(source, input);
+  const { id } = identity;
+  const live = input.live.get(id);
+  const dryRun = input.dryRuns.find(({ entry }) => entry.id === id);
+  if (live?.state === 'absent') return { ...identity, action: 'created', changes: [] };
   if (live?.state !== 'present')
-    return { object, action: 'unknown', changes: [], because: live?.why ?? 'not checked' };
+    return { ...identity, action: 'unknown', changes: [], because: live?.why ?? 'not checked' };
 
-  const changes = compareObjects(live.object, objectAfter(object, input) ?? {});
+  const changes = compareObjects(live.object, objectAfter(id, input) ?? {});
   const planned = {
-    object,
+    ...identity,
     action: changes.length > 0 ? 'changed' : 'unchanged',
     changes,
   } as const;
@@ -105,22 +128,19 @@ function planObject(source: ManifestObject, input: ObjectsInput): PlannedObject 
     };
 
   const because = 'an estimate: the API server did not dry-run it';
-  if (!input.recorded.some((candidate) => keyOf(candidate) === object))
+  if (!findById(input.recorded, id, input.namespace))
     return { ...planned, action: 'unknown', because };
   return changes.length > 0 ? { ...planned, because } : planned;
 }
 
-/**
- * Returns an object as it will be after the change, or undefined if the change removes it.
- * @param key `Kind/name`
- */
-export function objectAfter(key: string, input: ObjectsInput): Tree | undefined {
+/** Returns an object as it will be after the change, or undefined if the change removes it. */
+export function objectAfter(id: ObjectId, input: ObjectsInput): Tree | undefined {
   const [wanted, recorded] = [input.wanted, input.recorded].map(
-    (objects) => objects.find((object) => keyOf(object) === key) as Tree | undefined,
+    (objects) => findById(objects, id, input.namespace) as Tree | undefined,
   );
   if (!wanted) return undefined;
-  const live = input.live.get(key);
-  const dryRun = input.dryRuns.find(({ entry }) => entry.object === key);
+  const live = input.live.get(id);
+  const dryRun = input.dryRuns.find(({ entry }) => entry.id === id);
   const stored = dryRun?.stored as Tree | undefined;
   if (live?.state !== 'present') return stored ?? wanted;
   if (stored && (input.serverSide || dryRun?.needs === 'replacement')) return stored;
@@ -135,19 +155,19 @@ const replicas = ['spec', 'replicas'];
  * show the change that helm alone would make.
  */
 export function keepReplicas<
-  T extends Pick<ObjectsInput, 'wanted' | 'dryRuns' | 'recorded' | 'live'>,
+  T extends Pick<ObjectsInput, 'namespace' | 'wanted' | 'dryRuns' | 'recorded' | 'live'>,
 >(input: T, before = input.recorded): T {
   const kept = findReplicaHandOvers(before, input.wanted)
     .filter(({ to }) => to === 'autoscaler')
-    .map(({ kind, name }) => `${kind}/${name}`);
+    .map((workload) => workloadId(workload, input.namespace));
   if (kept.length === 0) return input;
   const withLiveReplicas = (dryRun: ObjectDryRun): ObjectDryRun => {
-    const live = dryRun.source && liveReplicas(input.live.get(keyOf(dryRun.source)));
-    if (!dryRun.stored || live === undefined || !kept.includes(dryRun.entry.object)) return dryRun;
+    const live = liveReplicas(input.live.get(dryRun.entry.id));
+    if (!dryRun.stored || live === undefined || !kept.includes(dryRun.entry.id)) return dryRun;
     return { ...dryRun, stored: setNode(dryRun.stored as Tree, replicas, live) };
   };
   const withoutReplicas = (object: ManifestObject): ManifestObject =>
-    kept.includes(keyOf(object))
+    kept.includes(idOf(object, input.namespace))
       ? (deleteNode(object as unknown as Tree, replicas) as unknown as ManifestObject)
       : object;
   return {

@@ -67,7 +67,7 @@ async function readObjectsAndPods(
 
   const live = await readLiveObjects(api, target.namespace, [...recorded, ...wanted], signal);
   const objects = keepReplicas(
-    { wanted, dryRuns, recorded, live, claimsToKeep, serverSide },
+    { namespace: target.namespace, wanted, dryRuns, recorded, live, claimsToKeep, serverSide },
     replicasBefore(change),
   );
   return { objects, workloads: await readWorkloadChanges(api, target.namespace, objects, signal) };

@@ -1,7 +1,8 @@
 import * as z from 'zod/mini';
 import { findAddress } from '../../cluster/api/address.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
-import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { idOf, type ObjectId } from '../../cluster/objects/identity.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { type Workload, workload } from '../../cluster/objects/objects.ts';
 import { readFields } from '../../cluster/objects/read-fields.ts';
 import type { ReadApi } from '../../cluster/types.ts';
@@ -16,11 +17,11 @@ export async function readLiveObjects(
   namespace: string,
   objects: readonly ManifestObject[],
   signal?: AbortSignal,
-): Promise<ReadonlyMap<string, LiveObject>> {
-  const byKey = new Map(objects.map((object) => [keyOf(object), object]));
+): Promise<ReadonlyMap<ObjectId, LiveObject>> {
+  const byKey = new Map(objects.map((object) => [idOf(object, namespace), object]));
   const lookups = shareReads(api);
   const found = await Promise.all(
-    [...byKey].map(async ([key, object]): Promise<[string, LiveObject]> => {
+    [...byKey].map(async ([key, object]): Promise<[ObjectId, LiveObject]> => {
       const address = await findAddress(lookups, namespace, object, signal);
       if (address.state === 'not-served') return [key, { state: 'absent' }];
       if (address.state === 'unknown')

@@ -37,7 +37,14 @@ export async function findRollouts(
     readLiveObjects(api, namespace, wanted, signal),
     input.dryRuns,
   ]);
-  const objects = keepReplicas({ ...input, live, serverSide, dryRuns, claimsToKeep: [] });
+  const objects = keepReplicas({
+    ...input,
+    namespace,
+    live,
+    serverSide,
+    dryRuns,
+    claimsToKeep: [],
+  });
 
   // A new password or key may restart even the pods that have the wanted template.
   const renewsSecret = secrets.some(({ exists, isReplaced }) => !exists || isReplaced);
@@ -46,11 +53,10 @@ export async function findRollouts(
   return Object.fromEntries(
     planObjects({ ...objects, wanted, recorded })
       .filter(
-        ({ object, action }) =>
-          live.has(object) && ['created', 'changed', 'unchanged'].includes(action),
+        ({ id, action }) => live.has(id) && ['created', 'changed', 'unchanged'].includes(action),
       )
       .map((planned) => {
-        const replicas = replicasOf(live.get(planned.object));
+        const replicas = replicasOf(live.get(planned.id));
         return [planned.object, { replicas, ...effectOnPods(planned, changes, renewsSecret) }];
       }),
   );
@@ -62,7 +68,7 @@ function effectOnPods(
   renewsSecret: boolean,
 ): Omit<Rollouts[string], 'replicas'> {
   const changesTemplate = changesPods(planned);
-  const change = changes.find(({ object }) => object === planned.object);
+  const change = changes.find(({ id }) => id === planned.id);
   if (!change?.pods) return { restarts: changesTemplate };
   const cleared = findClearedPods(change);
   const pods = {

@@ -1,6 +1,7 @@
 import * as z from 'zod/mini';
 import { brokenMembers } from '../../apply/steps/replace-broken-pods.ts';
 import { paths } from '../../cluster/api/paths.ts';
+import { idOf, type ObjectId, objectName, workloadId } from '../../cluster/objects/identity.ts';
 import { allWorkloadsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import { podTemplate } from '../../cluster/objects/pods.ts';
@@ -20,6 +21,7 @@ import { type ObjectsInput, objectAfter } from './objects.ts';
 
 /** What a change does to one workload and to the pods that it has now. */
 export interface WorkloadChange {
+  readonly id: ObjectId;
   /** The workload's `Kind/name`. */
   readonly object: string;
   /** Set if it is the user's own, such as a worker in `extraObjects`. */
@@ -29,6 +31,7 @@ export interface WorkloadChange {
   readonly after: Tree | undefined;
   /** The autoscaler that sets its number of pods after the change. */
   readonly scaler?: ManifestObject | undefined;
+  readonly scalerId?: ObjectId | undefined;
   /** The running pods; undefined if they cannot be read. */
   readonly pods: readonly Pod[] | undefined;
   /** Pods that have ended. They are not among `pods`. */
@@ -52,14 +55,14 @@ export function readWorkloadChanges(
 ): Promise<WorkloadChange[]> {
   const everyWorkload = [input.wanted, input.recorded].flatMap(allWorkloadsOf);
   const workloads = new Map(
-    everyWorkload.map((workload) => [`${workload.kind}/${workload.name}`, workload]),
+    everyWorkload.map((workload) => [workloadId(workload, namespace), workload]),
   );
 
   return Promise.all(
-    [...workloads].map(async ([object, workload]): Promise<WorkloadChange> => {
-      const live = input.live.get(object);
+    [...workloads].map(async ([id, workload]): Promise<WorkloadChange> => {
+      const live = input.live.get(id);
       const before = live?.state === 'present' ? live.object : undefined;
-      const stored = objectAfter(object, input);
+      const stored = objectAfter(id, input);
       const [scaler] = autoscalersOf(input.wanted, workload);
       const after = stored && withinMaximum(stored, scaler);
 
@@ -73,7 +76,20 @@ export function readWorkloadChanges(
 
       const leftovers = read?.leftovers ?? [];
       const { isExtra } = workload;
-      const change = { object, isExtra, before, after, scaler, pods, templateOf, leftovers };
+      const { object } = objectName(id, namespace);
+      const scalerId = scaler && idOf(scaler, namespace);
+      const change = {
+        id,
+        object,
+        isExtra,
+        before,
+        after,
+        scaler,
+        scalerId,
+        pods,
+        templateOf,
+        leftovers,
+      };
       if (!after || !pods) return { ...change, surplus: pods ?? [], outdated: [], upToDate: [] };
       const wanted = comparable(getNode(after, templatePath));
       const upToDate = pods.filter((pod) => areEqual(comparable(templates.get(pod)), wanted));

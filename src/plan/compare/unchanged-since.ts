@@ -3,7 +3,8 @@ import * as z from 'zod/mini';
 import type { Problem } from '../../base/errors.ts';
 import { fieldManager } from '../../cluster/objects/field-managers.ts';
 import { isHelmEntry } from '../../cluster/objects/helm-fields.ts';
-import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { describeName, idOf, type ObjectId, objectName } from '../../cluster/objects/identity.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { managedObject } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
@@ -20,27 +21,30 @@ export async function findChangeSinceReview(
   api: ReadApi,
   namespace: string,
   objects: readonly ManifestObject[],
-  reviewed: ReadonlyMap<string, LiveObject>,
-  removed?: readonly string[],
+  reviewed: ReadonlyMap<ObjectId, LiveObject>,
+  removed?: readonly ObjectId[],
 ): Promise<Problem | undefined> {
   // Kubernetes itself fills in the specification of a PVC.
   const watched = objects.filter(
     (object) =>
-      object.kind !== 'PersistentVolumeClaim' && reviewed.get(keyOf(object))?.state === 'present',
+      object.kind !== 'PersistentVolumeClaim' &&
+      reviewed.get(idOf(object, namespace))?.state === 'present',
   );
   const live = await readLiveObjects(api, namespace, watched);
-  const changes = [...live].flatMap(([key, current]) => {
-    const before = reviewed.get(key);
-    if (current.state === 'absent') return removed?.includes(key) ? [] : `${key} is gone`;
+  const changes = [...live].flatMap(([id, current]) => {
+    const name = describeName(objectName(id, namespace, live.keys()));
+    const before = reviewed.get(id);
+    if (current.state === 'absent') return removed?.includes(id) ? [] : `${name} is gone`;
     if (before?.state !== 'present' || current.state !== 'present') return [];
     const isScaled = objects.some(
-      (object) => keyOf(object) === key && getNode(object, ['spec', 'replicas']) === undefined,
+      (object) =>
+        idOf(object, namespace) === id && getNode(object, ['spec', 'replicas']) === undefined,
     );
-    const wanted = objects.findLast((object) => keyOf(object) === key) as Tree;
+    const wanted = objects.findLast((object) => idOf(object, namespace) === id) as Tree;
     const differences = compareObjects(before.object, current.object).filter(
       ({ path }) => /^(spec|data)\b/.test(path) && !(isScaled && path === 'spec.replicas'),
     );
-    if (!removed) return differences.map(({ path }) => `${key}: ${path}`);
+    if (!removed) return differences.map(({ path }) => `${name}: ${path}`);
 
     // From here on, we may have written, too. A colleague's write counts even if it only took ours back.
     const writers = findNewWriters(
@@ -49,13 +53,13 @@ export async function findChangeSinceReview(
     );
     if (writers.length > 0)
       return differences.length > 0
-        ? differences.map(({ path }) => `${key}: ${path}`)
-        : `${key}: written by ${writers.join(', ')}`;
+        ? differences.map(({ path }) => `${name}: ${path}`)
+        : `${name}: written by ${writers.join(', ')}`;
     // Whoever only removes a field leaves no trace of the write. But we remove none that we still want.
     const lacking = compareObjects(wanted, current.object).filter(({ kind }) => kind === 'removed');
     return differences
       .filter((change) => lacking.some((one) => isDeepStrictEqual(one, change)))
-      .map(({ path }) => `${key}: ${path}`);
+      .map(({ path }) => `${name}: ${path}`);
   });
   if (changes.length === 0) return undefined;
   return {

@@ -9,7 +9,13 @@ import { readConflicts } from '../../cluster/failures/refusal.ts';
 import { isTestEvent } from '../../cluster/helm/hooks.ts';
 import { withHelmMetadata } from '../../cluster/objects/as-helm.ts';
 import { isController } from '../../cluster/objects/field-managers.ts';
-import { otherNamespaceOf } from '../../cluster/objects/identity.ts';
+import {
+  describeObject,
+  findById,
+  idOf,
+  type ObjectReference,
+  otherNamespaceOf,
+} from '../../cluster/objects/identity.ts';
 import {
   hooksOf,
   type ManifestObject,
@@ -101,7 +107,15 @@ export async function dryRunObjects(
   return [
     ...results.filter((result) => result !== undefined),
     ...growth.map(({ claim, ...answer }) => ({
-      ...toResult(`PersistentVolumeClaim/${claim}`, undefined, answer, false),
+      ...toResult(
+        identify(
+          { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: claim } },
+          input.namespace,
+        ),
+        undefined,
+        answer,
+        false,
+      ),
       needs: 'growth' as const,
     })),
   ];
@@ -117,7 +131,7 @@ async function dryRunNamespace(
     { method: 'create', path: '/api/v1/namespaces', object, fieldManager: helmManager },
     signal,
   );
-  return toResult(`Namespace/${namespace}`, undefined, answer, false);
+  return toResult(identify(object, namespace), undefined, answer, false);
 }
 
 async function dryRunObject(
@@ -128,7 +142,7 @@ async function dryRunObject(
   signal: AbortSignal | undefined,
 ): Promise<ObjectDryRun> {
   const kind = await readKind(lookups, object, signal);
-  const name = `${object.kind}/${object.metadata.name}`;
+  const name = identify(object, input.namespace);
   if (kind.state === 'unknown')
     return notSent(name, object, 'unknown', 'failed', kind.failure.message);
   if (kind.state === 'not-served')
@@ -176,9 +190,7 @@ async function dryRunObject(
     if (replaced) return { ...toDryRun(replaced), needs: 'replacement' };
   }
 
-  const recorded = input.recorded.find(
-    (candidate) => candidate.kind === object.kind && candidate.metadata.name === metadata.name,
-  );
+  const recorded = findById(input.recorded, name.id, input.namespace);
   const exists = answer.result.ok
     ? !isNewObject(answer.result.value)
     : isRefusedFor(answer, 'invalid');
@@ -342,7 +354,12 @@ export async function dryRunPod(
   const answer = await admitPod(pod, (object) =>
     api.dryRun({ method: 'create', path, object, fieldManager: helmManager }, signal),
   );
-  const dryRun = toResult(templatePodOf(source.metadata.name), undefined, answer, moved);
+  const dryRun = toResult(
+    identify(templatePodOf(source.metadata), input.namespace),
+    undefined,
+    answer,
+    moved,
+  );
   const { outcome, message } = dryRun.entry;
   const admitted = z.safeParse(schedulingSpec, dryRun.stored?.spec).data;
   if (dryRun.stored && admitted) return { ...dryRun, entry: { ...dryRun.entry, admitted } };
@@ -354,18 +371,25 @@ export async function dryRunPod(
   return { ...dryRun, entry: { ...dryRun.entry, outcome: 'unknown' } };
 }
 
+type EntryName = Pick<DryRunEntry, 'id' | 'object'>;
+
+const identify = (object: ObjectReference, namespace: string): EntryName => ({
+  id: idOf(object, namespace),
+  object: describeObject(object, namespace),
+});
+
 function notSent(
-  object: string,
+  name: EntryName,
   source: ManifestObject,
   outcome: 'refused' | 'unknown',
   reason: string,
   message: string,
 ): ObjectDryRun {
-  return { source, entry: { object, outcome, reason, message, warnings: [], elsewhere: false } };
+  return { source, entry: { ...name, outcome, reason, message, warnings: [], elsewhere: false } };
 }
 
 function toResult(
-  object: string,
+  name: EntryName,
   source: ManifestObject | undefined,
   { result, warnings }: DryRunAnswer,
   moved: boolean,
@@ -374,7 +398,7 @@ function toResult(
     // The Pod Security level of the other namespace does not apply.
     .filter((text) => !(moved && text.includes('PodSecurity')))
     .map((text) => redact(text));
-  const entry = { object, warnings: relevant, elsewhere: moved };
+  const entry = { ...name, warnings: relevant, elsewhere: moved };
   if (result.ok)
     return {
       source,

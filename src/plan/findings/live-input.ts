@@ -1,5 +1,6 @@
 import type { Rollouts } from '../../checks/pods/rollouts.ts';
-import { keyOf, type ManifestObject, toObjects } from '../../cluster/objects/manifest.ts';
+import { idOf, workloadId } from '../../cluster/objects/identity.ts';
+import { type ManifestObject, toObjects } from '../../cluster/objects/manifest.ts';
 import type { ReadApi, Release } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { readScopeOf } from '../../facts/read-scope.ts';
@@ -37,7 +38,7 @@ export async function readAsTheyRun(
   const live = await readLiveObjects(api, namespace, recorded, signal);
   return {
     objects: recorded.flatMap((object) => {
-      const found = live.get(keyOf(object));
+      const found = live.get(idOf(object, namespace));
       if (found?.state === 'present') return toObjects({ ...object, ...found.object });
       return found?.state === 'absent' ? [] : [object];
     }),
@@ -79,7 +80,8 @@ export function openLiveWorkloads(
   signal: AbortSignal,
 ): { readonly input: CheckInput; readonly cluster: ClusterReader } {
   const restarts = restartsOf(workloads);
-  const objects = live.objects.filter((object) => keyOf(object) in restarts);
+  const ids = workloads.map((workload) => workloadId(workload, target.namespace));
+  const objects = live.objects.filter((object) => ids.includes(idOf(object, target.namespace)));
   const input = {
     ...liveInputOf(target, record, objects),
     isRestart: true,

@@ -85,7 +85,9 @@ async function readObject(
   const { path } = address;
   const read = await optional(api.get(path, managedObject, signal));
   if (!read.ok) return unread(read.failure);
-  return read.value ? { object: { kind, path, metadata: read.value.metadata } } : {};
+  return read.value
+    ? { object: { apiVersion: object.apiVersion, kind, path, metadata: read.value.metadata } }
+    : {};
 }
 
 /**
@@ -113,5 +115,7 @@ async function listKind(
   if (!all) return { objects: [], failed: kind };
   const pathOf = ({ namespace = '', name }: Metadata) =>
     resourcePath(apiVersion, resource, namespace, name);
-  return { objects: all.map((metadata) => ({ kind, path: pathOf(metadata), metadata })) };
+  return {
+    objects: all.map((metadata) => ({ apiVersion, kind, path: pathOf(metadata), metadata })),
+  };
 }

@@ -3,6 +3,12 @@ import { exitCodes } from '../../base/exit-codes.ts';
 import { throwIfProblems } from '../../base/refuse.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { isSameCluster } from '../../cluster/kubeconfig/identity.ts';
+import {
+  describeName,
+  type ObjectId,
+  objectName,
+  storedKeys,
+} from '../../cluster/objects/identity.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import type { LiveObject } from '../compare/objects.ts';
 import { isSameObject, lastChange } from './fingerprint.ts';
@@ -12,7 +18,7 @@ import type { PlanBinding, PlanFile } from './schema.ts';
 export interface CurrentState {
   readonly target: CommandTarget;
   readonly binding: PlanBinding;
-  readonly liveObjects: ReadonlyMap<string, LiveObject>;
+  readonly liveObjects: ReadonlyMap<ObjectId, LiveObject>;
   /** Version of this program. */
   readonly program: string;
 }
@@ -123,14 +129,21 @@ function releaseDrift(planned: PlanBinding, current: PlanBinding): Problem[] {
 function objectDrift(
   { binding: planned, madeAt }: PlanFile,
   current: PlanBinding,
-  liveObjects: ReadonlyMap<string, LiveObject>,
+  liveObjects: ReadonlyMap<ObjectId, LiveObject>,
 ): Problem[] {
-  const names = [
+  const { namespace } = planned.target;
+  const ids = storedKeys(liveObjects.keys());
+  const keys = [
     ...new Set([...Object.keys(planned.objects), ...Object.keys(current.objects)]),
   ].sort();
-  return names.flatMap((name): Problem[] => {
-    const before = planned.objects[name];
-    const now = current.objects[name];
+  return keys.flatMap((key): Problem[] => {
+    const id = ids.get(key);
+    const name = id ? describeName(objectName(id, namespace, ids.values())) : key;
+    const before = planned.objects[key];
+    const now = current.objects[key];
+    // Before 0.16.0, a plan had one fingerprint for all objects of one kind and name.
+    if (id && before === undefined && objectName(id, namespace).object in planned.objects)
+      return [{ message: `The plan does not tell ${name} from another object of that name.` }];
     // An object in only one of the two plans comes from another chart, release or other values,
     // which is already reported.
     if (before === undefined || now === undefined) return [];
@@ -139,7 +152,7 @@ function objectDrift(
     if (now === null) return [{ message: `${name} existed; it is gone now.` }];
     if (isSameObject(before, now)) return [];
     if (before.uid !== now.uid) return [{ message: `${name} was deleted and recreated.` }];
-    return [changedObject(name, liveObjects.get(name), madeAt)];
+    return [changedObject(name, id && liveObjects.get(id), madeAt)];
   });
 }
 

@@ -44,7 +44,7 @@ export const binding = z.strictObject({
   /** The newest revision; absent without a release. */
   release: z.optional(z.strictObject({ revision: count, status: text })),
   namespace: z.enum(['present', 'absent', 'terminating', 'unknown']),
-  /** The fingerprints by `Kind/name`. Null means that the object did not exist. */
+  /** The fingerprints by `Kind/name`, or by id where those collide. Null means that the object did not exist. */
   objects: z.record(text, z.nullable(fingerprint)),
   /** Missing Secrets that get a generated password or API key. */
   generates: z.optional(z.array(text)),

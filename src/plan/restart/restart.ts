@@ -127,6 +127,7 @@ export async function makeRestartPlan(
       live,
       // A restart changes no object, and finds its pods by the record.
       recorded: manifest.objects,
+      releaseNamespace: target.namespace,
       steps: terminating.steps,
       atRisk,
       timeoutSeconds,

@@ -1,7 +1,8 @@
 import type { SteppedChange } from '../../apply/steps/step.ts';
 import { isFinalHelm } from '../../apply/steps/step-kind.ts';
-import { isKeptOnUninstall, keyOf } from '../../cluster/objects/manifest.ts';
-import type { Preview } from '../../release/preview.ts';
+import { idsOf } from '../../cluster/objects/identity.ts';
+import { isKeptOnUninstall } from '../../cluster/objects/manifest.ts';
+import type { PlannedObject } from '../../release/preview.ts';
 import { withSkipped } from '../../release/record/skipped-revisions.ts';
 import { currentRevision, type Revisions } from '../../release/record/working-revisions.ts';
 import type { InstallChange } from '../../release/types.ts';
@@ -28,11 +29,11 @@ const noUndo = (why: string): OnFailure => ({
 /** @param revisions undefined for a first install */
 export function chooseOnFailure(
   change: Extract<SteppedChange, InstallChange>,
-  preview: Preview,
+  objects: readonly PlannedObject[],
   revisions: Revisions | undefined,
   kept: Tree | undefined,
 ): OnFailure {
-  if (!revisions) return onFailedInstall(change, preview);
+  if (!revisions) return onFailedInstall(change, objects);
   if (change.steps.some(isFinalHelm))
     return onFailedUpgrade(change, currentRevision(revisions), kept);
   return withoutRevision(change.secrets.some(({ isReplaced }) => isReplaced));
@@ -63,14 +64,17 @@ function onFailedUpgrade(
 
 /** Plans what happens if a first install fails. Its removal must not delete objects that existed before. */
 export function onFailedInstall(
-  { takesOver, copy, manifest }: Pick<InstallChange, 'takesOver' | 'copy' | 'manifest'>,
-  { objects }: Pick<Preview, 'objects'>,
+  {
+    takesOver,
+    copy,
+    manifest,
+    target,
+  }: Pick<InstallChange, 'target' | 'takesOver' | 'copy' | 'manifest'>,
+  objects: readonly PlannedObject[],
 ): OnFailure {
-  const keptObjects = manifest.objects.filter(isKeptOnUninstall).map(keyOf);
+  const keptObjects = idsOf(manifest.objects.filter(isKeptOnUninstall), target.namespace);
   // helm also adopts the objects of a release whose record is lost.
-  const adopts = objects.some(
-    ({ object, action }) => action !== 'created' && !keptObjects.includes(object),
-  );
+  const adopts = objects.some(({ id, action }) => action !== 'created' && !keptObjects.has(id));
   return takesOver || copy || adopts
     ? noUndo('this install takes over existing objects')
     : { action: 'uninstall', text: 'remove the release, and keep its data' };

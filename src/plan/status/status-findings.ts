@@ -9,7 +9,7 @@ import {
 import { orElse } from '../../checks/results.ts';
 import { type Finding, type Remedy, subjects } from '../../checks/types.ts';
 import { ownCommand } from '../../cli/own-command.ts';
-import { keyOf } from '../../cluster/objects/manifest.ts';
+import { idOf, namespaceOf } from '../../cluster/objects/identity.ts';
 import type { ManualChoice } from '../../facts/check-input.ts';
 import type { ManualChange } from '../../facts/reads/change.ts';
 import { adviceFor } from '../../release/record/advice-under-tool.ts';
@@ -100,15 +100,15 @@ function restorePorts(
   { target }: ReleaseStatus,
   { record, manualChanges }: RunningChecks,
 ): Remedy[] {
-  const renumbered = manualChanges.filter(isRenumberedPort).map(({ object }) => object);
+  const renumbered = manualChanges.filter(isRenumberedPort).map(({ id }) => id);
   return (record?.manifest.objects ?? [])
-    .filter((object) => renumbered.includes(keyOf(object)))
+    .filter((object) => renumbered.includes(idOf(object, target.namespace)))
     .map((service) => {
       const patch = JSON.stringify({ spec: { ports: getNode(service, ['spec', 'ports']) } });
       return {
         text: 'An upgrade cannot change that port back. Restore the ports of the release:',
         command: kubectlCommand(
-          target,
+          { ...target, namespace: namespaceOf(service, target.namespace) },
           'patch',
           'service',
           service.metadata.name,

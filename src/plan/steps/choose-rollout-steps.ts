@@ -287,8 +287,8 @@ const applyEffect = (raft: Workload | undefined, replicas: number): MemberEffect
 /** Finds the workloads whose number of pods needs a step to pass between helm and an autoscaler. */
 function neededReplicaHandOvers({ change, live }: StepsInput) {
   const replicaHandOvers = findReplicaHandOvers(replicasBefore(change), change.manifest.objects);
-  return replicaHandOvers.filter(({ kind, name, to }) => {
-    const replicas = live(`${kind}/${name}`)?.spec.replicas;
+  return replicaHandOvers.filter(({ to, ...workload }) => {
+    const replicas = live(workload)?.spec.replicas;
     // Kubernetes defaults to one replica, so an autoscaler takes over a single pod without a step.
     return typeof replicas === 'number' && (to === 'helm' || replicas !== 1);
   });
@@ -296,7 +296,9 @@ function neededReplicaHandOvers({ change, live }: StepsInput) {
 
 /** Finds the change in the number of Raft members, unless helm should make it at once. */
 function membersToMove({ change, live, stops }: StepsInput, interimReplicas: number | undefined) {
-  const members = findMemberChange(change.manifest.objects, (name) => live(`StatefulSet/${name}`));
+  const members = findMemberChange(change.manifest.objects, (name) =>
+    live({ kind: 'StatefulSet', name }),
+  );
   if (!members || members.after < members.before || interimReplicas !== undefined) return members;
   // After a failed rollout, new members would start from the broken template.
   // So helm repairs the template and adds the members in one step.
@@ -306,7 +308,7 @@ function membersToMove({ change, live, stops }: StepsInput, interimReplicas: num
 /** Whether KEDA has scaled to zero and a HorizontalPodAutoscaler replaces it. */
 function startsFromZero({ change, live }: StepsInput): boolean {
   return takenFromKeda(change.recorded, change.manifest.objects).some(
-    ({ kind, name }) => live(`${kind}/${name}`)?.spec.replicas === 0,
+    (workload) => live(workload)?.spec.replicas === 0,
   );
 }
 

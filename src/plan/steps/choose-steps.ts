@@ -18,6 +18,7 @@ import type { Step } from '../../apply/steps/step.ts';
 import { leadsToNewPods } from '../../apply/steps/step-kind.ts';
 import { writeValues } from '../../apply/steps/write-values.ts';
 import { deleteEndedTrials, trialStep } from '../../apply/trial/trial.ts';
+import { describeName } from '../../cluster/objects/identity.ts';
 import type { PlannedObject } from '../../release/preview.ts';
 import type { PlannedSecret } from '../../values/secrets.ts';
 import { rolloutSteps } from './choose-rollout-steps.ts';
@@ -113,11 +114,11 @@ function* rollbackRecordSteps({ change, objects }: StepsInput): Iterable<Step> {
       writes: true,
       run: (attempt) => recordLeftObjects(attempt, change.live),
     };
-  const kept = keptObjects(change.live, objects);
+  const kept = keptObjects(change.live, objects, change.target.namespace);
   if (kept.length > 0)
     yield {
       kind: 'supporting',
-      name: `add ${kept.join(', ')} to helm’s record`,
+      name: `add ${kept.map(describeName).join(', ')} to helm’s record`,
       why: 'before helm, whose rollback fails on objects that an upgrade kept',
       writes: true,
       run: (attempt) => recordKeptObjects(attempt, kept),

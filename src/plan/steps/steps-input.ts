@@ -1,6 +1,7 @@
 import type { PipelineInput } from '../../apply/steps/keep-pipelines.ts';
 import type { Step } from '../../apply/steps/step.ts';
 import type { Trial } from '../../apply/trial/trial-pod.ts';
+import type { WorkloadReference } from '../../cluster/objects/identity.ts';
 import type { Pod, Workload } from '../../cluster/objects/objects.ts';
 import type { PlannedObject } from '../../release/preview.ts';
 import type { RunningWorkload } from '../../release/rollout/snapshot.ts';
@@ -13,8 +14,8 @@ export interface StepsInput {
   /** The pods that stay, if the user tries a failed change again. */
   readonly retriedPods?: readonly Pod[];
   readonly change: InstallChange | RollbackChange;
-  /** Reads a live workload by `Kind/name`. */
-  readonly live: (object: string) => Workload | undefined;
+  /** Reads a live workload. */
+  readonly live: (workload: WorkloadReference) => Workload | undefined;
   readonly objects: readonly PlannedObject[];
   readonly dryRuns: readonly ObjectDryRun[];
   /** Whether helm applies the objects on the server. */

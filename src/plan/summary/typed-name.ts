@@ -3,7 +3,7 @@ import { catalogue } from '../../checks/catalogue.ts';
 import { looksLikeProduction } from '../../checks/shared/production.ts';
 import { describeRisk, nameTerminating } from '../../checks/shared/terminating-claims.ts';
 import { crashed, type Finding, withoutTypedName } from '../../checks/types.ts';
-import type { PlannedObject, Preview } from '../../release/preview.ts';
+import type { ObjectChange, Preview } from '../../release/preview.ts';
 import type { Target } from '../../release/target.ts';
 import { turnsKeyOff } from '../compare/api-key.ts';
 
@@ -70,7 +70,7 @@ export function typedNameFor(
   const { data, forgotten, opensApi, opens = [], action, staysBehind = [] } = effects;
   // With a record, helm would remove what a take-over leaves behind. So that needs the same consent.
   const dropped = staysBehind.map(
-    (object): PlannedObject => ({ object, action: 'removed', changes: [] }),
+    (object): ObjectChange => ({ object, action: 'removed', changes: [] }),
   );
   const objects = action === 'install' ? [...effects.objects, ...dropped] : effects.objects;
   const isProduction = looksLikeProduction([context, server, namespace]);
@@ -101,7 +101,7 @@ const describeDanger = ({ check, message, [crashed]: hasCrashed }: Finding): str
 /** A check that crashed may have missed its danger. A failed read is ordinary, and demands nothing. */
 export function needsTypedName(
   { check, status, [crashed]: hasCrashed, [withoutTypedName]: isExempt }: Finding,
-  objects: readonly PlannedObject[],
+  objects: readonly ObjectChange[],
 ): boolean {
   if (status !== 'warn' && status !== 'fail' && !hasCrashed) return false;
   if (isExempt) return false;
@@ -111,7 +111,7 @@ export function needsTypedName(
 }
 
 /** Ignores labels: they change with every chart version and affect nobody who uses the object. */
-function isChange({ object, action, changes }: PlannedObject, kinds: readonly string[]): boolean {
+function isChange({ object, action, changes }: ObjectChange, kinds: readonly string[]): boolean {
   if (!kinds.includes(object.split('/')[0] ?? '')) return false;
   if (action === 'unchanged' || action === 'kept') return false;
   return action !== 'changed' || changes.some(({ path }) => !path.startsWith('metadata.labels'));

@@ -1,5 +1,6 @@
 import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
-import { isPartOfRelease, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { objectsNotIn } from '../../cluster/objects/identity.ts';
+import { isPartOfRelease, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { findRunning } from '../../release/record/read-running.ts';
 import { isInstalled } from '../../release/record/release-state.ts';
 import { findObjects } from '../hand-over/find-objects.ts';
@@ -22,9 +23,13 @@ export async function readCurrentObjects(
   // A take-over names all that stays behind. For the other kinds, their metadata is enough.
   const { objects, unlisted } = await findObjects({ ...session, api }, [], false, signal);
   const others = objects
-    .map(({ kind, metadata }) => ({ apiVersion: '', kind, metadata }))
+    .map(({ apiVersion, kind, metadata }) => ({ apiVersion, kind, metadata }))
     .filter((object) => object.kind !== 'PersistentVolumeClaim' && isPartOfRelease(object));
-  return { ...current, running: withMissing(current.running, others), unlisted };
+  return {
+    ...current,
+    running: withMissing(current.running, others, session.target.namespace),
+    unlisted,
+  };
 }
 
 /**
@@ -32,7 +37,7 @@ export async function readCurrentObjects(
  * the newest may lack.
  */
 async function readRecorded(
-  { releases }: Session,
+  { releases, target }: Session,
   { history }: LiveState['state'],
   signal: AbortSignal,
 ): Promise<readonly ManifestObject[]> {
@@ -41,10 +46,17 @@ async function readRecorded(
   const { namespace, name, manifest } = newest;
   if (revision === newest.revision) return manifest.objects;
   const read = await releases.revision({ namespace, name, revision }, signal);
-  return withMissing(manifest.objects, (read.ok && read.value?.manifest.objects) || []);
+  return withMissing(
+    manifest.objects,
+    (read.ok && read.value?.manifest.objects) || [],
+    target.namespace,
+  );
 }
 
-function withMissing(objects: readonly ManifestObject[], more: readonly ManifestObject[]) {
-  const keys = new Set(objects.map(keyOf));
-  return [...objects, ...more.filter((object) => !keys.has(keyOf(object)))];
+function withMissing(
+  objects: readonly ManifestObject[],
+  more: readonly ManifestObject[],
+  namespace: string,
+) {
+  return [...objects, ...objectsNotIn(more, objects, namespace)];
 }

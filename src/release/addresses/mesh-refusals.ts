@@ -1,6 +1,7 @@
 import * as z from 'zod/mini';
 import { effectiveMode, strictRefusals } from '../../checks/shared/strict-mtls.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
+import { findById, idOf } from '../../cluster/objects/identity.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
 import { optionalText } from '../../cluster/objects/parts.ts';
@@ -28,12 +29,15 @@ export async function requiresMtls(
   if (!isMeshed) return false;
 
   const { name } = apiService;
-  const path = pathOf('security.istio.io/v1', namespace, 'peerauthentications', name);
+  const reference = {
+    apiVersion: 'security.istio.io/v1',
+    kind: 'PeerAuthentication',
+    metadata: { name },
+  };
+  const path = pathOf(reference.apiVersion, namespace, 'peerauthentications', name);
   const live = await api.get(path, anyObject, signal);
   if (!live.ok && live.failure.kind === 'not-found') return false;
-  const policy = live.ok
-    ? live.value
-    : objects.find(({ kind, metadata }) => kind === 'PeerAuthentication' && metadata.name === name);
+  const policy = live.ok ? live.value : findById(objects, idOf(reference, namespace), namespace);
 
   const spec = policy && readFields(peerAuthentication, policy).spec;
   const ofPort = spec?.portLevelMtls?.[String(apiPortOf(template))];

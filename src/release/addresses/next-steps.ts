@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ownCommand } from '../../cli/own-command.ts';
-import { keyOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { idOf } from '../../cluster/objects/identity.ts';
+import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { listAt } from '../../cluster/objects/rendered.ts';
 import {
   apiKeySourceOf,
@@ -27,10 +28,16 @@ interface Reachability {
 }
 
 /** Prefers a check's message, because it names the cause. */
-function addressOf({ kind, object, text }: Exposure, { closed, addresses }: Reachability): Address {
+function addressOf(
+  { kind, object, text }: Exposure,
+  { namespace }: CommandTarget,
+  { closed, addresses }: Reachability,
+): Address {
   const why = closed?.Service ?? closed?.[kind];
   if (why) return { state: 'missing', why };
-  return addresses.get(keyOf(object)) ?? { state: 'unknown', why: `could not read ${text}.` };
+  return (
+    addresses.get(idOf(object, namespace)) ?? { state: 'unknown', why: `could not read ${text}.` }
+  );
 }
 
 /** Where the API is: in the cluster and, if it is exposed, outside. */
@@ -80,7 +87,7 @@ export function listOutside(
     return address.state === 'exists' ? where : `not checked: ${address.why} Try ${where}`;
   };
   return findXervExposures(objects).map((exposure) => {
-    const address = addressOf(exposure, reachability);
+    const address = addressOf(exposure, target, reachability);
     return { exposure, address, text: describe(exposure, address) };
   });
 }
@@ -93,7 +100,7 @@ export function newAddresses(
   reachability: Reachability,
 ): string[] {
   const now = describeAddresses(after, target, reachability);
-  const isMissing = (one: Exposure) => addressOf(one, reachability).state === 'missing';
+  const isMissing = (one: Exposure) => addressOf(one, target, reachability).state === 'missing';
   const works = !reachability.closed?.Service && !findXervExposures(after).some(isMissing);
   return works && isDeepStrictEqual(routingOf(before), routingOf(after)) ? [] : now;
 }
@@ -122,7 +129,7 @@ export function firstCommands(
   { hasPipelines, ...reachability }: Reachability & { readonly hasPipelines: boolean },
 ): string[] {
   const isOpen = findXervExposures(objects).some(
-    (one) => addressOf(one, reachability).state === 'exists',
+    (one) => addressOf(one, target, reachability).state === 'exists',
   );
   return [
     ...firstRequest(objects, target, reachability),
@@ -152,7 +159,7 @@ export function firstRequest(
   if (!spec || !api || !requiresApiKey(spec)) return [];
   // Only an address that the cluster chose is known to lead to the API: a host name may have no DNS record yet.
   const [url] = findXervExposures(objects)
-    .map((one) => addressOf(one, reachability))
+    .map((one) => addressOf(one, target, reachability))
     .flatMap((address) => (address.state === 'exists' && address.url) || []);
   const inPod = (...args: string[]) =>
     kubectlCommand(

@@ -1,9 +1,10 @@
 import * as z from 'zod/mini';
 import { isIstioController } from '../../checks/shared/strict-mtls.ts';
 import { paths } from '../../cluster/api/paths.ts';
+import { idOf, namespaceOf, type ObjectId } from '../../cluster/objects/identity.ts';
 import { findClass, ingressClassOf } from '../../cluster/objects/ingress-class.ts';
 import { isServedByAlb } from '../../cluster/objects/ingress-tls.ts';
-import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { event, type Metadata, node, secret, service } from '../../cluster/objects/objects.ts';
 import { listOf, objectMetadata, text } from '../../cluster/objects/parts.ts';
 import type { ReadApi } from '../../cluster/types.ts';
@@ -23,8 +24,8 @@ import { requiresMtls, underStrictMtls } from './mesh-refusals.ts';
 import { readRoute, readVirtualService } from './read-routes.ts';
 import { balancerEndsTls, ingressEntrance, urlOf, urlsOf } from './served-urls.ts';
 
-/** By `Kind/name` of the object that exposes the API. */
-export type Addresses = ReadonlyMap<string, Address>;
+/** By the object that exposes the API. */
+export type Addresses = ReadonlyMap<ObjectId, Address>;
 
 /** Reads whether each address and its certificates exist by now, and whether Istio blocks it. */
 export async function readAddresses(
@@ -42,9 +43,13 @@ export async function readAddresses(
   const reader = { api, namespace, signal, apiService: findApi(objects) };
   const exposures = findXervExposures(objects);
   const isStrict = exposures.length > 0 && (await requiresMtls(reader, objects));
-  const read = async (exposure: Exposure): Promise<[string, Address]> => {
-    const address = await readers[exposure.kind](reader, exposure);
-    return [keyOf(exposure.object), isStrict ? underStrictMtls(address, exposure) : address];
+  const read = async (exposure: Exposure): Promise<[ObjectId, Address]> => {
+    const home = { ...reader, namespace: namespaceOf(exposure.object, namespace) };
+    const address = await readers[exposure.kind](home, exposure);
+    return [
+      idOf(exposure.object, namespace),
+      isStrict ? underStrictMtls(address, exposure) : address,
+    ];
   };
   return new Map(await Promise.all(exposures.map(read)));
 }

@@ -6,7 +6,8 @@ import {
 } from '../../cluster/api/resources.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
 import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
-import { foreignClaimNames, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { idOf } from '../../cluster/objects/identity.ts';
+import { foreignClaimNames, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Metadata } from '../../cluster/objects/objects.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
 import { belongsTo } from '../../cluster/objects/owner.ts';
@@ -73,9 +74,14 @@ export function findRunning(
   const own = objects
     .filter(({ metadata }) => belongsTo(target, metadata, label) && !metadata.deletionTimestamp)
     .filter(({ kind, metadata }) => kind !== claimKind.kind || mounted.includes(metadata.name));
-  const running = new Map([...recorded, ...workloads, ...own].map((one) => [keyOf(one), one]));
-  const foreign = objects.filter((one) => one.kind !== claimKind.kind && !running.has(keyOf(one)));
-  return { running: [...running.values()], recorded, foreign, unlisted };
+  const releaseNamespace = target.namespace;
+  const running = new Map(
+    [...recorded, ...workloads, ...own].map((one) => [idOf(one, releaseNamespace), one]),
+  );
+  const foreign = objects.filter(
+    (one) => one.kind !== claimKind.kind && !running.has(idOf(one, releaseNamespace)),
+  );
+  return { releaseNamespace, running: [...running.values()], recorded, foreign, unlisted };
 }
 
 /** Finds the objects that run for a release, for a caller that has not listed the namespace yet. */

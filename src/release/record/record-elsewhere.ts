@@ -1,7 +1,8 @@
 import type { Problem } from '../../base/errors.ts';
 import { hookFlags, ownCommand } from '../../cli/own-command.ts';
 import type { FluxRecord } from '../../cluster/helm/storage/misplaced-record.ts';
-import { allWorkloadsOf, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { idsOf, workloadId } from '../../cluster/objects/identity.ts';
+import { allWorkloadsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { whereToEdit } from '../../cluster/objects/object-owner.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
@@ -36,9 +37,10 @@ export function abandonedProblems(
   copy: StoredRelease,
   wanted: readonly ManifestObject[],
 ): Problem[] {
-  const kept = new Set(wanted.map(keyOf));
+  const kept = idsOf(wanted, target.namespace);
+  // The copy names its former namespace, but its workloads run in this one.
   const abandoned = allWorkloadsOf(copy.manifest.objects).filter(
-    ({ kind, name }) => !kept.has(`${kind}/${name}`),
+    ({ kind, name }) => !kept.has(workloadId({ kind, name }, target.namespace)),
   );
   return abandoned.map(({ kind, name }) => ({
     message: `${kind} ${name} would keep running outside any release.`,

@@ -2,7 +2,8 @@
 // unfinished rollback, the newest record is a copy of that goal, so the next one would remove nothing.
 
 import { isDeepStrictEqual } from 'node:util';
-import { keyOf, Manifest, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { idOf, type ObjectId } from '../../cluster/objects/identity.ts';
+import { Manifest, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { ApiResult, StoredRelease } from '../../cluster/types.ts';
 import type { ReleaseReader } from '../types.ts';
 import { isFailedRollback, restoredRevision } from './description.ts';
@@ -33,7 +34,10 @@ export async function readRollbackBase(
     record = read.value;
     manifests.unshift(record.manifest);
   }
-  return { ok: true, value: record === newest ? undefined : mixManifests(manifests, goal) };
+  return {
+    ok: true,
+    value: record === newest ? undefined : mixManifests(manifests, goal, newest.namespace),
+  };
 }
 
 /**
@@ -41,12 +45,15 @@ export async function readRollbackBase(
  * helm has work to do only for one that differs from the goal's. So the first such version counts.
  * @param manifests the oldest first
  */
-export function mixManifests(manifests: readonly Manifest[], goal: Manifest): Manifest {
-  const idOf = (object: ManifestObject) => `${object.metadata.namespace}/${keyOf(object)}`;
-  const wanted = new Map(goal.objects.map((object) => [idOf(object), object]));
-  const mixed = new Map<string, ManifestObject>();
+export function mixManifests(
+  manifests: readonly Manifest[],
+  goal: Manifest,
+  namespace: string,
+): Manifest {
+  const wanted = new Map(goal.objects.map((object) => [idOf(object, namespace), object]));
+  const mixed = new Map<ObjectId, ManifestObject>();
   for (const object of manifests.flatMap(({ objects }) => objects)) {
-    const id = idOf(object);
+    const id = idOf(object, namespace);
     if (!mixed.has(id) || isDeepStrictEqual(mixed.get(id), wanted.get(id))) mixed.set(id, object);
   }
   return new Manifest(addObjects([...mixed.values()])(''));

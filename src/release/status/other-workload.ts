@@ -1,7 +1,9 @@
 // Flagger and Argo Rollouts keep XERV's Deployment at zero, and serve from a copy of it.
+
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
-import { keyOf, xervWorkloadsIn } from '../../cluster/objects/manifest.ts';
+import { coreId, findById } from '../../cluster/objects/identity.ts';
+import { xervWorkloadsIn } from '../../cluster/objects/manifest.ts';
 import { type Pod, pod } from '../../cluster/objects/objects.ts';
 import { textsAt } from '../../cluster/objects/rendered.ts';
 import { selectsPodsOf } from '../../cluster/objects/xerv-objects.ts';
@@ -28,7 +30,7 @@ export async function findOtherWorkload(
   const [main] = xervWorkloads(snapshot);
   if (!main?.live || unlisted?.includes('Service')) return undefined;
   const { kind, name, replicas } = main;
-  const service = running.find((object) => keyOf(object) === `Service/${name}`);
+  const service = findById(running, coreId('Service', name, namespace), namespace);
   const selector = textsAt(service, 'spec', 'selector');
   if (!service || Object.keys(selector).length === 0) return undefined;
   if (replicas > 0 && selectsPodsOf(service, xervWorkloadsIn(running)[0])) return undefined;

@@ -1,4 +1,5 @@
-import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { idOf } from '../../cluster/objects/identity.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { findXervExposures } from '../../facts/access/exposures.ts';
 import { allRequireApiKey } from '../../facts/access/protection.ts';
 import type { Addresses } from '../addresses/read-addresses.ts';
@@ -19,12 +20,13 @@ export interface OutsideAccess {
 /** @returns undefined if nothing exposes the API */
 export function outsideAccessOf(
   objects: readonly ManifestObject[],
+  namespace: string,
   addresses: Addresses,
   snapshot: Snapshot,
 ): OutsideAccess | undefined {
   const routes = findXervExposures(objects).map(({ object, text }) => ({
     text,
-    urls: addresses.get(keyOf(object))?.served ?? [],
+    urls: addresses.get(idOf(object, namespace))?.served ?? [],
   }));
   if (routes.length === 0) return undefined;
   return {

@@ -1,5 +1,6 @@
 import type { Problem } from '../../base/errors.ts';
 import type { Finding } from '../../checks/types.ts';
+import type { ObjectName } from '../../cluster/objects/identity.ts';
 import type { Release } from '../../cluster/types.ts';
 import type { ClaimState, Diagnosis } from '../events.ts';
 import type { XervAnswer } from '../pods/ask-xerv.ts';
@@ -62,6 +63,8 @@ export interface ReleaseStatus {
   readonly next: readonly string[];
   /** The release's objects that are missing in the cluster, as `Kind/name`. */
   readonly missing?: readonly string[];
+  /** The same objects in full, if `Kind/name` does not identify them all. */
+  readonly missingObjects?: readonly ObjectName[];
   /** The warnings of the checks. `addWarningsToStatus` in `plan/` adds them. */
   readonly findings?: readonly Finding[];
   /** Says in one line which checks could not tell. */

@@ -1,8 +1,8 @@
 import * as z from 'zod/mini';
 import { labelPairs } from '../../cluster/api/paths.ts';
 import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
+import { coreId, findById } from '../../cluster/objects/identity.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import { localObjects } from '../../cluster/objects/manifest.ts';
 import { mapOf } from '../../cluster/objects/parts.ts';
 import { readFields } from '../../cluster/objects/read-fields.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
@@ -14,10 +14,8 @@ import { podsOf } from './status-pods.ts';
 
 const service = z.looseObject({ spec: z.looseObject({ selector: mapOf(z.string()) }) });
 
-function selectorIn(objects: readonly ManifestObject[], name: string) {
-  const found = localObjects(objects).find(
-    ({ kind, metadata }) => kind === 'Service' && metadata.name === name,
-  );
+function selectorIn(objects: readonly ManifestObject[], name: string, { namespace }: Target) {
+  const found = findById(objects, coreId('Service', name, namespace), namespace);
   return found && readFields(service, found).spec.selector;
 }
 
@@ -30,7 +28,7 @@ export function findEmptyService(
 ): Fault[] {
   const [main] = xervWorkloads(snapshot);
   const ready = podsOf(snapshot).filter(isPodReady);
-  const selector = main && selectorIn(running, main.name);
+  const selector = main && selectorIn(running, main.name, target);
   if (!selector || !rollout.done || ready.length === 0) return [];
 
   // Unlike other selectors, an empty one selects nothing in a Service.
@@ -42,7 +40,7 @@ export function findEmptyService(
 
   // An upgrade with helm 3 would keep a label that someone has added.
   const { name, live } = main;
-  const labels = selectorIn(recorded, name) ?? live?.spec.selector?.matchLabels ?? {};
+  const labels = selectorIn(recorded, name, target) ?? live?.spec.selector?.matchLabels ?? {};
   const command = ['set', 'selector', `service/${name}`, labelPairs(labels).join(',')];
   const problem = {
     message: `XERV gets no requests: Service ${name} selects none of its ready pods.`,

@@ -56,7 +56,7 @@ export function describeRunning(
       ...(possibleCauses.some(({ diagnosis }) => diagnosis[uncordon]) ? [cordons] : []),
     ],
     callers: callers.protection,
-    outside: outsideAccessOf(objects, addresses, snapshot),
+    outside: outsideAccessOf(objects, target.namespace, addresses, snapshot),
     workloads: snapshot.workloads.map(toWorkloadStatus),
     version: runningVersion(snapshot) ?? versionIn(objects),
     images: imagesOf(snapshot),

@@ -1,7 +1,8 @@
 import { bundledChartVersion } from '../../base/bundled-chart.ts';
 import { isNewer } from '../../base/versions.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
-import { backendOf, keyOf } from '../../cluster/objects/manifest.ts';
+import { describeName, idOf, objectName } from '../../cluster/objects/identity.ts';
+import { backendOf } from '../../cluster/objects/manifest.ts';
 import { describeOwner } from '../../cluster/objects/owner.ts';
 import type { ApiFailure, Release } from '../../cluster/types.ts';
 import { describeLeftRoute, findLeftRoutes } from '../../facts/access/left-routes.ts';
@@ -134,7 +135,11 @@ export async function readRecordedRelease(
     [podSummary]: judged.podSummary,
     rollout: judged.latest.rollout,
     outdated: stale,
-    ...describeMissing(states, [...running[reported], ...outdated.missing, ...judged.fields]),
+    ...describeMissing(states, target.namespace, [
+      ...running[reported],
+      ...outdated.missing,
+      ...judged.fields,
+    ]),
     [faults]: judged.faults,
     [otherWorkload]: other,
     xerv,
@@ -198,9 +203,20 @@ async function judgeScaling(
 }
 
 /** @param covered what other parts of the status have reported */
-function describeMissing(states: readonly ObjectState[], covered: readonly string[]) {
-  const missing = states.flatMap(({ object, state }) => (state === 'missing' ? keyOf(object) : []));
-  return { ...(missing.length > 0 && { missing }), [reported]: [...covered, ...missing] };
+function describeMissing(
+  states: readonly ObjectState[],
+  namespace: string,
+  covered: readonly string[],
+) {
+  const all = states.map(({ object }) => idOf(object, namespace));
+  const names = states
+    .filter(({ state }) => state === 'missing')
+    .map(({ object }) => objectName(idOf(object, namespace), namespace, all));
+  return {
+    ...(names.length > 0 && { missing: names.map(({ object }) => object) }),
+    ...(names.some((name) => name.namespace || name.group) && { missingObjects: names }),
+    [reported]: [...covered, ...names.map(describeName)],
+  };
 }
 
 /** The part of the status that is known even if the pods cannot be read. */

@@ -4,7 +4,7 @@ import { byWhom, manualChangesCheck } from '../../checks/release/manual-changes.
 import { bytesText } from '../../checks/shared/amounts.ts';
 import type { Finding } from '../../checks/types.ts';
 import { adviceForKeys } from '../../cli/own-command.ts';
-import { keyOf } from '../../cluster/objects/manifest.ts';
+import { describeName, describeObject } from '../../cluster/objects/identity.ts';
 import type { Line, Sign } from '../../plain/line.ts';
 import { formatAge, podSigns } from '../../plain/rollout-lines.ts';
 import { listedChangesOf } from '../../plan/status/status-findings.ts';
@@ -130,7 +130,9 @@ function addressWarning({ exposure, address }: OutsideAddress, status: ReleaseSt
   if (address.state !== 'missing') return [];
   const isNamed =
     address.meshRefusal !== undefined ||
-    status.missing?.includes(keyOf(exposure.object)) ||
+    (status.missingObjects?.map(describeName) ?? status.missing)?.includes(
+      describeObject(exposure.object, status.target.namespace),
+    ) ||
     status.findings?.some(({ closes }) => closes === exposure.kind);
   return isNamed
     ? []

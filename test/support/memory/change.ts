@@ -85,6 +85,7 @@ export async function openChange({ from = [raftSet()], to = from, change: given 
     manifest,
     running: objects,
     recorded: objects,
+    releaseNamespace: 'xerv',
     ...given,
   } as StepsInput['change'];
   const cancel = new AbortController();

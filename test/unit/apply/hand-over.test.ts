@@ -14,6 +14,7 @@ async function review(managers = ['helm', fieldManager, 'argocd']) {
   const annotations = { 'meta.helm.sh/release-name': 'xerv', team: 'ours' };
   const managedFields = managers.map(entryOf);
   const objects = ['first', 'second'].map((name) => ({
+    apiVersion: 'v1',
     kind: 'Service',
     path: `/api/v1/namespaces/xerv/services/${name}`,
     metadata: stored.api.put({ kind: 'Service', metadata: { name, annotations, managedFields } })

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { StepsInput } from '../../../src/plan/steps/steps-input.ts';
+import { identified } from '../../support/identified.ts';
 import { failed, openChange } from '../../support/memory/change.ts';
 import { claim, raftSet } from '../../support/memory/manifests.ts';
 
@@ -9,11 +10,11 @@ const helmMarks = {
 };
 const objects: StepsInput['objects'] = [
   {
-    object: 'StatefulSet/xerv',
+    ...identified('StatefulSet/xerv'),
     action: 'changed',
     changes: [{ kind: 'removed', path: 'spec.minReadySeconds' }],
   },
-  { object: 'PersistentVolumeClaim/foreign', action: 'unchanged', changes: [] },
+  { ...identified('PersistentVolumeClaim/foreign'), action: 'unchanged', changes: [] },
 ];
 
 /** kubectl has created the StatefulSet, and the PVC belongs to someone else. */

@@ -7,6 +7,7 @@ import { withoutValueFixes } from '../../../src/plan/findings/without-values.ts'
 import type { Tree } from '../../../src/values/tree.ts';
 import { hpaValues } from '../../support/check-facts.ts';
 import { type CheckSituation, runCheck, statusesOf } from '../../support/check-input.ts';
+import { identified } from '../../support/identified.ts';
 import { makeWorkload } from '../../support/workloads.ts';
 
 const object = (apiVersion: string, kind: string, name: string, rest = {}, metadata = {}) => ({
@@ -75,7 +76,9 @@ const refused = (name: string, reason: string, message: string): CheckSituation 
   answers: {},
   facts: {
     quotas: [],
-    dryRun: [{ object: name, outcome: 'refused', reason, message, warnings: [], elsewhere: false }],
+    dryRun: [
+      { ...identified(name), outcome: 'refused', reason, message, warnings: [], elsewhere: false },
+    ],
   },
 });
 const limitRange = object('v1', 'LimitRange', 'usual', {

@@ -431,7 +431,11 @@ test('without helm’s record, status does not rule out an Istio policy', () => 
 });
 
 test('an Ingress keeps its class when the default changes', () => {
-  const current = { running: [loginOn('traefik')], recorded: [loginOn('')] };
+  const current = {
+    releaseNamespace: 'xerv',
+    running: [loginOn('traefik')],
+    recorded: [loginOn('')],
+  };
   const { warning } = callersOf([loginOn('')], [], { current, classes: defaults('nginx') });
   expect(levelsIn(warning)).toEqual(['open']);
 });

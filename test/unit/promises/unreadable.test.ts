@@ -1,8 +1,10 @@
 // An object that the program cannot read never counts as absent.
+
 import { expect, test } from 'vitest';
 import { describeUnreadableObjects } from '../../../src/checks/cluster/unreadable-objects.ts';
 import { toObjects } from '../../../src/cluster/objects/manifest.ts';
 import { checkInput, statusesOf } from '../../support/check-input.ts';
+import { identified } from '../../support/identified.ts';
 import { editRecord } from '../../support/memory/helm.ts';
 import { openLab } from '../../support/memory/lab.ts';
 
@@ -27,7 +29,7 @@ test.for([
     spec: 1,
   });
   const answer = {
-    object: 'Service/a',
+    ...identified('Service/a'),
     outcome,
     reason: '',
     message: '',

@@ -1,6 +1,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { postToXerv } from '../../../src/apply/pipelines/redeploy.ts';
 import { createApi } from '../../../src/cluster/api/api.ts';
+import { idOf } from '../../../src/cluster/objects/identity.ts';
 import { parseManifest } from '../../../src/cluster/objects/manifest.ts';
 import type { RunInPod } from '../../../src/cluster/process/run-in-pod.ts';
 import type { StreamKubectl } from '../../../src/cluster/process/stream-kubectl.ts';
@@ -96,7 +97,9 @@ describe('the first request', () => {
   const request = (containers: object[], type: string, url?: string) => {
     const spec = { type, ports: [{ name: 'http', port: 80 }] };
     const service = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'xerv' }, spec };
-    const addresses = new Map(url ? [['Service/xerv', { state: 'exists', url } as const]] : []);
+    const addresses = new Map(
+      url ? [[idOf(service, target.namespace), { state: 'exists', url } as const]] : [],
+    );
     return firstRequest(parse(setWith(containers), service), target, { addresses }).join();
   };
 

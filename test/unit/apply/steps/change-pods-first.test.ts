@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { findInterimReplicas } from '../../../../src/apply/steps/change-pods-first.ts';
 import type { Attempt } from '../../../../src/apply/steps/step.ts';
 import { Manifest } from '../../../../src/cluster/objects/manifest.ts';
+import { identified } from '../../../support/identified.ts';
 import { makeSet } from '../../../support/snapshots.ts';
 import { keptApart } from '../../../support/workloads.ts';
 
@@ -41,13 +42,18 @@ spec:
     change: {
       action,
       recorded: live.manifest.objects,
+      target: { namespace: 'xerv' },
       manifest,
       chart: { bundled: true },
     } as unknown as Attempt['change'],
     live: () =>
       makeSet({ replicas: before, spec: { template: { spec: { containers, ...rules } } } }),
     objects: [
-      { object: `${kind}/xerv`, action: 'changed', changes: [{ kind: 'changed', path: changed }] },
+      {
+        ...identified(`${kind}/xerv`),
+        action: 'changed',
+        changes: [{ kind: 'changed', path: changed }],
+      },
     ],
   });
 }

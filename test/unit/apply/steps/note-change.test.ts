@@ -1,13 +1,14 @@
 import { expect, test } from 'vitest';
 import type { StepsInput } from '../../../../src/plan/steps/steps-input.ts';
 import { noteKeys, unfinishedChange } from '../../../../src/release/record/unfinished-change.ts';
+import { identified } from '../../../support/identified.ts';
 import { openChange } from '../../../support/memory/change.ts';
 import { raftSet } from '../../../support/memory/manifests.ts';
 import { upgradeAsColleague } from '../../../support/memory/others.ts';
 
 const objects: StepsInput['objects'] = [
   {
-    object: 'StatefulSet/xerv',
+    ...identified('StatefulSet/xerv'),
     action: 'changed',
     changes: [{ kind: 'changed', path: 'spec.template.spec.affinity' }],
   },

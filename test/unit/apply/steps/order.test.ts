@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { StepsInput } from '../../../../src/plan/steps/steps-input.ts';
+import { identified } from '../../../support/identified.ts';
 import { type Change, dryRunOf, openChange, setReady } from '../../../support/memory/change.ts';
 import {
   autoscaler,
@@ -73,7 +74,7 @@ test('new members join only when the running ones have changed and are ready', a
   const { steps } = await openChange({ to: [raftSet({ replicas: 5 })] });
   const objects: StepsInput['objects'] = [
     {
-      object: 'StatefulSet/xerv',
+      ...identified('StatefulSet/xerv'),
       action: 'changed',
       changes: [{ kind: 'changed', path: 'spec.template.spec.affinity' }],
     },

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { StepsInput } from '../../../../src/plan/steps/steps-input.ts';
+import { identified } from '../../../support/identified.ts';
 import { type Change, failed, onlyHelm, openChange } from '../../../support/memory/change.ts';
 import { claim, deployment, plannedSecret, raftSet } from '../../../support/memory/manifests.ts';
 
@@ -49,7 +50,7 @@ describe('Secrets', () => {
 describe('the switch to Recreate', () => {
   const objects: StepsInput['objects'] = [
     {
-      object: 'Deployment/xerv',
+      ...identified('Deployment/xerv'),
       action: 'changed',
       changes: [{ kind: 'changed', path: 'spec.strategy.type', after: 'Recreate' }],
     },
@@ -84,9 +85,9 @@ test('a rollback adds only the kept objects to the live record, or fails', async
     change: { action: 'rollback' },
   });
   const objects: StepsInput['objects'] = [
-    { object: 'StatefulSet/xerv', action: 'unchanged', changes: [] },
-    { object: 'PersistentVolumeClaim/kept', action: 'unchanged', changes: [] },
-    { object: 'PersistentVolumeClaim/gone', action: 'created', changes: [] },
+    { ...identified('StatefulSet/xerv'), action: 'unchanged', changes: [] },
+    { ...identified('PersistentVolumeClaim/kept'), action: 'unchanged', changes: [] },
+    { ...identified('PersistentVolumeClaim/gone'), action: 'created', changes: [] },
   ];
   api.refuse(/^PATCH/);
   expect(await run('to helm’s record', { objects })).toMatchObject(failed);

@@ -1,10 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import type { ManifestObject } from '../../../../src/cluster/objects/manifest.ts';
 import { runCheck } from '../../../support/check-input.ts';
+import { identified } from '../../../support/identified.ts';
 import { makeWorkload, type WorkloadOptions } from '../../../support/workloads.ts';
 
 const refused = (object: string, reason: string) => ({
-  object,
+  ...identified(object),
   outcome: 'refused' as const,
   reason,
   message: `${object} is refused`,
@@ -12,7 +13,7 @@ const refused = (object: string, reason: string) => ({
   elsewhere: false,
 });
 const accepted = ({ kind, metadata: { name } }: ManifestObject, live: readonly string[]) => ({
-  object: `${kind}/${name}`,
+  ...identified(`${kind}/${name}`),
   outcome: 'accepted' as const,
   reason: '',
   message: '',
@@ -92,7 +93,7 @@ test('XV-102 suggests keeping the live number of replicas', async () => {
     'kubectl -n xerv scale deployment/xerv --replicas=1',
   );
   for (const other of [
-    { ...conflict, object: 'Deployment/other' },
+    { ...conflict, ...identified('Deployment/other') },
     { ...conflict, message: 'conflict with "kubectl": .spec.template.spec.replicasOf' },
   ])
     expect((await judge(other))?.[0]?.changes).toBeUndefined();

@@ -3,6 +3,7 @@ import { parseManifest } from '../../../../src/cluster/objects/manifest.ts';
 import { printPath } from '../../../../src/values/path.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { runCheck } from '../../../support/check-input.ts';
+import { identified } from '../../../support/identified.ts';
 
 const resources = { requests: { cpu: 1.5 }, limits: { cpu: '1' } };
 const fitting = { name: 'xerv', resources: { requests: { cpu: '1000m' }, limits: { cpu: 1 } } };
@@ -27,7 +28,7 @@ const cause = {
 };
 const dryRun = [
   {
-    object: 'Pod/xerv-*',
+    ...identified('Pod/xerv-*'),
     outcome: 'refused' as const,
     reason: 'invalid',
     message: 'Pod "xerv-a" is invalid: …',

@@ -2,21 +2,22 @@ import { expect, test } from 'vitest';
 import { adviseOnImmutable } from '../../../../src/checks/cluster/extra-objects.ts';
 import type { ManifestObject } from '../../../../src/cluster/objects/manifest.ts';
 import { checkInput, runCheck } from '../../../support/check-input.ts';
+import { apiVersionOf, identified } from '../../../support/identified.ts';
 import { printed } from '../../../support/printed.ts';
 
 const values = { extraObjects: ['{{ .Values.mine }}'] };
 const ofChart = { 'helm.sh/chart': 'xerv-0.11.0' };
 const object = (kind: string, labels = {}, spec = {}): ManifestObject => ({
-  apiVersion: 'v1',
+  apiVersion: apiVersionOf(kind),
   kind,
-  metadata: { name: 'mine', namespace: 'jobs', labels, annotations: {} },
+  metadata: { name: 'mine', namespace: kind === 'Job' ? 'jobs' : 'xerv', labels, annotations: {} },
   spec,
 });
 
 function refuse(refused: ManifestObject) {
   const message = 'Invalid value: {"Spec": {"Volumes": null}}: field is immutable';
   const answer = {
-    object: `${refused.kind}/mine`,
+    ...identified(`${refused.kind}/mine`, refused.metadata.namespace),
     outcome: 'refused' as const,
     reason: 'immutable',
     message,

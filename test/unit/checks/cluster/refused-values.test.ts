@@ -7,6 +7,7 @@ import { printPath } from '../../../../src/values/path.ts';
 import { notePasswords } from '../../../../src/values/redact.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { checkInput, runCheck } from '../../../support/check-input.ts';
+import { apiVersionOf, identified } from '../../../support/identified.ts';
 import { namespace } from '../../../support/mesh-situations.ts';
 import { expectNoSecret } from '../../../support/secrets.ts';
 
@@ -44,7 +45,7 @@ const template = {
   },
 };
 const object = (kind: string, name: string, spec: Tree, chart = 'xerv-0.9.0'): ManifestObject => ({
-  apiVersion: 'v1',
+  apiVersion: apiVersionOf(kind),
   kind,
   metadata: { name, labels: { 'helm.sh/chart': chart }, annotations: {} },
   spec,
@@ -59,7 +60,7 @@ const objects = [
 ];
 
 const answer = (name: string, reason: string, message: string) => ({
-  object: name,
+  ...identified(name),
   outcome: 'refused' as const,
   reason,
   message,

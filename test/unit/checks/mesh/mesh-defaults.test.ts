@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { CheckId, CheckResult } from '../../../../src/checks/types.ts';
 import { bareObject } from '../../../support/check-facts.ts';
 import { type CheckSituation, fix, runCheck, statusesOf } from '../../../support/check-input.ts';
+import { identified } from '../../../support/identified.ts';
 import {
   down,
   istio,
@@ -69,7 +70,7 @@ const limitRanges = atMost('Container', '1');
 const byLinkerd = { linkerd: linkerd({ injectsNamespace: true }) };
 const stopped = { istio: istio({ revisions: [revision('default', down)], ambient: true }) };
 const refused = {
-  object: 'Pod/xerv',
+  ...identified('Pod/xerv'),
   outcome: 'refused',
   reason: 'pod-security',
   message: 'non-default capabilities (container "istio-init" must not include "NET_ADMIN")',

@@ -103,7 +103,7 @@ test.each([
   ['known addresses that stay', [plain, office], office, podWithoutKey, undefined],
   ['an exposure that was already open', [plain, ingress], ingress, podWithoutKey, undefined],
 ])('XV-720 gives $4 with %s', async (_, objects, way, spec, status) => {
-  const current = { running: objects, recorded: objects };
+  const current = { releaseNamespace: 'xerv', running: objects, recorded: objects };
   const input = { ...checkInput({ ...withKey(way), action: 'upgrade' }), current };
   const items = [{ metadata: { name: 'xerv-0' }, spec, status: { phase: 'Running' } }];
   const checks = callerChecks.filter(({ id }) => id === 'XV-720');
@@ -117,7 +117,7 @@ test.each([
 
 test('XV-720 warns if the key replaces Istio’s policy in one change', async () => {
   const policy = { ...object('AuthorizationPolicy'), apiVersion: 'security.istio.io/v1' };
-  const current = { running: [plain, ingress, policy], recorded: [] };
+  const current = { releaseNamespace: 'xerv', running: [plain, ingress, policy], recorded: [] };
   const input = { ...checkInput({ ...withKey(ingress), action: 'upgrade' }), current };
   const items = [
     { metadata: { name: 'xerv-0' }, spec: podWithoutKey, status: { phase: 'Running' } },

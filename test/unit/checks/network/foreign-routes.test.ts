@@ -53,7 +53,7 @@ test.each([
   const apiVersion = route.kind === 'Service' ? 'v1' : 'networking.k8s.io/v1';
   const foreign = parseManifest(JSON.stringify({ apiVersion, ...route }));
   const protections = judgeProtection(objects, {
-    current: { running: objects, recorded: objects, foreign },
+    current: { releaseNamespace: 'xerv', running: objects, recorded: objects, foreign },
     classes: [{ name: 'nginx', controller: 'k8s.io/ingress-nginx', isDefault: false }],
   });
   expect(protections).toMatchObject(levels.map((level) => ({ level, isForeign: true })));

@@ -7,6 +7,7 @@ import { findRollouts } from '../../../../src/plan/compare/rollouts.ts';
 import { checkNextPods } from '../../../../src/plan/findings/next-pod.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { checkInput, clusterOf } from '../../../support/check-input.ts';
+import { identified } from '../../../support/identified.ts';
 import { quota } from '../../../support/limit-situations.ts';
 import { MemoryApi, type Stored } from '../../../support/memory/api.ts';
 import { webhook } from '../../../support/network-situations.ts';
@@ -101,7 +102,7 @@ async function statusOf(id: CheckId, way: WayBack, isRollback: boolean): Promise
   const facts = {
     rollouts,
     dryRun: refused.map((object) => ({
-      object,
+      ...identified(object),
       outcome: 'refused' as const,
       reason: reasons[id] ?? 'quota',
       message: way.quota ? `requested: pods=1, limited: pods=${way.quota}` : 'refused',

@@ -3,13 +3,14 @@ import { manualChangesCheck } from '../../../../src/checks/release/manual-change
 import { runCheck } from '../../../../src/checks/run.ts';
 import { known, savedClusterReader } from '../../../../src/facts/reads.ts';
 import { checkInput } from '../../../support/check-input.ts';
+import { identified } from '../../../support/identified.ts';
 import { printed } from '../../../support/printed.ts';
 
 const container = 'spec.template.spec.containers[xerv]';
 const changes = [
-  { object: 'Deployment/xerv', path: 'spec.replicas', by: ['kubectl'], release: 3, live: 5 },
+  { ...identified('Deployment/xerv'), path: 'spec.replicas', by: ['kubectl'], release: 3, live: 5 },
   {
-    object: 'Deployment/xerv',
+    ...identified('Deployment/xerv'),
     path: `${container}.env[PROXY_PASSWORD].value`,
     by: ['kubectl-set'],
     release: 'old-secret',
@@ -40,7 +41,13 @@ test('manual changes are listed without passwords, with a command for each choic
 });
 
 test('a changed Secret first gets the advice to update the values, and no offer to keep it', async () => {
-  const change = { object: 'Secret/db', path: 'data.url', by: [], release: 'b25l', live: 'dHdv' };
+  const change = {
+    ...identified('Secret/db'),
+    path: 'data.url',
+    by: [],
+    release: 'b25l',
+    live: 'dHdv',
+  };
   const [result] = await judge([change]);
   expect(printed(result)?.remedies).toEqual([
     { text: expect.stringMatching(/Secret\/db, update your values.*old content back/) },

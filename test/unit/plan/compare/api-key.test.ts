@@ -10,6 +10,7 @@ import { planGeneratedSecrets } from '../../../../src/plan/values/generated-secr
 import type { Target } from '../../../../src/release/target.ts';
 import type { PlannedSecret } from '../../../../src/values/secrets.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
+import { identified } from '../../../support/identified.ts';
 import { printed } from '../../../support/printed.ts';
 import { memoryApi } from '../../release/memory-api.ts';
 
@@ -63,7 +64,12 @@ const podWith = (secret: string | undefined, second = 5): Pod =>
     metadata: { name: `xerv-${second}`, uid: `uid-${second}` },
     spec: specWith(secret),
     status: {
-      containerStatuses: [{ name: 'auth', state: { running: { startedAt: at(second) } } }],
+      containerStatuses: [
+        {
+          name: 'auth',
+          state: { releaseNamespace: target.namespace, running: { startedAt: at(second) } },
+        },
+      ],
     },
   });
 
@@ -84,7 +90,7 @@ function change(from: string | undefined, to: string | undefined, options: Optio
   const { type, secrets = [], ...rest } = options;
   const pods = [podWith(from)];
   const workload: WorkloadChange = {
-    object: 'Deployment/xerv',
+    ...identified('Deployment/xerv', target.namespace),
     before: deployment(from),
     after: deployment(to),
     pods,
@@ -96,7 +102,11 @@ function change(from: string | undefined, to: string | undefined, options: Optio
     ...rest,
   };
   const live = { manifest: manifestWith(from) } as Release;
-  const current = { running: live.manifest.objects, recorded: live.manifest.objects };
+  const current = {
+    releaseNamespace: target.namespace,
+    running: live.manifest.objects,
+    recorded: live.manifest.objects,
+  };
   return [
     { target, manifest: manifestWith(to, type), live, ...current, secrets },
     [workload],

@@ -2,17 +2,19 @@ import { expect, test } from 'vitest';
 import type { Pod } from '../../../../src/cluster/objects/objects.ts';
 import { estimateDisruption } from '../../../../src/plan/compare/disruption.ts';
 import type { PlannedObject } from '../../../../src/release/preview.ts';
+import { identified } from '../../../support/identified.ts';
 import { manifestOf, scaledObject } from '../../../support/memory/manifests.ts';
 import { makePod } from '../../../support/snapshots.ts';
 
 const changed = (path: string): PlannedObject => ({
-  object: 'StatefulSet/xerv',
+  ...identified('StatefulSet/xerv'),
   action: 'changed',
   changes: [{ kind: 'changed', path, before: 'info', after: 'debug' }],
 });
+const scalerId = identified('ScaledObject/xerv').id;
 const workload = { metadata: { name: 'xerv' }, spec: { replicas: 3 } };
 const change = {
-  object: 'StatefulSet/xerv',
+  ...identified('StatefulSet/xerv'),
   before: workload,
   after: workload,
   pods: undefined,
@@ -40,9 +42,16 @@ test.each([
   [{ minReplicaCount: 3, idleReplicaCount: 0 }, ['the autoscaler may stop every pod']],
   [{ minReplicaCount: 3 }, []],
 ])('a new ScaledObject with %j says %j', (spec, messages) => {
-  const created: PlannedObject = { object: 'ScaledObject/xerv', action: 'created', changes: [] };
+  const created: PlannedObject = {
+    ...identified('ScaledObject/xerv'),
+    action: 'created',
+    changes: [],
+  };
   const scaler = manifestOf([{ ...scaledObject, spec }]).objects[0];
-  const found = estimateDisruption([changed('spec.replicas'), created], [{ ...change, scaler }]);
+  const found = estimateDisruption(
+    [changed('spec.replicas'), created],
+    [{ ...change, scaler, scalerId }],
+  );
   expect(found.map(({ message }) => message)).toEqual(messages);
 });
 
@@ -51,9 +60,9 @@ test.each([
   [changed('metadata.labels.team'), 0],
   [{ action: 'unchanged', changes: [] }, 0],
 ] as const)('an existing autoscaler gets a row only if its spec changes: %j', (planned, rows) => {
-  const objects = [changed('spec.replicas'), { ...planned, object: 'ScaledObject/xerv' }];
+  const objects = [changed('spec.replicas'), { ...planned, ...identified('ScaledObject/xerv') }];
   const scaler = manifestOf([{ ...scaledObject, spec: { minReplicaCount: 1 } }]).objects[0];
-  expect(estimateDisruption(objects, [{ ...change, scaler }])).toHaveLength(rows);
+  expect(estimateDisruption(objects, [{ ...change, scaler, scalerId }])).toHaveLength(rows);
 });
 
 test('after a failed rollout, some pods may stay as they are', () => {
@@ -86,11 +95,11 @@ test.for([
     const stored = { ...workload, spec: { replicas } };
     const pods = Array.from({ length: count }, (_, index) => makePod(`xerv-${index}`));
     const found = estimateDisruption(
-      [{ ...changed('spec.template.spec'), object }],
+      [{ ...changed('spec.template.spec'), ...identified(object) }],
       [
         {
           ...change,
-          object,
+          ...identified(object),
           before: stored,
           after: stored,
           pods,
@@ -105,6 +114,6 @@ test.for([
 
 test('a workload that restarts for a new key gets no second row for its restarts', () => {
   const fewer = { ...change, after: { ...workload, spec: { replicas: 2 } } };
-  const found = estimateDisruption([changed('spec.template.spec')], [fewer], true, [change.object]);
+  const found = estimateDisruption([changed('spec.template.spec')], [fewer], true, [change.id]);
   expect(found.map(({ message }) => message)).toEqual(['1 pod stops for good']);
 });

@@ -8,6 +8,7 @@ import type { WorkloadChange } from '../../../../src/plan/compare/stopping-pods.
 import type { PlannedObject } from '../../../../src/release/preview.ts';
 import type { InstallChange } from '../../../../src/release/types.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
+import { identified } from '../../../support/identified.ts';
 
 const xerv = (tag: string) => ({ name: 'xerv', image: `xerv:${tag}` });
 const proxy = (tag: string) => ({
@@ -61,7 +62,7 @@ function trialOf(upgrade: Upgrade = {}) {
     }),
   );
   const workload: WorkloadChange = {
-    object: `${kind}/xerv`,
+    ...identified(`${kind}/xerv`),
     before: after,
     after,
     pods,
@@ -74,7 +75,7 @@ function trialOf(upgrade: Upgrade = {}) {
   const workloads = replaces
     ? [
         { ...workload, before: undefined, pods: [], outdated: [] },
-        { ...workload, object: 'Deployment/old', after: undefined, outdated: [] },
+        { ...workload, ...identified('Deployment/old'), after: undefined, outdated: [] },
       ]
     : [workload];
   const [object, path] = other ?? [];
@@ -82,7 +83,7 @@ function trialOf(upgrade: Upgrade = {}) {
   const manifest = new Manifest(documents.map((one) => JSON.stringify(one)).join('\n---\n'));
   const objects = manifest.objects.map(
     (one): PlannedObject => ({
-      object: keyOf(one),
+      ...identified(keyOf(one)),
       action: path ? 'changed' : 'created',
       changes: path ? [{ kind: 'changed', path }] : [],
     }),
@@ -92,6 +93,7 @@ function trialOf(upgrade: Upgrade = {}) {
     values: {},
     running: [],
     manifest,
+    target: { namespace: 'xerv' },
     ...upgrade.change,
   } as InstallChange;
   return findTrials(change, workloads, objects)[0];

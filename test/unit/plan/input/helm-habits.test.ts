@@ -8,6 +8,7 @@ import { findIgnoredValues } from '../../../../src/values/foreign-values.ts';
 import { correctName } from '../../../../src/values/target-names.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { runCheck } from '../../../support/check-input.ts';
+import { identified } from '../../../support/identified.ts';
 import { printed } from '../../../support/printed.ts';
 
 test.each([
@@ -57,7 +58,7 @@ test('long names stay different when they are shortened', () => {
 
 test('a release that begins with a digit gets one error, with both fixes', async () => {
   const dryRun = ['1-a-xerv', '1-a-xerv-headless'].map((name) => ({
-    object: `Service/${name}`,
+    ...identified(`Service/${name}`),
     outcome: 'refused' as const,
     reason: 'invalid',
     message: 'metadata.name: a DNS-1035 label must consist of',

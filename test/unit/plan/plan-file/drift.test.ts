@@ -5,6 +5,7 @@ import { fingerprintOf, isSameObject } from '../../../../src/plan/plan-file/fing
 import type { PlanBinding, PlanFile } from '../../../../src/plan/plan-file/schema.ts';
 import { formatPlanFile, parsePlanFile } from '../../../../src/plan/plan-file/store.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
+import { identified } from '../../../support/identified.ts';
 
 const digest = (letter: string) => `sha256:${letter.repeat(64)}`;
 const binding: PlanBinding = {
@@ -33,7 +34,12 @@ const drift = (change: Partial<PlanBinding>, live: Record<string, LiveObject> = 
   findPlanDrift(saved, {
     target,
     binding: { ...binding, ...change },
-    liveObjects: new Map(Object.entries(live)),
+    liveObjects: new Map(
+      Object.entries(live).map(([key, object]) => [
+        identified(key, binding.target.namespace).id,
+        object,
+      ]),
+    ),
     program: '1.0.0',
   }).map(({ message }) => message);
 

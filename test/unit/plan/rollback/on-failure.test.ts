@@ -2,6 +2,8 @@ import { expect, test } from 'vitest';
 import { Manifest } from '../../../../src/cluster/objects/manifest.ts';
 import type { Release } from '../../../../src/cluster/types.ts';
 import { onFailedInstall } from '../../../../src/plan/rollback/on-failure.ts';
+import { identified } from '../../../support/identified.ts';
+import { target } from '../../apply/stored-release.ts';
 
 const manifest = new Manifest(`
 {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: xerv}}
@@ -20,11 +22,13 @@ test.each([
     const objects = manifest.objects.map(
       ({ kind }) =>
         ({
-          object: `${kind}/xerv`,
+          ...identified(`${kind}/xerv`),
           action: kind === existing ? 'unchanged' : 'created',
           changes: [],
         }) as const,
     );
-    expect(onFailedInstall({ takesOver, copy, manifest }, { objects })).toMatchObject({ action });
+    expect(onFailedInstall({ takesOver, copy, manifest, target }, objects)).toMatchObject({
+      action,
+    });
   },
 );

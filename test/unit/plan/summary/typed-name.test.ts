@@ -4,7 +4,7 @@ import { runChecks } from '../../../../src/checks/run.ts';
 import type { Check, CheckId, Finding, Status } from '../../../../src/checks/types.ts';
 import { ingressClasses } from '../../../../src/facts/reads/ingress-classes.ts';
 import { typedNameFor, uninstallEffects } from '../../../../src/plan/summary/typed-name.ts';
-import type { PlannedObject } from '../../../../src/release/preview.ts';
+import type { ObjectChange } from '../../../../src/release/preview.ts';
 import type { Target } from '../../../../src/release/target.ts';
 import { checkInput, clusterOf } from '../../../support/check-input.ts';
 
@@ -26,9 +26,9 @@ const finding = (check: CheckId, status: Status): Finding => ({
 });
 const opening = {
   data: [],
-  objects: [{ object: 'Ingress/xerv', action: 'created', changes: [] } satisfies PlannedObject],
+  objects: [{ object: 'Ingress/xerv', action: 'created', changes: [] } satisfies ObjectChange],
 };
-function object(name: string, path: string): PlannedObject {
+function object(name: string, path: string): ObjectChange {
   return { object: name, action: 'changed', changes: [{ kind: 'changed', path }] };
 }
 const change = finding('XV-206', 'warn');
@@ -65,7 +65,7 @@ test.each([
   });
 });
 
-test.each<[string, PlannedObject, boolean]>([
+test.each<[string, ObjectChange, boolean]>([
   ['is made', { object: 'Ingress/xerv', action: 'created', changes: [] }, true],
   ['loses its guard', { object: 'AuthorizationPolicy/xerv', action: 'removed', changes: [] }, true],
   ['changes', object('Service/xerv', 'spec.type'), true],

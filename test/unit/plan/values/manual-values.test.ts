@@ -4,12 +4,13 @@ import { valuesToKeep } from '../../../../src/plan/values/manual-values.ts';
 import { chartDefaults } from '../../../../src/values/chart-values.ts';
 import { mergeTrees } from '../../../../src/values/merge.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
+import { identified } from '../../../support/identified.ts';
 
 const container = 'spec.template.spec.containers[xerv]';
 
 const keep = (path: string, live: ManualChange['live'], values: Tree = {}, kind = 'Deployment') =>
   valuesToKeep(
-    [{ object: `${kind}/xerv`, path, by: ['kubectl'], ...(live !== undefined && { live }) }],
+    [{ ...identified(`${kind}/xerv`), path, by: ['kubectl'], ...(live !== undefined && { live }) }],
     mergeTrees(chartDefaults, values),
   );
 

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { idOf } from '../../../../src/cluster/objects/identity.ts';
 import { parseManifest } from '../../../../src/cluster/objects/manifest.ts';
 import { describeCallers } from '../../../../src/release/addresses/callers.ts';
 import { describeAddresses, firstCommands } from '../../../../src/release/addresses/next-steps.ts';
@@ -48,7 +49,9 @@ describe('the addresses', () => {
     ['Service', { type: 'LoadBalancer' }, 'kubectl --context lab -n flows get service way'],
   ])('outside, with %s %j', (kind, spec, address) => {
     const objects = parse(...services, object(kind, 'way', spec));
-    const addresses: Addresses = new Map([[`${kind}/way`, { state: 'exists' }]]);
+    const addresses: Addresses = new Map(
+      objects.map((one) => [idOf(one, target.namespace), { state: 'exists' }]),
+    );
     expect(columns(describeAddresses(objects, target, { addresses }))).toEqual([
       ['In the cluster', 'http://xerv.flows.svc:8080'],
       ['From outside', address],

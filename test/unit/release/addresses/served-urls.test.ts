@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { idOf } from '../../../../src/cluster/objects/identity.ts';
 import type { ManifestObject } from '../../../../src/cluster/objects/manifest.ts';
 import { listAddresses, newAddresses } from '../../../../src/release/addresses/next-steps.ts';
 import { readAddresses } from '../../../../src/release/addresses/read-addresses.ts';
@@ -98,7 +99,10 @@ describe('an Ingress', () => {
   test('shows its address again only after a change of it', async () => {
     const after = [service, ingressAt('/xerv')];
     const addresses = new Map([
-      ['Ingress/xerv', { state: 'exists', served: ['http://a.test/xerv'] } as const],
+      [
+        idOf(ingressAt('/'), target.namespace),
+        { state: 'exists', served: ['http://a.test/xerv'] } as const,
+      ],
     ]);
     expect(listAddresses(after, target, { addresses }).at(-1)).toBe('http://a.test/xerv');
     expect(newAddresses([service, ingressAt('/')], after, target, { addresses })).toHaveLength(2);

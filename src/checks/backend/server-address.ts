@@ -121,7 +121,7 @@ export async function serverAddressProblems(
     },
   ];
 
-  const own = namesOf('Service', localObjects(objects));
+  const own = namesOf('Service', objects);
   // In the whole URL, a comma could make a part of the password look like a host.
   const hosts = addressOf(server, text) ?? '';
   const { missing, existing, unseen } = await findServices(api, hosts, {
@@ -175,7 +175,7 @@ async function findUrl(
     const text = read(url);
     return text === '' ? undefined : { text, name: inValues, isSecret: false };
   }
-  if (namesOf('Secret', localObjects(objects)).includes(secretName)) return undefined;
+  if (namesOf('Secret', objects).includes(secretName)) return undefined;
   const planned = plannedSecrets.find(({ name }) => name === secretName);
   if (planned) {
     const text = planned.pending.material.reveal();

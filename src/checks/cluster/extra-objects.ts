@@ -1,4 +1,10 @@
-import { findById, idOf, type ObjectId } from '../../cluster/objects/identity.ts';
+import {
+  findById,
+  idOf,
+  inNamespace,
+  type ObjectId,
+  otherNamespaceOf,
+} from '../../cluster/objects/identity.ts';
 import {
   isPartOfRelease,
   keyOf,
@@ -56,13 +62,15 @@ export function findExtraObject(id: ObjectId, input: CheckInput): ManifestObject
 
 /** Says how to get past an immutable field of an extra object while XERV keeps running. */
 export function adviseOnImmutable(
-  { kind, metadata: { name, namespace } }: ManifestObject,
+  object: ManifestObject,
   { target, isRollback }: CheckInput,
 ): Remedy[] {
-  if (kind !== 'Job') {
+  const { name, namespace } = object.metadata;
+  if (object.kind !== 'Job') {
+    const named = inNamespace(`${object.kind} ${name}`, otherNamespaceOf(object, target.namespace));
     const text = isRollback
-      ? `Choose another revision. Or, if it holds no data that you need, delete ${kind} ${name} and run this again.`
-      : `Set the field back in extraObjects. Or, if it holds no data that you need, rename ${kind} ${name} so that helm replaces it.`;
+      ? `Choose another revision. Or, if it holds no data that you need, delete ${named} and run this again.`
+      : `Set the field back in extraObjects. Or, if it holds no data that you need, rename ${named} so that helm replaces it.`;
     return [{ text }];
   }
 

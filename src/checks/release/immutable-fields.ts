@@ -10,7 +10,7 @@ import {
   sizeField,
   workloadDifferences,
 } from '../../cluster/objects/immutable-fields.ts';
-import { allWorkloadsOf, claimsOf, localObjects } from '../../cluster/objects/manifest.ts';
+import { allWorkloadsOf, claimsOf } from '../../cluster/objects/manifest.ts';
 import { persistentVolumeClaim, workload } from '../../cluster/objects/objects.ts';
 import type { ApiResult, ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
@@ -114,7 +114,7 @@ function compareWorkloads({ target, objects }: CheckInput, api: ReadApi): Promis
 function compareClaims({ target, objects }: CheckInput, api: ReadApi): Promise<Comparison[]> {
   return Promise.all(
     // The dry run judges the PVCs of other namespaces.
-    claimsOf(localObjects(objects)).map(async (claim) => {
+    claimsOf(objects).map(async (claim) => {
       const { name } = claim.metadata;
       const path = `${paths.claims(target.namespace)}/${name}`;
       const live = await optional(api.get(path, persistentVolumeClaim));

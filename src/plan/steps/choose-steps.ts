@@ -176,7 +176,8 @@ const describeSecret = ({ name, pending }: PlannedSecret): string =>
 
 function switchesToRecreate(objects: readonly PlannedObject[]): boolean {
   return objects.some(
-    ({ object, changes }) =>
+    ({ object, namespace, changes }) =>
+      !namespace &&
       object.startsWith('Deployment/') &&
       changes.some(({ path, after }) => path === 'spec.strategy.type' && after === 'Recreate'),
   );

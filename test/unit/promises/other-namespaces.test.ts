@@ -10,6 +10,7 @@ const worker = (namespace = 'jobs', image = 'worker:1') => ({
   kind: 'Deployment',
   metadata: { name: 'worker', namespace },
   spec: {
+    strategy: { type: 'RollingUpdate' },
     selector: { matchLabels: labels },
     template: {
       metadata: { labels },
@@ -86,3 +87,13 @@ test.each([
     expect(code, text).toBe(expected);
   },
 );
+
+test('no step prepares its switch to the strategy Recreate', async () => {
+  const { run } = await openLab(`install ${extra(worker())}`);
+  const recreated = { ...worker(), spec: { ...worker().spec, strategy: { type: 'Recreate' } } };
+  const stepsFor = async (object: object) =>
+    /^ *Steps.*?\n\n/ms.exec((await run(`upgrade --dry-run ${extra(object)}`)).text)?.[0];
+  const steps = await stepsFor(recreated);
+  expect(steps).toContain('helm upgrade');
+  expect(steps).toBe(await stepsFor(worker('jobs', 'worker:2')));
+});

@@ -196,3 +196,14 @@ test('a plan file round-trips, and any other file is refused with a message', ()
   expect(() => parsePlanFile(JSON.stringify({ ...saved, version: 2 }), 'f')).toThrow();
   expect(() => parsePlanFile(JSON.stringify({ ...saved, extra: 1 }), 'f')).toThrow();
 });
+
+test('an older plan with one fingerprint for two objects is refused', () => {
+  const ids = ['n', 'shop'].map((namespace) => identified('Service/new', namespace).id);
+  const problems = findPlanDrift(saved, {
+    target,
+    binding: { ...binding, objects: Object.fromEntries(ids.map((id) => [id, null])) },
+    liveObjects: new Map(ids.map((id) => [id, { state: 'absent' }])),
+    program: '1.0.0',
+  });
+  expect(problems.at(-1)?.message).toContain('does not tell Service/new in namespace shop from');
+});

@@ -5,7 +5,8 @@ import type { BackendInput } from '../checks/backend/another-backend.ts';
 import { findSeveralOnMemory } from '../checks/backend/backend.ts';
 import { describeRemedy } from '../checks/describe-remedy.ts';
 import { commandTarget } from '../cli/own-command.ts';
-import { describeHook, type Hook } from '../cluster/helm/hooks.ts';
+import { describeHook } from '../cluster/helm/describe-hook.ts';
+import type { Hook } from '../cluster/helm/hooks.ts';
 import { parseManifest } from '../cluster/objects/manifest.ts';
 import type { CommandContext } from '../command-context.ts';
 import { nullDevice } from '../files/write-file.ts';
@@ -73,7 +74,8 @@ export async function render(context: CommandContext): Promise<ExitCode> {
     ...(kubeVersion === undefined ? {} : { kubeVersion }),
   };
   const manifest = await renderValues(helm, values, options);
-  if (!flags.isOn('no-hooks')) warnOfHooks(context, await renderHooks(helm, values, options));
+  if (!flags.isOn('no-hooks'))
+    warnOfHooks(context, namespace, await renderHooks(helm, values, options));
 
   printWarnings(context, input);
   warnOfIgnoredChoices(context, { chart, layers, values });
@@ -111,11 +113,15 @@ export async function render(context: CommandContext): Promise<ExitCode> {
   return exitCodes.done;
 }
 
-function warnOfHooks({ showOnStderr }: CommandContext, hooks: readonly Hook[] | undefined): void {
+function warnOfHooks(
+  { showOnStderr }: CommandContext,
+  namespace: string,
+  hooks: readonly Hook[] | undefined,
+): void {
   if (!hooks) showOnStderr(`Warning: ${unknownHooks}\n`);
   else if (hooks.length > 0)
     showOnStderr(
-      `Warning: The output leaves out these hooks: ${hooks.map(describeHook).join(', ')}. To print them, use helm template.\n`,
+      `Warning: The output leaves out these hooks: ${hooks.map((hook) => describeHook(hook, namespace)).join(', ')}. To print them, use helm template.\n`,
     );
 }
 

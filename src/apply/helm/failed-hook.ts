@@ -1,4 +1,5 @@
-import { describeHook, type Hook } from '../../cluster/helm/hooks.ts';
+import { describeHook } from '../../cluster/helm/describe-hook.ts';
+import type { Hook } from '../../cluster/helm/hooks.ts';
 import { namespaceOf } from '../../cluster/objects/identity.ts';
 import type { HelmFailure } from '../../cluster/types.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
@@ -31,7 +32,7 @@ export function withFailedHook(
   const isLate = failure.kind === 'timeout';
   const failed =
     findNamed(failure.detail, hooks, target) ?? (isLate ? findUnfinished(hooks) : undefined);
-  if (!failed) return withUnstartedHook(failure, hooks);
+  if (!failed) return withUnstartedHook(failure, hooks, target);
 
   const name = failed.name || `${failed.hook?.object.metadata.generateName}*`;
   const retry = isLate
@@ -45,13 +46,20 @@ export function withFailedHook(
 }
 
 /** A hook that helm could not create has no log, and the failure's own advice still holds. */
-function withUnstartedHook(failure: HelmFailure, hooks: readonly Hook[]): HelmFailure {
+function withUnstartedHook(
+  failure: HelmFailure,
+  hooks: readonly Hook[],
+  target: CommandTarget,
+): HelmFailure {
   const isInHooks = /hooks failed|failed (?:pre|post)-install|Hook (?:pre|post)-/.test(
     failure.detail,
   );
   const hook = hooks.find(({ isUnfinished }) => isUnfinished || hooks.length === 1);
   if (!isInHooks || !hook) return failure;
-  return { ...failure, message: `${failure.message} The cause is hook ${describeHook(hook)}.` };
+  return {
+    ...failure,
+    message: `${failure.message} The cause is hook ${describeHook(hook, target.namespace)}.`,
+  };
 }
 
 function findNamed(

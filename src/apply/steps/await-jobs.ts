@@ -1,7 +1,8 @@
 // `--wait-for-jobs`. The step marks no revision, because only the pods decide whether a revision ran.
 
 import { ownCommand } from '../../cli/own-command.ts';
-import { keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { describeObject } from '../../cluster/objects/identity.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Diagnosis, ReleaseEvent } from '../../release/events.ts';
 import { concludeCancelled, concludeFailed, notice, type Outcome } from '../../release/outcome.ts';
 import { oneLine } from '../../release/rollout/causes/possible-cause.ts';
@@ -14,13 +15,17 @@ import { poll } from '../poll.ts';
 import { type Attempt, concluded, type Step, type StepEnd } from './step.ts';
 
 /** Returns the step that waits for the release's Jobs, if the user has asked for it. */
-export function awaitJobsSteps({ manifest, jobsSeconds }: InstallChange | RollbackChange): Step[] {
+export function awaitJobsSteps({
+  manifest,
+  target,
+  jobsSeconds,
+}: InstallChange | RollbackChange): Step[] {
   const jobs = manifest.objects.filter(isJob);
   if (jobsSeconds === undefined || jobs.length === 0) return [];
   return [
     {
       kind: 'watch',
-      name: `wait for ${jobs.map(keyOf).join(', ')}`,
+      name: `wait for ${jobs.map((job) => describeObject(job, target.namespace)).join(', ')}`,
       why: 'with --wait-for-jobs, a failed Job fails the change',
       doneText: jobs.length === 1 ? 'the Job has finished' : 'the Jobs have finished',
       writes: false,

@@ -73,8 +73,3 @@ export function hooksDiffer(before?: readonly Hook[], after?: readonly Hook[]): 
   const isNew = ({ object }: Hook) => !before.some((old) => isDeepStrictEqual(old.object, object));
   return before.length !== after.length || after.some(isNew);
 }
-
-/** Such as `Job/migrate (pre-upgrade)`. A star stands for the end of a name that the cluster generates. */
-export function describeHook({ object: { kind, metadata }, events }: Hook): string {
-  return `${kind}/${metadata.name || `${metadata.generateName ?? ''}*`} (${events.join(', ')})`;
-}

@@ -20,7 +20,7 @@ import { findMemberChange, memberCounts, scaleMembers } from '../../apply/steps/
 import type { MemberEffect, Step } from '../../apply/steps/step.ts';
 import { counted } from '../../base/text.ts';
 import { hookFlags } from '../../cli/own-command.ts';
-import { describeHook } from '../../cluster/helm/hooks.ts';
+import { describeHook } from '../../cluster/helm/describe-hook.ts';
 import type { Pod, Workload } from '../../cluster/objects/objects.ts';
 import type { PlannedObject } from '../../release/preview.ts';
 import { tally } from '../../release/preview.ts';
@@ -279,7 +279,8 @@ const helmCommand = ({ action, target }: StepsInput['change']): string =>
     ...hookFlags(target),
   ].join(' ');
 
-const hookNames = ({ hooks = [] }: StepsInput['change']): string[] => hooks.map(describeHook);
+const hookNames = ({ hooks = [], target }: StepsInput['change']): string[] =>
+  hooks.map((hook) => describeHook(hook, target.namespace));
 
 const applyEffect = (raft: Workload | undefined, replicas: number): MemberEffect | undefined =>
   raft && { kind: 'apply', replicas, spec: raft.spec };

@@ -9,7 +9,8 @@ import {
 import { uninstallPermissionProblems } from '../../checks/cluster/permissions.ts';
 import { terminatingNotices } from '../../checks/shared/terminating-claims.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
-import { describeHook, hooksToRun } from '../../cluster/helm/hooks.ts';
+import { describeHook } from '../../cluster/helm/describe-hook.ts';
+import { hooksToRun } from '../../cluster/helm/hooks.ts';
 import { noticeGaps } from '../../cluster/hiccups/complete-reads.ts';
 import { stayingBehind } from '../../cluster/objects/current-objects.ts';
 import {
@@ -141,7 +142,9 @@ async function readPlan(
   const ownPipelines = await readOwnPipelines(api, target, { release, pods, secretNames }, signal);
   const doing = `read the PVCs of namespace ${target.namespace}`;
   const unread = claims.ok ? [] : [describeApiFailure(claims.failure, { doing, access })];
-  const hooks = hooksToRun(release?.hooks, 'delete', deps.hookOptions).map(describeHook);
+  const hooks = hooksToRun(release?.hooks, 'delete', deps.hookOptions).map((hook) =>
+    describeHook(hook, target.namespace),
+  );
 
   const plan = {
     ...emptyPlan,

@@ -1,7 +1,7 @@
 import type { Problem } from '../../base/errors.ts';
 import { describeDuration } from '../../base/text.ts';
 import { ownCommand, typedCommand } from '../../cli/own-command.ts';
-import { describeHook } from '../../cluster/helm/hooks.ts';
+import { describeHook } from '../../cluster/helm/describe-hook.ts';
 import type { Release, ReleaseHistory } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import type { Action } from '../events.ts';
@@ -67,10 +67,10 @@ function foreignChart({ chartName, chartVersion }: Release, input: ReleaseStateI
 }
 
 /** A hook outlives a killed helm, and a living helm leaves its record alone while it waits for one. */
-export function warnOfRunningHooks({ hooks = [] }: Release): string[] {
+export function warnOfRunningHooks({ hooks = [], namespace }: Release): string[] {
   if (hooks.length === 0) return [];
   return [
-    `A hook may still be running: ${hooks.map(describeHook).join(', ')}. Let it end before the repair, or the next change may stop or repeat it.`,
+    `A hook may still be running: ${hooks.map((hook) => describeHook(hook, namespace)).join(', ')}. Let it end before the repair, or the next change may stop or repeat it.`,
   ];
 }
 

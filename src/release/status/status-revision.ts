@@ -1,4 +1,4 @@
-import { describeHook } from '../../cluster/helm/hooks.ts';
+import { describeHook } from '../../cluster/helm/describe-hook.ts';
 import { describeFailure, describeState, rollBackTo } from '../record/describe-state.ts';
 import { skippedRevisions } from '../record/skipped-revisions.ts';
 import {
@@ -69,7 +69,7 @@ export function judgeRevision(
   return { rollout, isFailing: false, summary: recorded, notices: [notice] };
 }
 
-function nameFailedHooks({ newest: { status, hooks = [] } }: Revisions): string[] {
+function nameFailedHooks({ newest: { status, namespace, hooks = [] } }: Revisions): string[] {
   const failed = status === 'failed' ? hooks.filter(({ isUnfinished }) => isUnfinished) : [];
-  return failed.map((hook) => `helm stopped at hook ${describeHook(hook)}.`);
+  return failed.map((hook) => `helm stopped at hook ${describeHook(hook, namespace)}.`);
 }

@@ -53,7 +53,7 @@ describe('XERV’s PVC', () => {
     expect(text).toContain('has grown to 20Gi');
     expect(deployedValues(lab.api).persistence.size).toBe('20Gi');
     expect((await lab.run('status')).code).toBe(0);
-    expect((await lab.run('history -o json')).text).not.toContain('manual changes');
+    editRecord(lab.api, 3, ({ info }) => expect(info.description).toBe('Rollback to 1'));
     await lab.run('rollback 1 --yes');
     expect(lab.api.writes).toEqual([]);
   });

@@ -29,6 +29,7 @@ import { writableRecord } from './follow-rollout.ts';
 import { concludeReplaced, findReplacement } from './own-revision.ts';
 import { poll } from './poll.ts';
 import { deployedJobs } from './steps/await-jobs.ts';
+import { reportHolders } from './steps/keep-holders.ts';
 import type { Attempt } from './steps/step.ts';
 import { describeRestarts } from './watched-pods.ts';
 
@@ -37,13 +38,14 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
   const { deps, change, progress } = attempt;
   const { target, manifest } = change;
   const objects = [...manifest.objects.filter((one) => !isJob(one)), ...deployedJobs(attempt)];
-  const [replacement, states, addresses, outdated, surroundings] = await Promise.all([
+  const [replacement, states, addresses, outdated, surroundings, kept] = await Promise.all([
     // Someone may have replaced the revision during the volume's probe, or the steps after the watch.
     findReplacement(attempt),
     readObjectStates(deps.api, target, objects),
     readAddresses(deps.api, target.namespace, objects),
     findOutdated(deps.api, target, { manifest, inputDigests: change.live?.inputDigests }),
     readSurroundings(deps.api, withLeftRoutes(change, objects), change),
+    reportHolders(attempt),
     progress.marking,
   ]);
 
@@ -56,6 +58,7 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
     states.filter((state) => !terminating.includes(state)),
     target,
   );
+  if (kept.loss) problems.push(kept.loss);
   if (problems.length > 0)
     return yield* concludeFailed(deps.writes.any(), {
       message: `The ${change.action} is done, but not all of it is in the cluster.`,
@@ -79,6 +82,7 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
     ...[...outdated.notices, ...editedPipeline].flatMap((text) => text.split('\n')),
     // The wizard drops repeated entries, so YAML must stay in one piece.
     ...leftBehind,
+    ...kept.lines,
     ...warnOfHelmRollback(attempt),
   ];
 

@@ -1,71 +1,67 @@
+import { locateObjects } from '../cluster/api/address.ts';
+import { optional } from '../cluster/api/api-result.ts';
 import { paths } from '../cluster/api/paths.ts';
-import {
-  allWorkloadsOf,
-  isKeptByHelm,
-  type ManifestObject,
-  resourcePolicyAnnotation,
-} from '../cluster/objects/manifest.ts';
+import { idsOf, namespaceOf } from '../cluster/objects/identity.ts';
+import type { ManifestObject } from '../cluster/objects/manifest.ts';
 import { anyObject } from '../cluster/objects/objects.ts';
 import type { Api, ApiResult, ReadApi, Release } from '../cluster/types.ts';
-import { keepClaimsOf } from '../release/record/stored-manifest.ts';
+import {
+  keepAnnotations,
+  keepObjects,
+  keptByUninstall,
+} from '../release/record/stored-manifest.ts';
 import type { ReleaseWriter } from '../release/types.ts';
+import type { Holder } from '../release/volumes/holders.ts';
+import { ownFields } from './field-manager.ts';
 import { type Poller, poll } from './poll.ts';
 
 /**
- * Makes `helm upgrade` keep PVCs that the new manifest no longer has. For this, helm reads the
+ * Makes an upgrade or a rollback keep objects that the new manifest lacks. For this, helm reads the
  * annotation of the live object (pkg/kube/client.go, Update, in helm 3 and 4).
  */
 export async function keepOnUpgrade(
   api: Api,
   namespace: string,
-  claims: readonly string[],
-  signal?: AbortSignal,
+  objects: readonly ManifestObject[],
 ): Promise<ApiResult<void>> {
-  const body = { metadata: { annotations: { [resourcePolicyAnnotation]: 'keep' } } };
+  const { located, failed } = await locateObjects(api, namespace, objects);
+  const body = { metadata: { annotations: keepAnnotations } };
   const answers = await Promise.all(
-    claims.map((name) => api.patch(`${paths.claims(namespace)}/${name}`, body, anyObject, signal)),
+    located.map(({ path }) => optional(api.patch(ownFields(path), body, anyObject))),
   );
-  return answers.find((answer) => !answer.ok) ?? success;
+  return failed[0] ?? answers.find((answer) => !answer.ok) ?? success;
 }
 
 const success: ApiResult<void> = { ok: true, value: undefined };
 
 /**
- * Makes `helm uninstall` keep PVCs that the chart did not protect (upstream 0.1.0). helm decides by
- * the manifest that it stored with the newest revision, so the annotation must be there; the live
- * PVC gets it as well, for people who look at it. An upgrade could store it, but it needs the old
- * chart and fails on a pending or half-removed release. Changing the record always works, and we
- * read it back before anything is deleted.
- * @returns a failure if the record cannot be read, changed or understood; then nothing may be
- *   uninstalled
+ * Makes `helm uninstall` keep objects. helm decides by the manifest that it stored with the newest revision,
+ * so the annotation must be there. The live object gets it, too, which tells a later install why it exists.
+ * An upgrade could store it, but it needs the old chart and fails on a pending or half-removed release.
+ * @returns a failure if the record cannot be changed, or does not show the change afterwards
  */
 export async function keepOnUninstall(
   { api, releases }: Pick<ReleaseWriter, 'api' | 'releases'>,
   release: Release,
-  claims: readonly string[],
-  signal?: AbortSignal,
+  objects: readonly ManifestObject[],
 ): Promise<ApiResult<void>> {
-  const annotated = await keepOnUpgrade(api, release.namespace, claims, signal);
+  const { namespace } = release;
+  const ids = idsOf(objects, namespace);
+  const annotated = await keepOnUpgrade(api, namespace, objects);
   if (!annotated.ok) return annotated;
-  const changed = await releases.change(release, { manifest: keepClaimsOf(claims) });
+  const changed = await releases.change(release, { manifest: keepObjects(ids, namespace) });
   if (!changed.ok) return changed;
-  const reread = await releases.revision(release, signal);
+
+  const reread = await releases.revision(release);
   if (!reread.ok) return reread;
-  const stored = reread.value?.manifest.objects ?? [];
-  return claims.every((name) => isProtected(stored, name)) ? success : notUnderstood;
+  const kept = keptByUninstall(reread.value?.manifest.text ?? '', namespace);
+  return [...ids].every((id) => kept.has(id)) ? success : notUnderstood;
 }
 
 const notUnderstood: ApiResult<never> = {
   ok: false,
   failure: { kind: 'other', message: 'helm’s record does not show that helm keeps them' },
 };
-
-function isProtected(objects: readonly ManifestObject[], claim: string): boolean {
-  const stored = objects.filter(
-    ({ kind, metadata }) => kind === 'PersistentVolumeClaim' && metadata.name === claim,
-  );
-  return stored.length > 0 && stored.every(({ metadata }) => isKeptByHelm(metadata.annotations));
-}
 
 /** How long the StatefulSet controller may take to release its PVCs. */
 const orphanSeconds = 15;
@@ -75,28 +71,33 @@ export const retainPatch = {
   spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain' } },
 };
 
-/**
- * Keeps PVCs that the StatefulSet's retention policy would delete
- * (persistentVolumeClaimRetentionPolicy.whenDeleted: Delete): sets the policy to Retain, and waits
- * until the controller has removed the owner references.
- */
-export async function keepWithStatefulSet(
+/** Makes a workload leave its PVCs behind when helm deletes it. */
+export async function detachClaims(
   deps: Poller & { readonly api: Api },
-  namespace: string,
-  manifest: readonly ManifestObject[],
+  releaseNamespace: string,
+  { object, claims }: Holder,
 ): Promise<ApiResult<void>> {
-  for (const { kind, name } of allWorkloadsOf(manifest)) {
-    if (kind !== 'StatefulSet') continue;
-    const patched = await deps.api.patch(
-      `${paths.statefulSets(namespace)}/${name}`,
-      retainPatch,
-      anyObject,
-    );
-    if (!patched.ok && patched.failure.kind !== 'not-found') return patched;
+  const { api } = deps;
+  const { name } = object.metadata;
+  const namespace = namespaceOf(object, releaseNamespace);
+  const isStatefulSet = object.kind === 'StatefulSet';
+  if (isStatefulSet) {
+    const path = ownFields(`${paths.statefulSets(namespace)}/${name}`);
+    const patched = await optional(api.patch(path, retainPatch, anyObject));
+    if (!patched.ok) return patched;
     const freed = await untilUnowned(deps, namespace, name);
+    if (freed.ok || freed.failure.kind !== 'timeout') return freed;
+  }
+
+  // The StatefulSet controller frees only the PVCs of its current pods, and other controllers free none.
+  for (const { metadata } of claims) {
+    const path = ownFields(`${paths.claims(namespace)}/${metadata.name}`);
+    const freed = await optional(
+      api.patch(path, { metadata: { ownerReferences: null } }, anyObject),
+    );
     if (!freed.ok) return freed;
   }
-  return success;
+  return isStatefulSet ? untilUnowned(deps, namespace, name) : success;
 }
 
 /** Waits until no PVC has the StatefulSet as its owner. Kubernetes would delete such a PVC with its owner. */

@@ -40,6 +40,8 @@ export const ownAnnotations = {
   members: 'create-xerv-deploy/members',
   /** The program notes on the workload which volume size an unfinished change is heading for. */
   volumeSize: 'create-xerv-deploy/volume-size',
+  /** The program sets it with helm's policy `keep`, to tell its own mark from the user's. */
+  holdsData: 'create-xerv-deploy/holds-data',
   /** The program notes on a pipeline's Secret which file it came from. */
   pipelineFile: 'create-xerv-deploy/pipeline-file',
   /**

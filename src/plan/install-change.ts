@@ -6,7 +6,6 @@ import type { CommandContext } from '../command-context.ts';
 import { toDescription } from '../release/record/description.ts';
 import { expectedSeconds } from '../release/rollout/expected-seconds.ts';
 import type { InstallChange } from '../release/types.ts';
-import { claimsToProtect } from '../release/volumes/claims.ts';
 import type { CheckReport } from './check-draft.ts';
 import type { Draft } from './draft.ts';
 import { recordSkips } from './findings/finding-problems.ts';
@@ -42,7 +41,6 @@ export function toInstallChange(
     copy: draft.copy,
     manifest,
     ...current,
-    claimsToKeep: claimsToProtect(current.recorded, objects),
     forceConflicts: dryRuns.some(({ isContested }) => isContested),
     unrecorded: state.unrecorded,
     takesOver:

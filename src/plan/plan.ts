@@ -143,6 +143,7 @@ export async function makePlan(
     ...withoutSteps,
     steps,
     workingRevision,
+    holders: compared.holders,
     atRisk: preview.forgotten,
     notes: {
       ...withoutSteps.notes,
@@ -166,7 +167,7 @@ export async function makePlan(
     preview,
     review,
     ...(flags.isOn('rollback-on-failure') && {
-      onFailure: chooseOnFailure(change, compared.objects, revisions, draft.manualValues),
+      onFailure: chooseOnFailure(change, compared, revisions, draft.manualValues),
     }),
     draft,
     liveObjects: compared.liveObjects,

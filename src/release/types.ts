@@ -27,6 +27,7 @@ import type { Action } from './events.ts';
 import type { AtRiskPipelines } from './preview.ts';
 import type { GracePeriods } from './rollout/causes/possible-cause.ts';
 import type { Target } from './target.ts';
+import type { Holder } from './volumes/holders.ts';
 
 /** A chart reference for helm. */
 export interface Chart {
@@ -91,6 +92,8 @@ export interface Change extends CurrentObjects {
   readonly unrecorded?: Unrecorded | undefined;
   /** The newest revision whose pods were ready: the target of a rollback if this change fails. */
   readonly workingRevision?: number | undefined;
+  /** The objects that leave the manifest, and whose volumes must outlast the change. */
+  readonly holders?: readonly Holder[];
   /** What to deploy again when the pods have restarted. */
   readonly atRisk?: AtRiskPipelines | undefined;
   /** How long to watch the rollout, in seconds. */
@@ -136,8 +139,6 @@ export interface HelmFields {
   /** Values for helm: every layer except the chart's defaults, without secrets. */
   readonly values: Tree;
   readonly createNamespace: boolean;
-  /** PVCs that helm would delete in this change. We keep them. */
-  readonly claimsToKeep: readonly string[];
   /** Whether a first step makes objects that no helm release manages part of the release. */
   readonly takesOver?: boolean;
   /** Whether helm takes over fields that others have set. */

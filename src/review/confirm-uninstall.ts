@@ -1,6 +1,12 @@
 import type { KeptValues } from '../apply/uninstall/messages.ts';
 import { missingDeletePermission } from '../apply/uninstall/protect.ts';
-import { ownClaims, type UninstallPlan } from '../apply/uninstall/uninstall-plan.ts';
+import {
+  nameInPlan,
+  nameRemoved,
+  ownClaims,
+  sortHolders,
+  type UninstallPlan,
+} from '../apply/uninstall/uninstall-plan.ts';
 import { uninstallRelease } from '../apply/uninstall/uninstall-release.ts';
 import type { Problem } from '../base/errors.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
@@ -20,6 +26,7 @@ import { showReview } from './report.ts';
 
 export interface UninstallReview {
   readonly plan: UninstallPlan;
+  readonly deleteData: boolean;
   readonly lines: readonly Line[];
   readonly warnings: readonly string[];
   /** Why the user cannot agree. */
@@ -86,6 +93,7 @@ async function makeReview(
   const copy = await describeCopy(context, keptValues.toWrite);
   const review = {
     plan,
+    deleteData,
     lines: [...uninstallLines(plan, deleteData), ...keptValuesLines(keptValues, copy)],
     warnings: [
       ...plan.warnings,
@@ -102,7 +110,7 @@ async function makeReview(
 export function showUninstall(
   context: CommandContext,
   reporter: Reporter,
-  { plan, lines, warnings }: Pick<UninstallReview, 'plan' | 'lines' | 'warnings'>,
+  { plan, deleteData, lines, warnings }: Omit<UninstallReview, 'problems' | 'effects'>,
 ): void {
   if (!wantsJson(context)) {
     showReview(context, 'uninstall', plan.target, lines);
@@ -110,8 +118,17 @@ export function showUninstall(
   }
   reporter.event({ type: 'target', target: plan.target, action: 'uninstall' });
   for (const warning of warnings) reporter.event(notice(warning, 'warning'));
-  const { removes, secrets, trialPods, hooks, claims } = plan;
-  context.print(
-    `${JSON.stringify({ type: 'uninstall-plan', removes, secrets, trialPods, hooks, ledger: claims })}\n`,
-  );
+
+  const { secrets, trialPods, hooks, claims } = plan;
+  const keeps = sortHolders(plan, deleteData).staying.map(({ object }) => nameInPlan(object, plan));
+  const event = {
+    type: 'uninstall-plan',
+    removes: nameRemoved(plan, deleteData),
+    ...(keeps.length > 0 && { keeps }),
+    secrets,
+    trialPods,
+    hooks,
+    ledger: claims,
+  };
+  context.print(`${JSON.stringify(event)}\n`);
 }

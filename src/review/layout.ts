@@ -1,12 +1,20 @@
-import { doomedClaims, ownClaims, type UninstallPlan } from '../apply/uninstall/uninstall-plan.ts';
+import {
+  doomedClaims,
+  nameRemoved,
+  ownClaims,
+  sortHolders,
+  type UninstallPlan,
+} from '../apply/uninstall/uninstall-plan.ts';
 import { counted } from '../base/text.ts';
 import { isRetained } from '../checks/shared/terminating-claims.ts';
 import { adviceForKeys } from '../cli/own-command.ts';
+import { inNamespace } from '../cluster/objects/identity.ts';
 import { workloadsOf } from '../cluster/objects/manifest.ts';
 import { apiKeySourceOf } from '../cluster/objects/xerv-workloads.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { ReleaseClaim } from '../release/volumes/claims.ts';
+import { describeHolder } from '../release/volumes/holders.ts';
 import { apiKeySecretName } from '../values/api-key.ts';
 import { changeLines, changeScreen } from './change-review.ts';
 import { failuresOnScreen } from './finding-on-screen.ts';
@@ -39,9 +47,9 @@ export function reviewLines(plan: Plan): readonly Line[] {
 
 /** The review of an uninstall: what it removes and what it keeps. */
 export function uninstallLines(plan: UninstallPlan, deletesData: boolean): readonly Line[] {
-  const { removes, secrets, claims, warnings, ownPipelines, trialPods = [] } = plan;
+  const { target, secrets, claims, warnings, ownPipelines, trialPods = [] } = plan;
   const removed = [
-    ...removes,
+    ...nameRemoved(plan, deletesData),
     ...secrets.map((name) => `Secret ${name}`),
     ...trialPods.map((name) => `Pod ${name}`),
   ];
@@ -52,7 +60,9 @@ export function uninstallLines(plan: UninstallPlan, deletesData: boolean): reado
   const fateOf = (claim: ReleaseClaim) => (deleted.includes(claim) ? claim.onDelete : claim.onKeep);
   const lost = doomedClaims(plan).flatMap((claim) => (isRetained(claim) ? [] : claim.name));
   const erased = claims.filter(
-    (claim) => lost.includes(claim.name) || (deleted.includes(claim) && isErased(claim)),
+    (claim) =>
+      (!claim.namespace && lost.includes(claim.name)) ||
+      (deleted.includes(claim) && isErased(claim)),
   );
   const notErased = claims.filter((claim) => !erased.includes(claim));
   const fates = new Set(notErased.map(fateOf));
@@ -68,6 +78,12 @@ export function uninstallLines(plan: UninstallPlan, deletesData: boolean): reado
       : []),
     ...(removed.length > 0 ? [{ label: 'Removes', text: removed.join(', ') }] : []),
     ...labelled(
+      'Keeps',
+      sortHolders(plan, deletesData).staying.map((holder) =>
+        describeHolder(holder, target.namespace),
+      ),
+    ),
+    ...labelled(
       'Volumes',
       [...fates].map(
         (fate) =>
@@ -78,7 +94,7 @@ export function uninstallLines(plan: UninstallPlan, deletesData: boolean): reado
       'Pipeline',
       ownPipelines.map(({ name }) => `${name} is ${deletesData ? 'deleted' : 'saved to a file'}`),
     ),
-    ...hookLines(plan.target, [plan]),
+    ...hookLines(target, [plan]),
     ...labelled('API key', describeApiKey(plan)),
     ...warnings.map((text): Line => ({ text, sign: 'warning' })),
   ];
@@ -96,6 +112,8 @@ function describeApiKey({ target, secrets, manifest }: UninstallPlan): string[] 
 
 /** Returns a text such as `2 volumes (data-xerv-0 50Gi, data-xerv-1 50Gi)`. */
 function describeVolumes(claims: readonly ReleaseClaim[]): string {
-  const names = claims.map(({ name, size }) => `${name} ${size}`).join(', ');
+  const names = claims
+    .map(({ name, size, namespace }) => inNamespace(`${name} ${size}`, namespace))
+    .join(', ');
   return `${counted(claims.length, 'volume')} (${names})`;
 }

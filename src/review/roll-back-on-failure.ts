@@ -258,7 +258,12 @@ async function prepareUninstall({
     kind: 'ready',
     start: () => {
       const lines = uninstallLines(uninstall, false);
-      showUninstall(context, reporter, { plan: uninstall, lines, warnings: uninstall.warnings });
+      showUninstall(context, reporter, {
+        plan: uninstall,
+        deleteData: false,
+        lines,
+        warnings: uninstall.warnings,
+      });
       return uninstallRelease(deps, uninstall, choices, signal);
     },
   };

@@ -41,7 +41,6 @@ import type { GracePeriods } from '../../src/release/rollout/causes/possible-cau
 import { expectedSeconds } from '../../src/release/rollout/expected-seconds.ts';
 import type { Target } from '../../src/release/target.ts';
 import type { InstallChange, ReleaseWriter } from '../../src/release/types.ts';
-import { claimsToProtect } from '../../src/release/volumes/claims.ts';
 import type { GivenSecret } from '../../src/values/secrets.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import { type ClusterUser, kubectl, kubectlJson, type SharedCluster } from './cluster.ts';
@@ -170,7 +169,6 @@ export async function makePlan(
     live,
     ...(await readRunning(deps.api, target, state)),
     manifest: new Manifest(rendered.value),
-    claimsToKeep: claimsToProtect(live?.manifest.objects ?? [], objects),
     timeoutSeconds: options.timeoutSeconds ?? expectedSeconds(objects, live !== undefined),
     workingRevision: state.history && lastWorkingRevision(state.history),
     valuesFile: options.valuesFile,

@@ -9,7 +9,6 @@ import type { PlannedObject } from '../../release/preview.ts';
 import { addObjects } from '../../release/record/stored-manifest.ts';
 import type { PlannedSecret } from '../../values/secrets.ts';
 import { disownFields, ownFields } from '../field-manager.ts';
-import { keepOnUpgrade } from '../keep-claims.ts';
 import { createSecret } from '../secrets.ts';
 import { applyAsHelm, takeOver } from '../take-over.ts';
 import { type Attempt, type StepEnd, type StepResult, stepFailed, unfinished } from './step.ts';
@@ -71,16 +70,6 @@ export async function removeCopiedRecord(attempt: Attempt): Promise<StepResult> 
   return removed.ok
     ? undefined
     : stepFailure(attempt, removed.failure, `remove helm’s record of release ${name}`);
-}
-
-/** Annotates PVCs that helm would otherwise delete. */
-export async function keepClaims(attempt: Attempt): Promise<StepResult> {
-  const { deps, change } = attempt;
-  const { claimsToKeep = [] } = change;
-  const claims = claimsToKeep.join(', ');
-  const kept = await keepOnUpgrade(deps.api, change.target.namespace, claimsToKeep);
-  if (!kept.ok) return stepFailure(attempt, kept.failure, `mark ${claims} to be kept`);
-  return undefined;
 }
 
 /**

@@ -12,11 +12,12 @@ import { claimsOfPod } from '../../release/rollout/pod-state.ts';
 import type { Target } from '../../release/target.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 import type { ReleaseClaim } from '../../release/volumes/claims.ts';
+import { nameClaim } from '../../release/volumes/claims.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { type Poller, poll } from '../poll.ts';
 
 /** The facts about a PVC that its deletion needs. */
-export type DeletedClaim = Pick<ReleaseClaim, 'name' | 'uid' | 'volume'>;
+export type DeletedClaim = Pick<ReleaseClaim, 'name' | 'namespace' | 'uid' | 'volume'>;
 
 /** The result of deleting one PVC. It has a problem unless the PVC is gone. */
 export interface Deletion {
@@ -29,7 +30,7 @@ export interface Deletion {
 type Deleter = Poller & Pick<ReleaseWriter, 'api'>;
 
 /** How long the deletion of PVCs may take. */
-const defaultTimeoutSeconds = 60;
+export const erasureSeconds = 60;
 const pauseMilliseconds = 250;
 
 /**
@@ -40,7 +41,7 @@ export async function deleteClaims(
   deps: Deleter,
   target: Target,
   claims: readonly DeletedClaim[],
-  timeoutSeconds = defaultTimeoutSeconds,
+  timeoutSeconds = erasureSeconds,
   signal?: AbortSignal,
 ): Promise<Deletion[]> {
   return Promise.all(
@@ -56,7 +57,8 @@ async function deleteClaim(
   signal?: AbortSignal,
 ): Promise<Deletion> {
   const { api } = deps;
-  const path = `${paths.claims(target.namespace)}/${claim.name}`;
+  const home = { ...target, namespace: claim.namespace ?? target.namespace };
+  const path = `${paths.claims(home.namespace)}/${claim.name}`;
   const readClaim = () => optional(api.get(path, persistentVolumeClaim));
   const response = await api.delete(path, {
     uid: claim.uid,
@@ -73,14 +75,13 @@ async function deleteClaim(
     if (isGone(read, claim)) return gone(claim);
     failure = read.ok ? undefined : read.failure;
   }
-  if (failure)
-    return { claim, fate: 'unknown', problem: unreadable(claim, target, failure.message) };
-  const pods = await podsUsing(api, target, claim);
-  return { claim, fate: 'there', problem: notDeletedProblem(claim, target, pods) };
+  if (failure) return { claim, fate: 'unknown', problem: unreadable(claim, home, failure.message) };
+  const pods = await podsUsing(api, home, claim);
+  return { claim, fate: 'there', problem: notDeletedProblem(claim, home, pods) };
 }
 
 /** A new install takes over the same PVCs, so their uids do not reveal it. */
-async function checkStillRemoved(
+export async function checkStillRemoved(
   api: ReadApi,
   target: Target,
   signal?: AbortSignal,
@@ -111,8 +112,8 @@ function isGone(
   return read.ok && read.value?.metadata.uid !== uid;
 }
 
-function deletionFailure({ name }: DeletedClaim, why: string): Problem {
-  return { message: `PVC ${name} could not be deleted.`, why };
+function deletionFailure(claim: DeletedClaim, why: string): Problem {
+  return { message: `PVC ${nameClaim(claim)} could not be deleted.`, why };
 }
 
 function unreadable({ name }: DeletedClaim, target: Target, why: string): Problem {

@@ -1,6 +1,7 @@
 import type { Problem } from '../../base/errors.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import { paths } from '../../cluster/api/paths.ts';
+import { coreId, type ObjectId } from '../../cluster/objects/identity.ts';
 import { allWorkloadsOf } from '../../cluster/objects/manifest.ts';
 import { workload } from '../../cluster/objects/objects.ts';
 import { claimNames, ordinalOf } from '../../cluster/objects/stateful-set-claims.ts';
@@ -14,6 +15,9 @@ import { ownClaims, type UninstallPlan } from './uninstall-plan.ts';
 /** How long the StatefulSet controller may need to notice that the StatefulSet is gone. */
 const settleMilliseconds = 1000;
 
+const claimId = ({ name, namespace }: Deletion['claim'], target: Target): ObjectId =>
+  coreId('PersistentVolumeClaim', name, namespace ?? target.namespace);
+
 /**
  * Deletes the PVCs of a release whose pods are gone. Then it looks for new ones, because a busy
  * StatefulSet controller may still create PVCs for a StatefulSet that was just deleted. It deletes
@@ -25,9 +29,9 @@ export async function eraseClaims(
   timeoutSeconds: number | undefined,
   signal: AbortSignal,
 ): Promise<Deletion[]> {
-  const deletions = new Map<string, Deletion>();
+  const deletions = new Map<ObjectId, Deletion>();
   const add = (results: readonly Deletion[]) => {
-    for (const deletion of results) deletions.set(deletion.claim.name, deletion);
+    for (const deletion of results) deletions.set(claimId(deletion.claim, plan.target), deletion);
   };
   let claims: readonly ReleaseClaim[] = ownClaims(plan);
   do {
@@ -47,7 +51,7 @@ export async function eraseClaims(
 async function findNewClaims(
   { api }: Pick<ReleaseWriter, 'api'>,
   { target, release, manifest }: UninstallPlan,
-  deletions: ReadonlyMap<string, Deletion>,
+  deletions: ReadonlyMap<ObjectId, Deletion>,
 ): Promise<{ readonly late: readonly ReleaseClaim[]; readonly kept: readonly Deletion[] }> {
   const claims = await readReleaseClaims(api, target, release ? manifest : undefined);
   // The StatefulSets are read after the PVCs: if one is missing by now, it does not need them.
@@ -62,7 +66,7 @@ async function findNewClaims(
   const kept: Deletion[] = [];
   for (const claim of claims.ok ? claims.value : []) {
     const { name, uid, owner } = claim;
-    const earlier = deletions.get(name);
+    const earlier = deletions.get(claimId(claim, target));
     const isNew = earlier ? earlier.claim.uid !== uid : owner === 'stateful-set';
     if (!isNew) continue;
 

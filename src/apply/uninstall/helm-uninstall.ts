@@ -3,7 +3,6 @@ import { findAddress } from '../../cluster/api/address.ts';
 import { hooksToRun } from '../../cluster/helm/hooks.ts';
 import { repeatIfTransient } from '../../cluster/helm/repeat-change.ts';
 import { fieldManager } from '../../cluster/objects/field-managers.ts';
-import { isKeptOnUninstall } from '../../cluster/objects/manifest.ts';
 import type { FailedRun, Recovery } from '../../cluster/types.ts';
 import type { ReleaseEvent, StepState } from '../../release/events.ts';
 import { concludeCancelled, concludeFailed, type Outcome, step } from '../../release/outcome.ts';
@@ -15,13 +14,14 @@ import {
   readObjectStates,
 } from '../../release/record/object-states.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
+import { findNewHolders } from '../../release/volumes/find-holders.ts';
 import { checkPrecondition, concludeConflict, findConflict } from '../find-conflict.ts';
 import { withFailedHook } from '../helm/failed-hook.ts';
 import { mayRunHooksOf } from '../helm/runs-hooks.ts';
 import { whileServerAnswers } from '../helm/watch-server.ts';
 import { type Poller, poll } from '../poll.ts';
 import type { Conflict } from '../steps/step.ts';
-import { describeUndeleted, finishCommand, type UninstallChoices } from './messages.ts';
+import { describeUndeleted, finishSteps, type UninstallChoices } from './messages.ts';
 import { doomedClaims, type UninstallPlan } from './uninstall-plan.ts';
 
 /** How long Kubernetes may take to delete the objects. */
@@ -33,12 +33,13 @@ const deletionSeconds = 10;
  */
 export async function* waitForRemoval(
   deps: Poller & Pick<ReleaseWriter, 'api'>,
-  { target, manifest }: Pick<UninstallPlan, 'target' | 'manifest'>,
+  { target, removes }: Pick<UninstallPlan, 'target' | 'removes'>,
   signal: AbortSignal,
+  limit = deletionSeconds,
 ): AsyncGenerator<ReleaseEvent, readonly ObjectState[]> {
-  let awaited = manifest.filter((object) => !isKeptOnUninstall(object));
+  let awaited = removes;
   let remaining: readonly ObjectState[] = [];
-  for await (const _ of poll(deps, { pauseMilliseconds: 500, limit: deletionSeconds, signal })) {
+  for await (const _ of poll(deps, { pauseMilliseconds: 500, limit, signal })) {
     const states = await readObjectStates(deps.api, target, awaited);
     const gone = states.filter(({ state }) => state === 'missing' || state === 'not-served');
     for (const state of gone) yield { type: 'removed', object: nameObject(state, target) };
@@ -58,11 +59,14 @@ async function findConflictAfterWait(
   deps: ReleaseWriter,
   plan: UninstallPlan,
 ): Promise<Conflict | undefined> {
-  const posted = await checkPrecondition(deps, (reader) =>
-    findNewPipeline(reader, plan, plan.atRisk),
+  const outdated = await checkPrecondition(
+    deps,
+    async (reader) =>
+      (await findNewHolders(reader.api, plan.target.namespace, plan.removes, plan.holders)) ??
+      findNewPipeline(reader, plan, plan.atRisk),
   );
   const reviewed = { target: plan.target, live: plan.release };
-  return (await findConflict(deps, reviewed, { allowMissing: true })) ?? posted;
+  return (await findConflict(deps, reviewed, { allowMissing: true })) ?? outdated;
 }
 
 /** Decides whether helm may run again, apart from conflicts. An uninstall ignores helm's lock. */
@@ -84,9 +88,9 @@ async function recoverUninstall(
 /** helm does not say why it could not delete an object, so a dry run tells a refusal from a hiccup. */
 async function refusesDeletion(
   { api }: ReleaseWriter,
-  { target, manifest }: UninstallPlan,
+  { target, removes }: UninstallPlan,
 ): Promise<boolean> {
-  for (const object of manifest.filter((one) => !isKeptOnUninstall(one))) {
+  for (const object of removes) {
     const { path } = await findAddress(api, target.namespace, object);
     if (!path) return true;
     const { result } = await api.dryRun({ method: 'delete', path, object, fieldManager });
@@ -137,7 +141,7 @@ export async function* uninstallWithHelm(
     `See the state: ${ownCommand(target, 'status')}`,
     ...(read.ok && !failure.isHiccup
       ? recoveryCommands(read.value, target)
-      : [finishCommand(plan, choices)]),
+      : finishSteps(plan, choices)),
   ];
 
   if (failure.kind === 'cancelled')

@@ -7,7 +7,13 @@ import { isRetained } from '../../checks/shared/terminating-claims.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import type { PlannedFile } from '../../release/types.ts';
-import { namespaceEnding } from '../../release/volumes/claims.ts';
+import { nameClaim, namespaceEnding } from '../../release/volumes/claims.ts';
+import {
+  adviseDeletion,
+  holdsOnly,
+  ownsItsClaims,
+  whyItStays,
+} from '../../release/volumes/holders.ts';
 import { answersToMount } from '../../release/volumes/kept-data.ts';
 import { isTerminating } from '../../release/volumes/terminating.ts';
 import { kubectlCommand, onCluster } from '../../shell/cluster-commands.ts';
@@ -15,7 +21,13 @@ import { pipelineSecretPath } from '../../values/pipeline.ts';
 import { connectionPaths } from '../../values/secrets.ts';
 import { getNode } from '../../values/tree.ts';
 import type { Deletion } from './delete-claims.ts';
-import { doomedClaims, ownClaims, type UninstallPlan } from './uninstall-plan.ts';
+import {
+  doomedClaims,
+  nameInPlan,
+  ownClaims,
+  sortHolders,
+  type UninstallPlan,
+} from './uninstall-plan.ts';
 
 /** The values that fit the kept data. */
 export interface KeptValues {
@@ -74,7 +86,7 @@ export function describeDeletions(plan: UninstallPlan, deletions: readonly Delet
 /** Lists PVCs that exist or may exist. */
 export function describeRemainingClaims(remaining: readonly Deletion[]): string {
   const names = (wanted: Deletion['fate']) =>
-    remaining.flatMap(({ claim, fate }) => (fate === wanted ? [claim.name] : [])).join(', ');
+    remaining.flatMap(({ claim, fate }) => (fate === wanted ? [nameClaim(claim)] : [])).join(', ');
   return [
     ...(names('there') ? [`Still there: ${names('there')}.`] : []),
     ...(names('unknown') ? [`Possibly still there: ${names('unknown')}.`] : []),
@@ -90,9 +102,26 @@ export function describeRemoval(plan: UninstallPlan, { deleteData }: UninstallCh
   return `Release ${target.release} was already gone from namespace ${target.namespace}; ${leftovers}`;
 }
 
-/** Returns the command that finishes an uninstall. */
-export function finishCommand({ target }: UninstallPlan, { deleteData }: UninstallChoices): string {
-  return `To finish: ${ownCommand(target, 'uninstall', deleteData ? '--delete-data' : '--keep-data')}`;
+/** Returns the commands that finish an uninstall. */
+export function finishSteps(plan: UninstallPlan, { deleteData }: UninstallChoices): string[] {
+  const flag = deleteData ? '--delete-data' : '--keep-data';
+  return [
+    `To finish: ${ownCommand(plan.target, 'uninstall', flag)}`,
+    ...(deleteData ? deletionSteps(plan) : []),
+  ];
+}
+
+/** Says how to delete the data that a later uninstall cannot find, because only helm's record led to it. */
+function deletionSteps(plan: UninstallPlan, holders = plan.holders): string[] {
+  const { target } = plan;
+  const own = ownClaims(plan).map(({ uid }) => uid);
+  const held = plan.claims.flatMap(({ uid, heldBy }) => (heldBy ? uid : []));
+  const hidden = holders.filter((holder) =>
+    ownsItsClaims(holder)
+      ? holder.isUnsure || holdsOnly(holder, held, target.namespace)
+      : holdsOnly(holder, own, target.namespace),
+  );
+  return adviseDeletion(hidden, target);
 }
 
 /** Describes the data while pods still run. */
@@ -107,9 +136,10 @@ export function stateWhilePodsRun(plan: UninstallPlan, { deleteData }: Uninstall
 /** Sorts the release's PVCs that can be kept into those with data and those without a volume. */
 export function keptClaims(plan: Pick<UninstallPlan, 'claims'>) {
   const claims = ownClaims(plan).filter((claim) => !isTerminating(claim));
-  const names = (isEmpty: boolean) =>
-    claims.filter(({ volume }) => (volume.kind === 'none') === isEmpty).map(({ name }) => name);
-  return { withData: names(false), empty: names(true) };
+  return {
+    withData: claims.filter(({ volume }) => volume.kind !== 'none'),
+    empty: claims.filter(({ volume }) => volume.kind === 'none'),
+  };
 }
 
 /**
@@ -123,8 +153,8 @@ export function finalState(
 ): string {
   if (plan.namespaceEnds) return namespaceEnding(plan.target, []);
   const { withData, empty } = deleteData ? { withData: [], empty: [] } : keptClaims(plan);
-  const volumes = isBrief ? counted(withData.length, 'volume') : withData.join(', ');
-  const retained = deleteData ? retainedVolumes(plan).map(({ name }) => name) : [];
+  const volumes = isBrief ? counted(withData.length, 'volume') : withData.map(nameClaim).join(', ');
+  const retained = deleteData ? releasedVolumes(plan) : [];
   const deleted = isBrief && deleteData ? ownClaims(plan).length : 0;
   // With the data deleted, the other sentences cover the release's own PVCs.
   const others = deleteData ? plan.claims.filter(({ owner }) => owner === 'user') : plan.claims;
@@ -137,7 +167,7 @@ export function finalState(
     ...(withData.length > 0 ? [`The data is kept in ${volumes}.`] : []),
     ...(empty.length > 0
       ? [
-          `${empty.join(', ')} never got a volume and ${empty.length === 1 ? 'holds' : 'hold'} no data.`,
+          `${empty.map(nameClaim).join(', ')} never got a volume and ${empty.length === 1 ? 'holds' : 'hold'} no data.`,
         ]
       : []),
     `Namespace ${plan.target.namespace} stays.`,
@@ -150,22 +180,23 @@ export function nextSteps(
   choices: UninstallChoices,
   pipelineFile?: string,
 ): string[] {
-  if (choices.deleteData) return retainedSteps(plan);
+  if (choices.deleteData)
+    return [...retainedSteps(plan), ...deletionSteps(plan, sortHolders(plan, true).staying)];
   const { withData, empty } = keptClaims(plan.namespaceEnds ? { claims: [] } : plan);
   const retained = doomedClaims(plan).flatMap((claim) => (isRetained(claim) ? claim.volume : []));
+  const unbound = empty.flatMap(({ name, heldBy }) => (heldBy ? [] : name));
   return [
-    ...(retained.length > 0 ? [describeFreeing(plan, retained)] : []),
-    ...(empty.length > 0
+    ...describeFreeing(plan, retained),
+    ...(unbound.length > 0
       ? [
-          `Before you install with another StorageClass, delete the PVCs without data: ${kubectlCommand(plan.target, 'delete', 'pvc', ...empty)}`,
+          `Before you install with another StorageClass, delete the PVCs without data: ${kubectlCommand(plan.target, 'delete', 'pvc', ...unbound)}`,
         ]
       : []),
-    ...(withData.length > 0
-      ? [
-          ...reinstallSteps(plan, choices, pipelineFile),
-          `Delete the data: ${ownCommand(plan.target, 'uninstall', '--delete-data')}`,
-        ]
+    ...(withData.length > 0 ? reinstallSteps(plan, choices, pipelineFile) : []),
+    ...(withData.some(({ heldBy }) => !heldBy)
+      ? [`Delete the data: ${ownCommand(plan.target, 'uninstall', '--delete-data')}`]
       : []),
+    ...deletionSteps(plan),
     ...(withData.length === 0 && pipelineFile
       ? [`To install it with the saved pipeline, add --pipeline ${pipelineFile}`]
       : []),
@@ -179,8 +210,9 @@ function reinstallSteps(
   pipeline = removesPipeline(plan) ? 'FILE' : undefined,
 ): string[] {
   const { target } = plan;
-  const volumes = ownClaims(plan).filter(({ volume }) => volume.kind !== 'none');
-  const answers = answersToMount({ name: target.release, volumes }, values);
+  const volumes = ownClaims(plan).filter(({ volume, heldBy }) => volume.kind !== 'none' && !heldBy);
+  const answers =
+    volumes.length > 0 ? answersToMount({ name: target.release, volumes }, values) : {};
   if (!answers) return ['To use the kept data, install with the values that made these volumes.'];
   const files = valuesFile ? [valuesFile] : userFiles;
   const flags = [
@@ -196,18 +228,24 @@ function reinstallSteps(
   ];
 }
 
-/** Returns the PersistentVolumes that outlive their PVCs, in the phase Released. */
+/** Returns the PersistentVolumes whose data outlives their PVCs. */
 const retainedVolumes = (plan: UninstallPlan) =>
   ownClaims(plan).flatMap(({ volume }) =>
     volume.kind === 'known' && volume.reclaimPolicy === 'Retain' ? [volume] : [],
   );
+
+/** Names those of them that stay, in the phase Released. */
+const releasedVolumes = (plan: UninstallPlan): string[] =>
+  retainedVolumes(plan).flatMap(({ name, isOfRelease }) => (isOfRelease ? [] : name));
 
 /** The user erases retained volumes, because Retain is meant to require a second step before data is lost. */
 function retainedSteps(plan: UninstallPlan): string[] {
   const volumes = retainedVolumes(plan);
   if (volumes.length === 0) return [];
   const volumeNames = volumes.map(({ name }) => name);
-  const provisioned = volumes.flatMap(({ name, isProvisioned }) => (isProvisioned ? [name] : []));
+  const provisioned = volumes.flatMap(({ name, isProvisioned, isOfRelease }) =>
+    isProvisioned && !isOfRelease ? [name] : [],
+  );
   const manual = volumeNames.filter((name) => !provisioned.includes(name));
   return [
     ...(provisioned.length > 0
@@ -216,12 +254,16 @@ function retainedSteps(plan: UninstallPlan): string[] {
     ...(manual.length > 0
       ? [`To erase the data, delete the files of ${manual.join(', ')} on the storage itself.`]
       : []),
-    describeFreeing(plan, volumeNames),
+    ...describeFreeing(plan, releasedVolumes(plan)),
   ];
 }
 
-const describeFreeing = ({ target }: UninstallPlan, volumes: readonly string[]): string =>
-  `A Released volume takes no new PVC. To let the next install use it, with any data still on it: ${onCluster(target, freeVolumes(volumes))}`;
+const describeFreeing = ({ target }: UninstallPlan, volumes: readonly string[]): string[] =>
+  volumes.length === 0
+    ? []
+    : [
+        `A Released volume takes no new PVC. To let the next install use it, with any data still on it: ${onCluster(target, freeVolumes(volumes))}`,
+      ];
 
 /** Whether the uninstall deletes the Secret with the release's pipeline. */
 export function removesPipeline({ release, secrets }: UninstallPlan): boolean {
@@ -246,8 +288,12 @@ function describeRemovedUrls({ release, secrets }: UninstallPlan): string[] {
 export function* reportDeletions(deletions: readonly Deletion[]): Generator<ReleaseEvent, void> {
   for (const { claim, problem } of deletions) {
     if (problem) continue;
-    yield { type: 'removed', object: `PersistentVolumeClaim ${claim.name}` };
-    if (claim.volume.kind === 'known' && claim.volume.reclaimPolicy === 'Retain')
+    yield { type: 'removed', object: `PersistentVolumeClaim ${nameClaim(claim)}` };
+    if (
+      claim.volume.kind === 'known' &&
+      claim.volume.reclaimPolicy === 'Retain' &&
+      !claim.volume.isOfRelease
+    )
       yield {
         type: 'kept',
         object: `PersistentVolume ${claim.volume.name}`,
@@ -258,17 +304,27 @@ export function* reportDeletions(deletions: readonly Deletion[]): Generator<Rele
 
 /** Reports what the uninstall keeps. */
 export function* reportKept(
-  { claims, leaves }: UninstallPlan,
+  plan: UninstallPlan,
   { deleteData }: UninstallChoices,
 ): Generator<ReleaseEvent, void> {
-  for (const object of leaves)
-    yield { type: 'kept', object, why: 'the chart tells helm to leave it' };
-  for (const { name, size, owner, onKeep } of claims.filter((claim) => !isTerminating(claim)))
-    if (!deleteData || owner === 'user')
+  for (const object of plan.leaves)
+    yield {
+      type: 'kept',
+      object: nameInPlan(object, plan),
+      why: 'the chart tells helm to leave it',
+    };
+  for (const holder of sortHolders(plan, deleteData).staying)
+    yield {
+      type: 'kept',
+      object: nameInPlan(holder.object, plan),
+      why: whyItStays(holder, plan.target.namespace),
+    };
+  for (const claim of plan.claims.filter((one) => !isTerminating(one)))
+    if (!deleteData || claim.owner === 'user')
       yield {
         type: 'kept',
-        object: `PersistentVolumeClaim ${name} (${size})`,
-        why: onKeep,
+        object: `PersistentVolumeClaim ${nameClaim(claim)} (${claim.size})`,
+        why: claim.onKeep,
         brief: false,
       };
 }

@@ -3,11 +3,19 @@ import { isRetained, terminatingProblems } from '../../checks/shared/terminating
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import { checkPermissions } from '../../cluster/api/permissions.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
+import { resourcePolicyAnnotation } from '../../cluster/objects/manifest.ts';
 import type { ReleaseReader, ReleaseWriter } from '../../release/types.ts';
 import { readReleaseClaims } from '../../release/volumes/claims.ts';
-import { keepOnUninstall, keepWithStatefulSet } from '../keep-claims.ts';
+import { describeHolder, holdsOnly, isDetached } from '../../release/volumes/holders.ts';
+import { detachClaims, keepOnUninstall } from '../keep-claims.ts';
 import type { UninstallChoices } from './messages.ts';
-import { doomedClaims, ownClaims, type UninstallPlan } from './uninstall-plan.ts';
+import {
+  doomedClaims,
+  nameInPlan,
+  ownClaims,
+  sortHolders,
+  type UninstallPlan,
+} from './uninstall-plan.ts';
 
 /**
  * Checks the permission to delete PVCs before anything is removed.
@@ -15,16 +23,20 @@ import { doomedClaims, ownClaims, type UninstallPlan } from './uninstall-plan.ts
  */
 export async function missingDeletePermission(
   { api }: Pick<ReleaseReader, 'api'>,
-  { target: { namespace }, ...plan }: UninstallPlan,
+  plan: UninstallPlan,
 ): Promise<Problem | undefined> {
-  if (ownClaims(plan).length === 0) return undefined;
+  const namespaces = [
+    ...new Set(ownClaims(plan).map(({ namespace }) => namespace ?? plan.target.namespace)),
+  ];
   const resource = 'persistentvolumeclaims';
-  const [granted] = await checkPermissions(api, [
-    { verb: 'delete', group: '', resource, namespace },
-  ]);
-  if (!granted?.ok || granted.value) return undefined;
+  const answers = await checkPermissions(
+    api,
+    namespaces.map((namespace) => ({ verb: 'delete', group: '', resource, namespace })),
+  );
+  const denied = namespaces.filter((_, index) => answers[index]?.ok && !answers[index].value);
+  if (denied.length === 0) return undefined;
   return {
-    message: `You have no permission to delete PVCs in namespace ${namespace}.`,
+    message: `You have no permission to delete PVCs in namespace ${denied.join(', ')}.`,
     next: 'Uninstall with --keep-data, or ask a cluster admin to grant it.',
   };
 }
@@ -54,35 +66,36 @@ export async function findNewlyDeleted(
  */
 export async function protectClaims(
   deps: ReleaseWriter,
-  { release, manifest, target, claims }: UninstallPlan,
+  plan: UninstallPlan,
   { deleteData }: UninstallChoices,
 ): Promise<Problem | undefined> {
+  const { release, target, holders } = plan;
   if (!release) return undefined;
   const { access } = deps;
 
-  const unprotected = claims.filter(({ deletedByHelm }) => deletedByHelm).map(({ name }) => name);
-  if (unprotected.length > 0) {
-    const kept = await keepOnUninstall(deps, release, unprotected);
-    if (!kept.ok && !deleteData)
-      return {
-        ...describeApiFailure(kept.failure, {
-          doing: `make sure that helm keeps ${unprotected.join(', ')}`,
-          access,
-        }),
-        next: advise(
-          'The chart of this release does not protect its PVCs, so helm would delete it. Copy its data first, then uninstall',
-          ownCommand(target, 'uninstall', '--delete-data'),
-        ),
-      };
+  // Even with `--delete-data`, helm deletes no data: it must go last, and never in an interrupted uninstall.
+  const objects = holders.filter((holder) => !isDetached(holder)).map(({ object }) => object);
+  const kept = objects.length > 0 ? await keepOnUninstall(deps, release, objects) : undefined;
+  const mayAllGo = sortHolders(plan, true).staying.length === 0;
+  if (kept && !kept.ok && !(deleteData && mayAllGo)) {
+    const names = objects.map((object) => nameInPlan(object, plan)).join(', ');
+    const annotate = `helm would delete the data. In your values or chart, annotate each of these objects with “${resourcePolicyAnnotation}: keep”. Then upgrade, and uninstall again.`;
+    const erase = advise(
+      'Or copy the data first, then uninstall',
+      ownCommand(target, 'uninstall', '--delete-data'),
+    );
+    return {
+      ...describeApiFailure(kept.failure, { doing: `make sure that helm keeps ${names}`, access }),
+      next: mayAllGo ? `${annotate}\n${erase}` : annotate,
+    };
   }
 
-  const attached = claims.filter(({ deletedWithStatefulSet }) => deletedWithStatefulSet);
-  if (attached.length === 0) return undefined;
-  // The PVCs are detached even with `--delete-data`: they must go last, and never in an interrupted uninstall.
-  const detached = await keepWithStatefulSet(deps, target.namespace, manifest);
-  if (detached.ok || deleteData) return undefined;
-  return describeApiFailure(detached.failure, {
-    doing: `detach ${attached.map(({ name }) => name).join(', ')} from a StatefulSet that would delete them`,
-    access,
-  });
+  const erased = deleteData ? ownClaims(plan).map(({ uid }) => uid) : [];
+  for (const holder of holders.filter(isDetached)) {
+    const detached = await detachClaims(deps, target.namespace, holder);
+    if (detached.ok || holdsOnly(holder, erased, target.namespace)) continue;
+    const doing = `detach ${describeHolder(holder, target.namespace)}`;
+    return describeApiFailure(detached.failure, { doing, access });
+  }
+  return undefined;
 }

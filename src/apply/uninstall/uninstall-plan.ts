@@ -1,5 +1,6 @@
 import type { Problem } from '../../base/errors.ts';
 import type { TerminatingClaim } from '../../checks/shared/terminating-claims.ts';
+import { inNamespace, otherNamespaceOf } from '../../cluster/objects/identity.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import type { Release } from '../../cluster/types.ts';
@@ -8,6 +9,7 @@ import type { SavedPipeline } from '../../release/pipelines/stash.ts';
 import type { AtRiskPipelines } from '../../release/preview.ts';
 import type { Target } from '../../release/target.ts';
 import type { ReleaseClaim } from '../../release/volumes/claims.ts';
+import { type Holder, holderKindOf, holdsOnly, isDetached } from '../../release/volumes/holders.ts';
 import { findTerminating } from '../../release/volumes/terminating.ts';
 
 /** What an uninstall will do. The user confirms exactly this. */
@@ -16,12 +18,14 @@ export interface UninstallPlan {
   /** The release, or undefined if it is gone and only its leftovers exist. */
   readonly release: Release | undefined;
   readonly manifest: readonly ManifestObject[];
-  /** The objects that helm removes, such as "StatefulSet xerv". */
-  readonly removes: readonly string[];
+  /** The objects that helm removes. */
+  readonly removes: readonly ManifestObject[];
   /** The hooks that helm runs, such as `Job/export (pre-delete)`; absent if none. */
   readonly hooks?: readonly string[];
-  /** Objects that the chart tells helm to keep, without PVCs. */
-  readonly leaves: readonly string[];
+  /** Objects that the chart tells helm to keep, without those in `claims`. */
+  readonly leaves: readonly ManifestObject[];
+  /** The objects that would take a volume with them. */
+  readonly holders: readonly Holder[];
   /** Every PVC of the release, and what happens to it. */
   readonly claims: readonly ReleaseClaim[];
   /** Secrets that this program created for the release. The uninstall deletes them. */
@@ -52,6 +56,40 @@ export interface UninstallPlan {
 export function ownClaims({ claims }: Pick<UninstallPlan, 'claims'>): ReleaseClaim[] {
   return claims.filter(({ owner }) => owner !== 'user');
 }
+
+/**
+ * Sorts the holders that helm leaves into those that stay, and those that go with the data. It leaves out
+ * the PVCs that `claims` covers.
+ */
+export function sortHolders(
+  plan: Pick<UninstallPlan, 'target' | 'holders' | 'claims'>,
+  deleteData: boolean,
+): { readonly staying: Holder[]; readonly erased: Holder[] } {
+  const left = plan.holders
+    .filter((holder) => !isDetached(holder))
+    .filter(({ object, isUnsure }) => isUnsure || holderKindOf(object) !== 'claim');
+  if (!deleteData) return { staying: left, erased: [] };
+
+  const uids = ownClaims(plan).map(({ uid }) => uid);
+  const erased = left.filter((holder) => holdsOnly(holder, uids, plan.target.namespace));
+  const staying = left
+    .filter((holder) => !erased.includes(holder))
+    .map((holder) => ({
+      ...holder,
+      claims: holder.claims.filter(({ metadata: { uid = '' } }) => !uids.includes(uid)),
+    }));
+  return { staying, erased };
+}
+
+/** Names every object that goes, besides PVCs and our Secrets. */
+export function nameRemoved(plan: UninstallPlan, deleteData: boolean): string[] {
+  const erased = sortHolders(plan, deleteData).erased.map(({ object }) => object);
+  return [...plan.removes, ...erased].map((object) => nameInPlan(object, plan));
+}
+
+/** Such as `StatefulSet xerv`, or `Role reader in namespace jobs`. */
+export const nameInPlan = (object: ManifestObject, { target }: UninstallPlan): string =>
+  inNamespace(`${object.kind} ${object.metadata.name}`, otherNamespaceOf(object, target.namespace));
 
 /**
  * Returns the PVCs that go with the pods whatever the user chooses, because someone has deleted them.

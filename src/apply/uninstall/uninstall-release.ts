@@ -15,22 +15,24 @@ import {
   readObjectStates,
 } from '../../release/record/object-states.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
+import { confirmKept, type KeptCheck } from '../../release/volumes/confirm-kept.ts';
+import { findNewHolders } from '../../release/volumes/find-holders.ts';
 import { deleteUnusedSecrets } from '../delete-secrets.ts';
 import { concludeConflict, findConflict } from '../find-conflict.ts';
 import { reportOutages } from '../report-outages.ts';
 import { listOurSecrets } from '../secrets.ts';
 import { deleteTrialPods } from '../trial/trial.ts';
 import type { Deletion } from './delete-claims.ts';
-import { eraseClaims } from './erase-claims.ts';
+import { type Erasure, eraseData } from './erase-data.ts';
 import { removalStep, uninstallWithHelm, waitForRemoval } from './helm-uninstall.ts';
 import {
   describeDeletions,
   describeRemainingClaims,
   describeRemoval,
   finalState,
-  finishCommand,
+  finishSteps,
+  keptClaims,
   nextSteps,
-  reportDeletions,
   reportKept,
   stateWhilePodsRun,
   type UninstallChoices,
@@ -96,41 +98,60 @@ async function* runUninstall(
       message: 'The release is removed, but not all of its pods have stopped.',
       state: stateWhilePodsRun(plan, choices),
       problems: [describeStuckPods(stopped, target)],
-      next: [finishCommand(plan, choices)],
+      next: finishSteps(plan, choices),
     });
 
-  const deletions = choices.deleteData
-    ? await eraseClaims(deps, plan, choices.timeoutSeconds, signal)
-    : [];
-  yield* reportDeletions(deletions);
-  if (signal.aborted) return yield* concludeCancelledUninstall(deps, plan, choices, deletions);
-
+  const erasure = choices.deleteData
+    ? yield* eraseData(deps, plan, choices.timeoutSeconds, signal)
+    : { deletions: [], lingering: [], problems: [] };
+  if (signal.aborted)
+    return yield* concludeCancelledUninstall(deps, plan, choices, erasure.deletions);
   yield* removeSecrets(deps, plan, choices);
-  yield* reportKept(plan, choices);
-  const incomplete = yield* checkLeftovers(deps, plan, choices, deletions, lingering);
+
+  const { loss, doubt } = await readKeptAgain(deps, plan, choices);
+  if (loss)
+    return yield* concludeFailed(deps.writes.any(), {
+      message: 'The release is removed, but not all of its data is kept.',
+      state: `Release ${target.release} is gone from namespace ${target.namespace}.`,
+      problems: [loss],
+    });
+  if (!doubt) yield* reportKept(plan, choices);
+
+  const state = doubt ?? finalState(plan, choices);
+  const left = { ...erasure, lingering: [...lingering, ...erasure.lingering], state };
+  const incomplete = yield* checkLeftovers(deps, plan, choices, left);
   if (incomplete) return incomplete;
 
   return yield* concludeDone({
     message: describeRemoval(plan, choices),
-    state: finalState(plan, choices),
-    brief: { state: finalState(plan, choices, { isBrief: true }) },
+    state,
+    brief: { state: doubt ?? finalState(plan, choices, { isBrief: true }) },
     next: nextSteps(plan, { ...choices, valuesFile }, files[0]),
   });
 }
 
+function readKeptAgain(
+  { api }: ReleaseWriter,
+  plan: UninstallPlan,
+  { deleteData }: UninstallChoices,
+): Promise<KeptCheck> {
+  const kept = deleteData || plan.namespaceEnds ? [] : keptClaims(plan).withData;
+  return confirmKept(api, plan.target, kept);
+}
+
 /**
  * Checks that the PVCs and objects are really gone.
- * @param lingering the objects that still existed shortly after helm had finished
+ * @param left what still existed shortly after its deletion, and the state to report
  * @returns the failed outcome if any are left
  */
 async function* checkLeftovers(
   deps: ReleaseWriter,
   plan: UninstallPlan,
   choices: UninstallChoices,
-  deletions: readonly Deletion[],
-  lingering: readonly ObjectState[],
+  left: Erasure & { readonly state: string },
 ): AsyncGenerator<ReleaseEvent, Outcome | undefined> {
   const { target } = plan;
+  const { deletions, lingering } = left;
   const remaining = deletions.filter(({ fate }) => fate !== 'gone');
   if (remaining.length > 0)
     return yield* concludeFailed(deps.writes.any(), {
@@ -138,8 +159,8 @@ async function* checkLeftovers(
         ? 'The release is removed, but not all of its data.'
         : 'The release is removed, but it is unknown whether all of its data is.',
       state: describeRemainingClaims(remaining),
-      problems: remaining.flatMap(({ problem }) => problem ?? []),
-      next: [finishCommand(plan, choices)],
+      problems: [...remaining.flatMap(({ problem }) => problem ?? []), ...left.problems],
+      next: finishSteps(plan, choices),
     });
 
   const stuck = await readObjectStates(
@@ -147,11 +168,11 @@ async function* checkLeftovers(
     target,
     lingering.map(({ object }) => object),
   );
-  const problems = leftProblems(stuck, target);
+  const problems = [...left.problems, ...leftProblems(stuck, target)];
   if (problems.length > 0)
     return yield* concludeFailed(deps.writes.any(), {
       message: 'The release is removed, but not all of its objects.',
-      state: finalState(plan, choices),
+      state: left.state,
       problems,
     });
 
@@ -173,6 +194,7 @@ async function* prepare(
   const problem =
     (deleteData ? await missingDeletePermission(deps, plan) : undefined) ??
     (await findNewlyDeleted(deps, plan, deleteData)) ??
+    (await findNewHolders(deps.api, plan.target.namespace, plan.removes, plan.holders)) ??
     (await findNewPipeline(deps, plan, plan.atRisk));
   return problem || deleteData
     ? { files: [], problem }
@@ -196,7 +218,7 @@ async function* concludeCancelledUninstall(
       ...(ownClaims(plan).length > 0 ? [describeDeletions(plan, deletions)] : []),
     ].join(' '),
     problems: deletions.flatMap(({ problem }) => problem ?? []),
-    next: [finishCommand(plan, choices)],
+    next: finishSteps(plan, choices),
   });
 }
 

@@ -10,6 +10,7 @@ export const paths = {
   namespace: (namespace: string) => `/api/v1/namespaces/${encodeURIComponent(namespace)}`,
   pods: within('api/v1', 'pods'),
   claims: within('api/v1', 'persistentvolumeclaims'),
+  allClaims: '/api/v1/persistentvolumeclaims',
   secrets: within('api/v1', 'secrets'),
   configMaps: within('api/v1', 'configmaps'),
   serviceAccounts: within('api/v1', 'serviceaccounts'),

@@ -37,6 +37,15 @@ const isBuiltIn = /^(?:foregroundDeletion|orphan|kubernetes(?:\.io\/.*)?)$/;
 /** Explains which controller blocks the deletion of an object, and what to do. */
 export function describeHeld(held: HeldObject, target: CommandTarget): Problem {
   const { resource, name, namespace, finalizers } = held;
+  const message = `${resource} ${name} is being deleted, but is still there.`;
+  // Without its finalizers, a Namespace would vanish and leave its objects behind.
+  if (resource === 'namespace')
+    return {
+      message,
+      why: 'Kubernetes deletes everything in it first.',
+      next: `To see what it waits for: ${kubectlCommand({ ...target, namespace: '' }, 'describe', resource, name)}`,
+    };
+
   const list = finalizers.join(', ');
   const known = finalizerOwners.find(([pattern]) => finalizers.some((one) => pattern.test(one)));
   const owner = known?.[1] ?? 'whoever set it';
@@ -50,7 +59,7 @@ export function describeHeld(held: HeldObject, target: CommandTarget): Problem {
     ? `Once no pod mounts it, its data is lost, unless its volume has the reclaim policy Retain. ${deletedClaimGuide}`
     : 'Wait until it is gone.';
   return {
-    message: `${resource} ${name} is being deleted, but is still there.`,
+    message,
     why: `It waits for ${owner} (finalizer ${list}).`,
     next: mayForce
       ? `If it no longer runs in this cluster, remove the finalizer. Anything it would have cleaned up stays:\n${command}`

@@ -13,11 +13,15 @@ import {
 import { backendOf, workloadsElsewhere, workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import type { Preview } from '../../release/preview.ts';
+import { findNewHolders } from '../../release/volumes/find-holders.ts';
+import { type Holder, warnOfClaimHooks } from '../../release/volumes/holders.ts';
 import { chooseSteps } from '../steps/choose-steps.ts';
 import { findLostMajority } from '../steps/majority.ts';
 import type { StepsInput } from '../steps/steps-input.ts';
 import { planTerminatingClaims } from '../steps/terminating-claims.ts';
+import type { Notice } from '../summary/notice.ts';
 import { planData } from './data.ts';
+import { keepNotes, keptClaimNames } from './departing.ts';
 import { asWorkload } from './disruption.ts';
 import { type CompareAccess, type Effects, findEffects } from './effects.ts';
 import type { PasswordRestarts } from './new-password.ts';
@@ -37,10 +41,11 @@ export interface Comparison {
   readonly findings: readonly Finding[];
   readonly liveObjects: ReadonlyMap<ObjectId, LiveObject>;
   readonly workloads: readonly WorkloadChange[];
+  readonly holders: readonly Holder[];
   readonly pipelines: PipelinePlan;
   readonly restarts: PasswordRestarts['restarts'];
-  /** Notices about untried images, new passwords and access to the API. */
-  readonly notices: readonly string[];
+  /** Notices about data, untried images, new passwords and access to the API. */
+  readonly notices: readonly Notice[];
 }
 
 /**
@@ -78,9 +83,15 @@ export async function compareWithLive(
     findings,
     liveObjects: cluster.objects.live,
     workloads: cluster.workloads,
+    holders: cluster.departing.holders,
     pipelines,
     restarts: password.restarts,
     notices: [
+      ...keepNotes(cluster.departing, cluster.objects),
+      ...warnOfClaimHooks(
+        (effects.runsHelm && input.change.hooks) || [],
+        cluster.objects.namespace,
+      ),
       ...untried,
       ...apiKey.notices,
       ...outside.notices,
@@ -98,7 +109,7 @@ function describeUnwatched({ manifest, target }: CompareInput['change']): string
 
 function toStepsInput(
   { change, serverSide, isRetry }: CompareInput,
-  { objects: { live, dryRuns }, workloads, ownSecrets, endedTrials }: ClusterState,
+  { objects: { live, dryRuns }, workloads, departing, ownSecrets, endedTrials }: ClusterState,
   effects: Effects,
 ): StepsInput {
   const { target, recorded, manifest } = change;
@@ -111,6 +122,7 @@ function toStepsInput(
     const reviewed = [...recorded, ...manifest.objects];
     const problems = await Promise.all([
       findChangeSinceReview(deps.api, target.namespace, reviewed, live, removed),
+      findNewHolders(deps.api, target.namespace, departing.objects, departing.holders),
       pipelines.precondition(deps),
     ]);
     return problems.find(Boolean);
@@ -122,6 +134,7 @@ function toStepsInput(
     objects,
     dryRuns,
     serverSide,
+    holders: departing.unprotected,
     smallClaims,
     pipelines,
     ownSecrets,
@@ -140,11 +153,11 @@ function toStepsInput(
 
 function toPreview(
   { change }: CompareInput,
-  { workloads, claims }: ClusterState,
+  { workloads, claims, departing }: ClusterState,
   { objects, disruption, pipelines, apiKey, outside, untried }: Effects,
   steps: readonly Step[],
 ): Preview {
-  const { action, target, running, claimsToKeep } = change;
+  const { action, target, running } = change;
   const wanted = change.manifest.objects;
 
   const raft = raftOf(change, workloads);
@@ -157,7 +170,7 @@ function toPreview(
     running,
     workloads,
     claims: claims.ok ? claims.value : undefined,
-    claimsToKeep,
+    claimsToKeep: keptClaimNames(departing, target.namespace),
     addsMembersFirst: addsMembersFirst(steps),
   });
 

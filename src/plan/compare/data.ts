@@ -49,15 +49,15 @@ export function planData(input: DataInput): PlannedData[] {
     const wantedSize = sizes.get(claim);
     if (wantedSize !== undefined)
       return planned('used', describeUse(entry, wantedSize, usedBefore.has(claim)));
-    if (owner === 'user') return planned('untouched', 'not part of the release');
 
-    // A retention policy deletes a PVC even if the new pods name it.
+    // A retention policy deletes a PVC whoever made it, and even if the new pods name it.
     const isProtected = claimsToKeep.includes(claim);
-    if (!isProtected && owner === 'stateful-set' && policyFor(claim, input) === 'Delete')
+    if (!isProtected && policyFor(claim, input) === 'Delete')
       return planned(
         'deleted',
         `deleted by the StatefulSet's retention policy; its volume: ${volumeOf(entry)}`,
       );
+    if (owner === 'user' && !isProtected) return planned('untouched', 'not part of the release');
     if (used.has(claim)) return planned('used', describeUse(entry, size, usedBefore.has(claim)));
     return planned('kept', `no longer used; ${isProtected ? 'kept' : 'stays'} with its data`);
   });
@@ -116,7 +116,8 @@ function policyFor(claim: string, { running, workloads }: DataInput) {
     object.spec.volumeClaimTemplates?.some(({ metadata }) => `${metadata.name}-${name}` === owner),
   );
   const change = workloads.find(({ object }) => object === `StatefulSet/${set?.name}`);
-  if (!change) return undefined;
+  // The user's own StatefulSet leaves its PVCs behind, because a step detaches them.
+  if (!change || (set?.isExtra && !change.after)) return undefined;
   // If the StatefulSet stays, its new policy applies before its replicas are removed.
   return change.after
     ? asWorkload(change.after)?.spec.persistentVolumeClaimRetentionPolicy?.whenScaled

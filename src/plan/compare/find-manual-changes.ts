@@ -59,7 +59,7 @@ export async function findManualChanges(
   );
   const extra = idsOf(otherObjects(recorded), namespace);
   const kept = keepReplicas({ namespace, wanted, dryRuns, recorded, live });
-  const planned = planObjects({ ...kept, claimsToKeep: [], serverSide });
+  const planned = planObjects({ ...kept, serverSide });
   const found = planned.flatMap(({ id, action, changes, ...name }): ManualChange[] => {
     const object = live.get(id);
     const given = before.get(id);

@@ -8,12 +8,14 @@ import {
   workloadId,
 } from '../../cluster/objects/identity.ts';
 import {
-  isKeptByHelm,
   isPartOfRelease,
   type ManifestObject,
+  resourcePolicyAnnotation,
 } from '../../cluster/objects/manifest.ts';
+import { textsAt } from '../../cluster/objects/rendered.ts';
 import { objectActions, type PlannedObject } from '../../release/preview.ts';
 import { claimsInUse } from '../../release/volumes/claim-sizes.ts';
+import { type Holder, isDetached, whyItStays } from '../../release/volumes/holders.ts';
 import { deleteNode, getNode, setNode, type Tree } from '../../values/tree.ts';
 import type { ObjectDryRun } from '../dry-run/dry-run.ts';
 import { dropRemoved } from '../dry-run/helm-3-merge.ts';
@@ -35,8 +37,8 @@ export interface ObjectsInput {
   /** Objects in the live release's manifest. */
   readonly recorded: readonly ManifestObject[];
   readonly live: ReadonlyMap<ObjectId, LiveObject>;
-  /** PVCs that are kept although the new manifest lacks them. */
-  readonly claimsToKeep: readonly string[];
+  /** The holders of data among the objects that the new manifest lacks. */
+  readonly holders?: readonly Holder[];
   /**
    * Whether helm uses server-side apply, which removes fields that only the recorded manifest had.
    */
@@ -87,19 +89,21 @@ function planRemoval(object: ManifestObject, input: ObjectsInput): PlannedObject
     getNode(live.object, ['metadata', 'deletionTimestamp'])
   )
     return [{ ...keep, because: 'someone has deleted it; it goes when no pod mounts it' }];
-  const use = isClaim && claimsInUse(input.wanted).has(name) ? 'stays in use' : 'no longer used';
-  if (isClaim && input.claimsToKeep.includes(name))
-    return [{ ...keep, because: `${use}; kept with its data` }];
-  // On an upgrade, helm reads the live object's annotation (pkg/kube/client.go, Update).
-  if (live?.state === 'present' && isKeptByHelm(annotationsOf(live.object)))
-    return [{ ...keep, because: `${use}; marked to be kept` }];
+  const isUsed = isClaim && !identity.namespace && claimsInUse(input.wanted).has(name);
+  const use = isUsed ? 'stays in use' : 'no longer used';
+  const holder = input.holders?.find((one) => one.object === object && !isDetached(one));
+  if (holder && !isClaim) return [{ ...keep, because: whyItStays(holder, input.namespace) }];
+  if (isMarkedToKeep(live)) return [{ ...keep, because: `${use}; marked to be kept` }];
+  if (holder) return [{ ...keep, because: `${use}; kept with its data` }];
   return [{ ...identity, action: 'removed', changes: [] }];
 }
 
-function annotationsOf({ metadata }: Tree): Readonly<Record<string, string>> {
-  const { annotations } = (metadata ?? {}) as { annotations?: Readonly<Record<string, string>> };
-  return annotations ?? {};
-}
+/** In an upgrade or a rollback, helm wants exactly this value on the live object (pkg/kube/client.go, Update). */
+export const isMarkedToKeep = (live: LiveObject | undefined): boolean =>
+  annotationsOf(live)[resourcePolicyAnnotation] === 'keep';
+
+export const annotationsOf = (live: LiveObject | undefined): Readonly<Record<string, string>> =>
+  live?.state === 'present' ? textsAt(live.object, 'metadata', 'annotations') : {};
 
 function planObject(source: ManifestObject, input: ObjectsInput): PlannedObject {
   const identity = identify(source, input);

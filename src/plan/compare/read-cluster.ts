@@ -7,6 +7,7 @@ import { listEndedTrialPods } from '../../release/pods/trial-pods.ts';
 import type { InstallChange, RollbackChange } from '../../release/types.ts';
 import { type ReleaseClaim, readReleaseClaims } from '../../release/volumes/claims.ts';
 import type { ObjectDryRun } from '../dry-run/dry-run.ts';
+import { type Departing, readDeparting } from './departing.ts';
 import { keepReplicas, type ObjectsInput } from './objects.ts';
 import { readLiveObjects } from './read-live.ts';
 import { readWorkloadChanges, type WorkloadChange } from './stopping-pods.ts';
@@ -26,13 +27,14 @@ export interface CompareInput {
 export interface ClusterState {
   readonly objects: ObjectsInput;
   readonly workloads: readonly WorkloadChange[];
+  readonly departing: Departing;
   readonly claims: ApiResult<readonly ReleaseClaim[]>;
   /** The Secrets that we have created for the release. */
   readonly ownSecrets: readonly string[];
   readonly endedTrials: readonly Pod[];
 }
 
-/** Reads what every comparison needs. Only the pods have to wait for another answer. */
+/** Reads what every comparison needs. Only the pods and the holders have to wait for another answer. */
 export async function readCluster(
   api: ReadApi,
   input: CompareInput,
@@ -41,7 +43,7 @@ export async function readCluster(
   const { target, running, manifest } = input.change;
   const hasWorkloads = workloadsOf(running).length > 0;
 
-  const [claims, secrets, endedTrials, { objects, workloads }] = await Promise.all([
+  const [claims, secrets, endedTrials, objectsAndPods] = await Promise.all([
     readReleaseClaims(api, target, hasWorkloads ? running : manifest.objects, signal),
     listOurSecrets(api, target, signal),
     hasWorkloads ? listEndedTrialPods(api, target, signal) : [],
@@ -49,8 +51,7 @@ export async function readCluster(
   ]);
 
   return {
-    objects,
-    workloads,
+    ...objectsAndPods,
     claims,
     ownSecrets: secrets.ok ? secrets.value.map(({ name }) => name) : [],
     endedTrials,
@@ -61,14 +62,18 @@ async function readObjectsAndPods(
   api: ReadApi,
   { change, dryRuns, serverSide }: CompareInput,
   signal: AbortSignal | undefined,
-): Promise<Pick<ClusterState, 'objects' | 'workloads'>> {
-  const { target, recorded, claimsToKeep } = change;
+): Promise<Pick<ClusterState, 'objects' | 'workloads' | 'departing'>> {
+  const { target, recorded } = change;
   const wanted = change.manifest.objects;
 
   const live = await readLiveObjects(api, target.namespace, [...recorded, ...wanted], signal);
   const objects = keepReplicas(
-    { namespace: target.namespace, wanted, dryRuns, recorded, live, claimsToKeep, serverSide },
+    { namespace: target.namespace, wanted, dryRuns, recorded, live, serverSide },
     replicasBefore(change),
   );
-  return { objects, workloads: await readWorkloadChanges(api, target.namespace, objects, signal) };
+  const [workloads, departing] = await Promise.all([
+    readWorkloadChanges(api, target.namespace, objects, signal),
+    readDeparting(api, objects, signal),
+  ]);
+  return { objects: { ...objects, holders: departing.holders }, workloads, departing };
 }

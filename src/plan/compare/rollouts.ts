@@ -43,7 +43,6 @@ export async function findRollouts(
     live,
     serverSide,
     dryRuns,
-    claimsToKeep: [],
   });
 
   // A new password or key may restart even the pods that have the wanted template.

@@ -7,6 +7,7 @@ import { labelQuery } from '../../cluster/api/paths.ts';
 import { readKind } from '../../cluster/api/read-kind.ts';
 import { type KindReference, resourcePath } from '../../cluster/api/resources.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
+import { chartKinds, mayLieElsewhere } from '../../cluster/objects/chart-kinds.ts';
 import { isPartOfRelease, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { managedObject } from '../../cluster/objects/objects.ts';
 import { belongsTo } from '../../cluster/objects/owner.ts';
@@ -14,7 +15,6 @@ import { managedMetadata } from '../../cluster/objects/parts.ts';
 import { releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
 import type { ApiFailure } from '../../cluster/types.ts';
 import type { Session } from '../session.ts';
-import { chartKinds, mayLieElsewhere } from './chart-kinds.ts';
 
 type Reader = Pick<Session, 'api' | 'access' | 'target'>;
 type Metadata = ReleaseObject['metadata'];

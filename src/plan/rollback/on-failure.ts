@@ -1,12 +1,15 @@
 import type { SteppedChange } from '../../apply/steps/step.ts';
 import { isFinalHelm } from '../../apply/steps/step-kind.ts';
-import { idsOf } from '../../cluster/objects/identity.ts';
+import { ownAnnotations } from '../../base/labels.ts';
+import { idOf, idsOf } from '../../cluster/objects/identity.ts';
 import { isKeptOnUninstall } from '../../cluster/objects/manifest.ts';
-import type { PlannedObject } from '../../release/preview.ts';
 import { withSkipped } from '../../release/record/skipped-revisions.ts';
 import { currentRevision, type Revisions } from '../../release/record/working-revisions.ts';
 import type { InstallChange } from '../../release/types.ts';
+import { isOwnNamespace } from '../../release/volumes/holders.ts';
 import type { Tree } from '../../values/tree.ts';
+import type { Comparison } from '../compare/compare.ts';
+import { annotationsOf } from '../compare/objects.ts';
 
 /** What `--rollback-on-failure` does if a change fails. The review shows its `text`. */
 export type OnFailure = { readonly text: string } & (
@@ -29,11 +32,11 @@ const noUndo = (why: string): OnFailure => ({
 /** @param revisions undefined for a first install */
 export function chooseOnFailure(
   change: Extract<SteppedChange, InstallChange>,
-  objects: readonly PlannedObject[],
+  compared: Comparison,
   revisions: Revisions | undefined,
   kept: Tree | undefined,
 ): OnFailure {
-  if (!revisions) return onFailedInstall(change, objects);
+  if (!revisions) return onFailedInstall(change, compared);
   if (change.steps.some(isFinalHelm))
     return onFailedUpgrade(change, currentRevision(revisions), kept);
   return withoutRevision(change.secrets.some(({ isReplaced }) => isReplaced));
@@ -70,9 +73,16 @@ export function onFailedInstall(
     manifest,
     target,
   }: Pick<InstallChange, 'target' | 'takesOver' | 'copy' | 'manifest'>,
-  objects: readonly PlannedObject[],
+  { objects, liveObjects }: Pick<Comparison, 'objects' | 'liveObjects'>,
 ): OnFailure {
-  const keptObjects = idsOf(manifest.objects.filter(isKeptOnUninstall), target.namespace);
+  const { namespace } = target;
+  const staying = manifest.objects.filter(
+    (object) =>
+      isKeptOnUninstall(object) ||
+      isOwnNamespace(object, namespace) ||
+      ownAnnotations.holdsData in annotationsOf(liveObjects.get(idOf(object, namespace))),
+  );
+  const keptObjects = idsOf(staying, namespace);
   // helm also adopts the objects of a release whose record is lost.
   const adopts = objects.some(({ id, action }) => action !== 'created' && !keptObjects.has(id));
   return takesOver || copy || adopts

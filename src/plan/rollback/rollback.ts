@@ -29,7 +29,6 @@ import {
 import { expectedSeconds } from '../../release/rollout/expected-seconds.ts';
 import type { RollbackChange } from '../../release/types.ts';
 import { type ReleaseVersion, serverVersion, versionOf } from '../../release/upgrade-notes.ts';
-import { claimsToProtect } from '../../release/volumes/claims.ts';
 import { typedValues } from '../../values/chart-values.ts';
 import { describeTransition, diffTrees } from '../../values/diff.ts';
 import { coalesce } from '../../values/merge.ts';
@@ -165,7 +164,6 @@ export async function makeRollbackPlan(
     workingRevision: lastWorkingRevision(history),
     manifest: goal.manifest,
     lacksReplicas,
-    claimsToKeep: claimsToProtect(current.recorded, objects),
     forceConflicts: dryRuns.some(({ isContested }) => isContested),
     hooks: hooksToRun(goal.hooks, kept ? 'upgrade' : 'rollback', session.hookOptions),
     timeoutSeconds,
@@ -202,6 +200,7 @@ export async function makeRollbackPlan(
   const change = {
     ...rollback,
     steps,
+    holders: compared.holders,
     atRisk: preview.forgotten,
     notes: { ...rollback.notes, keptVolumes: keptVolumesOf(findings) },
   };

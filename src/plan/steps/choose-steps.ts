@@ -2,11 +2,11 @@ import { removeSupersededSecrets } from '../../apply/delete-secrets.ts';
 import { awaitJobsSteps } from '../../apply/steps/await-jobs.ts';
 import { deleteLeftovers } from '../../apply/steps/delete-leftovers.ts';
 import { recordReplicas } from '../../apply/steps/hand-over-replicas.ts';
+import { keepHoldersSteps } from '../../apply/steps/keep-holders.ts';
 import { pipelineSteps } from '../../apply/steps/keep-pipelines.ts';
 import {
   allowRecreate,
   createNamespace,
-  keepClaims,
   keptObjects,
   makeSecrets,
   recordKeptObjects,
@@ -77,14 +77,7 @@ function* preparingSteps(input: StepsInput): Iterable<Step> {
       run: takeOverObjects,
     };
 
-  if (change.claimsToKeep.length > 0)
-    yield {
-      kind: 'supporting',
-      name: `mark ${change.claimsToKeep.join(', ')} to be kept`,
-      why: 'before helm, which would delete the PVCs and their data',
-      writes: true,
-      run: keepClaims,
-    };
+  yield* keepHoldersSteps(input.holders, change.target.namespace);
 
   if (switchesToRecreate(input.objects))
     yield {

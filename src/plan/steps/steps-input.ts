@@ -6,6 +6,7 @@ import type { Pod, Workload } from '../../cluster/objects/objects.ts';
 import type { PlannedObject } from '../../release/preview.ts';
 import type { RunningWorkload } from '../../release/rollout/snapshot.ts';
 import type { InstallChange, RollbackChange } from '../../release/types.ts';
+import type { Holder } from '../../release/volumes/holders.ts';
 import type { StoppingPods } from '../compare/stopping-pods.ts';
 import type { ObjectDryRun } from '../dry-run/dry-run.ts';
 
@@ -20,6 +21,8 @@ export interface StepsInput {
   readonly dryRuns: readonly ObjectDryRun[];
   /** Whether helm applies the objects on the server. */
   readonly serverSide?: boolean;
+  /** The objects that helm would delete with their volumes. */
+  readonly holders: readonly Holder[];
   /** PVCs whose volumes are smaller than the change wants. */
   readonly smallClaims: readonly { readonly name: string; readonly wanted: string }[];
   readonly pipelines: PipelineInput;

@@ -13,12 +13,7 @@ import { describeHook } from '../../cluster/helm/describe-hook.ts';
 import { hooksToRun } from '../../cluster/helm/hooks.ts';
 import { noticeGaps } from '../../cluster/hiccups/complete-reads.ts';
 import { stayingBehind } from '../../cluster/objects/current-objects.ts';
-import {
-  allWorkloadsOf,
-  isKeptOnUninstall,
-  keyOf,
-  type ManifestObject,
-} from '../../cluster/objects/manifest.ts';
+import { allWorkloadsOf, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Owner } from '../../cluster/objects/object-owner.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import { describeOwner } from '../../cluster/objects/owner.ts';
@@ -57,7 +52,9 @@ import {
   type ReleaseClaim,
   readReleaseClaims,
 } from '../../release/volumes/claims.ts';
+import { warnOfClaimHooks } from '../../release/volumes/holders.ts';
 import { isPipelineSecret, pipelineKey } from '../../values/pipeline.ts';
+import { planRemoval } from './plan-removal.ts';
 import { stillRunsProblem } from './still-running.ts';
 
 /** Reads the release and everything that its removal affects. Writes nothing. */
@@ -86,6 +83,7 @@ async function readPlan(
     manifest: [],
     removes: [],
     leaves: [],
+    holders: [],
     claims: [],
     secrets: [],
     atRisk: undefined,
@@ -142,18 +140,16 @@ async function readPlan(
   const ownPipelines = await readOwnPipelines(api, target, { release, pods, secretNames }, signal);
   const doing = `read the PVCs of namespace ${target.namespace}`;
   const unread = claims.ok ? [] : [describeApiFailure(claims.failure, { doing, access })];
-  const hooks = hooksToRun(release?.hooks, 'delete', deps.hookOptions).map((hook) =>
-    describeHook(hook, target.namespace),
-  );
+  const hooks = hooksToRun(release?.hooks, 'delete', deps.hookOptions);
+  const removal = await planRemoval(api, target, release, knownClaims, signal);
 
   const plan = {
     ...emptyPlan,
     release,
     manifest,
-    removes: manifest.filter((object) => !isKeptOnUninstall(object)).map(nameOf),
-    ...(hooks.length > 0 && { hooks }),
-    leaves: manifest.filter((object) => isKeptOnUninstall(object) && !isClaim(object)).map(nameOf),
-    claims: knownClaims.map((claim) => inNamespace(claim, emptyPlan)),
+    ...removal,
+    ...(hooks.length > 0 && { hooks: hooks.map((hook) => describeHook(hook, target.namespace)) }),
+    claims: removal.claims.map((claim) => withEndingNamespace(claim, emptyPlan)),
     secrets: [...secretNames, ...(stash.exists ? [stashName(target)] : [])],
     reservations: ourSecrets.flatMap((secret) => reservationsOf(secret)),
     stashed,
@@ -165,6 +161,7 @@ async function readPlan(
       ...terminatingNotices(doomedClaims({ ...emptyPlan, claims: knownClaims }), target),
       ...(state.owner ? describeReturn(state.owner, target) : []),
       ...(release ? warningsOf(release) : []),
+      ...warnOfClaimHooks(hooks, target.namespace),
       ...describeUnreadableRecord(manifest),
       ...(release || state.workloads.ok ? [] : [mayStillRun]),
       ...(staying ? [`These objects stay, because helm’s record lacks them: ${staying}.`] : []),
@@ -284,17 +281,9 @@ function pipelineWarnings({
 }
 
 /** The deletion of a namespace deletes all of its PVCs. */
-function inNamespace(claim: ReleaseClaim, { namespaceEnds }: UninstallPlan): ReleaseClaim {
-  if (!namespaceEnds) return claim;
+function withEndingNamespace(claim: ReleaseClaim, { namespaceEnds }: UninstallPlan): ReleaseClaim {
+  if (!namespaceEnds || claim.namespace) return claim;
   return { ...claim, onKeep: `${describeFate(claim.volume)}: its namespace is being deleted` };
-}
-
-function isClaim({ kind }: ManifestObject): boolean {
-  return kind === 'PersistentVolumeClaim';
-}
-
-function nameOf({ kind, metadata }: ManifestObject): string {
-  return `${kind} ${metadata.name}`;
 }
 
 function warningsOf({ status, name, updated }: Release): string[] {

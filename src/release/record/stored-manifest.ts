@@ -1,8 +1,14 @@
+import { ownAnnotations } from '../../base/labels.ts';
+import { idOf, idsOf, type ObjectId } from '../../cluster/objects/identity.ts';
 import {
+  asWritten,
+  isKeptByHelm,
   type ManifestObject,
   parseManifest,
   resourcePolicyAnnotation,
+  toObjects,
 } from '../../cluster/objects/manifest.ts';
+import { textsAt } from '../../cluster/objects/rendered.ts';
 import { ValuesDocument } from '../../values/file/document.ts';
 import { getNode, isTree, setNode, type Tree } from '../../values/tree.ts';
 import { helmJson, readYaml } from '../../values/yaml.ts';
@@ -24,22 +30,56 @@ export const editObjects =
   (manifest) =>
     editManifest(manifest, edit);
 
-/** Adds objects as JSON, which is valid YAML. */
+/** JSON is valid YAML. */
+const asDocument = (object: object): string => `---\n${helmJson(object)}\n`;
+
+const bodyOf = (document: string): string => document.replace(/^---[^\n]*\n?/, '');
+
 export const addObjects =
   (objects: readonly ManifestObject[]): ManifestEdit =>
   (manifest) =>
-    [manifest.trimEnd(), ...objects.map((object) => `---\n${helmJson(object)}\n`)].join('\n');
+    [manifest.trimEnd(), ...objects.map(asDocument)].join('\n');
+
+export const keepAnnotations = {
+  [resourcePolicyAnnotation]: 'keep',
+  [ownAnnotations.holdsData]: 'true',
+} as const;
 
 /**
- * Sets the keep policy on PVCs. `helm uninstall` only reads the stored manifest (helm 3 and 4,
- * pkg/action/resource_policy.go), so an annotation on the live PVC has no effect.
+ * Finds the objects that `helm uninstall` leaves. helm reads the policy of each stored document, and ignores
+ * that of a live object or of an item in a `List` (helm 3 and 4, pkg/action/resource_policy.go).
  */
-export const keepClaimsOf = (names: readonly string[]): ManifestEdit =>
-  editObjects({
-    kind: 'PersistentVolumeClaim',
-    names,
-    edit: (claim) => setNode(claim, ['metadata', 'annotations', resourcePolicyAnnotation], 'keep'),
-  });
+export function keptByUninstall(manifest: string, namespace: string): ReadonlySet<ObjectId> {
+  const kept = documentsOf(manifest)
+    .filter((text) => text.includes(resourcePolicyAnnotation))
+    .flatMap((text) => readYaml(text))
+    .filter((document) => isKeptByHelm(textsAt(document, 'metadata', 'annotations')));
+  return idsOf(kept.flatMap(toObjects), namespace);
+}
+
+/** Makes `helm uninstall` leave these objects. An item of a `List` becomes a document of its own. */
+export function keepObjects(ids: ReadonlySet<ObjectId>, namespace: string): ManifestEdit {
+  const isKept = (object: ManifestObject) => ids.has(idOf(object, namespace));
+  const marked = (object: Tree) =>
+    Object.entries(keepAnnotations).reduce(
+      (tree, [key, value]) => setNode(tree, ['metadata', 'annotations', key], value),
+      object,
+    );
+
+  const edit = (text: string) => {
+    const objects = parseManifest(text);
+    if (!objects.some(isKept)) return text;
+    const body = bodyOf(text);
+    const [document] = readYaml(body);
+    if (isTree(document) && document.kind === objects[0]?.kind)
+      return `---\n${new ValuesDocument(body, document).with(marked(document))}`;
+
+    const items = objects.filter((object) => !isKept(object)).map(asWritten);
+    const rest = items.length > 0 ? [{ apiVersion: 'v1', kind: 'List', items }] : [];
+    return [...rest, ...objects.filter(isKept).map(asWritten).map(marked)].map(asDocument).join('');
+  };
+  return (manifest) => documentsOf(manifest).map(edit).join('');
+}
 
 /** Removes objects. */
 export const withoutObjects =
@@ -56,7 +96,7 @@ function editManifest(manifest: string, { kind, names, namespace, edit }: Object
   return documentsOf(manifest)
     .map((text) => {
       if (!text.includes(kind)) return text;
-      const body = text.replace(/^---[^\n]*\n?/, '');
+      const body = bodyOf(text);
       const [object] = readYaml(body);
       if (!isTree(object) || object.kind !== kind) return text;
       if (!names.includes(String(getNode(object, ['metadata', 'name'])))) return text;

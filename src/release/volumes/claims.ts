@@ -3,6 +3,7 @@ import { compareNames } from '../../base/text.ts';
 import { retainVolumes } from '../../checks/shared/released-volumes.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
+import { inNamespace } from '../../cluster/objects/identity.ts';
 import {
   allWorkloadsOf,
   claimsOf,
@@ -35,6 +36,8 @@ export type ClaimOwner = 'stateful-set' | 'chart' | 'user';
 /** A PVC of a release, and what an uninstall does with it. */
 export interface ReleaseClaim {
   readonly name: string;
+  /** Set if it is not the release's namespace. */
+  readonly namespace?: string;
   readonly uid: string;
   readonly phase: string;
   readonly size: string;
@@ -43,6 +46,8 @@ export interface ReleaseClaim {
   readonly owner: ClaimOwner;
   /** Such as "made by the StatefulSet". */
   readonly origin: string;
+  /** The object through which an uninstall has found it. A later uninstall lacks that link. */
+  readonly heldBy?: string;
   readonly volume: VolumeFate;
   /** Pods that mount it, of any release. */
   readonly mountedBy: readonly string[];
@@ -54,6 +59,9 @@ export interface ReleaseClaim {
   readonly onDelete: string;
 }
 
+export const nameClaim = ({ name, namespace }: Pick<ReleaseClaim, 'name' | 'namespace'>): string =>
+  inNamespace(name, namespace);
+
 /** The volume behind a PVC, with its reclaim policy. */
 export type VolumeFate =
   | { readonly kind: 'none' }
@@ -63,6 +71,8 @@ export type VolumeFate =
       readonly reclaimPolicy: string;
       /** Set if a provisioner has made it, and so can delete it. */
       readonly isProvisioned?: true;
+      /** Set if it is an object of the release, which `--delete-data` deletes. */
+      readonly isOfRelease?: true;
     }
   | { readonly kind: 'unknown'; readonly name: string };
 
@@ -85,7 +95,7 @@ export interface ReleaseClaimsInput {
 export function findReleaseClaims(input: ReleaseClaimsInput): ReleaseClaim[] {
   const entries = input.claims.flatMap((claim): ReleaseClaim[] => {
     const owner = ownerOfClaim(claim, input) ?? ownerOfTerminating(claim, input);
-    return owner ? [toEntry(claim, owner, input)] : [];
+    return owner ? [toReleaseClaim(claim, owner, input)] : [];
   });
   return entries.sort((one, other) => compareNames(one.name, other.name));
 }
@@ -99,7 +109,7 @@ const isChartClaim = (metadata: PersistentVolumeClaim['metadata']): boolean =>
 
 function ownerOfClaim(
   { metadata }: PersistentVolumeClaim,
-  { release, manifest }: ReleaseClaimsInput,
+  { release, manifest }: Pick<ReleaseClaimsInput, 'release' | 'manifest'>,
 ): Pick<ReleaseClaim, 'owner' | 'origin'> | undefined {
   const objects = manifest ?? [];
   if (foreignClaimNames(objects).includes(metadata.name))
@@ -132,6 +142,10 @@ function ownerOfClaim(
   return undefined;
 }
 
+/** Whether `uninstall --delete-data` finds a PVC of the release's namespace that no record leads to. */
+export const isFoundWithoutRecord = (claim: PersistentVolumeClaim, release: string): boolean =>
+  (ownerOfClaim(claim, { release, manifest: undefined })?.owner ?? 'user') !== 'user';
+
 /** A PVC that is being deleted goes with the pod that mounts it, even if no manifest names it. */
 function ownerOfTerminating(
   { metadata }: PersistentVolumeClaim,
@@ -148,10 +162,10 @@ function ownerOfTerminating(
     : undefined;
 }
 
-function toEntry(
+export function toReleaseClaim(
   claim: PersistentVolumeClaim,
   { owner, origin }: Pick<ReleaseClaim, 'owner' | 'origin'>,
-  { manifest, pods, volumes }: ReleaseClaimsInput,
+  { manifest, pods, volumes }: Partial<ReleaseClaimsInput> & Pick<ReleaseClaimsInput, 'volumes'>,
 ): ReleaseClaim {
   const { name, uid = '', ownerReferences } = claim.metadata;
   const stored = claimsOf(manifest ?? []).find(({ metadata }) => metadata.name === name);
@@ -200,24 +214,11 @@ export function describeFate(volume: VolumeFate): string {
   if (volume.kind === 'none') return 'deleted; it has no volume yet';
   if (volume.kind === 'unknown')
     return `deleted; whether volume ${volume.name} keeps the data is unknown (you may not read volumes)`;
+  if (volume.reclaimPolicy === 'Retain' && volume.isOfRelease)
+    return `deleted with volume ${volume.name}; the files stay on the storage`;
   if (volume.reclaimPolicy === 'Retain')
     return `deleted; volume ${volume.name} stays as Released, with the data`;
   return `deleted, and volume ${volume.name} is erased`;
-}
-
-/**
- * PVCs of the live release that the new manifest no longer has. helm would delete them in the
- * upgrade, so they need the keep annotation first.
- */
-export function claimsToProtect(
-  former: readonly ManifestObject[],
-  wanted: readonly ManifestObject[],
-): string[] {
-  const stay = new Set(claimsOf(wanted).map(({ metadata }) => metadata.name));
-  return claimsOf(former)
-    .filter(({ metadata }) => !isKeptByHelm(metadata.annotations))
-    .map(({ metadata }) => metadata.name)
-    .filter((name) => !stay.has(name));
 }
 
 /**
@@ -253,7 +254,7 @@ export async function readReleaseClaims(
   return { ok: true, value: findReleaseClaims({ ...input, claims: relevant, volumes }) };
 }
 
-async function readVolumes(
+export async function readVolumes(
   api: ReadApi,
   names: readonly string[],
   signal: AbortSignal | undefined,

@@ -1,6 +1,7 @@
 import { ownClaims, type UninstallPlan } from '../../apply/uninstall/uninstall-plan.ts';
 import { counted } from '../../base/text.ts';
 import { defaultRelease } from '../../cli/flag-table/target.ts';
+import { inNamespace } from '../../cluster/objects/identity.ts';
 import { typedNameFor } from '../../plan/summary/typed-name.ts';
 import { isTerminating } from '../../release/volumes/terminating.ts';
 import { confirmUninstall } from '../../review/confirm-uninstall.ts';
@@ -65,9 +66,9 @@ async function chooseData(
         };
   const reply = await ui.choose({
     title: 'What should happen to the data?',
-    lines: claims.map(({ name, size, storageClass, phase }) => ({
+    lines: claims.map(({ name, namespace, size, storageClass, phase }) => ({
       label: name,
-      text: `${size} ${storageClass}${isTerminating({ phase }) ? ', being deleted' : ''}`,
+      text: `${inNamespace(`${size} ${storageClass}`, namespace)}${isTerminating({ phase }) ? ', being deleted' : ''}`,
     })),
     options: [
       { value: 'keep', ...keep },

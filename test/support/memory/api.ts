@@ -42,7 +42,7 @@ export class MemoryApi implements Transport {
    * Sees each request in that form first, and can refuse it with an HTTP status. With `cut`, the connection
    * breaks before the request arrives. With `lost`, a write takes effect, and the connection breaks then.
    */
-  onRequest: (request: string) => unknown = () => {};
+  onRequest: (request: string, namespace?: string) => unknown = () => {};
   /** While it returns a status, a gateway answers every request with that, even the one for the version. */
   gateway: () => number | false = () => false;
   /** Sees the input of each `kubectl exec`, and can cut its connection. */
@@ -152,7 +152,7 @@ export class MemoryApi implements Transport {
       return [201, { status: { allowed: !refusal || typeof refusal === 'string' } }];
     }
     const request = `${method} ${[plural, name ?? body.metadata?.name].filter(Boolean).join('/')}`;
-    const refusal = this.onRequest(request);
+    const refusal = this.onRequest(request, namespace);
     if (refusal === 'cut') return brokenConnection;
     if (typeof refusal === 'number')
       return failure(refusal, `${request} is refused${refusal === 403 ? forbidden(plural) : ''}`);

@@ -200,7 +200,6 @@ const plainChange = {
   chart: { reference: 'xerv.tgz', bundled: true },
   values: {},
   secrets: [],
-  claimsToKeep: [],
   createNamespace: false,
   valuesFile: undefined,
   timeoutSeconds: 20,
@@ -210,6 +209,7 @@ const plainChange = {
 const plainInput: Omit<StepsInput, 'change' | 'live'> = {
   objects: [],
   dryRuns: [],
+  holders: [],
   smallClaims: [],
   pipelines: { returning: [], leftOut: [], hasStash: false, answered: [] },
   ownSecrets: [],

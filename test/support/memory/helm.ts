@@ -7,13 +7,15 @@ import { templateArguments } from '../../../src/cluster/helm/arguments.ts';
 import { classifyHelmError, lostServer } from '../../../src/cluster/helm/failures.ts';
 import { hookSeconds } from '../../../src/cluster/helm/hooks.ts';
 import { repeatChange } from '../../../src/cluster/helm/repeat-change.ts';
-import { isKeptByHelm, keyOf, parseManifest } from '../../../src/cluster/objects/manifest.ts';
+import { idOf } from '../../../src/cluster/objects/identity.ts';
+import { keyOf, parseManifest } from '../../../src/cluster/objects/manifest.ts';
 import type {
   Helm,
   HelmResult,
   TemplateOptions,
   UninstallOptions,
 } from '../../../src/cluster/types.ts';
+import { keptByUninstall } from '../../../src/release/record/stored-manifest.ts';
 import { chartDefaults } from '../../../src/values/chart-values.ts';
 import { shareRender } from '../render-cache.ts';
 import { gatewayWords, type MemoryApi, type Stored } from './api.ts';
@@ -133,16 +135,23 @@ export function memoryHelm(api: MemoryApi, real: () => Promise<Helm>): Helm {
     uninstall: async (options) =>
       change(`helm uninstall ${options.release}`, options, () => {
         const { release } = options;
-        removeObjects(api, release, []);
+        removeObjects(api, release);
         loseRecord(api, release);
       }),
   };
 }
 
-function removeObjects(api: MemoryApi, release: string, staying: readonly string[]): void {
+/** An uninstall, which has no `staying` objects, reads the keep policy in the record. Other changes read the live one. */
+function removeObjects(api: MemoryApi, release: string, staying?: readonly string[]): void {
   const newest = recordsOf(api, release).at(-1);
-  for (const object of parseManifest(newest ? decode(newest).manifest : '')) {
-    if (staying.includes(keyOf(object)) || isKeptByHelm(object.metadata.annotations)) continue;
+  const manifest = newest ? decode(newest).manifest : '';
+  const kept = keptByUninstall(manifest, 'xerv');
+  for (const object of parseManifest(manifest)) {
+    const { annotations } = api.find(object.kind, object.metadata.name)?.metadata ?? {};
+    const stays = staying
+      ? staying.includes(keyOf(object)) || annotations?.['helm.sh/resource-policy'] === 'keep'
+      : kept.has(idOf(object, 'xerv'));
+    if (stays) continue;
     api.remove(object.kind, object.metadata.name);
     removePods(api, object);
   }

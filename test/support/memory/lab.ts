@@ -61,6 +61,7 @@ export async function openLab(...history: readonly string[]) {
   };
   const streams = { sharesStderr: false };
   let cancel = new AbortController();
+  let beforeAnswer = () => {};
   const time = { waited: 0 };
 
   async function start(line: string, answers?: readonly string[], user?: ReturnType<typeof actAs>) {
@@ -78,6 +79,7 @@ export async function openLab(...history: readonly string[]) {
     };
     const typed = [...(answers ?? [])];
     const prompt = () => {
+      beforeAnswer();
       const stdin = Readable.from(typed.splice(0, 1).map((answer) => Buffer.from(`${answer}\n`)));
       return createLineAsk({ stdin, write: sayOn('asked'), signal });
     };
@@ -151,6 +153,10 @@ export async function openLab(...history: readonly string[]) {
     directory: folders.workingDirectory,
     /** Starts the later commands in another folder. */
     moveTo: (workingDirectory: string) => void Object.assign(folders, { workingDirectory }),
+    /** Acts as someone else while a command waits for an answer. */
+    onPrompt: (act: () => void) => {
+      beforeAnswer = act;
+    },
     pressCtrlC: () => cancel.abort(),
     /** @param answers the lines that the user types; without them, there is no terminal */
     run: (line: string, answers?: readonly string[]) => start(line, answers),

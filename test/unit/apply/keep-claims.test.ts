@@ -1,31 +1,32 @@
 import { expect, test, vi } from 'vitest';
-import { keepOnUninstall, keepWithStatefulSet } from '../../../src/apply/keep-claims.ts';
+import { detachClaims, keepOnUninstall } from '../../../src/apply/keep-claims.ts';
+import type { ManifestObject } from '../../../src/cluster/objects/manifest.ts';
 import { type Change, openChange } from '../../support/memory/change.ts';
-import { claim, deployment, manifestOf, raftSet } from '../../support/memory/manifests.ts';
+import { claim, manifestOf, raftSet } from '../../support/memory/manifests.ts';
 
-const kept = ['first', 'second'];
+const kept = manifestOf([claim('first'), claim('second')]).objects;
+const holders = kept.map((object) => ({ object, claims: [], isUnsure: false }));
 const open = () =>
   openChange({
     from: [raftSet(), claim('first'), claim('second'), claim('other')],
     to: [raftSet()],
-    change: { claimsToKeep: kept },
   });
 const metadata = { annotations: { 'helm.sh/resource-policy': 'keep' } };
-const marks = kept.map((name) => ({
+const marks = kept.map(({ metadata: { name } }) => ({
   request: `PATCH persistentvolumeclaims/${name}`,
   body: { metadata },
 }));
 
 test('an upgrade gives each PVC the policy keep before helm runs', async () => {
   const { runAll, sent } = await open();
-  await runAll();
+  await runAll({ holders });
   expect(sent.slice(0, 3)).toMatchObject([...marks, { request: 'helm upgrade' }]);
 });
 
 test('helm does not run if one PVC cannot be marked', async () => {
   const { api, runAll, requests } = await open();
   api.refuse(/^PATCH .*second/);
-  expect(await runAll()).toMatchObject({ outcome: 'failed' });
+  expect(await runAll({ holders })).toMatchObject({ outcome: 'failed' });
   expect(requests()).not.toContain('helm upgrade');
 });
 
@@ -71,7 +72,11 @@ test.each<{ trouble: string; arrange: (change: Change) => unknown }>([
 test('a StatefulSet is told to retain its PVCs, and a refusal is a failure', async () => {
   const { api, deps, sent } = await open();
   const keep = () =>
-    keepWithStatefulSet(deps, 'xerv', manifestOf([raftSet(), deployment()]).objects);
+    detachClaims(deps, 'xerv', {
+      object: raftSet() as ManifestObject,
+      claims: [],
+      isUnsure: false,
+    });
   expect(await keep()).toMatchObject({ ok: true });
   expect(sent.map(({ body }) => body)).toEqual([
     { spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain' } } },

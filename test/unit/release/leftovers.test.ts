@@ -120,7 +120,7 @@ describe('Released volumes', () => {
       volume: { kind: 'known', name, reclaimPolicy: 'Retain', isProvisioned },
     });
     const claims = [retained('pvc-1', true), retained('disk-1', false)];
-    const plan = { target, claims } as unknown as UninstallPlan;
+    const plan = { target, claims, holders: [] } as unknown as UninstallPlan;
 
     expect(finalState(plan, { deleteData: true })).toContain(
       'still in PersistentVolume pvc-1, disk-1',

@@ -105,7 +105,10 @@ test('the second uninstall, for the data, lists no objects to remove', () => {
   const claim = { name: 'data-xerv-0', size: '1Gi', owner: 'stateful-set', volume };
   const target = { release: 'xerv' };
   const plan = { target, removes: [], secrets: [], claims: [claim], warnings: [] };
-  const shown = uninstallLines({ ...plan, ownPipelines: [] } as unknown as UninstallPlan, true);
+  const shown = uninstallLines(
+    { ...plan, ownPipelines: [], holders: [] } as unknown as UninstallPlan,
+    true,
+  );
   expect(shown.map(({ label }) => label)).toEqual(['Deletes']);
 });
 

@@ -4,6 +4,7 @@ import { uninstallLines } from '../../../src/review/layout.ts';
 
 test('an uninstall promises no new API key if the release does not use the generated one', () => {
   const plan: Partial<UninstallPlan> = {
+    holders: [],
     target: { release: 'xerv' } as UninstallPlan['target'],
     secrets: ['xerv-api-key'],
     manifest: [],

@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest';
+import type { ManifestObject } from '../../../../src/cluster/objects/manifest.ts';
 import type { StepsInput } from '../../../../src/plan/steps/steps-input.ts';
 import { identified } from '../../../support/identified.ts';
 import { type Change, dryRunOf, openChange, setReady } from '../../../support/memory/change.ts';
 import {
   autoscaler,
+  claim,
   deployment,
   plannedSecret,
   raftSet,
@@ -29,7 +31,6 @@ test('everything is prepared before helm, and pods are replaced only after it', 
     change: {
       createNamespace: true,
       takesOver: true,
-      claimsToKeep: ['old'],
       secrets: [plannedSecret('new'), { ...plannedSecret('api', true), isReplaced: true }],
     },
   });
@@ -37,6 +38,7 @@ test('everything is prepared before helm, and pods are replaced only after it', 
   const pods = [pod('xerv-0')];
   const chosen = steps({
     dryRuns,
+    holders: [{ object: claim('old') as ManifestObject, claims: [], isUnsure: false }],
     leftovers: pods,
     endedTrials: pods,
     superseded: ['spare'],

@@ -31,7 +31,7 @@ test('an object that may not be read is not reported as removed', async () => {
   );
   const removal = waitForRemoval(
     { api: createApi(transport, 1_000), ...fakeClock() },
-    { target, manifest },
+    { target, removes: manifest },
     new AbortController().signal,
   );
   const removed: unknown[] = [];

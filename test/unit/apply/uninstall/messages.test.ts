@@ -16,6 +16,7 @@ const planOf = (...claims: object[]) =>
     namespaceEnds: false,
     claims,
     secrets: [],
+    holders: [],
   }) as unknown as UninstallPlan;
 
 test('a claim that never got a volume is not reported as data', () => {

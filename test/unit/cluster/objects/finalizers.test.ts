@@ -30,7 +30,7 @@ test('an uninstall reports only deleted objects as removed, and what the rest wa
   );
   const deps = { api, ...fakeClock() };
   const { events, result } = await run(
-    waitForRemoval(deps, { target, manifest }, new AbortController().signal),
+    waitForRemoval(deps, { target, removes: manifest }, new AbortController().signal),
   );
   expect(events).toEqual([{ type: 'removed', object: 'ConfigMap gone' }]);
   const [problem] = leftProblems(result, target);

@@ -166,8 +166,9 @@ test.each([
   { what: 'of its eleventh pod', claim: {}, fate: 'deleted' },
   { what: 'of another StatefulSet', claim: { name: 'data-other-0' }, fate: 'kept' },
   { what: 'of no StatefulSet', claim: { name: 'data-gone-0' }, fate: 'kept' },
-  { what: 'of the user', claim: { owner: 'user' }, fate: 'untouched' },
-  { what: 'of the chart', claim: { owner: 'chart' }, fate: 'kept' },
+  { what: 'that the user made for that pod', claim: { owner: 'user' }, fate: 'deleted' },
+  { what: 'of the user', claim: { name: 'own', owner: 'user' }, fate: 'untouched' },
+  { what: 'of the chart', claim: { name: 'xerv-data', owner: 'chart' }, fate: 'kept' },
   { what: 'that a step protects', claim: {}, kept: ['data-xerv-2-10'], fate: 'kept' },
 ])('under a policy that deletes, a PVC $what is $fate', ({ claim, kept, fate }) => {
   expect(planRemoval(claim, kept)?.fate).toBe(fate);

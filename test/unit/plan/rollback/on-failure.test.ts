@@ -27,7 +27,9 @@ test.each([
           changes: [],
         }) as const,
     );
-    expect(onFailedInstall({ takesOver, copy, manifest, target }, objects)).toMatchObject({
+    expect(
+      onFailedInstall({ takesOver, copy, manifest, target }, { objects, liveObjects: new Map() }),
+    ).toMatchObject({
       action,
     });
   },

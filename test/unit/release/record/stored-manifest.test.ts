@@ -1,10 +1,11 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { changeRecord } from '../../../../src/cluster/helm/storage/record.ts';
+import { coreId } from '../../../../src/cluster/objects/identity.ts';
 import { parseManifest } from '../../../../src/cluster/objects/manifest.ts';
 import {
   addObjects,
-  keepClaimsOf,
+  keepObjects,
   withoutObjects,
 } from '../../../../src/release/record/stored-manifest.ts';
 
@@ -44,6 +45,8 @@ const encode = (text: string) => gzipSync(text).toString('base64');
 const decode = (stored: string | undefined) =>
   gunzipSync(Buffer.from(stored ?? '', 'base64')).toString();
 
+const keepClaimsOf = (names: string[]) =>
+  keepObjects(new Set(names.map((name) => coreId('PersistentVolumeClaim', name, 'xerv'))), 'xerv');
 const protect = (stored: string) => changeRecord(stored, { manifest: keepClaimsOf(['xerv-data']) });
 
 describe('an edited record', () => {
@@ -90,13 +93,16 @@ describe('an edited record', () => {
 
 test('an edit keeps the text of every other value in its object', () => {
   const claim = (annotations: string) => `---
+apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: 5e63673
   annotations:${annotations}
 spec: {commit: 7e12345, mode: 0644, big: 9223372036854775807, switch: yes, text: "no"}
 `;
-  expect(keepClaimsOf(['5e63673'])(claim(''))).toBe(claim('\n    helm.sh/resource-policy: keep'));
+  expect(keepClaimsOf(['5e63673'])(claim(''))).toBe(
+    claim('\n    helm.sh/resource-policy: keep\n    create-xerv-deploy/holds-data: "true"'),
+  );
 });
 
 test('an added object has escapes for the characters that helm cannot read', () => {

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import * as z from 'zod/mini';
 import { parseManifest } from '../../../../src/cluster/objects/manifest.ts';
 import { persistentVolume } from '../../../../src/cluster/objects/objects.ts';
-import { claimsToProtect, findReleaseClaims } from '../../../../src/release/volumes/claims.ts';
+import { findReleaseClaims } from '../../../../src/release/volumes/claims.ts';
 import { makeClaim, makePod } from '../../../support/snapshots.ts';
 
 /** A manifest as our chart and upstream's make it. */
@@ -193,13 +193,4 @@ describe('what happens to it', () => {
 
     expect(releaseClaimsOf(claims, undefined, { pods })[0]?.mountedBy).toEqual(['backup']);
   });
-});
-
-test('an upgrade would delete chart-owned claims that the new manifest lacks', () => {
-  const wanted = parseManifest('');
-
-  expect(claimsToProtect(parseManifest(manifest()), wanted)).toEqual(['xerv-data']);
-  expect(claimsToProtect(parseManifest(manifest()), parseManifest(manifest()))).toEqual([]);
-  expect(claimsToProtect(parseManifest(manifest({ keep: true })), wanted)).toEqual([]);
-  expect(claimsToProtect([], wanted)).toEqual([]);
 });

@@ -1,4 +1,4 @@
-import type { KindReference } from '../../cluster/api/resources.ts';
+import { groupOf, type KindReference } from '../api/resources.ts';
 
 const kindsByVersion = {
   v1: ['ConfigMap', 'PersistentVolumeClaim', 'Secret', 'Service', 'ServiceAccount'],
@@ -21,6 +21,9 @@ const kindsByVersion = {
 export const chartKinds: readonly KindReference[] = Object.entries(kindsByVersion).flatMap(
   ([apiVersion, kinds]) => kinds.map((kind) => ({ apiVersion, kind })),
 );
+
+export const isChartKind = ({ apiVersion, kind }: KindReference): boolean =>
+  chartKinds.some((one) => one.kind === kind && groupOf(one.apiVersion) === groupOf(apiVersion));
 
 /** Values can put the dashboard and Prometheus's objects into another namespace. */
 export const mayLieElsewhere = ({ apiVersion, kind }: KindReference): boolean =>

@@ -2,7 +2,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { kindKey } from '../../../../src/cluster/api/resources.ts';
-import { chartKinds } from '../../../../src/plan/hand-over/chart-kinds.ts';
+import { chartKinds } from '../../../../src/cluster/objects/chart-kinds.ts';
 
 const folder = join(import.meta.dirname, '../../../../charts/xerv/templates');
 

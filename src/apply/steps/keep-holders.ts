@@ -1,0 +1,89 @@
+import type { Problem } from '../../base/errors.ts';
+import { describeObject, inNamespace, otherNamespaceOf } from '../../cluster/objects/identity.ts';
+import type { PersistentVolumeClaim } from '../../cluster/objects/objects.ts';
+import type { ApiResult } from '../../cluster/types.ts';
+import { claimsInUse } from '../../release/volumes/claim-sizes.ts';
+import { isFoundWithoutRecord } from '../../release/volumes/claims.ts';
+import { confirmKept } from '../../release/volumes/confirm-kept.ts';
+import {
+  adviseDeletion,
+  describeHolder,
+  type Holder,
+  holderKindOf,
+  holdsOnly,
+  isDetached,
+  ownsItsClaims,
+} from '../../release/volumes/holders.ts';
+import { detachClaims, keepOnUpgrade } from '../keep-claims.ts';
+import { stepFailure } from './prepare.ts';
+import type { Attempt, Step } from './step.ts';
+
+/** Returns the steps that keep helm from deleting data with the objects that leave the manifest. */
+export function keepHoldersSteps(holders: readonly Holder[], namespace: string): Step[] {
+  const objects = holders.filter((holder) => !isDetached(holder)).map(({ object }) => object);
+  const names = objects.map((object) =>
+    holderKindOf(object) === 'claim'
+      ? inNamespace(object.metadata.name, otherNamespaceOf(object, namespace))
+      : describeObject(object, namespace),
+  );
+  const mark = protectingStep(`mark ${names.join(', ')} to be kept`, ({ api }) =>
+    keepOnUpgrade(api, namespace, objects),
+  );
+  const detach = (holder: Holder) =>
+    protectingStep(`detach the PVCs of ${describeObject(holder.object, namespace)}`, (deps) =>
+      detachClaims(deps, namespace, holder),
+    );
+  return [...(objects.length > 0 ? [mark] : []), ...holders.filter(isDetached).map(detach)];
+}
+
+function protectingStep(
+  name: string,
+  protect: (deps: Attempt['deps']) => Promise<ApiResult<void>>,
+): Step {
+  return {
+    kind: 'supporting',
+    name,
+    why: 'before helm, which would delete the PVCs and their data',
+    writes: true,
+    run: async (attempt) => {
+      const result = await protect(attempt.deps);
+      return result.ok ? undefined : stepFailure(attempt, result.failure, name);
+    },
+  };
+}
+
+/** Reads the kept PVCs again. Returns their loss, or else the outcome's lines on what stays and how to delete it. */
+export async function reportHolders({
+  deps,
+  change: { target, manifest, holders = [] },
+}: Attempt): Promise<{ readonly loss?: Problem; readonly lines: readonly string[] }> {
+  const { namespace, release } = target;
+  const owned = holders.filter(ownsItsClaims).flatMap(({ claims }) => claims);
+  const { loss, doubt } = await confirmKept(
+    deps.api,
+    target,
+    owned.map(({ metadata }) => metadata),
+  );
+  if (loss) return { loss, lines: [] };
+  if (doubt) return { lines: [doubt] };
+
+  const isLocal = ({ metadata }: PersistentVolumeClaim) => metadata.namespace === namespace;
+  const isFoundLater = ({ object, claims }: Holder) =>
+    holderKindOf(object) === 'claim' &&
+    claims.some((claim) => isLocal(claim) && isFoundWithoutRecord(claim, release));
+  const strays = holders.filter((holder) => !isFoundLater(holder));
+
+  const used = claimsInUse(manifest.objects);
+  const unused = owned
+    .filter((claim) => !isLocal(claim) || !used.has(claim.metadata.name))
+    .map(({ metadata }) => metadata.uid);
+  const deletable = strays.filter(
+    (holder) => holdsOnly(holder, unused, namespace) || (holder.isUnsure && ownsItsClaims(holder)),
+  );
+  return {
+    lines: [
+      ...strays.map((holder) => `Kept ${describeHolder(holder, namespace)}.`),
+      ...adviseDeletion(deletable, target),
+    ],
+  };
+}

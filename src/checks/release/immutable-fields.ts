@@ -2,7 +2,7 @@ import type { Problem } from '../../base/errors.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { collectionOf, paths } from '../../cluster/api/paths.ts';
-import { coreId, workloadId } from '../../cluster/objects/identity.ts';
+import { coreId, otherNamespaceOf, workloadId } from '../../cluster/objects/identity.ts';
 import {
   claimDifferences,
   type ImmutableDifference,
@@ -10,8 +10,9 @@ import {
   sizeField,
   workloadDifferences,
 } from '../../cluster/objects/immutable-fields.ts';
-import { allWorkloadsOf, claimsOf } from '../../cluster/objects/manifest.ts';
+import { allWorkloadsOf } from '../../cluster/objects/manifest.ts';
 import { persistentVolumeClaim, workload } from '../../cluster/objects/objects.ts';
+import { readFields } from '../../cluster/objects/read-fields.ts';
 import type { ApiResult, ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
@@ -111,15 +112,23 @@ function compareWorkloads({ target, objects }: CheckInput, api: ReadApi): Promis
   );
 }
 
-function compareClaims({ target, objects }: CheckInput, api: ReadApi): Promise<Comparison[]> {
+/** The dry run judges the PVCs of other namespaces, except that a rollback needs our advice on their sizes. */
+function compareClaims(
+  { target, objects, isRollback }: CheckInput,
+  api: ReadApi,
+): Promise<Comparison[]> {
+  const compared = objects
+    .filter(({ kind }) => kind === 'PersistentVolumeClaim')
+    .map((object) => ({ object, elsewhere: otherNamespaceOf(object, target.namespace) }))
+    .filter(({ elsewhere }) => isRollback || !elsewhere);
   return Promise.all(
-    // The dry run judges the PVCs of other namespaces.
-    claimsOf(objects).map(async (claim) => {
+    compared.map(async ({ object, elsewhere }) => {
+      const claim = readFields(persistentVolumeClaim, object);
       const { name } = claim.metadata;
-      const path = `${paths.claims(target.namespace)}/${name}`;
+      const path = `${paths.claims(elsewhere ?? target.namespace)}/${name}`;
       const live = await optional(api.get(path, persistentVolumeClaim));
       const differences = live.ok && live.value ? claimDifferences(live.value, claim) : [];
-      return { name, live, differences };
+      return { name, live, differences: elsewhere ? differences.filter(shrinks) : differences };
     }),
   );
 }

@@ -2,7 +2,7 @@
 
 import { paths } from '../../cluster/api/paths.ts';
 import { idOf } from '../../cluster/objects/identity.ts';
-import { claimsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { persistentVolumeClaim } from '../../cluster/objects/objects.ts';
 import { xervClaim } from '../../cluster/objects/xerv-objects.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -65,7 +65,7 @@ export async function findBlockingClaim(
   revision: number | undefined,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  if (claimsOf(wanted).length === 0) return undefined;
+  if (!wanted.some(({ kind }) => kind === 'PersistentVolumeClaim')) return undefined;
   const { session, live } = draft;
   const { namespace } = session.target;
   const goal = (await readRevision(session, live, revision, signal))?.manifest.objects ?? [];

@@ -122,6 +122,14 @@ describe('another PVC', () => {
     await followAdvice(lab, text);
   });
 
+  test('gets the same upgrade in another namespace', async () => {
+    const metadata = { name: 'shop', namespace: 'kube-system' };
+    const [before, after] = ['1Gi', '2Gi'].map((size) => extra({ ...claim(size), metadata }));
+    const lab = await open(`install ${before}`);
+    expect((await lab.run(`upgrade ${after} --yes`)).text).toContain('shop cannot shrink');
+    await followAdvice(lab, (await lab.run('rollback 1 --yes')).text);
+  });
+
   test('needs an edit of the file if a template makes it', async () => {
     const [before, after] = ['1Gi', '2Gi'].map((size) => extra(JSON.stringify(claim(size))));
     const lab = await open(`install ${before}`, `upgrade ${after}`);

@@ -33,7 +33,6 @@ describeCluster('objects that hold data', (cluster) => {
     const succeed = async (line: string) => {
       const { code, stdout, stderr } = await run(line.split(' '));
       expect(code, stdout + stderr).toBe(0);
-      if (process.env.SHOW) console.log(line, '\n', stdout + stderr);
       return stdout + stderr;
     };
     const volumes = async () =>

@@ -1,7 +1,9 @@
 import { listOurSecrets } from '../../apply/secrets.ts';
 import { replicasBefore } from '../../apply/steps/hand-over-replicas.ts';
-import { workloadsOf } from '../../cluster/objects/manifest.ts';
+import { objectsNotIn } from '../../cluster/objects/identity.ts';
+import { workloadsOf, xervWorkloadsIn } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
+import { xervClaim } from '../../cluster/objects/xerv-objects.ts';
 import type { ApiResult, ReadApi } from '../../cluster/types.ts';
 import { listEndedTrialPods } from '../../release/pods/trial-pods.ts';
 import type { InstallChange, RollbackChange } from '../../release/types.ts';
@@ -42,9 +44,19 @@ export async function readCluster(
 ): Promise<ClusterState> {
   const { target, running, manifest } = input.change;
   const hasWorkloads = workloadsOf(running).length > 0;
+  // An object that the user adds again may find the PVCs that an earlier change has kept.
+  const xerv = [...xervWorkloadsIn(manifest.objects), xervClaim(manifest.objects)];
+  const added = objectsNotIn(manifest.objects, running, target.namespace).filter(
+    (object) => !xerv.includes(object),
+  );
 
   const [claims, secrets, endedTrials, objectsAndPods] = await Promise.all([
-    readReleaseClaims(api, target, hasWorkloads ? running : manifest.objects, signal),
+    readReleaseClaims(
+      api,
+      target,
+      hasWorkloads ? [...running, ...added] : manifest.objects,
+      signal,
+    ),
     listOurSecrets(api, target, signal),
     hasWorkloads ? listEndedTrialPods(api, target, signal) : [],
     readObjectsAndPods(api, input, signal),

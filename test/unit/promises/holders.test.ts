@@ -192,6 +192,13 @@ test('fewer replicas of a StatefulSet that deletes their PVCs need the typed nam
   expect(text).toContain('DELETED with all data (work-worker-1)');
 });
 
+test('a rollback does not call the PVCs new that an upgrade has kept', async () => {
+  const { succeed } = await deploy(workerSet, claim('store'));
+  await succeed(drop);
+  const { text } = await succeed('rollback --dry-run --skip-check XV-902=stand-in');
+  expect(text).toContain('2 volumes of 1Gi: already there, with data');
+});
+
 test('a PVC that is a hook gets a warning', async () => {
   const { deployed } = await deploy(
     claim('seed', { annotations: { 'helm.sh/hook': 'pre-upgrade' } }),

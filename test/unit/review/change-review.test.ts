@@ -25,6 +25,7 @@ const change = {
   target: {},
   live: { manifest },
   running: [],
+  recorded: [],
   manifest,
   steps,
   notes: {},

@@ -28,6 +28,7 @@ const plan = {
       { kind: 'helm', writes: true },
     ],
     running: [],
+    recorded: [],
     createNamespace: false,
   },
   preview: {

@@ -68,6 +68,8 @@ export interface CheckInput {
   readonly replacesPods?: true;
   /** Empty if helm could not render, or has not yet. */
   readonly objects: readonly ManifestObject[];
+  /** What this run's pre-hooks create and leave in place. The checks count on these objects, but do not judge them. */
+  readonly hookObjects?: readonly ManifestObject[];
   readonly namespaceState?: NamespaceState;
   /** Set if the context's namespace is not the target's. */
   readonly contextNamespace?: ContextNamespace | undefined;

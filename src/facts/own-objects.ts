@@ -8,7 +8,7 @@ import { readForCheck } from './unreadable.ts';
 
 /** Objects that the release creates, directly or through a controller. They may not exist yet. */
 
-export type OwnObjects = Pick<CheckInput, 'objects'> & {
+export type OwnObjects = Pick<CheckInput, 'objects' | 'hookObjects'> & {
   readonly target: Pick<CheckInput['target'], 'namespace'>;
 };
 
@@ -22,8 +22,14 @@ export interface Wanted {
 const isIn = ({ metadata }: ManifestObject, { target }: OwnObjects, namespace = target.namespace) =>
   (metadata.namespace || target.namespace) === namespace;
 
+/** The objects that helm creates, in the manifest or as pre-hooks. */
+export const comingObjects = ({
+  objects,
+  hookObjects = [],
+}: Omit<OwnObjects, 'target'>): ManifestObject[] => [...objects, ...hookObjects];
+
 export const isInRelease = (input: OwnObjects, { kind, name, namespace }: Wanted): boolean =>
-  input.objects.some(
+  comingObjects(input).some(
     (one) => one.kind === kind && one.metadata.name === name && isIn(one, input, namespace),
   );
 
@@ -31,15 +37,11 @@ export const isInRelease = (input: OwnObjects, { kind, name, namespace }: Wanted
  * The release's objects of one kind.
  * @throws ReadError if one is unreadable
  */
-export function ownOfKind<T>(
-  { objects, target }: OwnObjects,
-  kind: string,
-  schema: z.ZodMiniType<T>,
-): T[] {
-  return objects
+export function ownOfKind<T>(input: OwnObjects, kind: string, schema: z.ZodMiniType<T>): T[] {
+  return comingObjects(input)
     .filter((one) => one.kind === kind)
     .map(({ metadata, ...rest }) => {
-      const namespace = metadata.namespace || target.namespace;
+      const namespace = metadata.namespace || input.target.namespace;
       return readForCheck(schema, { ...rest, metadata: { ...metadata, namespace } });
     });
 }
@@ -90,8 +92,8 @@ export function findSecretMaker(
   input: OwnObjects,
   wanted: Omit<Wanted, 'kind'>,
 ): ManifestObject | undefined {
-  const objects = input.objects.filter(({ kind }) => Object.hasOwn(secretMakers, kind));
-  return findMaker({ ...input, objects }, { ...wanted, kind: 'Secret' });
+  const objects = comingObjects(input).filter(({ kind }) => Object.hasOwn(secretMakers, kind));
+  return findMaker({ target: input.target, objects }, { ...wanted, kind: 'Secret' });
 }
 
 /** API groups of Kubernetes and of the chart's add-ons: their objects only refer to others. */
@@ -104,7 +106,7 @@ const passiveGroups =
  */
 export function findMaker(input: OwnObjects, wanted: Wanted): ManifestObject | undefined {
   const { kind, name, namespace } = wanted;
-  return input.objects.find((one) => {
+  return comingObjects(input).find((one) => {
     const isNear = isIn(one, input, namespace);
     if (Object.hasOwn(secretMakers, one.kind))
       return kind === 'Secret' && isNear && secretMakers[one.kind]?.(one).includes(name);

@@ -27,12 +27,14 @@ export interface ReadScope {
 export function readScopeOf({
   target,
   objects,
+  hookObjects = [],
   effective,
   plannedSecrets = [],
 }: {
   readonly target: { readonly namespace: string; readonly release: string };
   /** Empty if rendering failed. */
   readonly objects: readonly ManifestObject[];
+  readonly hookObjects?: readonly ManifestObject[];
   /** The effective values. */
   readonly effective: Tree;
   /** The Secrets that the installer creates before it runs helm. */
@@ -41,7 +43,7 @@ export function readScopeOf({
   const workloads = scheduledWorkloads(objects);
   const [main] = workloads;
   const namesOf = (kind: string) =>
-    localObjects(objects)
+    localObjects([...objects, ...hookObjects])
       .filter((object) => object.kind === kind)
       .map(({ metadata }) => metadata.name);
   const without = (names: readonly string[], own: readonly string[]) =>

@@ -6,7 +6,7 @@ import { withInherited } from '../checks/inherited.ts';
 import { runChecks } from '../checks/run.ts';
 import type { Check, Finding } from '../checks/types.ts';
 import { isReuseImplied } from '../cli/helm/values.ts';
-import type { Hook } from '../cluster/helm/hooks.ts';
+import { type Hook, hooksToRun, leftByPreHooks } from '../cluster/helm/hooks.ts';
 import { Manifest, type ManifestObject } from '../cluster/objects/manifest.ts';
 import { node } from '../cluster/objects/objects.ts';
 import type { HelmVersion, StoredRelease } from '../cluster/types.ts';
@@ -47,6 +47,8 @@ export interface CheckReport {
   /** The rendered draft. If the chart refuses the values, it is undefined and `problems` say why. */
   readonly manifest: Manifest | undefined;
   readonly problems: readonly Problem[];
+  /** The draft's hooks, if every check has run. Undefined if helm cannot list them. */
+  readonly hooks: readonly Hook[] | undefined;
   /** The API server's answer to the dry run of each object. */
   readonly dryRuns: readonly ObjectDryRun[];
   /** Whether helm will apply the objects on the server. */
@@ -60,6 +62,8 @@ export interface CheckDraftOptions {
   readonly checks?: readonly Check[];
   /** The stored revision that a rollback restores. Without it, the draft is rendered. */
   readonly revision?: StoredRelease;
+  /** The hooks that helm will run. By default, they are the draft's hooks for this install or upgrade. */
+  readonly dueHooks?: readonly Hook[];
 }
 
 /**
@@ -70,7 +74,7 @@ export async function checkDraft(
   context: CommandContext,
   draft: Draft,
   action: Change['action'],
-  { dryRun = true, checks, revision }: CheckDraftOptions = {},
+  { dryRun = true, checks, revision, dueHooks }: CheckDraftOptions = {},
 ): Promise<CheckReport> {
   const { signal } = context;
   const { session, api, live } = draft;
@@ -78,17 +82,28 @@ export async function checkDraft(
   // The checks read the nodes and then their pods. Prefetching the nodes while helm renders saves time.
   if (!checks) void readNodePage(endingWith(signal, api), node);
   const problems: Problem[] = [];
-  const manifest =
-    revision?.manifest ?? (await collect(() => renderDraft(draft, signal), problems));
+  const [manifest, hooks] = await Promise.all([
+    revision?.manifest ?? collect(() => renderDraft(draft, signal), problems),
+    checks ? revision?.hooks : renderDraftHooks(draft, signal),
+  ]);
+  const hookObjects = leftByPreHooks(
+    dueHooks ?? hooksToRun(hooks, live ? 'upgrade' : 'install', session.hookOptions),
+  );
   const objects = manifest?.objects ?? [];
 
   // Nothing is read or sent yet: each check asks the reader for the facts that it needs.
   const serverSide = usesServerSideApply(session.helmVersion, revision ?? live);
   const hasFiles = draft.layers.some(({ origin }) => origin.kind === 'file');
   const inherited = hasFiles && !revision ? findInherited(draft) : [];
-  const input = { ...toCheckInput(draft, objects, action), serverSide, inherited, goal: revision };
+  const input = {
+    ...toCheckInput(draft, objects, action),
+    hookObjects,
+    serverSide,
+    inherited,
+    goal: revision,
+  };
   const lazyDryRun =
-    manifest && dryRun ? prepareDryRun(draft, objects, serverSide, signal) : undefined;
+    manifest && dryRun ? prepareDryRun(draft, input, serverSide, signal) : undefined;
   const cluster = openClusterReader(
     { api, subject: readScopeOf(input), signal },
     {
@@ -110,6 +125,7 @@ export async function checkDraft(
     cluster,
     manifest,
     problems,
+    hooks,
     dryRuns: (await lazyDryRun?.send()) ?? [],
     serverSide,
   };
@@ -190,7 +206,7 @@ export function dryRunInputOf(
 /** Returns `send`, which sends the dry run only once, and the readers of the facts that need its answers. */
 function prepareDryRun(
   draft: Draft,
-  objects: readonly ManifestObject[],
+  { objects, hookObjects = [] }: CheckInput,
   serverSide: boolean,
   signal: AbortSignal,
 ) {
@@ -199,7 +215,7 @@ function prepareDryRun(
   const dryRunInput = dryRunInputOf(session.target, draft, objects, serverSide);
   let answers: Promise<readonly ObjectDryRun[]> | undefined;
   const send = () => {
-    answers ??= dryRunObjects(api, dryRunInput, signal);
+    answers ??= dryRunObjects(api, { ...dryRunInput, hookObjects }, signal);
     return answers;
   };
   const compared = { namespace, wanted: objects, recorded: current.recorded, serverSide };

@@ -19,7 +19,7 @@ import {
 import type { InstallChange } from '../release/types.ts';
 import { diffTrees } from '../values/diff.ts';
 import type { Tree } from '../values/tree.ts';
-import { checkDraft, renderDraftHooks } from './check-draft.ts';
+import { checkDraft } from './check-draft.ts';
 import { chartChangesHooks } from './compare/changed-hooks.ts';
 import { compareWithLive } from './compare/compare.ts';
 import type { LiveObject } from './compare/objects.ts';
@@ -96,19 +96,19 @@ export async function makePlan(
 
   // Render and check, and plan the files.
   const mayBeElsewhere = state.kind === 'nothing' && !isTargetTyped(context.invocation);
-  const [report, hooks, files, otherInstalls] = await Promise.all([
-    checkDraft(context, draft, request.requestedAction ?? (live ? 'upgrade' : 'install')),
-    renderDraftHooks(draft, signal),
+  const action = request.requestedAction ?? (live ? 'upgrade' : 'install');
+  const [report, files, otherInstalls] = await Promise.all([
+    checkDraft(context, draft, action),
     planFiles(context, draft, request),
     mayBeElsewhere ? describeOtherInstalls(api, target, signal) : [],
   ]);
   throwIfProblems(exitCodes.usage, [...report.problems, ...files.problems]);
-  const checked = skipFindings(report.findings, request.skips);
+  const { hooks } = report;
 
   // Compare with the live objects, and choose the steps.
   const toChange = (findings: readonly Finding[]) =>
     toInstallChange(context, draft, { ...report, findings }, files, hooks);
-  const drafted = toChange(checked);
+  const drafted = toChange(skipFindings(report.findings, request.skips));
   const valueChanges = diffTrees(((live ?? draft.copy)?.values ?? {}) as Tree, draft.values);
   const [compared, noEffect, revisions] = await Promise.all([
     compareWithLive(
@@ -129,6 +129,10 @@ export async function makePlan(
   signal.throwIfAborted();
   const { steps } = compared;
   throwIfProblems(exitCodes.notReady, ownedProblems(draft, steps));
+  // Without a run of helm, no hook creates what the checks have counted on.
+  const lacksHooks = report.input.hookObjects?.length && !steps.some(isFinalHelm);
+  const final = lacksHooks ? await checkDraft(context, draft, action, { dueHooks: [] }) : report;
+  const checked = skipFindings(final.findings, request.skips);
   const findings = withTerminatingFindings(checked, skipFindings(compared.findings, request.skips));
 
   // Summarise. helm's record names every skipped check, also the one that needed the steps.

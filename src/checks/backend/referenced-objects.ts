@@ -9,7 +9,7 @@ import { localObjects, unbundledWorkloadsOf } from '../../cluster/objects/manife
 import { mapOf } from '../../cluster/objects/parts.ts';
 import type { ApiFailure, ReadApi } from '../../cluster/types.ts';
 import { type CheckInput, takesValues } from '../../facts/check-input.ts';
-import { isInRelease } from '../../facts/own-objects.ts';
+import { comingObjects, isInRelease } from '../../facts/own-objects.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { pipelineSecretPath } from '../../values/pipeline.ts';
 import { backendOfSecret, connectionPaths, isOwnSecretName } from '../../values/secrets.ts';
@@ -35,6 +35,7 @@ type ReferenceInput = Pick<
   CheckInput,
   | 'target'
   | 'objects'
+  | 'hookObjects'
   | 'effective'
   | 'namespaceState'
   | 'plannedSecrets'
@@ -45,7 +46,7 @@ type ReferenceInput = Pick<
 
 /**
  * Reports Secrets and ConfigMaps that the pods need but that are missing, lack a key or cannot be
- * read. Leaves out those that the manifest contains or that we are about to create.
+ * read. Leaves out those that helm or this program is about to create.
  */
 export async function referenceProblems(
   input: ReferenceInput,
@@ -57,7 +58,7 @@ export async function referenceProblems(
   const serverSecret = server && getNode(effective, connectionPaths(server).existingSecret);
   const own = new Set([
     ...plannedSecrets.map(({ name }) => `Secret ${name}`),
-    ...localObjects(objects).map(({ kind, metadata }) => `${kind} ${metadata.name}`),
+    ...localObjects(comingObjects(input)).map(({ kind, metadata }) => `${kind} ${metadata.name}`),
   ]);
   const needed = (
     input.isRestart ? neededForRestart(objects) : neededObjects(unbundledWorkloadsOf(objects))
@@ -68,7 +69,7 @@ export async function referenceProblems(
       const isPipeline =
         one.kind === 'Secret' && one.name === getNode(effective, pipelineSecretPath);
       const gone = (problem: Problem) =>
-        awaited({ objects, target }, one) ??
+        awaited(input, one) ??
         (takesValues(input) ? undefined : describeDeleted(one, input, isPipeline)) ??
         (isPipeline
           ? report('fail', { ...problem, next: missingPipelineAdvice })
@@ -77,7 +78,7 @@ export async function referenceProblems(
       const isOfUser =
         one.kind === 'Secret' && !isOwnSecretName(one.name, effective, target.release);
       const fromStore = async (key?: string) =>
-        isOfUser ? awaitedFromStore({ objects, target }, api, one.name, key) : undefined;
+        isOfUser ? awaitedFromStore(input, api, one.name, key) : undefined;
 
       if (namespaceState === 'absent') return [gone(withoutNamespace(one, target))];
       const path = `${collections[one.kind](namespace)}/${one.name}`;
@@ -94,12 +95,7 @@ export async function referenceProblems(
       return Promise.all(
         missingKeys.map(
           async (key) =>
-            awaited(
-              { objects, target },
-              one,
-              `${one.kind} ${one.name} has no key ${key} yet.`,
-              'change',
-            ) ??
+            awaited(input, one, `${one.kind} ${one.name} has no key ${key} yet.`, 'change') ??
             (await fromStore(key)) ??
             report('fail', {
               ...missingKey(one, namespace, key, presentKeys),

@@ -4,11 +4,11 @@ import { hasPassword } from '../../base/url-credentials.ts';
 import { bundledLoginNote, describeMissing, hasFeature } from '../../base/xerv-features.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import type { Service } from '../../cluster/objects/cluster.ts';
-import { localObjects, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { localObjects } from '../../cluster/objects/manifest.ts';
 import { secret } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
-import { findMaker } from '../../facts/own-objects.ts';
+import { comingObjects, findMaker } from '../../facts/own-objects.ts';
 import { findServerHosts } from '../../facts/reads/server-services.ts';
 import { type ClusterReader, unwrapOptional } from '../../facts/reads.ts';
 import type { ServiceAddress } from '../../values/addresses.ts';
@@ -32,7 +32,10 @@ import { findServices, judgePort } from './named-services.ts';
 import { unsupportedScheme } from './unspoken-scheme.ts';
 import { adviseUrlSecret } from './url-secret.ts';
 
-type Input = Pick<CheckInput, 'target' | 'effective' | 'objects' | 'plannedSecrets' | 'layers'>;
+type Input = Pick<
+  CheckInput,
+  'target' | 'effective' | 'objects' | 'hookObjects' | 'plannedSecrets' | 'layers'
+>;
 
 /** The URL of Redis or NATS that the pods will get. */
 interface ServerUrl {
@@ -62,7 +65,7 @@ export async function serverAddressProblems(
   api: ReadApi,
   cluster?: ClusterReader,
 ): Promise<CheckResult[]> {
-  const { target, effective, objects } = input;
+  const { target, effective } = input;
   const server = serverOf(getNode(effective, ['dispatch', 'backend']));
   if (server && isBundled(effective, server))
     return addressPaths(effective, server).map((path) =>
@@ -121,7 +124,7 @@ export async function serverAddressProblems(
     },
   ];
 
-  const own = namesOf('Service', objects);
+  const own = namesOf('Service', input);
   // In the whole URL, a comma could make a part of the password look like a host.
   const hosts = addressOf(server, text) ?? '';
   const { missing, existing, unseen } = await findServices(api, hosts, {
@@ -165,8 +168,9 @@ function warnOfSentinel(
 async function findUrl(
   api: ReadApi,
   server: ServerName,
-  { target, effective, objects, plannedSecrets = [] }: Input,
+  input: Input,
 ): Promise<ServerUrl | undefined> {
+  const { target, effective, plannedSecrets = [] } = input;
   const { url, existingSecret } = connectionPaths(server);
   const read = (path: Path) => String(getNode(effective, path) ?? '');
   const secretName = read(existingSecret);
@@ -175,7 +179,7 @@ async function findUrl(
     const text = read(url);
     return text === '' ? undefined : { text, name: inValues, isSecret: false };
   }
-  if (namesOf('Secret', objects).includes(secretName)) return undefined;
+  if (namesOf('Secret', input).includes(secretName)) return undefined;
   const planned = plannedSecrets.find(({ name }) => name === secretName);
   if (planned) {
     const text = planned.pending.material.reveal();
@@ -191,8 +195,8 @@ async function findUrl(
   return { text, name, isSecret: true, source };
 }
 
-const namesOf = (wanted: string, objects: readonly ManifestObject[]) =>
-  localObjects(objects)
+const namesOf = (wanted: string, input: Input) =>
+  localObjects(comingObjects(input))
     .filter(({ kind }) => kind === wanted)
     .map(({ metadata }) => metadata.name);
 

@@ -67,6 +67,27 @@ export function hooksToRun(
   });
 }
 
+type DeletePolicy = 'before-hook-creation' | 'hook-succeeded' | 'hook-failed';
+export const deletePolicyKey = 'helm.sh/hook-delete-policy';
+
+/** helm's default applies only to a hook that names no policy. */
+export function hasDeletePolicy({ object }: Hook, policy: DeletePolicy): boolean {
+  const policies = object.metadata.annotations[deletePolicyKey] ?? 'before-hook-creation';
+  return policies.split(',').some((one) => one.trim().toLowerCase() === policy);
+}
+
+/**
+ * The objects that helm creates before it applies the manifest, and leaves in place.
+ * A Job counts even if helm deletes it, because the objects that it has created stay.
+ * @param hooks the hooks of one run of helm
+ */
+export function leftByPreHooks(hooks: readonly Hook[] = []): ManifestObject[] {
+  return hooks
+    .filter(({ events }) => events.some((event) => event.startsWith('pre-')))
+    .filter((hook) => hook.object.kind === 'Job' || !hasDeletePolicy(hook, 'hook-succeeded'))
+    .map(({ object }) => object);
+}
+
 /** Whether two revisions are known to have different hooks, in whatever order. */
 export function hooksDiffer(before?: readonly Hook[], after?: readonly Hook[]): boolean {
   if (!before || !after) return false;

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod/mini';
 import { describeTrial } from '../../apply/trial/trial.ts';
 import { placementOf, type Trial } from '../../apply/trial/trial-pod.ts';
+import { leftByPreHooks } from '../../cluster/helm/hooks.ts';
 import { idOf, type ObjectId, workloadId } from '../../cluster/objects/identity.ts';
 import {
   allWorkloadsOf,
@@ -52,7 +53,7 @@ export function findTrials(
 
   const { namespace } = change.target;
   const wanted = change.manifest.objects;
-  const written = localObjects(wanted).filter((object) =>
+  const written = localObjects([...wanted, ...changedHookObjects(change)]).filter((object) =>
     isWritten(idOf(object, namespace), objects),
   );
   return allWorkloadsOf(wanted).flatMap((rendered): DueTrial[] => {
@@ -189,6 +190,15 @@ function stopsFirst(change: WorkloadChange): ExposedPod[] {
   return deployment && deploymentLimits(deployment, deployment.replicas ?? 1).unavailable > 0
     ? exposed(outdated)
     : [];
+}
+
+/** The trial runs before the pre-hooks, so it sees their objects as the live revision has left them. */
+function changedHookObjects({ hooks, live }: InstallChange): ManifestObject[] {
+  const content = (object: ManifestObject) => ({ ...object, metadata: object.metadata.name });
+  const former = leftByPreHooks(live?.hooks).map(content);
+  return leftByPreHooks(hooks).filter(
+    (object) => !former.some((old) => isDeepStrictEqual(old, content(object))),
+  );
 }
 
 /** Whether helm creates or alters an object. Labels do not count: they hold XERV's version. */

@@ -25,6 +25,7 @@ import { toolOfManager } from '../../cluster/objects/object-owner.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
 import { mayTakeOver, type Taker } from '../../cluster/objects/owner.ts';
 import type { DryRunAnswer, DryRunRequest, ReadApi } from '../../cluster/types.ts';
+import { comingObjects } from '../../facts/own-objects.ts';
 import { type dryRun, templatePodOf } from '../../facts/reads/change.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import { schedulingSpec } from '../../facts/scheduling/pods.ts';
@@ -55,6 +56,8 @@ export interface ObjectDryRun {
 
 export interface DryRunInput extends Taker {
   readonly objects: readonly ManifestObject[];
+  /** The objects of pre-hooks, which exist by the time that the pods start. They are not sent. */
+  readonly hookObjects?: readonly ManifestObject[];
   readonly state: TargetState['namespace'];
   /** Whether helm uses server-side apply, which must force a change to other managers' fields. */
   readonly serverSide: boolean;
@@ -89,7 +92,7 @@ export async function dryRunObjects(
     // Without both, an object has no address in the API. XV-102 reports it as unreadable.
     .filter(({ apiVersion, kind }) => apiVersion && kind)
     .filter((object) => !hooksOf(object).some(isTestEvent));
-  const accounts = objects
+  const accounts = comingObjects(input)
     .filter(({ kind }) => kind === 'ServiceAccount')
     .map(({ metadata }) => metadata.name);
   const withoutPod = input.leavesOutPods ? objects : workloadsElsewhere(objects);

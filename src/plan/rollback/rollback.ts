@@ -128,9 +128,11 @@ export async function makeRollbackPlan(
     failed?.kept,
   );
   const { objects } = goal.manifest;
+  const hooks = hooksToRun(goal.hooks, kept ? 'upgrade' : 'rollback', session.hookOptions);
   const { dryRuns, serverSide, ...report } = await checkDraft(context, draft, 'rollback', {
     checks: rollbackChecks,
     revision: goal,
+    dueHooks: hooks,
   });
   const results = [...(await checkNextPods(report.input, report.cluster)), ...report.findings];
 
@@ -165,7 +167,7 @@ export async function makeRollbackPlan(
     manifest: goal.manifest,
     lacksReplicas,
     forceConflicts: dryRuns.some(({ isContested }) => isContested),
-    hooks: hooksToRun(goal.hooks, kept ? 'upgrade' : 'rollback', session.hookOptions),
+    hooks,
     timeoutSeconds,
     jobsSeconds: failed ? undefined : readJobsSeconds(context.flags, timeoutSeconds),
     valuesFile: written.file,

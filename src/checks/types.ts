@@ -108,7 +108,7 @@ export interface Check {
   readonly fix: string;
   /** What it reads, for `explain`. */
   readonly reads: string;
-  /** Set if the check also applies to charts other than ours. */
+  /** Set if it can fail for another chart than ours, as a check with `nextPod` can. The others only warn there. */
   readonly anyChart?: true;
   /** Set if it finds what stops helm, so that it also runs before a rollback. */
   readonly stopsHelm?: true;

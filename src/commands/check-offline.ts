@@ -1,4 +1,5 @@
 import type { ExitCode } from '../base/exit-codes.ts';
+import { checksFor } from '../checks/for-chart.ts';
 import { runChecks } from '../checks/run.ts';
 import { commandTarget } from '../cli/own-command.ts';
 import { parseManifest } from '../cluster/objects/manifest.ts';
@@ -7,13 +8,12 @@ import { readFactsFile } from '../facts/facts-file.ts';
 import { apis } from '../facts/reads/apis.ts';
 import { server } from '../facts/reads/server.ts';
 import { type ClusterReader, savedClusterReader } from '../facts/reads.ts';
-import { checksFor } from '../plan/check-draft.ts';
 import { describeChart } from '../plan/draft.ts';
-import { typedValuesFor } from '../plan/input/chart.ts';
 import type { Request } from '../plan/input/request.ts';
 import { skipFindings } from '../plan/input/skips.ts';
 import { openOfflineHelm, renderValues } from '../plan/render.ts';
 import { warnOfIgnoredChoices } from '../plan/values/ignored-choices.ts';
+import { typedValuesFor } from '../plan/values/values-in-effect.ts';
 import { userValues } from '../values/layers.ts';
 import { coalesce } from '../values/merge.ts';
 import { extractSecrets } from '../values/secrets.ts';
@@ -52,19 +52,20 @@ export async function checkOffline(
     signal,
   });
 
+  const objects = parseManifest(manifest);
   const effective = coalesce(defaults, given);
   const findings = await runChecks(
     checksFor(chart),
     {
       target,
       action: undefined,
-      values: typedValuesFor(chart, effective),
+      values: typedValuesFor(chart, effective, objects),
       effective,
       given,
       layers: chart.bundled ? layers : undefined,
       live: undefined,
       helm: version.ok ? version.value.version : '',
-      objects: parseManifest(manifest),
+      objects,
     },
     cluster,
   );

@@ -24,12 +24,12 @@ import {
   findMissingSecrets,
   type Unapplied,
 } from '../plan/values/missing-secrets.ts';
+import { typedValuesFor } from '../plan/values/values-in-effect.ts';
 import { planOfflineFile } from '../plan/values-file/offline-file.ts';
 import { describeSuspected } from '../plan/values-file/passwords.ts';
 import { warnOfOtherRelease } from '../plan/values-file/values-owner.ts';
 import { describeOtherOwner, namedPath } from '../plan/values-file/values-path.ts';
 import type { ReleaseName } from '../release/target.ts';
-import { chartDefaults, typedValues } from '../values/chart-values.ts';
 import { findCredentials } from '../values/credentials.ts';
 import { ValuesDocument } from '../values/file/document.ts';
 import { findIgnoredValues } from '../values/foreign-values.ts';
@@ -57,10 +57,9 @@ export async function render(context: CommandContext): Promise<ExitCode> {
   throwIfProblems(exitCodes.usage, problems);
 
   const helm = openOfflineHelm(context);
-  if (flags.text('pipeline') !== undefined) {
-    const { defaults } = await describeChart(helm, chart, signal);
+  const { defaults } = await describeChart(helm, chart, signal);
+  if (flags.text('pipeline') !== undefined)
     throwIfProblems(exitCodes.usage, findUnusedPipeline(layers, defaults));
-  }
 
   const secrets = extractSecrets(layers, (backend) => `${release}-${backend}`);
   const values = userValues(secrets.layers);
@@ -85,14 +84,16 @@ export async function render(context: CommandContext): Promise<ExitCode> {
     ...commandTarget(context.invocation, { namespace, release }),
     values: () => userValues(layers),
   };
-  if (chart.bundled) warnOfMemory(context, { target, layers, given: values });
+  const objects = parseManifest(manifest);
+  const typed = typedValuesFor(chart, coalesce(defaults, values), objects);
+  warnOfMemory(context, { target, layers, given: values, values: typed });
   warnOfOtherRelease(context, files, { namespace, release });
 
   await writeNamedFile(context, { namespace, release }, values, input);
   await showMissing(context, {
     target,
     values,
-    objects: parseManifest(manifest),
+    objects,
     pending: secrets.pending,
   });
 
@@ -125,9 +126,8 @@ function warnOfHooks(
     );
 }
 
-function warnOfMemory(context: CommandContext, input: Omit<BackendInput, 'values' | 'live'>): void {
-  const values = typedValues(coalesce(chartDefaults, input.given));
-  const found = findSeveralOnMemory({ ...input, values, live: undefined });
+function warnOfMemory(context: CommandContext, input: Omit<BackendInput, 'live'>): void {
+  const found = findSeveralOnMemory({ ...input, live: undefined });
   const fixes = found?.remedies?.flatMap((fix) => describeRemedy(fix)) ?? [];
   if (found) context.showOnStderr(`Warning: ${[found.message, ...fixes].join('\n  ')}\n`);
 }

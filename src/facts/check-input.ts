@@ -52,7 +52,7 @@ export interface CheckInput {
   readonly given: Tree;
   /** Where the given values come from. Undefined for another chart, whose values make other fields. */
   readonly layers?: Layers | undefined;
-  /** The live release's own values; undefined for an install. */
+  /** The live release's own values, for another chart with its defaults; undefined for an install. */
   readonly live: Tree | undefined;
   /** The paths of the values that only the live release holds, if files are merged into it. */
   readonly inherited?: readonly Path[];

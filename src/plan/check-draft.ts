@@ -1,7 +1,7 @@
 import type { Problem } from '../base/errors.ts';
 import { collect } from '../base/refuse.ts';
-import { catalogue } from '../checks/catalogue.ts';
 import { withReuse } from '../checks/describe-remedy.ts';
+import { checksFor } from '../checks/for-chart.ts';
 import { withInherited } from '../checks/inherited.ts';
 import { runChecks } from '../checks/run.ts';
 import type { Check, Finding } from '../checks/types.ts';
@@ -23,21 +23,22 @@ import {
   unwrap,
 } from '../facts/reads.ts';
 import type { ReleaseName } from '../release/target.ts';
-import type { Change, Chart } from '../release/types.ts';
+import type { Change } from '../release/types.ts';
 import { readReleaseClaims } from '../release/volumes/claims.ts';
 import { findTerminating } from '../release/volumes/terminating.ts';
+import { coalesce } from '../values/merge.ts';
 import type { Tree } from '../values/tree.ts';
 import { findManualChanges } from './compare/find-manual-changes.ts';
 import { findRollouts } from './compare/rollouts.ts';
 import type { Draft } from './draft.ts';
 import { type DryRunInput, dryRunObjects, type ObjectDryRun } from './dry-run/dry-run.ts';
-import { typedValuesFor } from './input/chart.ts';
 import { type RenderOptions, renderHooks, renderValues } from './render.ts';
 import type { Session } from './session.ts';
 import { isOwnerPaused } from './target/owned-release.ts';
 import { recordProblems } from './target/record-problems.ts';
 import { findInherited } from './values/inherited-values.ts';
 import { isOverriddenByFlag } from './values/manual-values.ts';
+import { typedValuesFor } from './values/values-in-effect.ts';
 
 /** The results of the checks for a draft, and the cluster that they have read. */
 export interface CheckReport {
@@ -242,11 +243,6 @@ export function usesServerSideApply(
   return major >= 4 && (release === undefined || release.applyMethod === 'ssa');
 }
 
-/** For another chart, only checks that do not read our values make sense. */
-export function checksFor({ bundled }: Chart): readonly Check[] {
-  return bundled ? catalogue : catalogue.filter(({ anyChart }) => anyChart);
-}
-
 function toCheckInput(
   draft: Draft,
   objects: readonly ManifestObject[],
@@ -257,11 +253,12 @@ function toCheckInput(
     target: session.target,
     action: live ? 'upgrade' : 'install',
     isRollback: action === 'rollback',
-    values: typedValuesFor(chart, effective),
+    values: typedValuesFor(chart, effective, objects),
     effective,
     given: draft.values,
     layers: chart.bundled ? draft.layers : undefined,
-    live: live?.values as Tree | undefined,
+    // Checks assume our defaults for what the live values lack, but a fork has its own.
+    live: live && coalesce(chart.bundled ? {} : (live.chartValues as Tree), live.values as Tree),
     helm: session.helmVersion.version,
     manualChanges: draft.manualChanges,
     skipped: [...(draft.skips?.keys() ?? [])],

@@ -1,5 +1,18 @@
+import { upToList } from './path.ts';
 import { type Values, valuesSchema } from './schema/index.ts';
-import { isList, isTree, type Path, setKey, setNode, type Tree, type TreeNode } from './tree.ts';
+import {
+  deleteNode,
+  existingStart,
+  getNode,
+  isList,
+  isTree,
+  type Path,
+  setKey,
+  setNode,
+  type Tree,
+  type TreeNode,
+  withoutNulls,
+} from './tree.ts';
 
 /** The bundled chart's defaults. */
 export const chartDefaults: Tree = valuesSchema.parse({}) as object as Tree;
@@ -10,6 +23,22 @@ export const chartDefaults: Tree = valuesSchema.parse({}) as object as Tree;
  */
 export function typedValues(effective: Tree): Values {
   return fillMissing(chartDefaults, effective, []) as object as Values;
+}
+
+/**
+ * Removes the values to which a fork gives another shape, such as a map where our chart has a list.
+ * Unknown keys and unknown choices stay, because they break no code that reads the values.
+ */
+export function withoutOtherShapes(effective: Tree): Tree {
+  const issues = valuesSchema.safeParse(withoutNulls(effective)).error?.issues ?? [];
+  return issues
+    .filter(({ code, path }) =>
+      code === 'invalid_value'
+        ? typeof getNode(effective, path as Path) !== 'string'
+        : code === 'invalid_type' || code === 'invalid_union',
+    )
+    .map(({ path }) => existingStart(effective, upToList(path as Path)))
+    .reduce(deleteNode, effective);
 }
 
 function fillMissing(defaults: Tree, given: TreeNode | undefined, path: Path): Tree {

@@ -18,7 +18,8 @@ export const apiKeySecretCheck: Check = {
   reads: 'the API key in its Secret; it is never shown or saved',
   stopsHelm: true,
   nextPod: {},
-  applies: ({ effective, target }) => apiKeySecretIn(effective, target.release) !== undefined,
+  applies: ({ values, effective, target }) =>
+    values.auth.enabled && apiKeySecretIn(effective, target.release) !== undefined,
   run: async (input, cluster) => {
     const { effective, target, plannedSecrets = [] } = input;
     const { name = '', key = '', isGenerated } = apiKeySecretIn(effective, target.release) ?? {};

@@ -3,6 +3,7 @@ import { bundledServerVersion } from '../../base/bundled-chart.ts';
 import { questionFlag } from '../../base/question-id.ts';
 import { backupGuide } from '../../base/repository.ts';
 import { hasFeature, unknownVersion } from '../../base/xerv-features.ts';
+import { backendOf as backendInPods } from '../../cluster/objects/manifest.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { type Credential, findCredentials, nameSuspected } from '../../values/credentials.ts';
 import { printPath } from '../../values/path.ts';
@@ -60,12 +61,16 @@ export const backendChecks: readonly Check[] = [
     title: 'The backend does not change',
     why: 'A new backend does not take over the work of the old one: queued work, and with raft its volumes, are left behind, and every pod is replaced.',
     fix: `Keep the backend. Or let queued work finish, back up the data, and confirm with the release’s name. ${backupGuide}`,
-    reads: 'dispatch.backend, live and requested',
+    reads: 'the backend in the pod template, or else dispatch.backend: live and requested',
     needsTypedName: 'always',
     applies: ({ live }) => live !== undefined,
-    run: ({ live, values }) => {
-      const before = getNode(live, ['dispatch', 'backend']) ?? 'memory';
-      const after = values.dispatch.backend;
+    run: ({ live, values, record, objects }) => {
+      // A fork may ignore the value, have another default, or give it another shape.
+      const stored = getNode(live, ['dispatch', 'backend']);
+      const before =
+        backendInPods(record?.manifest.objects ?? []) ||
+        (typeof stored === 'string' ? stored : 'memory');
+      const after = backendInPods(objects) || values.dispatch.backend;
       if (before === after) return pass(`The backend stays ${after}.`);
       const hasData = before === 'raft' || getNode(live, ['persistence', 'enabled']) === true;
       return warn(`The backend changes from ${before} to ${after}.`, {

@@ -12,7 +12,7 @@ import {
   wantedReplicas,
 } from '../../release/rollout/snapshot.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
-import { chartDefaults, typedValues } from '../../values/chart-values.ts';
+import { chartDefaults, typedValues, withoutOtherShapes } from '../../values/chart-values.ts';
 import { coalesce } from '../../values/merge.ts';
 import type { PlannedSecret } from '../../values/secrets.ts';
 import type { Tree } from '../../values/tree.ts';
@@ -54,7 +54,7 @@ export function liveInputOf(
   given = (record?.values ?? {}) as Tree,
 ): CheckInput {
   const effective = coalesce(chartDefaults, given);
-  const values = typedValues(effective);
+  const values = typedValues(withoutOtherShapes(effective));
   const live = given;
   return { target, action: 'upgrade', values, effective, given, live, helm: '', objects, record };
 }

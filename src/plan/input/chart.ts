@@ -7,9 +7,6 @@ import { commandTarget, typedCommand } from '../../cli/own-command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import type { Chart } from '../../release/types.ts';
 import type { RepeatedFlags } from '../../shell/cluster-commands.ts';
-import { chartDefaults, typedValues } from '../../values/chart-values.ts';
-import type { Values } from '../../values/schema/index.ts';
-import type { Tree } from '../../values/tree.ts';
 
 /** The chart to install: `--chart`, or the one in this package. */
 export function chartOf(context: CommandContext, problems: Problem[]): Chart {
@@ -54,9 +51,4 @@ function versionMismatch({ invocation }: CommandContext, version: string): Probl
     ].join('\n'),
     where: '--chart-version',
   };
-}
-
-/** Returns the effective values with the types of our schema, or our defaults for another chart. */
-export function typedValuesFor({ bundled }: Pick<Chart, 'bundled'>, effective: Tree): Values {
-  return typedValues(bundled ? effective : chartDefaults);
 }

@@ -9,7 +9,7 @@ import {
 } from '../../release/pipelines/own.ts';
 import { restoredRevision } from '../../release/record/description.ts';
 import { versionIn } from '../../release/xerv-version.ts';
-import { typedValues } from '../../values/chart-values.ts';
+import { typedValues, withoutOtherShapes } from '../../values/chart-values.ts';
 import { coalesce } from '../../values/merge.ts';
 import type { Tree } from '../../values/tree.ts';
 import { type Queue, readQueue, withQueue } from '../summary/queue.ts';
@@ -37,7 +37,7 @@ export async function describeRevisions(
     if (!record) return undefined;
     const source = pipelineSourceOf(record.manifest.objects);
     const { namespace, chartValues, values } = record;
-    const typed = typedValues(coalesce(chartValues as Tree, values as Tree));
+    const typed = typedValues(withoutOtherShapes(coalesce(chartValues as Tree, values as Tree)));
     return {
       ...record,
       pipeline: await readOwnPipeline(api, namespace, source, signal),

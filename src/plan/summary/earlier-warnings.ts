@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { catalogue } from '../../checks/catalogue.ts';
 import { isLimit } from '../../checks/causes.ts';
+import { checksFor } from '../../checks/for-chart.ts';
 import type { CheckId, Finding } from '../../checks/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import type { Preview } from '../../release/preview.ts';
@@ -37,7 +37,7 @@ export async function findEarlierWarnings(
     {
       dryRun: false,
       revision: live,
-      checks: catalogue.filter(({ id }) => warnings.some(({ check }) => check === id)),
+      checks: checksFor(draft.chart).filter(({ id }) => warnings.some(({ check }) => check === id)),
     },
   );
 

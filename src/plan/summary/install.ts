@@ -13,7 +13,7 @@ import { readQueue } from './queue.ts';
 import { settingsWithRoutes, workloadOf } from './settings.ts';
 
 /**
- * Returns the choices of a first install, topic by topic. Only the bundled chart has such rows.
+ * Returns the choices of a first install, topic by topic.
  * @param hasImage whether the cluster is known to run the default image, which may not be published
  */
 export async function describeInstall(
@@ -24,8 +24,7 @@ export async function describeInstall(
   signal: AbortSignal,
   hasImage = false,
 ): Promise<ReturnType<typeof reviewRows>> {
-  const { chart, effective, api, session, secrets: planned } = draft;
-  if (!chart.bundled) return [];
+  const { effective, api, session, secrets: planned } = draft;
   const { values, texts } = await settingsWithRoutes(draft, { effective, objects }, signal);
   const usesDefault = data.some(({ fate }) => fate === 'created') && namesNoClass(objects);
   const text = usesDefault && (await describeDefaultClass(cluster));

@@ -10,10 +10,10 @@ import { describeSkipped, skippedByUndo } from '../../release/record/skipped-rev
 import { lastWorkingRevision } from '../../release/record/working-revisions.ts';
 import { findOutdated } from '../../release/start-inputs/outdated.ts';
 import { type Difference, describeTransition } from '../../values/diff.ts';
-import { typedValuesFor } from '../input/chart.ts';
 import { readDescription, reviewDescription } from '../input/description.ts';
 import { unknownHooks } from '../render.ts';
 import { otherValues } from '../values/other-values.ts';
+import { typedValuesFor } from '../values/values-in-effect.ts';
 import type { FileMerge } from '../values-file/merged-files.ts';
 import { describeChange } from './change.ts';
 import { findEarlierWarnings } from './earlier-warnings.ts';
@@ -129,7 +129,7 @@ export async function writeReview(
     ],
     hasNoUndo: hasNoUndo(planned, planned.valueChanges, change.summary),
     isImageUnstarted,
-    otherValues: otherValues(draft, live && describeTransition),
+    otherValues: otherValues(draft, live && describeTransition, manifest.objects),
     earlierWarnings: await findEarlierWarnings(context, draft, manifest, { findings, preview }),
     notices: [...losses, ...valuesNotices(context, planned), ...cluster, ...inputAndOutput],
     isOutdated: outdated?.isOutdated ?? false,
@@ -156,7 +156,7 @@ async function describeFirstInstall(
   const { live, chart, effective } = draft;
   if (live) return { choices: [] };
   const { unrecorded, manifest } = withoutSteps;
-  const values = chart.bundled && typedValuesFor(chart, effective);
+  const values = typedValuesFor(chart, effective, manifest.objects);
   const hasImage = Boolean(env.XERV_PLAYGROUND || unrecorded);
   return {
     choices: await describeInstall(
@@ -169,6 +169,6 @@ async function describeFirstInstall(
     ),
     ...(unrecorded && { takenSettings: compareTakenSettings(unrecorded, manifest.objects) }),
     totals: await describeTotals(manifest.objects, cluster),
-    ...(values && describeLimits(values, findings)),
+    ...describeLimits(values, findings),
   };
 }

@@ -10,12 +10,13 @@ import { isExposed } from '../../questions/network.ts';
 import { describeRequest } from '../../questions/resources.ts';
 import { readSurroundings } from '../../release/addresses/callers.ts';
 import type { Chart } from '../../release/types.ts';
+import { typedValues } from '../../values/chart-values.ts';
 import { coalesce, mergeTrees } from '../../values/merge.ts';
 import { plainQuantity } from '../../values/quantity.ts';
 import { scalerOf } from '../../values/scale.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
-import { typedValuesFor } from '../input/chart.ts';
+import { valuesInEffect } from '../values/values-in-effect.ts';
 
 /** A release before or after a change. */
 export interface Rendered {
@@ -39,14 +40,15 @@ export function settingsOf(
   { effective, objects }: Rendered,
   surroundings?: Surroundings,
 ): Settings {
-  const values = typedValuesFor(chart, effective);
+  const inEffect = valuesInEffect(chart, effective, objects);
+  const values = typedValues(inEffect);
   // Turning on an autoscaler takes the number of pods out of helm's record of the revision before.
   const fixedCount = scalerOf(values) ? undefined : getNode(effective, ['replicaCount']);
   const { replicas = fixedCount, server } = workloadOf(objects);
   return {
     values,
     texts: {
-      ...(chart.bundled && withoutRemoved(values, effective)),
+      ...withoutRemoved(values, inEffect),
       ...(!hasApiKey(objects) &&
         ({
           'require-api-key': surroundings && describeOtherProtection(objects, surroundings),

@@ -3,7 +3,7 @@ import { managedVariables } from '../../checks/shared/managed-environment.ts';
 import type { ManualChange } from '../../facts/reads/change.ts';
 import { questions } from '../../questions/catalogue.ts';
 import { bundledPath, bundledServerIn } from '../../values/bundled-server.ts';
-import { typedValues } from '../../values/chart-values.ts';
+import { typedValues, withoutOtherShapes } from '../../values/chart-values.ts';
 import { entriesOf, segmentsOf } from '../../values/field-segments.ts';
 import { type Layer, type Layers, originOf } from '../../values/layers.ts';
 import { recognised } from '../../values/mask.ts';
@@ -143,7 +143,7 @@ function valuesForServer(server: ServerName, path: string, live: TreeNode): Tree
 /** @param live the value, or the whole entry of the list `env`; null if it was removed */
 function valuesForVariable(name: string, live: TreeNode, effective: Tree): Tree | undefined {
   const value = typeof live === 'string' ? live : getNode(live, ['value']);
-  const managed = managedVariables(typedValues(effective));
+  const managed = managedVariables(typedValues(withoutOtherShapes(effective)));
   const setting = managed.find((variable) => variable.name === name)?.setting;
   if (setting && typeof value === 'string') {
     const path = setting.split('.');

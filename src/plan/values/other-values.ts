@@ -1,3 +1,4 @@
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { describedPaths, markNoEffect } from '../../questions/describe.ts';
 import { findIgnored, findOffSwitch, turnsOff } from '../../questions/effect.ts';
 import { type Difference, describeValue, diffTrees } from '../../values/diff.ts';
@@ -7,8 +8,8 @@ import { overlap } from '../../values/path.ts';
 import type { Values } from '../../values/schema/index.ts';
 import { getNode, isTree, leaves, type Path, type Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
-import { typedValuesFor } from '../input/chart.ts';
 import { startsAutoscaler } from './ignored-choices.ts';
+import { typedValuesFor } from './values-in-effect.ts';
 
 /**
  * Lists the values that no choice of the review describes, such as `podAntiAffinity.type:
@@ -24,12 +25,14 @@ export function otherValues(
     layers,
   }: Pick<Draft, 'chart' | 'chartDefaults' | 'effective' | 'live' | 'layers'>,
   describe = describeValue,
+  objects: readonly ManifestObject[] = [],
 ): readonly string[] {
   const before = coalesce(chartDefaults, (live?.values ?? {}) as Tree);
-  const values = typedValuesFor(chart, effective);
-  const liveValues = live && typedValuesFor(chart, before);
-  const described = chart.bundled ? describedPaths(values, liveValues) : [];
-  const isMinimum = chart.bundled && startsAutoscaler(layers, values);
+  const values = typedValuesFor(chart, effective, objects);
+  const liveValues =
+    live && typedValuesFor(chart, before, chart.bundled ? [] : live.manifest.objects);
+  const described = describedPaths(values, liveValues);
+  const isMinimum = startsAutoscaler(layers, values);
   const changes = live
     ? // The program names the Secrets that it creates.
       diffTrees(before, effective).filter(({ path }) => originOf(layers, path)?.kind !== 'secret')

@@ -1,8 +1,9 @@
 import { DeployError } from '../../base/errors.ts';
 import { byCause } from '../../checks/causes.ts';
+import { checksFor } from '../../checks/for-chart.ts';
 import type { Category, Finding } from '../../checks/types.ts';
 import { endingWith } from '../../facts/reads.ts';
-import { checkDraft, checksFor } from '../../plan/check-draft.ts';
+import { checkDraft } from '../../plan/check-draft.ts';
 import { makeDraft } from '../../plan/draft.ts';
 import { type LiveState, readLiveState } from '../../plan/target/live-state.ts';
 import { planRequest } from '../review/plan-request.ts';

@@ -1,0 +1,60 @@
+import { backendOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { listAt } from '../../cluster/objects/rendered.ts';
+import { hasApiKey } from '../../facts/access/protection.ts';
+import type { Chart } from '../../release/types.ts';
+import { typedValues, withoutOtherShapes } from '../../values/chart-values.ts';
+import { mergeTrees } from '../../values/merge.ts';
+import type { Values } from '../../values/schema/index.ts';
+import { deleteNode, type Tree } from '../../values/tree.ts';
+
+type Objects = readonly ManifestObject[];
+
+const hasKind = (wanted: string) => (objects: Objects) =>
+  objects.some(({ kind }) => kind === wanted);
+
+const mentions = (pattern: RegExp) => (objects: Objects) => pattern.test(JSON.stringify(objects));
+
+/** The values that promise a feature, and how the objects show that the chart has obeyed them. */
+const effects: Readonly<Record<string, (objects: Objects) => boolean>> = {
+  'auth.enabled': hasApiKey,
+  'autoscaling.enabled': hasKind('HorizontalPodAutoscaler'),
+  'httpRoute.enabled': hasKind('HTTPRoute'),
+  'ingress.enabled': hasKind('Ingress'),
+  'keda.enabled': hasKind('ScaledObject'),
+  'networkPolicy.enabled': hasKind('NetworkPolicy'),
+  'persistence.enabled': mentions(/"(persistentVolumeClaim|volumeClaimTemplates)":/),
+  'service.loadBalancerSourceRanges': (objects) =>
+    objects.some((object) => listAt(object, 'spec', 'loadBalancerSourceRanges').length > 0),
+  'serviceMesh.enabled': mentions(/(istio|linkerd)\.io\//),
+  'serviceMesh.istio.authorizationPolicy.enabled': hasKind('AuthorizationPolicy'),
+  'vpa.enabled': hasKind('VerticalPodAutoscaler'),
+};
+
+/**
+ * Returns the values that checks and the review can rely on. Another chart may ignore one of our values,
+ * or take it from elsewhere, so its objects overrule them.
+ * @param objects empty if helm could not render
+ */
+export function valuesInEffect(
+  { bundled }: Pick<Chart, 'bundled'>,
+  effective: Tree,
+  objects: Objects,
+): Tree {
+  // Even with the bundled chart, the values may be those of a revision that a fork has made.
+  const readable = withoutOtherShapes(effective);
+  if (bundled || objects.length === 0) return readable;
+
+  const obeyed = Object.entries(effects)
+    .filter(([, isShown]) => !isShown(objects))
+    .reduce((values, [path]) => deleteNode(values, path.split('.')), readable);
+  const backend = backendOf(objects);
+  const replicaCount = workloadsOf(objects)[0]?.object.spec.replicas;
+  return mergeTrees(obeyed, {
+    ...(backend && { dispatch: { backend } }),
+    ...(typeof replicaCount === 'number' && { replicaCount }),
+  });
+}
+
+/** Returns `valuesInEffect` with the types of our schema. */
+export const typedValuesFor = (...input: Parameters<typeof valuesInEffect>): Values =>
+  typedValues(valuesInEffect(...input));

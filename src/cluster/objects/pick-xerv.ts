@@ -49,6 +49,12 @@ function hasChartSelector(workload: Candidate): boolean {
   );
 }
 
+/** Whether a workload has the name that the chart gives XERV by default. */
+function hasDefaultName(workload: Candidate): boolean {
+  const release = textAt(workload, 'spec', 'selector', 'matchLabels', releaseLabel);
+  return workload.metadata.name === (release?.includes('xerv') ? release : `${release}-xerv`);
+}
+
 /** Counts a workload's marks of XERV. Returns undefined if it is certainly not XERV. */
 function countMarks(workload: Candidate): number | undefined {
   const marks = {
@@ -60,7 +66,7 @@ function countMarks(workload: Candidate): number | undefined {
 
   // A manifest always has XERV, but the cluster may have lost it. No other workload may then stand in.
   const isLive = 'status' in workload && isOfXervChart(workload.metadata);
-  const isPlausible = count >= 3 && (marks.selector || marks.apiPort);
+  const isPlausible = count >= 3 && (marks.selector || marks.apiPort || hasDefaultName(workload));
   return isLive && !isPlausible ? undefined : count;
 }
 

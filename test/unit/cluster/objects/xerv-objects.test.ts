@@ -66,6 +66,22 @@ describe('workloads', () => {
     expect(namesBy(xervWorkloadsIn, { ...xerv, status: {} })).toEqual(['shop-xerv']);
   });
 
+  test.each([
+    ['shop', 'shop-xerv'],
+    ['xerv', 'xerv'],
+  ])(
+    'finds the live XERV of release %s if a fork changes its selector and its port',
+    (release, name) => {
+      const matchLabels = { ...selector, 'app.kubernetes.io/instance': release, tier: 'api' };
+      const container = { ...server, ports: [{ name: 'http-api' }] };
+      const live = [name, 'worker'].map((one) => ({
+        ...workload(one, ofChart, matchLabels, container),
+        status: {},
+      }));
+      expect(namesBy(xervWorkloadsIn, ...live)).toEqual([name]);
+    },
+  );
+
   test('lists XERV, its canary, the user’s workloads and the bundled server in that order', () => {
     const canary = workload('next', { 'xerv.io/track': 'canary' }, renamed, server);
     const redis = workload('redis', { 'xerv.io/bundled': 'redis' }, renamed, { name: 'redis' });

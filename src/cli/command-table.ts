@@ -26,6 +26,7 @@ export type FlagGroup =
   | 'target'
   | 'values'
   | 'file'
+  | 'chart'
   | 'questions'
   | 'apply'
   | 'rollout'
@@ -280,6 +281,14 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
     groups: ['values', 'questions', 'render', 'hooks', 'screen'],
     examples: ['create-xerv-deploy render --preset production-raft > xerv.yaml'],
   },
+  show: {
+    name: 'show',
+    task: 'print',
+    summary: "print the chart's default values, with their comments",
+    operand: 'values',
+    groups: ['chart', 'screen'],
+    examples: ['create-xerv-deploy show values', 'create-xerv-deploy show values > defaults.yaml'],
+  },
   presets: {
     name: 'presets',
     task: 'print',
@@ -346,6 +355,7 @@ export const commandAliases: ReadonlyMap<string, CommandName> = new Map([
   ['un', 'uninstall'],
   ['diff', 'plan'],
   ['hist', 'history'],
+  ['inspect', 'show'],
   ['ls', 'list'],
   ['template', 'render'],
 ]);

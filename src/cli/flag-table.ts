@@ -18,6 +18,7 @@ export const flagTable: readonly Flag[] = [
   ...targetFlags,
   ...valuesFlags,
   ...valuesFlags.filter(isFile).map((flag) => ({ ...flag, group: 'file' }) as const),
+  ...valuesFlags.filter(isChart).map((flag) => ({ ...flag, group: 'chart' }) as const),
   ...changeFlags,
   ...checkFlags,
   ...checkFlags.filter(isSkip).map((flag) => ({ ...flag, group: 'skipping' }) as const),
@@ -41,6 +42,11 @@ export type FlagName = FixedFlags[number]['name'] | QuestionId;
 /** The only file flag of commands that take no values. */
 function isFile({ name }: Flag): boolean {
   return name === 'values-out';
+}
+
+/** `show` reads a chart, but takes no values. */
+function isChart({ name }: Flag): boolean {
+  return name === 'chart' || name === 'chart-version';
 }
 
 /** A restart has a check, but keeps manual changes without a question. */

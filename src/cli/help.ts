@@ -17,6 +17,7 @@ export const groupTitles: Readonly<Record<FlagGroup, string>> = {
   target: 'Where',
   values: 'Values (later ones win): live (upgrade) < preset < file < the flags below < --set',
   file: 'Values file',
+  chart: 'Chart',
   questions: 'Common choices',
   rotating: 'Replacing the API key',
   apply: 'Consent',

@@ -31,8 +31,8 @@ const repeated: Readonly<Record<string, readonly FlagGroup[]>> = {
   as: ['target'],
   'as-group': ['target'],
   'request-timeout': ['target'],
-  chart: ['values'],
-  'chart-version': ['values'],
+  chart: ['values', 'chart'],
+  'chart-version': ['values', 'chart'],
   'values-out': ['values', 'file'],
 };
 
@@ -125,7 +125,8 @@ export function typedCommand(
     const { reference, source } = typed.chart;
     const others = { ...target.flags, ...(source !== 'bundled' && { chart: [] }) };
     const unnamed = { ...target, release: defaultRelease, flags: others };
-    return ownCommand(unnamed, name, target.release, reference, ...args);
+    const beforeChart = name === 'show' ? typed.operands : [target.release];
+    return ownCommand(unnamed, name, ...beforeChart, reference, ...args);
   }
 
   // `ownCommand` leaves the default name out, but a typed one overrides the header of a values file.

@@ -217,6 +217,7 @@ function findRewrittenPaths(
 const advice: ReadonlyMap<string, string> = new Map([
   ['apply', 'To apply a values file, use install -f FILE.'],
   ['lint', 'To check values, use check. To lint a chart, use helm.'],
+  ['pull', "XERV's chart is part of this program. To print its defaults, use show values."],
   ['repo', "XERV's chart is part of this program, so xerv/xerv needs no repository."],
   ['test', "To see whether XERV runs, use status. To run the chart's test, use helm."],
 ]);

@@ -18,6 +18,7 @@ import { presets } from './presets.ts';
 import { render } from './render.ts';
 import { restart } from './restart.ts';
 import { rollback } from './rollback.ts';
+import { show } from './show.ts';
 import { status } from './status.ts';
 import { uninstall } from './uninstall.ts';
 
@@ -42,6 +43,7 @@ export const commands: Readonly<Record<CommandName, CommandHandler>> = {
   logs,
   'port-forward': portForward,
   render,
+  show,
   presets,
   dockerfile,
   completion,

@@ -41,6 +41,7 @@ async function printCandidates({ stdin, packageRoot, show }: CommandContext): Pr
     explain: checks.map(({ id, title }) => ({ name: id, help: title })),
     presets: presets.map(({ name, title }) => ({ name, help: title })),
     get: Object.entries(releaseParts).map(([name, help]) => ({ name, help })),
+    show: [{ name: 'values' }],
     completion: shells.map((name) => ({ name })),
   });
   if (!candidates) return exitCodes.failure;

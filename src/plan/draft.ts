@@ -31,6 +31,7 @@ import { notePasswords } from '../values/redact.ts';
 import { type ExtractedSecrets, extractSecrets, type PlannedSecret } from '../values/secrets.ts';
 import { deleteNode, type Tree } from '../values/tree.ts';
 import { removeRefusedNulls, validateLayers } from '../values/validate.ts';
+import { unreadableChart } from './input/chart.ts';
 import { findUnusedPipeline } from './input/pipeline-input.ts';
 import type { Skips } from './input/skips.ts';
 import { stackLayers } from './input/stack-layers.ts';
@@ -313,17 +314,8 @@ export async function describeChart(
     helm.showChart(chart, { signal }),
     helm.showValues(chart, { signal }),
   ]);
-  if (metadata.ok && defaults.ok) {
-    const parsed = parseDocument(defaults.value, "the chart's values.yaml");
-    return { ...metadata.value, defaults: parsed.ok ? parsed.document.toTree() : {} };
-  }
-
-  const failed = [metadata, defaults].find((shown) => !shown.ok);
-  const { message = '', detail, next } = failed && !failed.ok ? failed.failure : {};
-  throw new DeployError(exitCodes.usage, {
-    message,
-    where: '--chart',
-    ...(detail === undefined ? {} : { why: detail }),
-    ...(next === undefined ? {} : { next }),
-  });
+  if (!metadata.ok) throw unreadableChart(metadata.failure);
+  if (!defaults.ok) throw unreadableChart(defaults.failure);
+  const parsed = parseDocument(defaults.value, "the chart's values.yaml");
+  return { ...metadata.value, defaults: parsed.ok ? parsed.document.toTree() : {} };
 }

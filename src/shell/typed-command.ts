@@ -16,6 +16,7 @@ export const commandNames = [
   'logs',
   'port-forward',
   'render',
+  'show',
   'presets',
   'dockerfile',
   'completion',

@@ -11,6 +11,7 @@ type Step = readonly [args: string, says: RegExp];
 const steps: Readonly<Record<CommandName, Step>> = {
   presets: ['evaluation', /backend: memory/],
   render: ['--preset=evaluation', /^kind: Deployment$/m],
+  show: ['values', /^replicaCount: 1$/m],
   dockerfile: ['', /^ENTRYPOINT/m],
   completion: ['bash', /^complete /m],
   explain: ['XV-101', /XV-101/],

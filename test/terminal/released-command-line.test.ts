@@ -34,7 +34,7 @@ async function run(args: readonly string[], env: Readonly<Record<string, string>
 }
 
 /** Without a kubeconfig all others end with 3 once their command line is found to be valid. */
-const worksOffline = ['explain', 'render', 'presets', 'completion', 'dockerfile'];
+const worksOffline = ['explain', 'render', 'show', 'presets', 'completion', 'dockerfile'];
 
 const all = distinct(commandLines.flatMap(({ commands }) => Object.keys(commands))).map(
   (command) => {

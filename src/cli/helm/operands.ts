@@ -48,10 +48,9 @@ export function readOperands(
       if (!chart) continue;
       return { release: words[place - 1], chart, own: [], unexpected: words.slice(place + 1) };
     }
-  if (command === 'get') {
-    const release = isName(words[1]) ? words[1] : undefined;
-    return { release, own: words.slice(0, 1), unexpected: words.slice(release ? 2 : 1) };
-  }
+  const shown = command === 'show' && readChart(words[1]?.value ?? '', true, hasChart);
+  if (shown) return { chart: shown, own: words.slice(0, 1), unexpected: words.slice(2) };
+  if (command === 'get') return readGetOperands(words);
   const isRevision = command === 'rollback' && /^\d+$/.test(words[0]?.value ?? '');
   const release =
     withName.includes(command) && isName(words[0]) && !isRevision ? words[0] : undefined;
@@ -60,6 +59,12 @@ export function readOperands(
   // helm's revision 0 means the same as none.
   const isDefault = release && rest[0]?.value === '0';
   return { release, own: isDefault ? [] : rest.slice(0, count), unexpected: rest.slice(count) };
+}
+
+/** Reads `get values NAME`, where the name comes last. */
+function readGetOperands(words: readonly Word[]): Operands {
+  const release = isName(words[1]) ? words[1] : undefined;
+  return { release, own: words.slice(0, 1), unexpected: words.slice(release ? 2 : 1) };
 }
 
 /** @param followsName if not, a plain word is the release's name, even if a folder has it, too */

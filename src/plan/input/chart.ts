@@ -1,9 +1,11 @@
 import { bundledChart, bundledChartVersion } from '../../base/bundled-chart.ts';
-import type { Problem } from '../../base/errors.ts';
+import { DeployError, type Problem } from '../../base/errors.ts';
+import { exitCodes } from '../../base/exit-codes.ts';
 import { findHiddenContent } from '../../base/hidden-content.ts';
 import type { ByQuestion } from '../../base/question-id.ts';
 import { isInRange } from '../../base/versions.ts';
 import { commandTarget, typedCommand } from '../../cli/own-command.ts';
+import type { HelmFailure } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import type { Chart } from '../../release/types.ts';
 import type { RepeatedFlags } from '../../shell/cluster-commands.ts';
@@ -21,6 +23,11 @@ export function chartOf(context: CommandContext, problems: Problem[]): Chart {
   if (version && !isInRange(bundledChartVersion, version.replaceAll(',', ' ')))
     problems.push(versionMismatch(context, version));
   return { reference: bundledChart(packageRoot), bundled: true };
+}
+
+/** The error for a chart that `helm show` cannot read. */
+export function unreadableChart({ message, detail, next }: HelmFailure): DeployError {
+  return new DeployError(exitCodes.usage, { message, where: '--chart', why: detail, next });
 }
 
 /**
@@ -41,7 +48,7 @@ function versionMismatch({ invocation }: CommandContext, version: string): Probl
   return {
     message: `This asks for chart version ${version}, but this program has chart ${bundledChartVersion}.`,
     next: [
-      ...(exact
+      ...(exact && invocation.command !== 'show'
         ? [
             `For XERV ${exact}: ${typedCommand(bundled, { 'xerv-version': [exact] } satisfies ByQuestion<unknown>)}`,
           ]

@@ -1,8 +1,9 @@
 import { basename, isAbsolute } from 'node:path';
-import { ownCommand } from '../../cli/own-command.ts';
+import { ownCommand, startedAs } from '../../cli/own-command.ts';
 import { formatIdentity } from '../../cluster/kubeconfig/identity.ts';
 import { portablePath } from '../../files/stored-path.ts';
 import type { Target } from '../../release/target.ts';
+import { printCommands } from '../../shell/print.ts';
 import { isDescription, withDescriptions } from '../../values/file/descriptions.ts';
 import { ValuesDocument } from '../../values/file/document.ts';
 import {
@@ -58,7 +59,8 @@ export function fileText(
   // Users lay out their own files, and our descriptions may be wrong for another chart.
   if (base || !isBundledChart) return withHeader(body, header);
 
-  const notes = header === undefined ? [listOfValues] : [listOfValues, aboutChecksum];
+  const allValues = printCommands(`All values: ${startedAs(undefined, 'show', 'values')}`);
+  const notes = header === undefined ? [allValues] : [allValues, aboutChecksum];
   return withHeader(notes.map((note) => `# ${note}\n`).join('') + withDescriptions(body), header);
 }
 
@@ -66,7 +68,8 @@ export function fileText(
 export function losesComments(before: string, after: string): boolean {
   const commentsOf = (text: string) =>
     findComments(withoutHeaders(text)).map(([, , comment]) => comment.trimEnd());
-  const kept = commentsOf(after);
+  // Earlier versions wrote the address of the list of values, so that comment is not the user's.
+  const kept = [...commentsOf(after), `# ${listOfValues}`];
   return commentsOf(before).some((comment) => !kept.includes(comment) && !isDescription(comment));
 }
 

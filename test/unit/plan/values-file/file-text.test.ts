@@ -23,7 +23,7 @@ describe('a new file', () => {
   test('describes the keys of two levels, and parts its blocks', () => {
     expect(newFile(values)).toBe(`${header}
 
-# All values: https://github.com/ml-rust/create-xerv-deploy/blob/main/charts/xerv/README.md
+# All values: create-xerv-deploy show values
 # An install notes a checksum above, to recognise your edits. It is no secret.
 
 # How many pods run XERV, unless autoscaling or keda is enabled.
@@ -46,7 +46,7 @@ podLabels:
 
   test('speaks of no checksum without a header', () => {
     expect(fileText(undefined, values, { isBundledChart: true })).toMatch(
-      /^# All values: \S+\n\n# How many/,
+      /^# All values: .+\n\n# How many/,
     );
   });
 
@@ -100,4 +100,10 @@ describe('an edit', () => {
   test('describes no new key', () => {
     expect(edit(newFile(values), { ...values, args: [] })).toBe(`${newFile(values)}args: []\n`);
   });
+});
+
+test('the address that earlier versions wrote is not a comment of the user’s', () => {
+  const address = 'https://github.com/ml-rust/create-xerv-deploy/blob/main/charts/xerv/README.md';
+  expect(losesComments(`# All values: ${address}\n`, '')).toBe(false);
+  expect(losesComments('# All values: ask Ann\n', '')).toBe(true);
 });

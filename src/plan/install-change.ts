@@ -1,6 +1,7 @@
 import { keptVolumesOf } from '../checks/release/kept-volumes.ts';
 import { takeOverCheck } from '../checks/release/take-over.ts';
 import { type Hook, hooksToRun } from '../cluster/helm/hooks.ts';
+import { toChartNote } from '../cluster/helm/storage/chart-note.ts';
 import { Manifest } from '../cluster/objects/manifest.ts';
 import type { CommandContext } from '../command-context.ts';
 import { toDescription } from '../release/record/description.ts';
@@ -51,6 +52,7 @@ export function toInstallChange(
     jobsSeconds: readJobsSeconds(flags, timeoutSeconds),
     valuesFile: files.written.file,
     filesNote: files.filesNote,
+    chartNote: draft.chart.bundled ? undefined : toChartNote(draft.chart),
     notes: {
       layers: draft.layers,
       keptVolumes: keptVolumesOf(findings),

@@ -1,4 +1,5 @@
 import type { Hook, HookOptions } from '../cluster/helm/hooks.ts';
+import type { ChartNote } from '../cluster/helm/storage/chart-note.ts';
 import type { FilesNote } from '../cluster/helm/storage/files-note.ts';
 import type { Patience } from '../cluster/hiccups/patience.ts';
 import type { CurrentObjects } from '../cluster/objects/current-objects.ts';
@@ -151,6 +152,8 @@ export interface HelmFields {
   readonly valuesFile: PlannedFile | undefined;
   /** The note for each revision that this change makes. */
   readonly filesNote?: FilesNote | undefined;
+  /** Set if those revisions have another chart than the bundled one. */
+  readonly chartNote?: ChartNote | undefined;
 }
 
 /** An install or upgrade. `helm template` renders its manifest for this cluster. */

@@ -7,6 +7,7 @@ import { areEqual, type Tree } from '../../values/tree.ts';
 import { helmJson } from '../../values/yaml.ts';
 import { findConflictAfterWait } from '../find-conflict.ts';
 import { finishRecords, finishRemovals, pruneAfterRollback } from '../helm/finish.ts';
+import { noteSources, rememberCharts } from '../helm/notes.ts';
 import { type HelmAttempts, hasLeftLock, recoverChange } from '../helm/recover.ts';
 import { mayRunHooks } from '../helm/runs-hooks.ts';
 import { type Watched, whileServerAnswers } from '../helm/watch-server.ts';
@@ -49,6 +50,7 @@ export async function applyWithHelm(
     await releases.mark({ ...release, revision: change.workingRevision }, 'ran');
     restoreMarks = await releases.rememberMarks(release);
   }
+  const restoreCharts = historyBefore && (await rememberCharts(releases, historyBefore));
 
   const conflict = await findConflictAfterWait(attempt);
   if (conflict) return { kind: 'conflict-after-wait', conflict };
@@ -68,7 +70,11 @@ export async function applyWithHelm(
   );
   if (attempts.failed.length > 0) progress.leftFailedRevision = true;
 
-  const [history] = await Promise.all([readHistory(newestBefore + 1), restoreMarks?.()]);
+  const [history] = await Promise.all([
+    readHistory(newestBefore + 1),
+    restoreMarks?.(),
+    restoreCharts?.(),
+  ]);
   const lastFailed = attempts.failed.at(-1);
   const run = { change, history, newestBefore: lastFailed ?? newestBefore, baseRevision, attempts };
   if (attempts.conflict && !attempts.conflict.isUnknown)
@@ -171,7 +177,7 @@ async function recordFailure(attempt: Attempt, run: HelmRun, failure: HelmFailur
   if (newest && newest.revision === attempt.progress.createdRevision?.revision)
     return recordRevision(attempt, run, newest);
   if (!newest || newest.revision <= newestBefore || isLostRace(failure)) return;
-  if (change.action === 'rollback') return noteFiles(attempt, change, newest.revision);
+  if (change.action === 'rollback') return noteSources(attempt, newest.revision);
   const isOurs = newest.status === 'failed' && areEqual(newest.values as Tree, change.values);
   if (isOurs) await recordRevision(attempt, run, newest);
 }
@@ -190,7 +196,7 @@ async function recordSuccess(attempt: Attempt, run: HelmRun, output: string): Pr
 
 async function recordRevision(
   attempt: Attempt,
-  { change, history, baseRevision, attempts }: HelmRun,
+  { history, baseRevision, attempts }: HelmRun,
   created: CreatedRevision,
 ): Promise<void> {
   attempt.progress.createdRevision = created;
@@ -202,15 +208,5 @@ async function recordRevision(
       !attempts.failed.includes(revision),
   );
   if (hasForeignRevision) attempt.progress.foundConflict = true;
-  await noteFiles(attempt, change, created.revision);
-}
-
-/**
- * Notes the user's files on a new revision, because helm does not copy the old note. A failed
- * revision needs the note, too: the next change starts from it.
- */
-async function noteFiles({ deps }: Attempt, change: HelmChange, revision: number): Promise<void> {
-  if (!change.filesNote) return;
-  const { namespace, release: name } = change.target;
-  await deps.releases.noteFiles({ namespace, name, revision }, change.filesNote);
+  await noteSources(attempt, created.revision);
 }

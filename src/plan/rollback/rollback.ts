@@ -172,6 +172,7 @@ export async function makeRollbackPlan(
     jobsSeconds: failed ? undefined : readJobsSeconds(context.flags, timeoutSeconds),
     valuesFile: written.file,
     filesNote,
+    chartNote: stored.chartNote,
     notes: { editFiles: written.editFiles, leftBehind },
   };
 

@@ -27,6 +27,7 @@ import {
   warnOfKeptData,
 } from './notices.ts';
 import type { Planned } from './planned.ts';
+import { warnOfReplacedChart } from './replaced-chart.ts';
 import { describeTotals } from './totals.ts';
 import { hasUnstartedImage } from './unstarted-image.ts';
 
@@ -97,6 +98,7 @@ export async function writeReview(
   const passwords = describeMovedPasswords(draft.movedPasswords);
 
   const losses = [
+    ...(makesRevision ? warnOfReplacedChart(planned) : []),
     ...(files.forgotten ? [files.forgotten.message] : []),
     ...change.risks,
     ...compared.notices,

@@ -173,6 +173,10 @@ export function addRevision(api: MemoryApi, record: Stored): void {
     else if (object.apiVersion === 'apps/v1') rollOut(api, api.put(marked));
     else api.put(marked);
   }
+  // helm rewrites the whole Secret of a revision that it supersedes, which drops our notes.
+  for (const stored of recordsOf(api, name))
+    if (stored.metadata.labels.status === 'deployed')
+      stored.data = { release: stored.data.release };
   const previous = recordsOf(api, name).length;
   if (previous > 0)
     editRecord(api, previous, ({ info }) => Object.assign(info, { status: 'superseded' }), name);

@@ -78,6 +78,7 @@ export function createCommandStorage(helm: HelmDependencies): ReleaseStorage {
     forget: async () => notInCluster,
     noteInputs: async () => {},
     noteFiles: async () => {},
+    noteChart: async () => {},
     mark: async () => {},
     unmark: async () => {},
     rememberMarks: async () => async () => {},

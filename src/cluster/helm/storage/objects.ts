@@ -13,6 +13,7 @@ import type {
   RevisionName,
   StoredRelease,
 } from '../../types.ts';
+import { chartNote } from './chart-note.ts';
 import {
   listStored,
   marked,
@@ -38,6 +39,7 @@ type RevisionObject = Pick<StoredRevision, 'object' | 'namespace' | 'name' | 're
 
 /** Our keys in helm's object; helm reads only `release`. */
 const filesKey = 'create-xerv-deploy.files';
+const chartKey = 'create-xerv-deploy.chart';
 const inputsKey = 'create-xerv-deploy.inputs';
 const digestsSchema = z.record(z.string(), z.record(z.string(), z.string()));
 
@@ -52,6 +54,11 @@ export function createObjectStorage(api: Api, kind: RecordKind): ReleaseStorage 
 
   const setLabel = async (revision: RevisionName, label: string, value: string | null) => {
     const body = { metadata: { labels: { [label]: value } } };
+    await api.patch(pathOf(kind, toObject(revision)), body, labelled);
+  };
+
+  const setNote = async (revision: RevisionName, key: string, text: string) => {
+    const body = { [kind === 'secrets' ? 'stringData' : 'data']: { [key]: text } };
     await api.patch(pathOf(kind, toObject(revision)), body, labelled);
   };
 
@@ -85,15 +92,13 @@ export function createObjectStorage(api: Api, kind: RecordKind): ReleaseStorage 
 
     async noteInputs(revision, digests) {
       if (kind !== 'secrets' || Object.keys(digests).length === 0) return;
-      const body = { stringData: { [inputsKey]: JSON.stringify(digests) } };
-      await api.patch(pathOf(kind, toObject(revision)), body, labelled);
+      await setNote(revision, inputsKey, JSON.stringify(digests));
     },
     async noteFiles(revision, note) {
       const text = JSON.stringify(note);
-      if (!parseFilesNote(text)) return;
-      const body = { [kind === 'secrets' ? 'stringData' : 'data']: { [filesKey]: text } };
-      await api.patch(pathOf(kind, toObject(revision)), body, labelled);
+      if (parseFilesNote(text)) await setNote(revision, filesKey, text);
     },
+    noteChart: (revision, note) => setNote(revision, chartKey, JSON.stringify(note)),
 
     mark,
     unmark: (revision, how) => setLabel(revision, revisionLabels[how], null),
@@ -132,6 +137,7 @@ async function readRelease(
     Buffer.from(data[key] ?? '', kind === 'secrets' ? 'base64' : 'utf8').toString();
   const inputDigests = parseJson(noted(inputsKey), digestsSchema);
   const filesNote = parseFilesNote(noted(filesKey));
+  const chart = parseJson(noted(chartKey), chartNote);
   return release
     ? {
         ok: true,
@@ -139,6 +145,7 @@ async function readRelease(
           ...release,
           ...(inputDigests && { inputDigests }),
           ...(filesNote && { filesNote }),
+          ...(chart && { chartNote: chart }),
         }),
       }
     : unreadable(kind, revision);

@@ -3,6 +3,7 @@ import type { TreeNode } from '../../../values/tree.ts';
 import type { ApiResult } from '../../api/api-result.ts';
 import type { Manifest } from '../../objects/manifest.ts';
 import type { Hook } from '../hooks.ts';
+import type { ChartNote } from './chart-note.ts';
 import type { FilesNote } from './files-note.ts';
 
 /** A revision of a release, as helm stored it. */
@@ -28,6 +29,8 @@ export interface Release {
   readonly inputDigests?: InputDigests | undefined;
   /** See `noteFiles`. */
   readonly filesNote?: FilesNote | undefined;
+  /** See `noteChart`. */
+  readonly chartNote?: ChartNote | undefined;
 }
 
 /** Digests of what containers read at their start: by Secret or ConfigMap key, then by container run. */
@@ -163,6 +166,8 @@ export interface ReleaseStorage {
    * large, or if helm stores releases outside the cluster.
    */
   noteFiles(revision: RevisionName, note: FilesNote): Promise<void>;
+  /** Like `noteFiles`, for a chart other than the bundled one. */
+  noteChart(revision: RevisionName, note: ChartNote): Promise<void>;
   /**
    * Remembers the marks while helm runs: helm 3.12 removes them from the revision that
    * it supersedes.

@@ -1,0 +1,28 @@
+// helm copies none of our notes to a new revision, and drops them from each record that it rewrites.
+
+import type { ReleaseHistory, ReleaseStorage } from '../../cluster/types.ts';
+import type { Attempt } from '../steps/step.ts';
+
+/** Notes the user's files and chart. A failed revision needs the notes, too: the next change starts from it. */
+export async function noteSources({ deps, change }: Attempt, revision: number): Promise<void> {
+  const { namespace, release: name } = change.target;
+  const created = { namespace, name, revision };
+  if (change.filesNote) await deps.releases.noteFiles(created, change.filesNote);
+  if (change.chartNote) await deps.releases.noteChart(created, change.chartNote);
+}
+
+/**
+ * Remembers the charts of the revisions that helm is about to supersede, for a later rollback to them.
+ * @returns a function that notes them again
+ */
+export async function rememberCharts(
+  releases: ReleaseStorage,
+  { newest, deployedRevision: revision = newest.revision }: ReleaseHistory,
+): Promise<() => Promise<void>> {
+  const deployed =
+    revision === newest.revision ? undefined : await releases.revision({ ...newest, revision });
+  return async () => {
+    for (const record of [newest, deployed?.ok ? deployed.value : undefined])
+      if (record?.chartNote) await releases.noteChart(record, record.chartNote);
+  };
+}

@@ -1,0 +1,19 @@
+import * as z from 'zod/mini';
+
+const printable = z.string().check(z.regex(/^\P{Cc}{1,2048}$/u));
+
+/** Says which `--chart` made a revision. helm records the chart, but not where it came from. */
+export const chartNote = z.object({
+  reference: printable,
+  version: z.optional(printable),
+  /** Set if the URL had a login or a query. */
+  lacksLogin: z.optional(z.boolean()),
+});
+
+export type ChartNote = z.infer<typeof chartNote>;
+
+/** Drops a URL's whole login and query, because a user name or any parameter may be a token. */
+export function toChartNote({ reference, version }: Omit<ChartNote, 'lacksLogin'>): ChartNote {
+  const bare = reference.replace(/^([\w+.-]+:\/\/)(?:[^/?#]*@)?([^?#]*).*/s, '$1$2');
+  return { reference: bare, version, ...(bare !== reference && { lacksLogin: true }) };
+}

@@ -1,0 +1,19 @@
+import { typedCommand } from '../../cli/own-command.ts';
+import type { Planned } from './planned.ts';
+
+/** Warns if the new revision puts the bundled chart in the place of the user's. */
+export function warnOfReplacedChart({ draft, request }: Planned): string[] {
+  const note = draft.live?.chartNote;
+  if (!note || !draft.chart.bundled) return [];
+  const { reference, version, lacksLogin } = note;
+  const login = lacksLogin ? 'add your credentials to its URL, and ' : '';
+  const start = `This replaces the chart ${reference} with the bundled chart. To keep your chart, ${login}`;
+  if (request.saved)
+    return [
+      `${start}plan again with --chart ${reference}${version ? ` --chart-version ${version}` : ''}`,
+    ];
+
+  const { target } = draft.session;
+  const flags = { ...target.flags, chart: [reference], 'chart-version': version ? [version] : [] };
+  return [`${start}run this instead: ${typedCommand({ ...target, flags })}`];
+}

@@ -1,0 +1,81 @@
+// The bundled chart replaces no fork without a warning.
+import { cp, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { root } from '../../../scripts/setup.mjs';
+import { editRecord } from '../../support/memory/helm.ts';
+import { openLab, unpullable } from '../../support/memory/lab.ts';
+
+const warning = 'with the bundled chart';
+
+async function installFork() {
+  const lab = await openLab();
+  const fork = join(lab.directory, 'fork');
+  await cp(join(root, 'charts/xerv'), fork, { recursive: true });
+  const labels = { 'app.kubernetes.io/managed-by': 'Helm' };
+  const added = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'of-fork', labels } };
+  await writeFile(join(fork, 'templates/added.yaml'), JSON.stringify(added));
+  expect((await lab.run(`install --chart ${fork} --yes`)).code).toBe(0);
+  const review = async () => (await lab.run('upgrade --log-level error --dry-run')).text;
+  return { ...lab, fork, review };
+}
+
+test.each(['upgrade', 'upgrade xerv xerv/xerv'])(
+  '%s prints a command that keeps the fork',
+  async (line) => {
+    const { run, fork } = await installFork();
+    const { text } = await run(`${line} --log-level warn --dry-run`);
+    expect(text).toContain(`This replaces the chart ${fork} ${warning}`);
+    const [, command = ''] = /instead:\s+create-xerv-deploy (.*)/.exec(text) ?? [];
+    expect(command).toContain('--log-level warn');
+    const kept = await run(command);
+    expect(kept.code).toBe(0);
+    expect(kept.text).not.toContain(warning);
+    expect(kept.text).not.toContain('of-fork');
+  },
+);
+
+test('the wizard prints an upgrade with the user’s choices', async () => {
+  const { wizard } = await installFork();
+  const { last } = await wizard(['Review my changes'], '--context lab --log-level warn');
+  expect(last?.text).toMatch(/instead:\s+create-xerv-deploy upgrade --log-level warn .*--chart /);
+});
+
+test('a saved plan cannot change its chart, so it needs a new plan', async () => {
+  const { run, fork } = await installFork();
+  expect((await run('plan --out plan.json')).text).toContain(warning);
+  expect((await run('install --plan plan.json --dry-run')).text).toContain(
+    `plan again with --chart ${fork}`,
+  );
+});
+
+test('a run that changes nothing replaces no chart', async () => {
+  const { run } = await openLab(`install --chart ${join(root, 'charts/xerv')}`);
+  expect((await run('upgrade --yes')).text).not.toContain(warning);
+});
+
+test('a rollback takes over the note of its goal', async () => {
+  const { run, review } = await installFork();
+  await run('upgrade --yes');
+  expect(await review()).not.toContain(warning);
+  await run('rollback 1 --yes');
+  expect(await review()).toContain(warning);
+  await run('rollback 2 --yes');
+  expect(await review()).not.toContain(warning);
+});
+
+test('an automatic rollback brings the note back', async () => {
+  const { run, review } = await installFork();
+  await run(`upgrade ${unpullable} --atomic --yes`);
+  expect(await review()).toContain(warning);
+});
+
+test('the deployed revision keeps its note behind a failed one', async () => {
+  const { api, run, review } = await installFork();
+  await run('upgrade --yes');
+  editRecord(api, 1, ({ info }) => Object.assign(info, { status: 'deployed' }));
+  editRecord(api, 2, ({ info }) => Object.assign(info, { status: 'failed' }));
+  await run('upgrade --log-level warn --yes');
+  await run('rollback 1 --yes');
+  expect(await review()).toContain(warning);
+});

@@ -92,9 +92,12 @@ export async function detachClaims(
   // The StatefulSet controller frees only the PVCs of its current pods, and other controllers free none.
   for (const { metadata } of claims) {
     const path = ownFields(`${paths.claims(namespace)}/${metadata.name}`);
-    const freed = await optional(
-      api.patch(path, { metadata: { ownerReferences: null } }, anyObject),
+    const others = metadata.ownerReferences.filter(
+      (owner) => owner.kind !== object.kind || owner.name !== name,
     );
+    // If the workload is not among the owners, any of them may lead to it.
+    const ownerReferences = others.length < metadata.ownerReferences.length ? others : [];
+    const freed = await optional(api.patch(path, { metadata: { ownerReferences } }, anyObject));
     if (!freed.ok) return freed;
   }
   return isStatefulSet ? untilUnowned(deps, namespace, name) : success;

@@ -1,6 +1,6 @@
 import { counted, cut as cutList, firstShown } from '../base/text.ts';
-import { describeName } from '../cluster/objects/identity.ts';
 import {
+  describeName,
   describeStaying,
   type FieldChange,
   type PlannedObject,

@@ -3,6 +3,9 @@ import { describeName, type ObjectId, type ObjectName } from '../cluster/objects
 import type { Target } from './target.ts';
 import type { UpgradeNote } from './upgrade-notes.ts';
 
+// `plain/` prints a preview's objects, and may not import from `cluster/`.
+export { describeName };
+
 /** A field that changes; secrets are masked. */
 export interface FieldChange {
   readonly kind: 'added' | 'removed' | 'changed';

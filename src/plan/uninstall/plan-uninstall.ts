@@ -13,7 +13,8 @@ import { describeHook } from '../../cluster/helm/describe-hook.ts';
 import { hooksToRun } from '../../cluster/helm/hooks.ts';
 import { noticeGaps } from '../../cluster/hiccups/complete-reads.ts';
 import { stayingBehind } from '../../cluster/objects/current-objects.ts';
-import { allWorkloadsOf, keyOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { describeObject } from '../../cluster/objects/identity.ts';
+import { allWorkloadsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Owner } from '../../cluster/objects/object-owner.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import { describeOwner } from '../../cluster/objects/owner.ts';
@@ -131,7 +132,9 @@ async function readPlan(
     readRunning(api, target, state, signal),
   ]);
 
-  const staying = stayingBehind(current, manifest).map(keyOf).join(', ');
+  const staying = stayingBehind(current, manifest)
+    .map((object) => describeObject(object, target.namespace))
+    .join(', ');
   const atRisk = findAtRisk(posted, { target, wanted: [], pods });
   const stashed = stash.pipelines;
   const knownClaims = claims.ok ? claims.value : [];

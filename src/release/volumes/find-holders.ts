@@ -203,7 +203,7 @@ async function fateOf(
   return combine([{ holders }, above]);
 }
 
-/** The garbage collector deletes an object only when all of its owners are gone. */
+/** Each of several owners counts, because the others may be gone by the time it goes. */
 async function fateThroughOwners(
   search: Search,
   { namespace, ownerReferences }: Metadata,
@@ -214,8 +214,7 @@ async function fateThroughOwners(
       fateOf(search, { apiVersion, kind, metadata: { name, namespace } }, visited),
     ),
   );
-  const keepsAnOwner = fates.some(({ holders, isUnsure }) => holders.length === 0 && !isUnsure);
-  return keepsAnOwner ? { holders: [] } : combine(fates);
+  return combine(fates);
 }
 
 /** Kubernetes deletes every object of a custom kind with its CRD. */

@@ -31,7 +31,7 @@ const commandsOf = async (id: CheckId, situation: CheckSituation) =>
     .flatMap(({ command }) => command?.split('\n') ?? []);
 
 const onlyReads =
-  /^(kubectl (-n \S+ )?(get|describe|logs) |helm repo add |linkerd check|istioctl tag list|aws eks list-)/;
+  /^(kubectl (-n \S+ )?(get|describe|logs) |helm (repo add|get) |linkerd check|istioctl tag list|aws eks list-)/;
 
 /** Each command that installs, with the API group whose absence alone allows it. */
 const installs: readonly (readonly [RegExp, string])[] = [

@@ -34,9 +34,15 @@ const objects = manifest(
   { apiVersion: 'keda.sh/v1alpha1', kind: 'ScaledObject', metadata: { name: 'xerv' } },
 );
 
+const kedaKinds = {
+  '/scaledobjects/': 404,
+  '/keda.sh/': { resources: [{ name: 'scaledobjects', kind: 'ScaledObject', namespaced: true }] },
+};
+
 describe('a request without an answer', () => {
   const values = { dispatch: { backend: 'redis', redis: { existingSecret: 'login' } } };
   const healthy = {
+    ...kedaKinds,
     selfsubjectaccessreviews: { status: { allowed: true } },
     '/secrets/login': { metadata: {}, data: { url: btoa('redis://:hunter2@hidden') } },
     '/services/hidden': { metadata: {} },
@@ -98,7 +104,10 @@ describe('a request without an answer', () => {
 
 test.each(['XV-905', 'XV-906'] as const)('%s is a warning, and blocks nothing', async (id) => {
   const facts = { runningXerv: { owner: { name: 'Flux (HelmRelease flux/xerv)' } } };
-  const answers = { '/services/xerv': { metadata: { labels: identityLabels('xerv', undefined) } } };
+  const answers = {
+    ...kedaKinds,
+    '/services/xerv': { metadata: { labels: identityLabels('xerv', undefined) } },
+  };
   expect(await statusesOf(id, { objects, facts, answers })).toEqual(['warn']);
 });
 

@@ -227,6 +227,9 @@ describe('a PVC that the chart does not protect', () => {
     editRecord(lab.api, 1, (record) => {
       record.manifest = record.manifest.replace(/^.*resource-policy.*\n/m, '');
     });
+    lab.api.patch(claim, 'xerv-data', {
+      metadata: { annotations: { 'helm.sh/resource-policy': null } },
+    });
     return lab;
   }
 
@@ -262,10 +265,18 @@ test.each([
     const { api, run } = await openLab(raft);
     const own = (...kinds: string[]) =>
       api.patch(claim, 'data-xerv-0', {
-        metadata: { ownerReferences: kinds.map((kind) => ({ kind, name: 'xerv', uid: kind })) },
+        metadata: {
+          ownerReferences: kinds.map((kind) => ({
+            apiVersion: 'apps/v1',
+            kind,
+            name: 'xerv',
+            uid: kind,
+          })),
+        },
       });
     own('StatefulSet', 'Backup');
     if (letsGo) api.before(/^PATCH statefulsets\//, () => own('Backup'));
+    else api.refuse(/^PATCH persistentvolumeclaims/);
     const { writes } = await run(line);
     expect(writes.slice(0, 2)).toEqual([
       'PATCH statefulsets/xerv',

@@ -87,7 +87,7 @@ describe.each([drop, 'rollback --yes', keep])('%s', (line) => {
     api.patch(pvc, 'work-worker-0', { metadata: ownedBy(api.find('StatefulSet', 'worker') ?? {}) });
     const { text } = await succeed(line);
     expect(api.names('StatefulSet')).toEqual([]);
-    expect(api.find(pvc, 'work-worker-0')?.metadata).not.toHaveProperty('ownerReferences');
+    expect(api.find(pvc, 'work-worker-0')?.metadata.ownerReferences).toEqual([]);
     expect(text).toContain('delete persistentvolumeclaim/work-worker-0');
   });
 
@@ -139,8 +139,8 @@ test.each<{ it: string; stays: boolean; arrange: (api: MemoryApi) => void }>([
     arrange: (api) => addClaim(api, addChild(api, 'Pod', 'db', db(api))),
   },
   {
-    it: 'shares a PVC with an owner that stays',
-    stays: false,
+    it: 'shares a PVC with another owner',
+    stays: true,
     arrange: (api) => addClaim(api, db(api), addChild(api, 'ConfigMap', 'other')),
   },
   {

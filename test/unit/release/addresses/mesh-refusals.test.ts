@@ -65,7 +65,7 @@ async function statusOf({
   const objects = [
     { ...workload, apiVersion: 'apps/v1' },
     object('Service', { ports }),
-    object('PeerAuthentication', strict),
+    { ...object('PeerAuthentication', strict), apiVersion: 'security.istio.io/v1' },
     exposure,
   ];
   const pod = makePod('xerv-0', { ready: true });

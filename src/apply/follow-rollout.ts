@@ -164,6 +164,12 @@ async function markRevision(attempt: Attempt, mark: RevisionMark): Promise<void>
   if (record && attempt.change.action !== 'restart') await attempt.deps.releases.mark(record, mark);
 }
 
+/** A revision whose Job has failed still ran, so without this mark a bare `rollback` would deploy it again. */
+export async function markUndone(attempt: Attempt): Promise<void> {
+  const { createdRevision, rollout } = attempt.progress;
+  if (createdRevision && rollout) await markRevision(attempt, 'undone');
+}
+
 /** Says whether XERV still serves. The earlier events have already shown the state of each pod. */
 function describeServing(state: RolloutState | undefined): string {
   if (!state) return '';

@@ -25,6 +25,8 @@ export const revisionLabels = {
   failed: 'create-xerv-deploy/failed-revision',
   /** Its pods became ready, but could not write their data. */
   unwritable: 'create-xerv-deploy/unwritable-revision',
+  /** Its pods became ready, but the change then failed, and was rolled back automatically. */
+  undone: 'create-xerv-deploy/undone-revision',
   /** A later upgrade failed before it touched XERV. */
   untouched: 'create-xerv-deploy/untouched-revision',
   /** It is the first of two revisions in one upgrade. */

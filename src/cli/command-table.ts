@@ -194,6 +194,7 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
       'questions',
       'rotating',
       'checks',
+      'jobs',
       'hooks',
       'planning',
       'structured',

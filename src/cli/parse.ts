@@ -28,7 +28,7 @@ import { readHelmVariables } from './helm/variables.ts';
 import { warnOfMistypedVariables } from './mistyped-variables.ts';
 import { findFlagsTakenByNpm } from './npm-flags.ts';
 import { commandTarget, startedAs, typedCommand } from './own-command.ts';
-import { type CommandScope, readOptions } from './read-options.ts';
+import { type CommandScope, findWaitFlag, readOptions } from './read-options.ts';
 import { joinSplitSets } from './split-sets.ts';
 import { readTokens, type Word } from './tokens.ts';
 
@@ -44,6 +44,8 @@ export interface Invocation {
   readonly helmNamespace?: string | undefined;
   /** HELM_KUBEAPISERVER, if the kubeconfig must lead to the same server. */
   readonly helmServer?: string | undefined;
+  /** The flag with which plain helm would wait for the pods, such as `--atomic`. */
+  readonly waitFlag?: string | undefined;
   readonly flags: FlagValues;
   /** How to start the program again, if not by its plain name. */
   readonly program: Command | undefined;
@@ -163,6 +165,9 @@ function parseArguments(
     chart,
     helmNamespace: helm.undecided,
     helmServer: helm.server,
+    waitFlag:
+      findWaitFlag(options) ??
+      (flagValues.isOn('rollback-on-failure') ? '--rollback-on-failure' : undefined),
     flags: flagValues,
     program,
     fromEnvironment,

@@ -38,6 +38,13 @@ export function readOptions(
   return values;
 }
 
+/** Finds the flag with which plain helm would wait for the pods, even if this command ignores it. */
+export function findWaitFlag(options: readonly FlagToken[]): string | undefined {
+  return ['wait', 'atomic', 'rollback-on-failure']
+    .flatMap((flag) => options.findLast(({ name }) => name === flag) ?? [])
+    .find(({ value }) => readBoolean(value) ?? value?.toLowerCase() !== 'hookonly')?.rawName;
+}
+
 interface Warning {
   readonly text: string;
   readonly coveredBy: string | undefined;

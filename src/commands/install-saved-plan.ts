@@ -136,8 +136,11 @@ function valueFlags(
 }
 
 /** Namespace and release come from the plan, unless flags name them. Flags cannot change its values. */
-function flagsOfPlan(given: FlagValues, { binding, noHooks }: PlanFile): FlagValues {
-  const flags = withFlags(given, noHooks ? { 'no-hooks': [true] } : {});
+function flagsOfPlan(given: FlagValues, { binding, noHooks, waitForJobs }: PlanFile): FlagValues {
+  const flags = withFlags(given, {
+    ...(noHooks && { 'no-hooks': [true] }),
+    ...(waitForJobs && { 'wait-for-jobs': [given.choice('wait-for-jobs') ?? true] }),
+  });
   const { namespace, release } = binding.target;
   const planned: Readonly<Record<string, string>> = { namespace, release };
   return {

@@ -114,6 +114,7 @@ async function toPlanFile(
     ...savedPipeline(plan.change.secrets),
     ...(newApiKey && { newApiKey }),
     ...(context.flags.isOn('no-hooks') && { noHooks: true }),
+    ...(context.flags.isOn('wait-for-jobs') && { waitForJobs: true }),
     skips: Object.fromEntries(skips),
   };
 }

@@ -2,6 +2,7 @@
 // The user has agreed only to the undo that the review announced, so a riskier undo does not run.
 
 import { type AfterSteps, applyRelease } from '../apply/apply.ts';
+import { markUndone } from '../apply/follow-rollout.ts';
 import { isOnlyChange } from '../apply/own-revision.ts';
 import { type Attempt, helmMayHaveChangedRelease } from '../apply/steps/step.ts';
 import { isFinalHelm } from '../apply/steps/step-kind.ts';
@@ -120,6 +121,8 @@ async function* undoChange(
   if (undo.kind === 'refused') return refusedUndo(ended, failed.attempt, action, undo.problems);
 
   const undone = yield* holdOutcome(undo.start());
+  if (action.action === 'rollback' && undone.event.outcome === 'done')
+    await markUndone(failed.attempt);
   // The rollback has taken over the saved pipelines, so the failed change must not report them again.
   const { progress } = failed.attempt;
   if (progress.savedPipelines?.isStashed && undone.event.saved) delete progress.savedPipelines;

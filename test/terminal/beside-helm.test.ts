@@ -66,6 +66,29 @@ describeCluster('the same line', (cluster) => {
       expect(await kubectl('get', 'jobs', '-o=name')).toMatchObject({ ...done, stdout: '' });
     });
 
+    test('a failed hook that helm does not replace blocks the retry until it is deleted', async () => {
+      const { run, helm, kubectl, paste } = await open();
+      const annotations = {
+        'helm.sh/hook': 'pre-upgrade',
+        'helm.sh/hook-delete-policy': 'hook-succeeded',
+      };
+      const upgrade = (tag: string) =>
+        run(
+          `upgrade xerv CHART ${withObjects(jobManifest({ name: 'migrate', annotations }, tag))}`,
+        );
+      expect(await helm('install xerv CHART')).toMatchObject(done);
+      const first = await upgrade('failed');
+      const retry = await upgrade('1');
+      expect([first, retry]).toMatchObject([failed, failed]);
+
+      if (isOurs) {
+        expect(textOf(first)).toMatch(/Read its log.*delete job\/migrate/s);
+        const [deletion = 'false'] = /kubectl .* delete job.*/.exec(textOf(retry)) ?? [];
+        expect(await paste(deletion), textOf(retry)).toMatchObject(done);
+      } else await kubectl('delete', 'job/migrate');
+      expect(await upgrade('1')).toMatchObject(done);
+    });
+
     test('--wait-for-jobs fails only if the Job does', async () => {
       const { run } = await open();
       const deploy = (tag: string) => {

@@ -1,7 +1,23 @@
+import { ownCommand } from '../../cli/own-command.ts';
 import { describeHook } from '../../cluster/helm/describe-hook.ts';
-import type { Hook } from '../../cluster/helm/hooks.ts';
+import {
+  deletePolicyKey,
+  type Hook,
+  hasDeletePolicy,
+  hookSeconds,
+} from '../../cluster/helm/hooks.ts';
 import { namespaceOf } from '../../cluster/objects/identity.ts';
 import type { HelmFailure } from '../../cluster/types.ts';
+import {
+  advisePossibleLog,
+  expiredLog,
+  type Remains,
+  readRemains,
+  type Task,
+  taskCommand,
+} from '../../release/rollout/job-remains.ts';
+import { isExpiringJob } from '../../release/rollout/jobs.ts';
+import type { ReleaseReader } from '../../release/types.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 
 /** How helm 3, early versions of helm 4 and later ones name an object. Without `--wait`, they wait only for hooks. */
@@ -11,62 +27,88 @@ const wordings = [
   /resource (?<kind>Job|Pod)\/(?<namespace>[a-z\d-]+)\/(?<name>[a-z\d.-]+) not ready/,
 ];
 
-interface FailedHook {
-  readonly kind: string;
-  /** Empty if the cluster has generated it, and helm does not say it. */
-  readonly name: string;
-  readonly namespace: string | undefined;
+/** Its name is empty if the cluster has generated it, and helm does not say it. */
+interface FailedHook extends Task {
   readonly hook: Hook | undefined;
 }
 
-/**
- * Names the hook that has made helm fail, with the command for its log. Any other failure stays as it is.
- * @param hooks the hooks of that run of helm, as far as they are known
- */
-export function withFailedHook(
+interface HelmRun {
+  readonly target: CommandTarget;
+  /** The hooks of that run, from helm's record if that is readable. */
+  readonly hooks: readonly Hook[];
+  /** The revision that a rollback restores. */
+  readonly goal?: number | undefined;
+}
+
+type Reader = Pick<ReleaseReader, 'api' | 'hookOptions'>;
+
+/** Names the hook that has made helm fail, and says how to get past it. Any other failure stays as it is. */
+export async function withFailedHook(
+  deps: Reader,
   failure: HelmFailure,
-  hooks: readonly Hook[],
-  target: CommandTarget,
-): HelmFailure {
+  run: HelmRun,
+): Promise<HelmFailure> {
   if (failure.isHiccup || failure.kind === 'cancelled') return failure;
+  const { target } = run;
+  const failed = findNamed(failure.detail, run) ?? findUnfinished(failure, run);
+  if (!failed) return withUnstartedHook(deps, failure, run);
+
   const isLate = failure.kind === 'timeout';
-  const failed =
-    findNamed(failure.detail, hooks, target) ?? (isLate ? findUnfinished(hooks) : undefined);
-  if (!failed) return withUnstartedHook(failure, hooks, target);
+  const remains = await readHookRemains(deps, failed, target);
+  const seconds = hookSeconds(deps.hookOptions);
+  const limit = seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s`;
+  const fix = run.goal === undefined ? ['Fix it, then run this again.'] : [];
+  const retry =
+    isLate && !remains.isStuck ? [`To give it more time, raise --timeout above ${limit}.`] : fix;
 
   const name = failed.name || `${failed.hook?.object.metadata.generateName}*`;
-  const retry = isLate
-    ? 'To give it more time, raise --timeout above 5m.'
-    : 'Fix it, then run this again.';
   return {
     ...failure,
     message: `Hook ${failed.kind}/${name} ${isLate ? 'did not finish in time' : 'failed'}.`,
-    next: `${adviseLog(failed, target)}\n${retry} To skip all hooks, add --no-hooks.`,
+    next: [
+      adviseLog(failed, remains),
+      ...adviseDeletion(failed, remains, target),
+      [...retry, adviseSkip(run)].join(' '),
+    ].join('\n'),
   };
 }
 
-/** A hook that helm could not create has no log, and the failure's own advice still holds. */
-function withUnstartedHook(
+/** A hook that helm could not create has no log. Its earlier run may be in the way. */
+async function withUnstartedHook(
+  deps: Reader,
   failure: HelmFailure,
-  hooks: readonly Hook[],
-  target: CommandTarget,
-): HelmFailure {
+  run: HelmRun,
+): Promise<HelmFailure> {
+  const { hooks, target } = run;
   const isInHooks = /hooks failed|failed (?:pre|post)-install|Hook (?:pre|post)-/.test(
     failure.detail,
   );
   const hook = hooks.find(({ isUnfinished }) => isUnfinished || hooks.length === 1);
   if (!isInHooks || !hook) return failure;
+
+  const failed = toFailedHook(hook, target);
+  const deletion = isAwaited(hook)
+    ? adviseDeletion(failed, await readHookRemains(deps, failed, target), target)
+    : [];
   return {
     ...failure,
     message: `${failure.message} The cause is hook ${describeHook(hook, target.namespace)}.`,
+    // The failure's own advice may introduce its command, so it stays last.
+    next: [...deletion, ...(run.goal === undefined ? [] : [adviseSkip(run)]), failure.next].join(
+      '\n',
+    ),
   };
 }
 
-function findNamed(
-  detail: string,
-  hooks: readonly Hook[],
-  target: CommandTarget,
-): FailedHook | undefined {
+const isAwaited = ({ object: { kind } }: Hook): boolean => kind === 'Job' || kind === 'Pod';
+
+function toFailedHook(hook: Hook, target: CommandTarget): FailedHook {
+  const { kind, metadata } = hook.object;
+  return { kind, name: metadata.name, namespace: namespaceOf(hook.object, target.namespace), hook };
+}
+
+/** helm's record lacks a generated name, and is gone after a post-delete hook. */
+function findNamed(detail: string, { hooks, target }: HelmRun): FailedHook | undefined {
   const named = wordings.map((wording) => wording.exec(detail)?.groups).find(Boolean);
   if (!named) return undefined;
   const { name = '', namespace } = named;
@@ -79,26 +121,66 @@ function findNamed(
     .find(({ object: { metadata } }) =>
       metadata.name ? metadata.name === name : name.startsWith(String(metadata.generateName)),
     );
-  return { kind, name, namespace: namespace ?? hook?.object.metadata.namespace, hook };
+  return {
+    kind,
+    name,
+    namespace: namespace || hook?.object.metadata.namespace || target.namespace,
+    hook,
+  };
 }
 
-/** After a timeout, helm 3 names no hook. Its record does. Without that, only a single hook is certain. */
-function findUnfinished(hooks: readonly Hook[]): FailedHook | undefined {
-  const awaited = hooks.filter(({ object: { kind } }) => kind === 'Job' || kind === 'Pod');
-  const hook = awaited.find(({ isUnfinished }) => isUnfinished ?? awaited.length === 1);
-  if (!hook) return undefined;
-  const { kind, metadata } = hook.object;
-  return { kind, name: metadata.name, namespace: metadata.namespace, hook };
+/**
+ * helm 3 names no hook after a timeout, and no failed Job before 3.14. Its record does.
+ * Without that, only a single hook is certain.
+ */
+function findUnfinished(
+  { kind, detail }: HelmFailure,
+  { hooks, target }: HelmRun,
+): FailedHook | undefined {
+  const hasJobFailed = detail.includes('job failed: ');
+  if (kind !== 'timeout' && !hasJobFailed) return undefined;
+  const awaited = hooks.filter(isAwaited);
+  const hook = awaited.find(({ isUnfinished }) =>
+    awaited.length === 1 ? hasJobFailed || isUnfinished !== false : isUnfinished,
+  );
+  return hook && toFailedHook(hook, target);
 }
 
-function adviseLog({ kind, name, namespace, hook }: FailedHook, target: CommandTarget): string {
-  const policy = 'helm.sh/hook-delete-policy';
-  if (hook?.object.metadata.annotations[policy]?.includes('hook-failed'))
-    return `helm has deleted it with its log. To keep the log, remove hook-failed from its ${policy}.`;
+async function readHookRemains(
+  { api }: Reader,
+  failed: FailedHook,
+  target: CommandTarget,
+): Promise<Remains> {
+  if (failed.name) return readRemains(api, failed, target);
+  const list = kubectlCommand(
+    { ...target, namespace: failed.namespace },
+    'get',
+    failed.kind.toLowerCase(),
+  );
+  return {
+    advice: `Find its name: ${list}\n${advisePossibleLog({ ...failed, name: 'NAME' }, target)}`,
+  };
+}
 
-  const place = { ...target, namespace: namespace ?? target.namespace };
-  const resource = kind.toLowerCase();
-  const log = kubectlCommand(place, 'logs', `${resource}/${name || 'NAME'}`, '--all-containers');
-  const findName = name ? '' : `Find its name: ${kubectlCommand(place, 'get', resource)}\n`;
-  return `${findName}Read its log: ${log}`;
+function adviseLog({ hook }: FailedHook, { live, isGone, advice }: Remains): string {
+  if (hook && !live && hasDeletePolicy(hook, 'hook-failed'))
+    return `helm has deleted it with its log. To keep the log, remove hook-failed from its ${deletePolicyKey}.`;
+  return hook && isGone && isExpiringJob(hook.object) ? expiredLog : advice;
+}
+
+/** Without the policy `before-hook-creation`, helm does not replace a hook that still exists. */
+function adviseDeletion(failed: FailedHook, { live }: Remains, target: CommandTarget): string[] {
+  const { hook } = failed;
+  if (!hook?.object.metadata.name || hasDeletePolicy(hook, 'before-hook-creation')) return [];
+  // An object of that name that is no hook belongs to someone else.
+  if (!live?.metadata.annotations['helm.sh/hook']) return [];
+  return [
+    `The ${failed.kind} blocks a retry. Once you no longer need it, delete it: ${taskCommand(target, 'delete', failed)}`,
+  ];
+}
+
+function adviseSkip({ target, goal }: HelmRun): string {
+  if (goal === undefined) return 'To skip all hooks, add --no-hooks.';
+  const rollback = ownCommand(target, 'rollback', String(goal), '--no-hooks');
+  return `The hook comes from revision ${goal}, so new values cannot change it. To roll back without hooks: ${rollback}`;
 }

@@ -25,7 +25,11 @@ export async function* failInHelm(
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   const { deps, change, progress } = attempt;
   const release = await readReleaseAfterHelm(attempt);
-  const failure = withFailedHook(helmFailure, startedHooks(attempt, release), change.target);
+  const failure = await withFailedHook(deps, helmFailure, {
+    target: change.target,
+    hooks: startedHooks(attempt, release),
+    goal: change.action === 'rollback' ? change.revision : undefined,
+  });
   if (release.kind === 'untouched') progress.helmChangedNothing = true;
   // helm may have started pods from the reviewed revision, so that revision protects its Secrets, too.
   const undone = await undoSteps(attempt, change.live?.revision);
@@ -76,10 +80,11 @@ async function readReleaseAfterHelm({ deps, change }: Attempt): Promise<ReleaseA
 }
 
 /** helm's record has the hooks' real names, and shows how far each has come. */
-function startedHooks({ change }: Attempt, release: ReleaseAfterHelm): readonly Hook[] {
-  if (release.kind !== 'changed' || change.action === 'restart' || !change.hooks?.length) return [];
-  const recorded = hooksToRun(release.history?.newest.hooks, change.action);
-  return recorded.length > 0 ? recorded : change.hooks;
+function startedHooks({ deps, change }: Attempt, release: ReleaseAfterHelm): readonly Hook[] {
+  if (release.kind !== 'changed' || change.action === 'restart') return [];
+  const operation = change.action === 'rollback' && change.changed ? 'upgrade' : change.action;
+  const recorded = hooksToRun(release.history?.newest.hooks, operation, deps.hookOptions);
+  return recorded.length > 0 ? recorded : (change.hooks ?? []);
 }
 
 function describeAfterHelm(

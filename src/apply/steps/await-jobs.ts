@@ -6,9 +6,9 @@ import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Diagnosis, ReleaseEvent } from '../../release/events.ts';
 import { concludeCancelled, concludeFailed, notice, type Outcome } from '../../release/outcome.ts';
 import { oneLine } from '../../release/rollout/causes/possible-cause.ts';
+import { expiredLog, readRemains, taskCommand } from '../../release/rollout/job-remains.ts';
 import { isJob, type JobState, readJob } from '../../release/rollout/jobs.ts';
 import type { InstallChange, RollbackChange } from '../../release/types.ts';
-import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { rollbackAdvice } from '../follow-rollout.ts';
 import { concludeReplaced, findReplacement, noRollback } from '../own-revision.ts';
 import { poll } from '../poll.ts';
@@ -80,7 +80,7 @@ async function* concludeUnfinished(
 
   const replacement = await findReplacement(attempt);
   if (replacement) return yield* concludeReplaced(attempt, replacement);
-  const diagnoses = jobs.map((job) => diagnoseJob(job, target, seconds));
+  const diagnoses = await Promise.all(jobs.map((job) => diagnoseJob(attempt, job, seconds)));
   const quotedCause = diagnoses[0]?.message;
   return yield* concludeFailed(deps.writes.any(), {
     message: `The ${action} failed: ${quotedCause}`,
@@ -91,26 +91,30 @@ async function* concludeUnfinished(
   });
 }
 
-function diagnoseJob(job: JobState, target: CommandTarget, seconds: number): Diagnosis {
+async function diagnoseJob(
+  { deps, change: { target } }: Attempt,
+  job: JobState,
+  seconds: number,
+): Promise<Diagnosis> {
   const { name, namespace, exists, why } = job;
-  const log = kubectlCommand({ ...target, namespace }, 'logs', `job/${name}`, '--all-containers');
-  const [what, advice] = explainJob(job, seconds);
+  const task = { kind: 'Job', name, namespace };
+  const remains = exists ? await readRemains(deps.api, task, target) : undefined;
+  const retry = `A Job runs only once, and its pods cannot be changed. If it is in the way of your fix, rename or delete it: ${taskCommand(target, 'delete', task)}`;
+  const [what, advice = retry] = explainJob(job, seconds);
   return {
     cause: 'unknown',
     object: `Job ${name}`,
     message: `Job ${name} ${what}.`,
     evidence: why ? [oneLine(why)] : [],
-    next: exists ? `Read its log: ${log}\n${advice}` : advice,
+    next: remains ? `${remains.advice}\n${remains.isStuck ? retry : advice}` : advice,
   };
 }
 
-function explainJob({ state, exists }: JobState, seconds: number): [what: string, advice: string] {
+function explainJob({ state, exists }: JobState, seconds: number): [what: string, advice?: string] {
   if (state === 'running')
     return [`did not finish within ${seconds} s`, 'To give it more time, raise --timeout.'];
   if (state === 'missing') return ['was deleted', 'To create it again, repeat your command.'];
   if (state === 'unreadable')
     return ['cannot be read', 'Check that the cluster answers, and that you may read Jobs.'];
-  return exists
-    ? ['failed', 'A Job runs only once. If it still exists after your fix, rename or delete it.']
-    : ['failed', 'Its TTL has removed its log. To keep that, raise ttlSecondsAfterFinished.'];
+  return exists ? ['failed'] : ['failed', expiredLog];
 }

@@ -133,7 +133,7 @@ export async function* uninstallWithHelm(
   // helm has deleted its record even if a post-delete hook has failed.
   const record = (read.ok && read.value?.newest) || plan.release;
   const hooks = hooksToRun(record?.hooks, 'delete', deps.hookOptions);
-  const failure = withFailedHook(result.failure, hooks, target);
+  const failure = await withFailedHook(deps, result.failure, { hooks, target });
   const state = read.ok
     ? describeState(read.value, target)
     : `Could not read the release's state: ${read.failure.message}. It may be partly removed.`;

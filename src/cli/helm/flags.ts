@@ -59,7 +59,7 @@ export const helmFlags: readonly HelmFlag[] = [
     values: /^(?:true|auto|)$/i,
   },
   { names: ['server-side'], commands: likeUpgrade, values: /^(?:true|auto|)$/i },
-  { names: ['wait-for-jobs'], commands: [...previews, 'restart', 'uninstall'] },
+  { names: ['wait-for-jobs'], commands: ['check', 'render', 'restart', 'uninstall'] },
   { names: ['no-hooks'], commands: ['check', 'restart'] },
   {
     names: [

@@ -90,6 +90,8 @@ export const planFile = z.strictObject({
   newApiKey: z.optional(z.literal(true)),
   /** Whether helm skips the hooks. */
   noHooks: z.optional(z.literal(true)),
+  /** Whether the install waits for the release's Jobs. */
+  waitForJobs: z.optional(z.literal(true)),
   /** Checks that were skipped, and why. */
   skips: z.record(text, text),
 });

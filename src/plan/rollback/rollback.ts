@@ -46,6 +46,7 @@ import type { Session } from '../session.ts';
 import { withTerminatingFindings } from '../steps/terminating-claims.ts';
 import { describeChange } from '../summary/change.ts';
 import { findEarlierWarnings } from '../summary/earlier-warnings.ts';
+import { warnOfEarlyHooks } from '../summary/early-hooks.ts';
 import type { Review } from '../summary/review.ts';
 import { type LiveState, readLiveState } from '../target/live-state.ts';
 import { ownedProblems } from '../target/owned-release.ts';
@@ -315,6 +316,7 @@ async function writeRollbackReview(
     notices: [
       ...risks,
       ...compared.notices,
+      ...(makesRevision ? warnOfEarlyHooks(context.invocation, rollback) : []),
       ...describeRevision(goal, history),
       ...describeKeptSize(draft.manualValues),
       ...describeUnreadableRecord([...live.manifest.objects, ...objects]),
@@ -433,6 +435,9 @@ function describeRevision(goal: StoredRelease, history: Revisions): string[] {
     ...(state === 'ran'
       ? []
       : [`Revision ${revision} ${state === 'failed' ? 'failed' : 'is not known to have run'}.`]),
+    ...(history.undoneRevisions?.includes(revision)
+      ? [`Revision ${revision} failed after its pods were ready, and was rolled back.`]
+      : []),
     ...describeSkipped(skippedRevisions(history, revision)),
     ...(isUnfinished && stateOf(history, newest.revision) === 'unknown'
       ? [`The rollout of revision ${newest.revision} is not finished. This rollback replaces it.`]

@@ -17,6 +17,7 @@ import { typedValuesFor } from '../values/values-in-effect.ts';
 import type { FileMerge } from '../values-file/merged-files.ts';
 import { describeChange } from './change.ts';
 import { findEarlierWarnings } from './earlier-warnings.ts';
+import { warnOfEarlyHooks } from './early-hooks.ts';
 import { describeInstall } from './install.ts';
 import { describeLimits } from './limits.ts';
 import type { Notice, Warning } from './notice.ts';
@@ -102,6 +103,7 @@ export async function writeReview(
     ...(files.forgotten ? [files.forgotten.message] : []),
     ...change.risks,
     ...compared.notices,
+    ...(makesRevision ? warnOfEarlyHooks(context.invocation, withoutSteps) : []),
     ...(planned.hooks ? [] : [unknownHooks]),
     ...(await warnOfKeptData(context, planned)),
   ];

@@ -206,9 +206,18 @@ export function isHalfway({ halfwayRevisions = [] }: ReleaseHistory, revision: n
   return halfwayRevisions.includes(revision);
 }
 
-/** The newest earlier revision that ran. `rollback` goes there, unless it would skip one that may have run. */
-export function ranBefore({ newest, ranRevisions }: ReleaseHistory): number | undefined {
-  return ranRevisions.find((revision) => revision < newest.revision);
+/**
+ * The newest earlier revision that ran, and that no automatic rollback has undone.
+ * `rollback` goes there, unless it would skip one that may have run.
+ */
+export function ranBefore({
+  newest,
+  ranRevisions,
+  undoneRevisions,
+}: ReleaseHistory): number | undefined {
+  return ranRevisions.find(
+    (revision) => revision < newest.revision && !undoneRevisions?.includes(revision),
+  );
 }
 
 /** The revision that `ranBefore` will return after one more change. */

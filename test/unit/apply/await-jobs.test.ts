@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { jobManifest, withObjects } from '../../support/hooks.ts';
 import type { MemoryApi } from '../../support/memory/api.ts';
 import { openChange } from '../../support/memory/change.ts';
+import { editRecord } from '../../support/memory/helm.ts';
 import { openLab } from '../../support/memory/lab.ts';
 import { raftSet } from '../../support/memory/manifests.ts';
 
@@ -56,7 +57,7 @@ test.each([
 );
 
 test('an endless Job triggers the automatic rollback, which waits for no Job', async () => {
-  const { run, waited } = await openLab(`install ${withObjects(job)}`);
+  const { run, api, waited } = await openLab(`install ${withObjects(job)}`);
   const { code, text } = await run(
     'upgrade --log-level debug --wait-for-jobs --timeout 40s --atomic --yes',
   );
@@ -64,6 +65,20 @@ test('an endless Job triggers the automatic rollback, which waits for no Job', a
   expect(code).toBe(4);
   expect(waited()).toBeLessThan(60);
   expect((await run('history')).stdout).not.toContain('failed');
+
+  editRecord(api, 3, ({ info }) => Object.assign(info, { description: 'Rollback to 1' }));
+  expect(await run('rollback --yes')).toMatchObject({ code: 0, writes: [] });
+  expect((await run('rollback 2 --dry-run')).text).toContain('Revision 2 failed after');
+});
+
+test('a saved plan keeps --wait-for-jobs, and a suspended Job needs no log or more time', async () => {
+  const { run } = await openLab();
+  const suspended = jobManifest({ name: 'seed' }, '1', { suspend: true });
+  await run(`plan ${withObjects(suspended)} --wait-for-jobs --out plan.json`);
+  const { code, text } = await run('install --plan plan.json --timeout 40s --yes');
+  expect(code, text).toBe(4);
+  expect(text).toMatch(/is suspended.*delete job\/seed/s);
+  expect(text).not.toMatch(/logs job|raise --timeout/);
 });
 
 test.each([

@@ -2,10 +2,8 @@ import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { root } from '../../../scripts/setup.mjs';
-import { withFailedHook } from '../../../src/apply/helm/failed-hook.ts';
 import { commandTarget, ownCommand } from '../../../src/cli/own-command.ts';
 import { parseInvocation } from '../../../src/cli/parse.ts';
-import { classifyHelmError } from '../../../src/cluster/helm/failures.ts';
 import { parseHooks } from '../../../src/cluster/helm/hooks.ts';
 import type { CommandName } from '../../../src/shell/typed-command.ts';
 import { redact } from '../../../src/values/redact.ts';
@@ -122,35 +120,26 @@ describe('the flags for hooks', () => {
   });
 });
 
-describe('a failed hook', () => {
-  const late = 'timed out waiting for the condition';
-  const single = hooksIn(hookJob('pre-upgrade'));
-  const generated = hooksIn(
-    hookJob('pre-upgrade', '1', { generateName: 'seed-', namespace: 'db' }),
-  );
-  const annotations = {
-    'helm.sh/hook': 'pre-upgrade',
-    'helm.sh/hook-delete-policy': 'hook-failed',
-  };
-  const deleted = hooksIn(jobManifest({ name: 'migrate', annotations }));
-  const unfinished = generated.map((hook) => ({ ...hook, isUnfinished: true }));
+test('post-hooks get a warning if plain helm would wait for the pods first', async () => {
+  const smokeTest = withObjects(hookJob('post-upgrade'));
+  const lab = await openLab('install', `upgrade ${smokeTest}`);
+  recordHook(lab, 'post-rollback');
+  for (const [line, warns] of [
+    ['upgrade --log-level debug --wait --dry-run', true],
+    ['plan --reuse-values --log-level debug --atomic', true],
+    ['rollback --wait=legacy --dry-run', true],
+    ['upgrade --log-level debug --wait=hookOnly --atomic=false --dry-run', false],
+    ['upgrade --log-level debug --wait --no-hooks --dry-run', false],
+    [`upgrade ${migration} --wait --dry-run`, false],
+    ['upgrade --wait --dry-run', false],
+  ] as const) {
+    const { code, text } = await lab.run(line);
+    expect([code, text.includes('post-hooks')], line).toEqual([0, warns]);
+  }
+});
 
-  test.each([
-    ['pod check failed', [], /Pod\/check failed.*logs pod\/check/s],
-    ['resource not ready, name: a, kind: Job, status: Failed', [], /logs job\/a /],
-    ['resource Job/db/a not ready. status: Failed', [], /-n db logs job\/a /],
-    ['job seed-x7 failed: BackoffLimitExceeded', generated, /-n db logs job\/seed-x7 /],
-    ['job migrate failed: BackoffLimitExceeded', deleted, /deleted it with its log/],
-    [late, single, /Job\/migrate did not finish in time.*--timeout/s],
-    [late, [...single, ...unfinished], /Job\/seed-\* did not.*get job.*logs job\/NAME/s],
-    [late, [...single, ...generated], /^helm did not finish/],
-    ['pre-upgrade hooks failed: no name', generated, /cause is hook Job\/seed-\*/],
-    ['something else', single, /^helm failed\. Run/],
-  ])('is told from “%s”', (words, hooks, expected) => {
-    const failure = classifyHelmError(`Error: ${words}`, {});
-    const { message, next } = withFailedHook(failure, hooks, targetOf('upgrade'));
-    expect(printed(`${message} ${next}`)).toMatch(expected);
-  });
+describe('a failed hook', () => {
+  const annotations = { 'helm.sh/hook': 'pre-upgrade' };
 
   test('shows no password that a template has put into it', () => {
     const containers = [{ name: 'a', env: [{ name: 'DB_PASSWORD', value: 'hook-canary-71' }] }];

@@ -12,7 +12,14 @@ import type {
 export const objectPrefix = 'sh.helm.release.v1.';
 
 /** The marks that still count when a revision is superseded. */
-export const marks: readonly RevisionMark[] = ['ran', 'failed', 'unwritable', 'halfway', 'mixed'];
+export const marks: readonly RevisionMark[] = [
+  'ran',
+  'failed',
+  'unwritable',
+  'undone',
+  'halfway',
+  'mixed',
+];
 
 /** A stored revision, read from the labels of its object. Source: helm, pkg/storage/driver. */
 export interface StoredRevision {

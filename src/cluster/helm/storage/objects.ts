@@ -288,6 +288,7 @@ function toHistory(newest: StoredRelease, revisions: readonly StoredRevision[]):
     ranRevisions: marked(revisions, 'ran'),
     failedRevisions: marked(revisions, 'failed'),
     unwritableRevisions: marked(revisions, 'unwritable'),
+    undoneRevisions: marked(revisions, 'undone'),
     halfwayRevisions: marked(revisions, 'halfway'),
     mixedRevisions: marked(revisions, 'mixed'),
     ...(marked(revisions.slice(0, 1), 'untouched').length > 0 && { isUntouched: true }),

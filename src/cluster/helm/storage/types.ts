@@ -76,6 +76,8 @@ export interface ReleaseHistory {
   readonly failedRevisions: readonly number[];
   /** Revisions whose pods became ready, but could not write their data. */
   readonly unwritableRevisions: readonly number[];
+  /** Revisions whose pods became ready, but which an automatic rollback has undone. */
+  readonly undoneRevisions?: readonly number[];
   /** Revisions that are the first of two in one upgrade. */
   readonly halfwayRevisions?: readonly number[];
   /** Unfinished revisions whose manifest no longer follows from their values. */

@@ -89,6 +89,17 @@ describeCluster('the same line', (cluster) => {
       expect(await upgrade('1')).toMatchObject(done);
     });
 
+    if (isOurs)
+      test('a bare rollback changes nothing after a failed Job was undone', async () => {
+        const { run, helm } = await open();
+        const job = withObjects(jobManifest({ name: 'seed' }, 'failed'));
+        expect(await run('install xerv CHART')).toMatchObject(done);
+        const upgrade = `upgrade xerv CHART ${job} --wait-for-jobs --atomic`;
+        expect(await run(upgrade)).toMatchObject(failed);
+        expect(await run('rollback xerv')).toMatchObject(done);
+        expect(JSON.parse((await helm('history xerv -o json')).stdout)).toHaveLength(3);
+      });
+
     test('--wait-for-jobs fails only if the Job does', async () => {
       const { run } = await open();
       const deploy = (tag: string) => {

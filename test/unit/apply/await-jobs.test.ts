@@ -6,7 +6,8 @@ import { editRecord } from '../../support/memory/helm.ts';
 import { openLab } from '../../support/memory/lab.ts';
 import { raftSet } from '../../support/memory/manifests.ts';
 
-const job = jobManifest({ name: 'seed' });
+// The real helm adds this label. Without it, the Job would differ from its dry run in every plan.
+const job = jobManifest({ name: 'seed', labels: { 'app.kubernetes.io/managed-by': 'Helm' } });
 const expiring = jobManifest({ name: 'seed' }, '1', { ttlSecondsAfterFinished: 0 });
 
 const endAs = (type: string) => (api: MemoryApi) =>
@@ -67,7 +68,8 @@ test('an endless Job triggers the automatic rollback, which waits for no Job', a
   expect((await run('history')).stdout).not.toContain('failed');
 
   editRecord(api, 3, ({ info }) => Object.assign(info, { description: 'Rollback to 1' }));
-  expect(await run('rollback --yes')).toMatchObject({ code: 0, writes: [] });
+  const again = await run('rollback --yes');
+  expect(again, again.text).toMatchObject({ code: 0, writes: [] });
   expect((await run('rollback 2 --dry-run')).text).toContain('Revision 2 failed after');
 });
 

@@ -6,6 +6,7 @@ import {
   step as stepEvent,
 } from '../release/outcome.ts';
 import type { ReleaseWriter } from '../release/types.ts';
+import { withoutLookedUp } from '../values/looked-up.ts';
 import { noteSecret } from '../values/redact.ts';
 import { concludeRollout } from './conclude-rollout.ts';
 import { type EarlyEnd, endEarly, isDeployed } from './end-early.ts';
@@ -33,7 +34,22 @@ export type AfterSteps = (
  * @returns how the change ended, after it has yielded the outcome event
  */
 export const applyRelease: typeof runAttempt = (deps, ...rest) =>
-  reportOutages(deps, runAttempt(deps, ...rest));
+  reportOutages(deps, hideLookedUp(runAttempt(deps, ...rest)));
+
+/** After a failed dry run, only helm's new record reveals what `lookup` has read. So this masks each event as it leaves. */
+async function* hideLookedUp(
+  events: AsyncIterator<ReleaseEvent, Outcome>,
+): AsyncGenerator<ReleaseEvent, Outcome> {
+  try {
+    for (;;) {
+      const next = await events.next();
+      if (next.done) return next.value;
+      yield withoutLookedUp(next.value);
+    }
+  } finally {
+    await events.return?.();
+  }
+}
 
 async function* runAttempt(
   deps: ReleaseWriter,

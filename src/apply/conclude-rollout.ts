@@ -19,16 +19,14 @@ import { describeMissingProxies } from '../release/pods/missing-proxies.ts';
 import { objectProblems, readObjectStates } from '../release/record/object-states.ts';
 import { meshProviderOf } from '../release/record/selected-mesh.ts';
 import { withSkipped } from '../release/record/skipped-revisions.ts';
-import { isJob } from '../release/rollout/jobs.ts';
 import type { RolloutState } from '../release/rollout/rollout-state.ts';
 import { findOutdated } from '../release/start-inputs/outdated.ts';
 import type { Change } from '../release/types.ts';
 import { areEqual } from '../values/tree.ts';
 import { describeResult } from './describe-result.ts';
 import { writableRecord } from './follow-rollout.ts';
-import { concludeReplaced, findReplacement } from './own-revision.ts';
+import { concludeReplaced, deployedObjects, findReplacement } from './own-revision.ts';
 import { poll } from './poll.ts';
-import { deployedJobs } from './steps/await-jobs.ts';
 import { reportHolders } from './steps/keep-holders.ts';
 import type { Attempt } from './steps/step.ts';
 import { describeRestarts } from './watched-pods.ts';
@@ -37,7 +35,7 @@ import { describeRestarts } from './watched-pods.ts';
 export async function* concludeRollout(attempt: Attempt): AsyncGenerator<ReleaseEvent, Outcome> {
   const { deps, change, progress } = attempt;
   const { target, manifest } = change;
-  const objects = [...manifest.objects.filter((one) => !isJob(one)), ...deployedJobs(attempt)];
+  const objects = deployedObjects(attempt);
   const [replacement, states, addresses, outdated, surroundings, kept] = await Promise.all([
     // Someone may have replaced the revision during the volume's probe, or the steps after the watch.
     findReplacement(attempt),

@@ -11,6 +11,7 @@ import { type WatchOptions, type WatchResult, watchRollout } from '../release/ro
 import type { Change } from '../release/types.ts';
 import {
   concludeReplaced,
+  deployedObjects,
   findReplacement,
   guardRevision,
   noRollback,
@@ -49,7 +50,7 @@ export async function* awaitReadyPods(
     deps,
     {
       ...adviceContext,
-      shape: releaseShape(change.manifest.objects),
+      shape: releaseShape(isLast ? deployedObjects(attempt) : change.manifest.objects),
       timeoutSeconds: change.timeoutSeconds,
       announcedWaits: progress.announcedWaits,
       act,

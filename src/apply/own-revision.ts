@@ -1,5 +1,5 @@
 import { ownCommand } from '../cli/own-command.ts';
-import { allWorkloadsOf } from '../cluster/objects/manifest.ts';
+import { allWorkloadsOf, type ManifestObject } from '../cluster/objects/manifest.ts';
 import type { ReleaseHistory } from '../cluster/types.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { concludeFailed, type Outcome } from '../release/outcome.ts';
@@ -15,6 +15,13 @@ export function ownRevision({ change, progress }: Attempt): CreatedRevision | un
   return (
     progress.createdRevision ?? (helmMayHaveChangedRelease(progress) ? undefined : change.live)
   );
+}
+
+/** The objects that helm has applied. With the revision's number or `lookup`, they may differ from the reviewed ones. */
+export function deployedObjects({ change, progress }: Attempt): readonly ManifestObject[] {
+  // A plain rollback renders nothing, and its plan may add replicas that the record lacks.
+  const isRendered = change.action !== 'rollback' || change.changed;
+  return ((isRendered && progress.createdRevision?.manifest) || change.manifest).objects;
 }
 
 /** Returns a sentence that says what has replaced the change's revision, if anything has. */
@@ -73,7 +80,7 @@ export function guardRevision(
   attempt: Attempt,
 ): (snapshot: Snapshot) => Promise<string | undefined> {
   const { deps, change } = attempt;
-  const planned = allWorkloadsOf(change.manifest.objects);
+  const planned = allWorkloadsOf(deployedObjects(attempt));
   const templates = new Map<string, string>();
   let readAt = deps.now();
   return async ({ workloads }) => {

@@ -2,6 +2,7 @@ import type { CheckInput } from '../facts/check-input.ts';
 import { type ClusterReader, type Read, ReadError } from '../facts/reads.ts';
 import { onCluster } from '../shell/cluster-commands.ts';
 import { type Command, cmd, inTurn, unpack } from '../shell/command.ts';
+import { withoutLookedUp } from '../values/looked-up.ts';
 import { unknown, unread } from './results.ts';
 import { type Check, type CheckResult, crashed, type Finding, type Remedy } from './types.ts';
 
@@ -16,7 +17,7 @@ export async function runChecks(
     applicable.map(async (check) => {
       const { id, category, title } = check;
       const results = await runCheck(check, input, cluster);
-      return results.map((result) => ({
+      return results.map(hideLookedUp).map((result) => ({
         check: id,
         category,
         title,
@@ -36,6 +37,16 @@ export async function runChecks(
           command: onCluster(input.target, withNamespace(command, input)),
         };
   }
+}
+
+/** A fix that needs what `lookup` has read keeps only its text, because a masked value or command would do harm. */
+function hideLookedUp(result: CheckResult): CheckResult {
+  const masked = withoutLookedUp(result);
+  if (masked === result || !masked.remedies) return masked;
+  const remedies = masked.remedies.map((remedy) =>
+    result.remedies?.includes(remedy) ? remedy : { text: remedy.text },
+  );
+  return { ...masked, remedies };
 }
 
 /** Before the first install, a command that writes to the namespace must create it. */

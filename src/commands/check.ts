@@ -6,6 +6,7 @@ import type { CommandContext } from '../command-context.ts';
 import { factsOf, writeFactsFile } from '../facts/facts-file.ts';
 import { allReads, type ClusterReader } from '../facts/reads.ts';
 import { checkDraft } from '../plan/check-draft.ts';
+import { renderOnCluster } from '../plan/cluster-render/cluster-render.ts';
 import type { Draft } from '../plan/draft.ts';
 import { keepsLiveValues, type Request, readRequest } from '../plan/input/request.ts';
 import { skipFindings } from '../plan/input/skips.ts';
@@ -73,6 +74,8 @@ async function findAndFix(
     return { ...report, findings: skipFindings(report.findings, skips) };
   };
   const { findings, cluster } = await look(draft);
+  const { warning } = await renderOnCluster(draft, context.signal);
+  if (warning) context.showOnStderr(`Warning: ${warning}\n`);
   if (file !== undefined) await saveFacts(context, draft.session.target, cluster, file);
   if (!context.flags.isOn('fix')) return findings;
   const fixed = await fixValues(context, draft, input, findings);

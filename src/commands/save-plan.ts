@@ -4,10 +4,12 @@ import { exitCodes } from '../base/exit-codes.ts';
 import { withUnixLineEnds } from '../base/line-ends.ts';
 import { maskUrl } from '../base/url-credentials.ts';
 import { ownCommand } from '../cli/own-command.ts';
-import { storedKeys } from '../cluster/objects/identity.ts';
+import { idsOf, storedKeys } from '../cluster/objects/identity.ts';
+import { parseManifest } from '../cluster/objects/manifest.ts';
 import type { CommandContext } from '../command-context.ts';
 import { shownBackup } from '../files/shown-path.ts';
 import { writeFileAtomically } from '../files/write-file.ts';
+import { renderOnCluster, renderOptions } from '../plan/cluster-render/cluster-render.ts';
 import type { Request } from '../plan/input/request.ts';
 import type { DraftPlan } from '../plan/plan.ts';
 import { chartDigest, digestOf, fingerprintOf } from '../plan/plan-file/fingerprint.ts';
@@ -20,6 +22,7 @@ import { diffTrees } from '../values/diff.ts';
 import { maskNode, recognised } from '../values/mask.ts';
 import { printPath } from '../values/path.ts';
 import type { Tree } from '../values/tree.ts';
+import { helmJson } from '../values/yaml.ts';
 import { savedPipeline } from './plan-pipeline.ts';
 import { programVersion } from './program-version.ts';
 
@@ -72,7 +75,7 @@ export async function bindPlan({ signal }: CommandContext, plan: DraftPlan): Pro
     },
     helmMajor: session.helmVersion.major,
     kubernetes: draft.served.kubeVersion,
-    manifest: digestOf(withUnixLineEnds(change.manifest.text)),
+    manifest: digestOf(withUnixLineEnds(await textToHash(plan, signal))),
     ...(change.live
       ? { release: { revision: change.live.revision, status: change.live.status } }
       : {}),
@@ -85,6 +88,23 @@ export async function bindPlan({ signal }: CommandContext, plan: DraftPlan): Pro
     ),
     ...(generates.length > 0 && { generates }),
   };
+}
+
+/**
+ * A hash of what `lookup` has read would let readers test guesses, so the offline render counts.
+ * If the cluster decides which objects there are, their names count, too.
+ */
+async function textToHash({ draft, change }: DraftPlan, signal: AbortSignal): Promise<string> {
+  const { baseline } = await renderOnCluster(draft, signal);
+  if (baseline === undefined) return change.manifest.text;
+
+  const options = { ...renderOptions(draft, signal), values: helmJson(draft.values) };
+  const offline = await draft.session.helm.template(options);
+  const text = offline.ok ? offline.value : baseline;
+  const [names, offlineNames] = [change.manifest.objects, parseManifest(text)].map((objects) =>
+    [...idsOf(objects, change.target.namespace)].sort().join(),
+  );
+  return names === offlineNames ? text : text + names;
 }
 
 async function toPlanFile(

@@ -14,6 +14,7 @@ import { adviceFor } from '../release/record/advice-under-tool.ts';
 import { locateRelease } from '../release/record/context-namespace.ts';
 import type { Health } from '../release/status/health.ts';
 import { readStatusOf } from '../release/status/status.ts';
+import { withoutLookedUp } from '../values/looked-up.ts';
 
 /** For scripts: a rollout in progress counts as success, a fault does not. */
 const exitCodeOf: Readonly<Record<Health, ExitCode>> = {
@@ -37,9 +38,9 @@ export async function status(context: CommandContext): Promise<ExitCode> {
     ]);
     const seen = addWarningsToStatus(plain, checks, found);
     const fitAdvice = adviceFor(found);
-    const read = { ...seen, notices: [...seen.notices, ...edits.map(fitAdvice)] };
+    const read = withoutLookedUp({ ...seen, notices: [...seen.notices, ...edits.map(fitAdvice)] });
     const probe = context.flags.isOn('probe')
-      ? await probeAddresses(read.outside, read.target, context.signal, fitAdvice)
+      ? withoutLookedUp(await probeAddresses(seen.outside, read.target, context.signal, fitAdvice))
       : undefined;
     context.signal.throwIfAborted();
     if (wantsJson(context))

@@ -6,6 +6,7 @@ import { type ReadOptions, readTextFile } from '../files/read-text.ts';
 import { parseVersionedJson } from '../files/versioned-json.ts';
 import { type WriteResult, writeFileAtomically } from '../files/write-file.ts';
 import { printCommands } from '../shell/print.ts';
+import { withoutLookedUp } from '../values/looked-up.ts';
 import { type ClusterReader, type Fact, known, type Read, unreadReasons } from './reads.ts';
 
 /** The content of a facts file. A new version means that older files no longer work. */
@@ -90,11 +91,15 @@ export function writeFactsFile(
   saved: SavedFacts,
   cleanup: Cleanup,
 ): Promise<WriteResult> {
-  return writeFileAtomically(path, `${printCommands(JSON.stringify(saved, null, 2))}\n`, {
-    mode: 0o600,
-    backup: false,
-    cleanup,
-  });
+  return writeFileAtomically(
+    path,
+    `${printCommands(JSON.stringify(withoutLookedUp(saved), null, 2))}\n`,
+    {
+      mode: 0o600,
+      backup: false,
+      cleanup,
+    },
+  );
 }
 
 /**

@@ -28,11 +28,12 @@ import { readReleaseClaims } from '../release/volumes/claims.ts';
 import { findTerminating } from '../release/volumes/terminating.ts';
 import { coalesce } from '../values/merge.ts';
 import type { Tree } from '../values/tree.ts';
+import { renderOnCluster, renderOptions } from './cluster-render/cluster-render.ts';
 import { findManualChanges } from './compare/find-manual-changes.ts';
 import { findRollouts } from './compare/rollouts.ts';
 import type { Draft } from './draft.ts';
 import { type DryRunInput, dryRunObjects, type ObjectDryRun } from './dry-run/dry-run.ts';
-import { type RenderOptions, renderHooks, renderValues } from './render.ts';
+import { renderHooks, renderValues } from './render.ts';
 import type { Session } from './session.ts';
 import { isOwnerPaused } from './target/owned-release.ts';
 import { recordProblems } from './target/record-problems.ts';
@@ -82,6 +83,8 @@ export async function checkDraft(
 
   // The checks read the nodes and then their pods. Prefetching the nodes while helm renders saves time.
   if (!checks) void readNodePage(endingWith(signal, api), node);
+  // `collect` would report a lost API server as a mistake in the values.
+  if (!revision) await renderOnCluster(draft, signal);
   const problems: Problem[] = [];
   const [manifest, hooks] = await Promise.all([
     revision?.manifest ?? collect(() => renderDraft(draft, signal), problems),
@@ -138,23 +141,19 @@ export async function checkDraft(
  */
 export async function renderDraft(draft: Draft, signal: AbortSignal): Promise<Manifest> {
   const { session, values } = draft;
+  const { release } = await renderOnCluster(draft, signal);
+  if (release) return release.manifest;
   return new Manifest(await renderValues(session.helm, values, renderOptions(draft, signal)));
 }
 
 /** Renders the hooks that the manifest leaves out. Undefined if helm fails. */
-export function renderDraftHooks(
+export async function renderDraftHooks(
   draft: Draft,
   signal: AbortSignal,
 ): Promise<readonly Hook[] | undefined> {
+  const { release } = await renderOnCluster(draft, signal);
+  if (release) return release.hooks;
   return renderHooks(draft.session.helm, draft.values, renderOptions(draft, signal));
-}
-
-function renderOptions(
-  { session, chart, served, live }: Draft,
-  signal: AbortSignal,
-): RenderOptions {
-  const { release, namespace } = session.target;
-  return { ...served, chart, release, namespace, isUpgrade: live !== undefined, signal };
 }
 
 type FactReaders = Readonly<Record<string, () => Promise<unknown>>>;

@@ -18,8 +18,10 @@ import {
 } from '../release/record/working-revisions.ts';
 import type { InstallChange } from '../release/types.ts';
 import { diffTrees } from '../values/diff.ts';
+import { withoutLookedUp } from '../values/looked-up.ts';
 import type { Tree } from '../values/tree.ts';
 import { checkDraft } from './check-draft.ts';
+import { renderOnCluster } from './cluster-render/cluster-render.ts';
 import { chartChangesHooks } from './compare/changed-hooks.ts';
 import { compareWithLive } from './compare/compare.ts';
 import type { LiveObject } from './compare/objects.ts';
@@ -108,6 +110,7 @@ export async function makePlan(
   // Compare with the live objects, and choose the steps.
   const toChange = (findings: readonly Finding[]) =>
     toInstallChange(context, draft, { ...report, findings }, files, hooks);
+  const clusterRender = await renderOnCluster(draft, signal);
   const drafted = toChange(skipFindings(report.findings, request.skips));
   const valueChanges = diffTrees(((live ?? draft.copy)?.values ?? {}) as Tree, draft.values);
   const [compared, noEffect, revisions] = await Promise.all([
@@ -118,7 +121,7 @@ export async function makePlan(
         dryRuns: report.dryRuns,
         serverSide: report.serverSide,
         changesValues: valueChanges.length > 0,
-        changesHooks: await chartChangesHooks(draft, hooks, signal),
+        changesHooks: await chartChangesHooks(draft, hooks, signal, clusterRender),
         isRetry: request.isRetry || hasYetToRun(state.history),
       },
       signal,
@@ -168,8 +171,7 @@ export async function makePlan(
     session,
     change,
     findings,
-    preview,
-    review,
+    ...withoutLookedUp({ preview, review }),
     ...(flags.isOn('rollback-on-failure') && {
       onFailure: chooseOnFailure(change, compared, revisions, draft.manualValues),
     }),

@@ -28,6 +28,7 @@ import {
 import type { CommandContext } from '../command-context.ts';
 import type { Target } from '../release/target.ts';
 import type { ReleaseReader, ReleaseWriter } from '../release/types.ts';
+import { hidingLookups } from './cluster-render/recorded-lookups.ts';
 import { readTargetFlags } from './input/target-flags.ts';
 import { chooseNamespace } from './target/helm-namespace.ts';
 
@@ -104,11 +105,16 @@ export async function openSession(
       cleanup,
       ...clock,
     };
-    const writerFor = (writes: Writes, patience?: Patience): ReleaseWriter => ({
-      ...guardWrites(connection, helmDependencies, writes, patience),
-      historyLimit: historyLimitOf(helmEnv),
-      contextNamespace: otherNamespace(context, target, resolved.namespace),
-    });
+    const hideLookups = hidingLookups(context, { ...reader, helm });
+    const writerFor = (writes: Writes, patience?: Patience): ReleaseWriter => {
+      const writer = guardWrites(connection, helmDependencies, writes, patience);
+      return {
+        ...writer,
+        releases: hideLookups(writer.releases),
+        historyLimit: historyLimitOf(helmEnv),
+        contextNamespace: otherNamespace(context, target, resolved.namespace),
+      };
+    };
     const withoutConsent = writerFor(forbiddenWrites);
     return {
       ...withoutConsent,

@@ -15,6 +15,7 @@ import { type Preview, writesToCluster } from '../release/preview.ts';
 import { carriedNotes } from '../release/upgrade-notes.ts';
 import { claimsInUse, wantedSizes } from '../release/volumes/claim-sizes.ts';
 import { isSmaller } from '../values/quantity.ts';
+import { redactLookedUp } from '../values/redact.ts';
 import { type FixKeys, findingOnScreen } from './finding-on-screen.ts';
 import {
   blank,
@@ -140,7 +141,7 @@ function dataLines({ preview: { data }, change: { running, manifest } }: Plan): 
 
 /** The steps that write something which no other row names, such as a Secret. */
 function otherSteps({ change }: Plan): string[] {
-  return change.steps.filter(needsOwnRow).map(({ name }) => name);
+  return change.steps.filter(needsOwnRow).map(({ name }) => redactLookedUp(name));
 }
 
 /** helm removes the old workload at once, without waiting for the pods of the new one. */

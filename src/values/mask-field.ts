@@ -1,10 +1,11 @@
 import { secretMask } from '../base/url-credentials.ts';
 import { entriesOf, lastKeyOf } from './field-segments.ts';
+import { maskLookedUpFields } from './looked-up.ts';
 import { maskNode, type PasswordTest, recognisedOrSuspected } from './mask.ts';
 import { isSecretName } from './secret-name.ts';
 import { definesSecretData } from './secret-objects.ts';
 import { findSharedArguments, hideArguments, type SharedArguments } from './shared-arguments.ts';
-import { leaves, type TreeNode } from './tree.ts';
+import { areEqual, leaves, type TreeNode } from './tree.ts';
 
 /** The place of a field in a Kubernetes object. */
 export interface Field {
@@ -55,6 +56,7 @@ function isSecretContent(
   test: PasswordTest,
 ): boolean {
   const key = lastKeyOf(path);
+  if (!areEqual(maskLookedUpFields(node, key), node)) return true;
   if (key === 'value' && namesBeside.some((name) => test.isVariable(name, node))) return true;
   if (typeof node === 'string' && node !== '' && test.isKey(key, node)) return true;
   // Some tools keep a copy of the whole Secret in one of its annotations.

@@ -1,6 +1,7 @@
 import { maskUrl, secretMask } from '../base/url-credentials.ts';
 import { findCredentials } from './credentials.ts';
 import { formatYaml, styleOf } from './file/format.ts';
+import { maskLookedUpFields } from './looked-up.ts';
 import { maskNode, type PasswordTest, recognisedOrSuspected } from './mask.ts';
 import { areEqual, isList, isTree, setNode, type Tree, type TreeNode } from './tree.ts';
 import { maxAliasCount, readYaml } from './yaml.ts';
@@ -15,7 +16,9 @@ export function maskManifest(manifest: string, test = recognisedOrSuspected): st
 
 function maskDocument(text: string, test: PasswordTest): string {
   const object = (readYaml(text, maxAliasCount)[0] ?? null) as TreeNode;
-  const masked = isTree(object) ? maskSecrets(maskNode(object, undefined, test)) : object;
+  const masked = isTree(object)
+    ? maskSecrets(maskNode(maskLookedUpFields(object), undefined, test))
+    : object;
   if (areEqual(masked, object)) return text.replace(/(?<=^|\s)#.*/g, maskUrl);
   const comments = text.split('\n').filter((line) => line.startsWith('#'));
   return [...comments.map(maskUrl), formatYaml(masked, styleOf(''))].join('\n');

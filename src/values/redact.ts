@@ -14,6 +14,10 @@ const passwords = new Set<string>();
 const words = new Set<string>();
 /** The live objects whose specification has been searched, by uid and generation. */
 const searched = new Set<string>();
+/** The fields that a template's `lookup` has filled, as `key=text`. */
+const lookedUpFields = new Set<string>();
+/** The passwords and words in those fields. They are masked in our own sentences, too. */
+const lookedUp = { passwords: new Set<string>(), words: new Set<string>() };
 
 const plainWord = /^(?:[a-z]{4,8}|\d{4,5})$/;
 /** A shorter text may occur anywhere, so only its place, as in a URL, gets it masked. */
@@ -53,6 +57,25 @@ export function noteSecret(material: SecretMaterial): void {
 }
 
 /**
+ * Tells the filter about a field that `lookup` has filled.
+ * @param parts the parts of its text that neither the chart nor the values hold
+ */
+export function noteLookedUp(key: string, text: string, parts: readonly string[]): void {
+  lookedUpFields.add(`${key}=${text}`);
+  for (const form of parts.filter(({ length }) => length >= minLength).flatMap(formsOf))
+    (plainWord.test(form) ? lookedUp.words : lookedUp.passwords).add(form);
+}
+
+export const hasLookedUp = (): boolean => lookedUpFields.size > 0;
+
+export const isLookedUp = (key: string, text: string): boolean =>
+  lookedUpFields.has(`${key}=${text}`) || redactLookedUp(text) !== text;
+
+/** Masks only what `lookup` has read. */
+export const redactLookedUp = (text: string): string =>
+  maskSpans(text, [...findKnown(text, lookedUp)]);
+
+/**
  * Tests share a process, so each must start without the passwords of the others.
  * @internal
  */
@@ -60,6 +83,9 @@ export function forgetPasswords(): void {
   passwords.clear();
   words.clear();
   searched.clear();
+  lookedUpFields.clear();
+  lookedUp.passwords.clear();
+  lookedUp.words.clear();
 }
 
 const inQuotes = (text: string): string => JSON.stringify(text).slice(1, -1);
@@ -91,29 +117,33 @@ function formsOf(password: string): string[] {
  */
 export function redact(text: string, maskMore = (masked: string) => masked): string {
   const maskLogins = (part: string) => maskMore(maskMessage(part));
-  const known = [...findKnown(text)];
+  const known = [...findKnown(text, { passwords, words }), ...findKnown(text, lookedUp)];
   if (known.length === 0) return maskLogins(text);
 
   // Both searches read the original, because a mask could cut a password, or hide the name before it.
-  const spans = [...known, ...findHidden(text, maskLogins(text))].sort(([a], [b]) => a - b);
+  const spans = [...known, ...findHidden(text, maskLogins(text))];
+
+  // `findHidden` can miss a login in JSON, whose escapes change when it is masked.
+  return maskLogins(maskSpans(text, spans));
+}
+
+function maskSpans(text: string, spans: readonly Span[]): string {
   let masked = '';
   let position = 0;
-  for (const [start, end] of spans) {
+  for (const [start, end] of spans.toSorted(([a], [b]) => a - b)) {
     if (start >= position) masked += text.slice(position, start) + secretMask;
     position = Math.max(position, end);
   }
-
-  // `findHidden` can miss a login in JSON, whose escapes change when it is masked.
-  return maskLogins(masked + text.slice(position));
+  return masked + text.slice(position);
 }
 
 /** An escape, a flag that its value may follow without a space, or a word, a name or a scheme. */
 const token = /\\[nrt]|(?<![\w-])-[a-z]|\w+(?:[.-]\w+)*(?::\/\/)?/g;
 
-function* findKnown(text: string): Generator<Span> {
-  for (const password of passwords)
+function* findKnown(text: string, known: typeof lookedUp): Generator<Span> {
+  for (const password of known.passwords)
     for (let at = text.indexOf(password); at !== -1; at = text.indexOf(password, at + 1))
       yield [at, at + password.length];
   for (const { 0: word, index } of text.matchAll(token))
-    if (words.has(word)) yield [index, index + word.length];
+    if (known.words.has(word)) yield [index, index + word.length];
 }

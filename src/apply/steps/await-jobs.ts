@@ -2,7 +2,6 @@
 
 import { ownCommand } from '../../cli/own-command.ts';
 import { describeObject } from '../../cluster/objects/identity.ts';
-import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Diagnosis, ReleaseEvent } from '../../release/events.ts';
 import { concludeCancelled, concludeFailed, notice, type Outcome } from '../../release/outcome.ts';
 import { oneLine } from '../../release/rollout/causes/possible-cause.ts';
@@ -10,7 +9,7 @@ import { expiredLog, readRemains, taskCommand } from '../../release/rollout/job-
 import { isJob, type JobState, readJob } from '../../release/rollout/jobs.ts';
 import type { InstallChange, RollbackChange } from '../../release/types.ts';
 import { rollbackAdvice } from '../follow-rollout.ts';
-import { concludeReplaced, findReplacement, noRollback } from '../own-revision.ts';
+import { concludeReplaced, deployedObjects, findReplacement, noRollback } from '../own-revision.ts';
 import { poll } from '../poll.ts';
 import { type Attempt, concluded, type Step, type StepEnd } from './step.ts';
 
@@ -34,18 +33,13 @@ export function awaitJobsSteps({
   ];
 }
 
-/** A Job is often named after the revision, whose number `helm template` does not know. */
-export function deployedJobs({ change, progress }: Attempt): ManifestObject[] {
-  return (progress.createdRevision?.manifest ?? change.manifest).objects.filter(isJob);
-}
-
 async function* awaitJobs(
   attempt: Attempt,
   seconds: number,
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
   const { deps, change, progress, signal } = attempt;
   const limit = seconds - (progress.watchedSeconds ?? 0);
-  let awaited = deployedJobs(attempt);
+  let awaited = deployedObjects(attempt).filter(isJob);
   let open: readonly JobState[] = [];
 
   for await (const _ of poll(deps, { pauseMilliseconds: 1000, limit, signal })) {

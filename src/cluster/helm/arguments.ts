@@ -8,6 +8,7 @@ import type {
   UpgradeInstallOptions,
 } from '../types.ts';
 import { defaultHelmSeconds, type HookOptions, hookSeconds } from './hooks.ts';
+import type { DryRunOptions } from './types.ts';
 
 /**
  * Builds helm's arguments. Values go through standard input, because every user of the machine can
@@ -55,6 +56,11 @@ export function upgradeArguments(
     options.release,
     options.chart.reference,
   ];
+}
+
+export function dryRunArguments(options: DryRunOptions, access: ClusterAccess): string[] {
+  const dryRun = options.onServer ? '--dry-run=server' : '--dry-run';
+  return upgradeArguments(options, access).toSpliced(2, 0, dryRun, '--output=json');
 }
 
 export function rollbackArguments(

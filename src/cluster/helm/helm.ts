@@ -14,6 +14,7 @@ import type {
   UninstallOptions,
 } from '../types.ts';
 import {
+  dryRunArguments,
   rollbackArguments,
   showArguments,
   templateArguments,
@@ -25,6 +26,7 @@ import { classifyHelmError, type HelmContext } from './failures.ts';
 import { raisedLimit } from './history-limit.ts';
 import { hookSeconds } from './hooks.ts';
 import { repeatChange } from './repeat-change.ts';
+import { parseRelease } from './storage/record.ts';
 
 export type { Helm } from '../types.ts';
 
@@ -97,6 +99,19 @@ export function createHelm(dependencies: HelmDependencies): Helm {
       );
       if (!result.ok) return result;
       return { ok: true, value: result.value.replace(downloadLines, '') };
+    },
+
+    async dryRun(options) {
+      const args = dryRunArguments(options, access);
+      const { values: input, chart } = options;
+      const result = await run(
+        dependencies,
+        { args, lifetime: 'short', limit: limits.render, input, chart: chart.reference },
+        options,
+      );
+      if (!result.ok) return { ok: false, isHiccup: result.failure.isHiccup === true };
+      const value = parseRelease(result.value.replace(downloadLines, ''));
+      return value ? { ok: true, value } : { ok: false, isHiccup: false };
     },
 
     upgradeInstall: (options) =>

@@ -1,5 +1,6 @@
 import type { Command } from '../../shell/command.ts';
 import type { HookOptions } from './hooks.ts';
+import type { StoredRelease } from './storage/types.ts';
 
 /** A chart as `--chart` names it: directory, archive, `repo/name` or `oci://…`. */
 export interface ChartSource {
@@ -78,6 +79,18 @@ export interface TemplateOptions extends HelmCallOptions {
   readonly withHooks?: boolean;
 }
 
+export interface DryRunOptions
+  extends HelmCallOptions,
+    Pick<TemplateOptions, 'chart' | 'release' | 'namespace' | 'values'> {
+  /** Whether `lookup` reads the cluster, which needs helm 3.13. */
+  readonly onServer: boolean;
+}
+
+/** A failure has no message, because helm's may quote what `lookup` has read. */
+type DryRunResult =
+  | { readonly ok: true; readonly value: StoredRelease }
+  | { readonly ok: false; readonly isHiccup: boolean };
+
 interface ApplyOptions {
   /**
    * Whether helm 4 takes over fields that others have set. Only for releases that it applies on the
@@ -134,6 +147,8 @@ export interface HelmReader {
   version(options?: HelmCallOptions): Promise<HelmResult<HelmVersion>>;
   /** Renders the manifests as a stream of YAML documents, without contacting a cluster. */
   template(options: TemplateOptions): Promise<HelmResult<string>>;
+  /** Renders the revision that an install or upgrade would make now. */
+  dryRun(options: DryRunOptions): Promise<DryRunResult>;
   showChart(chart: ChartSource, options?: HelmCallOptions): Promise<HelmResult<ChartMetadata>>;
   /** The chart's values.yaml as text. */
   showValues(chart: ChartSource, options?: HelmCallOptions): Promise<HelmResult<string>>;

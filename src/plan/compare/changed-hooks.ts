@@ -1,9 +1,10 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { withUnixLineEnds } from '../../base/line-ends.ts';
-import { type Hook, hooksDiffer } from '../../cluster/helm/hooks.ts';
+import { type Hook, hooksDiffer, parseHooks } from '../../cluster/helm/hooks.ts';
 import { portablePath } from '../../files/stored-path.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
+import type { ClusterRender } from '../cluster-render/cluster-render.ts';
 import type { Draft } from '../draft.ts';
 
 /**
@@ -14,6 +15,7 @@ export async function chartChangesHooks(
   { session, chart, chartVersion, appVersion, chartDefaults, live }: Draft,
   hooks: readonly Hook[] | undefined,
   signal: AbortSignal,
+  { baseline }: ClusterRender = {},
 ): Promise<boolean> {
   if (chart.bundled || !live || !hooksDiffer(live.hooks, hooks)) return false;
   if (chartVersion !== live.chartVersion || appVersion !== live.appVersion) return true;
@@ -22,6 +24,10 @@ export async function chartChangesHooks(
   // A version identifies a chart that helm downloads.
   const isLocal = await stat(chart.reference).catch(() => undefined);
   if (!isLocal) return false;
+
+  // The hooks of revision 1 equal the offline ones if only the revision's number differs.
+  if (baseline && live.hooks?.length && !hooksDiffer(live.hooks, parseHooks(baseline)))
+    return false;
 
   // An archive counts as changed, like any chart whose files cannot be compared.
   const recorded = await session.releases.chart(live, signal);

@@ -7,6 +7,7 @@ import { managedObject } from '../../cluster/objects/objects.ts';
 import type { HelmReader } from '../../cluster/types.ts';
 import { portablePath } from '../../files/stored-path.ts';
 import type { Chart } from '../../release/types.ts';
+import { maskLookedUpFields } from '../../values/looked-up.ts';
 import { maskNode, recognised } from '../../values/mask.ts';
 import { isTree, type Tree, type TreeNode } from '../../values/tree.ts';
 import { plannable } from '../compare/fields.ts';
@@ -40,7 +41,9 @@ export function fingerprintOf(live: LiveObject | undefined): Fingerprint | null 
       : {
           content: digestOf(
             JSON.stringify(
-              withSortedKeys(maskNode(plannable(object) as TreeNode, undefined, recognised)),
+              withSortedKeys(
+                maskNode(maskLookedUpFields(plannable(object)), undefined, recognised),
+              ),
             ),
           ),
         }),

@@ -1,18 +1,15 @@
-import { rmSync } from 'node:fs';
-import { mkdir, mkdtemp, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
 import { DeployError } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
+import { writeChart } from '../../cluster/helm/write-chart.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
-import type { Cleanup } from '../../files/cleanup.ts';
 import type { Chart } from '../../release/types.ts';
 import { mergeTrees } from '../../values/merge.ts';
 import { overlap } from '../../values/path.ts';
 import { leaves, type Tree } from '../../values/tree.ts';
 import { renderDraft } from '../check-draft.ts';
+import { renderOnCluster } from '../cluster-render/cluster-render.ts';
 import type { Draft } from '../draft.ts';
 import { readManualValues } from '../values/manual-changes.ts';
 import { readKeptSize, sizePath } from './larger-claims.ts';
@@ -23,6 +20,8 @@ export interface KeptRevision extends StoredRelease {
   /** Those of its values that keep manual changes, or the size of XERV's PVC. */
   readonly manualValues: Tree;
   readonly hasManualChanges: boolean;
+  /** Says what the review cannot see of the manifest. */
+  readonly renderWarning: string | undefined;
 }
 
 /**
@@ -55,7 +54,9 @@ export async function keepInRevision(
   const reference = await writeChart(read.value, context.cleanup);
   const chart = { reference, bundled: false };
   const values = mergeTrees(revision.values as Tree, kept);
-  const manifest = await renderDraft({ ...draft, chart, values }, context.signal);
+  const keptDraft = { ...draft, chart, values };
+  const manifest = await renderDraft(keptDraft, context.signal);
+  const { release, warning } = await renderOnCluster(keptDraft, context.signal);
   // An upgrade keeps the apply method of the newest revision.
   const { applyMethod: _, ...withoutMethod } = revision;
   const method = live?.applyMethod === undefined ? {} : { applyMethod: live.applyMethod };
@@ -65,22 +66,9 @@ export async function keepInRevision(
     chart,
     values,
     manifest,
+    ...(release?.hooks && { hooks: release.hooks }),
+    renderWarning: warning,
     manualValues: kept,
     hasManualChanges,
   };
-}
-
-/** Writes a chart's files to a folder that lasts as long as this process. */
-async function writeChart(
-  files: Readonly<Record<string, string>>,
-  cleanup: Cleanup,
-): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'xerv-chart-'));
-  cleanup.add(() => rmSync(folder, { recursive: true, force: true }));
-  for (const [name, text] of Object.entries(files)) {
-    const path = join(folder, name);
-    await mkdir(dirname(path), { recursive: true });
-    await writeFile(path, text);
-  }
-  return folder;
 }

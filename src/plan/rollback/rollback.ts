@@ -31,6 +31,7 @@ import type { RollbackChange } from '../../release/types.ts';
 import { type ReleaseVersion, serverVersion, versionOf } from '../../release/upgrade-notes.ts';
 import { typedValues } from '../../values/chart-values.ts';
 import { describeTransition, diffTrees } from '../../values/diff.ts';
+import { withoutLookedUp } from '../../values/looked-up.ts';
 import { coalesce } from '../../values/merge.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
 import { checkDraft } from '../check-draft.ts';
@@ -61,7 +62,7 @@ import { restoreValuesFile } from '../values-file/restored-file.ts';
 import { type PlannedValuesFile, planValuesFile } from '../values-file/values-file.ts';
 import { wantsNoFile } from '../values-file/values-path.ts';
 import { describeFormerPassword } from './former-password.ts';
-import { keepInRevision } from './kept-revision.ts';
+import { type KeptRevision, keepInRevision } from './kept-revision.ts';
 import { withKeptSize } from './larger-claims.ts';
 import { readRollbackRevision, withLeftObjects } from './rollback-revision.ts';
 
@@ -208,7 +209,7 @@ export async function makeRollbackPlan(
     atRisk: preview.forgotten,
     notes: { ...rollback.notes, keptVolumes: keptVolumesOf(findings) },
   };
-  return { session, change, findings, preview, review };
+  return { session, change, findings, ...withoutLookedUp({ preview, review }) };
 }
 
 /**
@@ -283,7 +284,7 @@ function usesLiveData(history: Revisions, { preview }: Comparison): boolean {
 /** What `makeRollbackPlan` has found and decided. */
 interface PlannedRollback {
   readonly draft: Draft;
-  readonly goal: StoredRelease;
+  readonly goal: StoredRelease & Partial<Pick<KeptRevision, 'renderWarning'>>;
   readonly history: Revisions;
   readonly rollback: RollbackChange;
   readonly compared: Comparison;
@@ -317,6 +318,7 @@ async function writeRollbackReview(
       ...risks,
       ...compared.notices,
       ...(makesRevision ? warnOfEarlyHooks(context.invocation, rollback) : []),
+      ...(goal.renderWarning ? [goal.renderWarning] : []),
       ...describeRevision(goal, history),
       ...describeKeptSize(draft.manualValues),
       ...describeUnreadableRecord([...live.manifest.objects, ...objects]),

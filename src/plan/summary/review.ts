@@ -10,6 +10,8 @@ import { describeSkipped, skippedByUndo } from '../../release/record/skipped-rev
 import { lastWorkingRevision } from '../../release/record/working-revisions.ts';
 import { findOutdated } from '../../release/start-inputs/outdated.ts';
 import { type Difference, describeTransition } from '../../values/diff.ts';
+import { renderOnCluster } from '../cluster-render/cluster-render.ts';
+import { describeClusterRender } from '../cluster-render/notices.ts';
 import { readDescription, reviewDescription } from '../input/description.ts';
 import { unknownHooks } from '../render.ts';
 import { otherValues } from '../values/other-values.ts';
@@ -104,6 +106,7 @@ export async function writeReview(
     ...change.risks,
     ...compared.notices,
     ...(makesRevision ? warnOfEarlyHooks(context.invocation, withoutSteps) : []),
+    ...describeClusterRender(await renderOnCluster(draft, signal), steps, target.namespace),
     ...(planned.hooks ? [] : [unknownHooks]),
     ...(await warnOfKeptData(context, planned)),
   ];

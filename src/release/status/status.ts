@@ -1,5 +1,6 @@
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { findNamespaceHolders } from '../../cluster/objects/ending-namespace.ts';
+import { withoutLookedUp } from '../../values/looked-up.ts';
 import { adviceFor } from '../record/advice-under-tool.ts';
 import { type LocatedRelease, locateRelease } from '../record/context-namespace.ts';
 import { findOtherReleases } from '../record/find-other-releases.ts';
@@ -31,7 +32,9 @@ export async function readStatusOf(
   signal?: AbortSignal,
 ): Promise<ReleaseStatus> {
   const { target, state, notice } = found;
-  const status = await readByKind(deps, found, signal);
+  const read = await readByKind(deps, found, signal);
+  // The probe needs the real addresses.
+  const status = { ...withoutLookedUp(read), outside: read.outside };
   const fitAdvice = adviceFor(found);
   return {
     ...status,

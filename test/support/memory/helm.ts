@@ -7,15 +7,21 @@ import { templateArguments } from '../../../src/cluster/helm/arguments.ts';
 import { classifyHelmError, lostServer } from '../../../src/cluster/helm/failures.ts';
 import { hookSeconds } from '../../../src/cluster/helm/hooks.ts';
 import { repeatChange } from '../../../src/cluster/helm/repeat-change.ts';
+import { parseRelease } from '../../../src/cluster/helm/storage/record.ts';
 import { idOf } from '../../../src/cluster/objects/identity.ts';
-import { keyOf, parseManifest } from '../../../src/cluster/objects/manifest.ts';
+import {
+  hooksOf,
+  isPartOfRelease,
+  keyOf,
+  parseManifest,
+} from '../../../src/cluster/objects/manifest.ts';
 import type {
   Helm,
   HelmResult,
   TemplateOptions,
   UninstallOptions,
 } from '../../../src/cluster/types.ts';
-import { keptByUninstall } from '../../../src/release/record/stored-manifest.ts';
+import { documentsOf, keptByUninstall } from '../../../src/release/record/stored-manifest.ts';
 import { chartDefaults } from '../../../src/values/chart-values.ts';
 import { shareRender } from '../render-cache.ts';
 import { gatewayWords, type MemoryApi, type Stored } from './api.ts';
@@ -74,6 +80,17 @@ export function memoryHelm(api: MemoryApi, real: () => Promise<Helm>): Helm {
       ({ ok }) => ok && options.chart.reference.startsWith(join(root, 'charts')),
     );
   };
+  /** Fills in what the real helm takes from the cluster, but only in the values. */
+  const renderNext = (options: TemplateOptions) => {
+    const revision = recordsOf(api, options.release).length + 1;
+    const values = options.values
+      .replaceAll('.Release.Revision', String(revision))
+      .replace(
+        /lookup `v1` `(\w+)` \S+ `([\w-]+)`/g,
+        (_, kind, name) => `fromJson (b64dec \`${encode(api.find(kind, name) ?? {})}\`)`,
+      );
+    return template({ ...capabilities, ...options, values, isUpgrade: revision > 1 });
+  };
   /** @param lock does all that this helm gets done if `onRequest` cuts its connection, or answers `unclear with lock` */
   const change = (request: string, options: UninstallOptions, act: () => void, lock = () => {}) =>
     repeatChange(async (): Promise<HelmResult<string>> => {
@@ -102,10 +119,31 @@ export function memoryHelm(api: MemoryApi, real: () => Promise<Helm>): Helm {
       ok: true,
       value: { version: '4.2.0', major: 4, minor: 2, tooOld: false },
     }),
+    dryRun: async (options) => {
+      const { release: name, namespace, values } = options;
+      const mishap = api.onRequest(`helm dry-run ${name}`);
+      const rendered = await renderNext({ ...options, withHooks: true });
+      if (mishap || !rendered.ok) return { ok: false, isHiccup: mishap === 'cut' };
+      const documents = documentsOf(rendered.value);
+      const record = {
+        name,
+        namespace,
+        version: recordsOf(api, name).length + 1,
+        config: parse(values),
+        manifest: documents.filter((text) => parseManifest(text).every(isPartOfRelease)).join(''),
+        hooks: documents.map((manifest) => ({
+          manifest,
+          events: parseManifest(manifest).flatMap(hooksOf),
+        })),
+        info: { status: 'pending-upgrade' },
+        chart: { metadata: { name: 'xerv' } },
+      };
+      const value = parseRelease(JSON.stringify(record));
+      return value ? { ok: true, value } : { ok: false, isHiccup: false };
+    },
     upgradeInstall: async (options) => {
       const { release: name, namespace, values, keptRevisions, description } = options;
-      const isUpgrade = recordsOf(api, name).length > 0;
-      const rendered = await template({ ...options, ...capabilities, isUpgrade });
+      const rendered = await renderNext(options);
       if (!rendered.ok) return rendered;
       const record = {
         name,

@@ -6,6 +6,7 @@ import { Manifest } from '../../objects/manifest.ts';
 import { helmAccessArguments } from '../../process/access-arguments.ts';
 import { childEnvironment } from '../../process/child-environment.ts';
 import type { ApiFailure, ApiResult, ReleaseStorage, StoredRelease } from '../../types.ts';
+import { mentionsLookup } from '../cluster-use.ts';
 import { classifyHelmError } from '../failures.ts';
 import type { HelmDependencies } from '../helm.ts';
 import { sortReleases } from './sort.ts';
@@ -180,6 +181,7 @@ async function readRevision(
     firstDeployed: (first ?? listed).updated,
     notes: '',
     chartValues: {},
+    ...(mentionsLookup(values.value) && { mayLookUp: true }),
   };
   notePasswords(release.values);
   return { ok: true, value: release };

@@ -9,6 +9,7 @@ import { isList, isTree, type Tree } from '../../../values/tree.ts';
 import { Manifest } from '../../objects/manifest.ts';
 import { listOf, mapOf } from '../../objects/parts.ts';
 import type { RecordChange, StoredRelease } from '../../types.ts';
+import { mentionsLookup } from '../cluster-use.ts';
 import { type Hook, isTestEvent, parseHooks } from '../hooks.ts';
 import { type FilesNote, filesNote, maxNoteBytes } from './files-note.ts';
 
@@ -46,6 +47,8 @@ const storedHook = z.looseObject({
   last_run: z.nullish(z.looseObject({ phase: text })),
 });
 
+const chartFiles = listOf(z.looseObject({ name: text, data: text }));
+
 /** The fields of helm's release record that we read. Source: helm, pkg/release. */
 const recordSchema = z.looseObject({
   name: z.string(),
@@ -64,8 +67,15 @@ const recordSchema = z.looseObject({
     notes: text,
   }),
   chart: z.looseObject({
-    metadata: z.looseObject({ name: z.string(), version: text, appVersion: text }),
+    metadata: z.looseObject({
+      name: z.string(),
+      version: text,
+      appVersion: text,
+      dependencies: listOf(z.unknown()),
+    }),
     values: map,
+    templates: chartFiles,
+    files: chartFiles,
   }),
 });
 
@@ -75,7 +85,12 @@ const recordSchema = z.looseObject({
  * @returns undefined if it is not a release
  */
 export async function decodeRelease(stored: string): Promise<StoredRelease | undefined> {
-  const record = parseJson(await unpackRecord(stored), recordSchema);
+  return parseRelease(await unpackRecord(stored));
+}
+
+/** Parses the JSON of a record, which is also the output of helm's dry run. */
+export function parseRelease(json: string | undefined): StoredRelease | undefined {
+  const record = parseJson(json, recordSchema);
   if (record) notePasswords(record.config);
   return record && toRelease(record);
 }
@@ -99,8 +114,19 @@ function toRelease(record: z.infer<typeof recordSchema>): StoredRelease {
     notes: info.notes,
     chartValues: chart.values,
     hooks: hooks.flatMap(toHooks),
+    ...(mayLookUp(record) && { mayLookUp: true }),
     ...(record.apply_method !== undefined && { applyMethod: record.apply_method }),
   };
+}
+
+function mayLookUp({ chart, config, manifest }: z.infer<typeof recordSchema>): boolean {
+  // helm records no subcharts, so any of them may use it.
+  if (chart.metadata.dependencies.length > 0 || /^# Source: [^/\n]+\/charts\//m.test(manifest))
+    return true;
+  const texts = [...chart.templates, ...chart.files]
+    .filter(({ name }) => name !== 'README.md')
+    .map(({ data }) => Buffer.from(data, 'base64').toString());
+  return [JSON.stringify([config, chart.values]), ...texts].some(mentionsLookup);
 }
 
 function toHooks({ manifest, events, last_run }: z.infer<typeof storedHook>): Hook[] {

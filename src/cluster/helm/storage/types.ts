@@ -45,6 +45,8 @@ export interface StoredRelease extends Release {
   readonly notes: string;
   /** Default values of the chart version that made this revision. */
   readonly chartValues: Readonly<Record<string, unknown>>;
+  /** Set if its templates or values may have read the cluster with `lookup`. */
+  readonly mayLookUp?: true;
   /** How helm 4 applied the revision: `ssa` or `csa`. Absent with helm 3. */
   readonly applyMethod?: string;
   /**

@@ -36,3 +36,23 @@ test.each([
   const { signal } = new AbortController();
   expect(await chartChangesHooks(draft, hooksNamed('migrate-1'), signal)).toBe(row.changes);
 });
+
+test.for([
+  ['migrate', false],
+  ['seed', true],
+] as const)(
+  'after revision 1 of an archive, the hook %s-2 is a change: %s',
+  async ([name, changes]) => {
+    const draft = {
+      session: { releases: { chart: async () => ({ ok: false }) } },
+      chart: { reference: import.meta.filename, bundled: false },
+      chartDefaults: {},
+      live: { chartValues: {}, hooks: hooksNamed('migrate-1') },
+    } as unknown as Draft;
+    const baseline = JSON.stringify(hooksNamed(`${name}-1`)[0]?.object);
+    const { signal } = new AbortController();
+    expect(await chartChangesHooks(draft, hooksNamed(`${name}-2`), signal, { baseline })).toBe(
+      changes,
+    );
+  },
+);

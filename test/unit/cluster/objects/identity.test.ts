@@ -35,7 +35,7 @@ function plan(recorded: ManifestObject[], wanted: ManifestObject[], uid?: string
     wanted,
     live,
     dryRuns: [],
-    claimsToKeep: [],
+
     serverSide: false,
   })
     .filter(({ action }) => action !== 'unchanged')

@@ -132,14 +132,19 @@ const templateFields: readonly {
   { path: 'metadata.annotations', read: ({ metadata }) => ({ ...metadata.annotations }) },
 ];
 
-/** A PVC may only grow. Fields that the manifest does not set stay as they are. */
+/**
+ * A PVC may grow. Fields that the manifest does not set stay as they are. Newer API servers also let a PVC
+ * without a class get one, and let an unfinished growth aim lower, so the dry run judges those two changes.
+ */
 export function claimDifferences(
   live: PersistentVolumeClaim,
   wanted: PersistentVolumeClaim,
 ): ImmutableDifference[] {
   const object = { kind: 'PersistentVolumeClaim', name: wanted.metadata.name } as const;
   const [size, next] = [live, wanted].map(({ spec }) => spec.resources.requests.storage ?? 0);
-  const shrinks = parseQuantity(next ?? 0) < parseQuantity(size ?? 0);
+  const capacity = live.status.capacity?.storage;
+  const stillGrows = capacity !== undefined && parseQuantity(next ?? 0) > parseQuantity(capacity);
+  const shrinks = parseQuantity(next ?? 0) < parseQuantity(size ?? 0) && !stillGrows;
   const difference = (field: string, one: unknown, other: unknown) => [
     { ...object, field, live: describe(one), wanted: describe(other) },
   ];
@@ -147,7 +152,7 @@ export function claimDifferences(
   const modes = [...wanted.spec.accessModes].sort();
   return [
     ...(shrinks ? difference('spec.resources.requests.storage', size, next) : []),
-    ...(className !== undefined && className !== live.spec.storageClassName
+    ...(className !== undefined && className !== (live.spec.storageClassName ?? className)
       ? difference('spec.storageClassName', live.spec.storageClassName, className)
       : []),
     ...(isDeepStrictEqual([...live.spec.accessModes].sort(), modes)

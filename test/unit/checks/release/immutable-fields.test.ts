@@ -96,6 +96,26 @@ describe('a claim', () => {
     ).toEqual([]);
   });
 
+  test.each([
+    [undefined, 0],
+    ['', 1],
+  ])('with the class %j has %i obstacles to getting one', (storageClassName, count) => {
+    const before = makeClaim('xerv-data', { spec: { storageClassName } });
+    const after = makeClaim('xerv-data', { spec: { storageClassName: 'fast' } });
+    expect(claimDifferences(before, after)).toHaveLength(count);
+  });
+
+  test.each([
+    ['2Gi', 0],
+    ['1Gi', 1],
+  ])('that has not grown from 1Gi to 9Gi can ask for %s with %i obstacles', (size, count) => {
+    const asking = (storage: string) => ({
+      ...makeClaim('xerv-data', { spec: { resources: { requests: { storage } } } }),
+      status: { ...live.status, capacity: { storage: '1Gi' } },
+    });
+    expect(claimDifferences(asking('9Gi'), asking(size))).toHaveLength(count);
+  });
+
   test('may not shrink nor change its class or modes', () => {
     expect(
       change({

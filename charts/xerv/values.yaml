@@ -3,8 +3,8 @@
 
 ## Common
 
-# How many pods run XERV, unless autoscaling or keda is enabled. For raft, use 3, 5 or 7. XERV
-# 0.1.0 gives each replica its own queue, whatever the backend.
+# How many pods run XERV, unless autoscaling, keda or externalAutoscaler is enabled. For raft,
+# use 3, 5 or 7. XERV 0.1.0 gives each replica its own queue, whatever the backend.
 replicaCount: 1
 
 # Which XERV the pods run, and where the nodes pull it from.
@@ -1071,6 +1071,11 @@ networkPolicy:
     ports: []
 
 ## Horizontal autoscaling
+
+# Leave the number of pods to an autoscaler that the chart does not create. replicaCount then
+# only chooses the volume and the session affinity, so keep it above 1. Ignored for raft, and if
+# autoscaling or keda is enabled.
+externalAutoscaler: false
 
 # Scales with a HorizontalPodAutoscaler; KEDA uses the block keda instead. The autoscaler then
 # sets the number of replicas, instead of replicaCount. Not created for raft, whose members are

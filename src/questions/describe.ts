@@ -3,7 +3,7 @@ import type { ByQuestion, QuestionId } from '../base/question-id.ts';
 import { maskValue } from '../base/suspected-passwords.ts';
 import { printPath } from '../values/path.ts';
 import { pipelineSecretPath } from '../values/pipeline.ts';
-import { scalerOf } from '../values/scale.ts';
+import { isAutoscaled } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
 import { addressOf, encodeCredentials } from '../values/server-url.ts';
 import { areEqual, getNode, leaves, type Path, type Tree } from '../values/tree.ts';
@@ -111,7 +111,7 @@ const rows: readonly Row[] = [
     label: 'Replicas',
     has: ({ id }) => id === 'replicas',
     off: (values) =>
-      scalerOf(values) ? 'as many as the autoscaler wants' : `${values.replicaCount}`,
+      isAutoscaled(values) ? 'as many as the autoscaler wants' : `${values.replicaCount}`,
   },
   { id: 'volumes', label: 'Volumes', has: within('storage') },
   { label: 'Mesh', has: within('mesh'), off: () => 'none', isOptional: true },

@@ -7,6 +7,14 @@ export function scalerOf({ dispatch, keda, autoscaling }: Values): 'keda' | 'hpa
   return autoscaling.enabled ? 'hpa' : undefined;
 }
 
+/** Whether the chart leaves the number of pods to an autoscaler that it does not create. */
+export const isScaledExternally = (values: Values): boolean =>
+  values.externalAutoscaler && values.dispatch.backend !== 'raft' && !scalerOf(values);
+
+/** Whether any autoscaler sets the number of pods, instead of helm. */
+export const isAutoscaled = (values: Values): boolean =>
+  scalerOf(values) !== undefined || isScaledExternally(values);
+
 /** Minimum and maximum replicas with these values. */
 export function replicaRange(values: Values): { readonly min: number; readonly max: number } {
   const { replicaCount, keda, autoscaling } = values;

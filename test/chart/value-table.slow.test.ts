@@ -92,6 +92,7 @@ const situation = (changes: Readonly<Record<string, TreeNode>>): Tree =>
   Object.entries({
     'autoscaling.enabled': false,
     'keda.enabled': false,
+    externalAutoscaler: false,
     'serviceAccount.create': true,
     'metrics.onApiPort': false,
     'service.type': 'LoadBalancer',
@@ -244,6 +245,7 @@ test('a switch without a row changes no pod, Service or Ingress', async () => {
   // These only decide whether an object exists, and who sets the number of replicas.
   const ofObjects = [
     'autoscaling.enabled',
+    'externalAutoscaler',
     'keda.enabled',
     'ingress.enabled',
     'metrics.exposeOutside',

@@ -11,7 +11,7 @@ cost the quorum.
 
 {{/* Not empty if an autoscaler sets the number of replicas, instead of helm. */}}
 {{- define "xerv.isScaled" -}}
-{{- include "xerv.scaler" . -}}
+{{- if or (include "xerv.scaler" .) (and .Values.externalAutoscaler (not (include "xerv.isRaft" .))) }}true{{ end -}}
 {{- end -}}
 
 {{- define "xerv.minReplicas" -}}

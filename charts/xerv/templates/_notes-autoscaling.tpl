@@ -4,6 +4,9 @@
 {{- if and (include "xerv.isRaft" .) (or $hpa.enabled $keda.enabled) }}
 {{ $keda.enabled | ternary "keda" "autoscaling" }}.enabled is ignored: raft has fixed members. It keeps {{ include "xerv.replicas" . }} replicas.
 {{- end }}
+{{- if and (include "xerv.isRaft" .) .Values.externalAutoscaler }}
+externalAutoscaler is ignored: raft has fixed members.
+{{- end }}
 {{- $scaler := include "xerv.scaler" . -}}
 {{- $path := eq $scaler "keda" | ternary "keda.maxReplicaCount" "autoscaling.maxReplicas" -}}
 {{- $maximum := eq $scaler "keda" | ternary $keda.maxReplicaCount $hpa.maxReplicas | default 10 | int64 -}}

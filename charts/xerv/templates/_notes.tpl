@@ -8,8 +8,10 @@
 {{- end -}}
 
 {{- define "xerv.notes.replicas" -}}
-{{- if include "xerv.isScaled" . -}}
+{{- if include "xerv.scaler" . -}}
 {{ include "xerv.minReplicas" . }} to {{ include "xerv.maxReplicas" . }} replicas (set by {{ eq (include "xerv.scaler" .) "keda" | ternary "KEDA" "an autoscaler" }})
+{{- else if include "xerv.isScaled" . -}}
+replicas set by an external autoscaler
 {{- else -}}
 {{ include "xerv.replicas" . }} {{ eq (include "xerv.replicas" .) "1" | ternary "replica" "replicas" }}
 {{- end -}}

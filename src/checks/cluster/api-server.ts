@@ -2,6 +2,7 @@ import { explainRefusal } from '../../cluster/failures/refusal.ts';
 import { idOf, otherNamespaceOf } from '../../cluster/objects/identity.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { type CheckInput, takesValues } from '../../facts/check-input.ts';
+import { autoscalers } from '../../facts/reads/autoscalers.ts';
 import { dryRun } from '../../facts/reads/change.ts';
 import { quotas } from '../../facts/reads/quotas.ts';
 import { currentWorkload } from '../../facts/reads/workload.ts';
@@ -14,6 +15,7 @@ import { immutableFieldCheck } from '../release/immutable-fields.ts';
 import { foreignObjectCheck } from '../release/ownership.ts';
 import { fail, pass, skip, unknown, warn } from '../results.ts';
 import { runCheck } from '../run.ts';
+import { externalAutoscalers, scalesMain } from '../scaling/external-autoscalers.ts';
 import { objectShortages, type Quota, shortageText } from '../shared/quotas.ts';
 import { type Check, type CheckResult, subjects } from '../types.ts';
 import { namespaceCheck } from './namespace.ts';
@@ -28,6 +30,7 @@ import {
   isForReleaseName,
   isNamespaceReason,
   isPodResult,
+  isReplicaConflict,
   podSecurity,
 } from './refusals.ts';
 import { describeRefusedValues } from './refused-values.ts';
@@ -145,6 +148,11 @@ async function checkDryRun(
   );
 
   const live = input.live && (await cluster.hint(currentWorkload));
+  const scalers = refused.some(isReplicaConflict)
+    ? externalAutoscalers((await cluster.hint(autoscalers)) ?? [], input).filter((one) =>
+        scalesMain(one, input.objects),
+      )
+    : [];
   const misnamed = refused.filter((one) => isForReleaseName(one, input));
   const byValue = describeRefusedValues(
     refused.filter(
@@ -161,7 +169,7 @@ async function checkDryRun(
     ...refused.flatMap((one) => describeImmutableExtra(one, input) ?? []),
     ...byValue.results,
     ...byValue.others.map(
-      (one) => describeOtherVersion(one, input) ?? describeRefusal(one, input, live),
+      (one) => describeOtherVersion(one, input) ?? describeRefusal(one, input, live, scalers),
     ),
     ...describeNamespaceRefusals(refused, target.namespace),
     ...describeUnreadableObjects(results, input),

@@ -26,6 +26,13 @@ import { cmd } from '../../shell/command.ts';
 import { bundledServerIn } from '../../values/bundled-server.ts';
 import { correctName } from '../../values/target-names.ts';
 import { fail, fixText, orElse } from '../results.ts';
+import {
+  type Autoscaler,
+  adviseRemoving,
+  canLeaveTo,
+  leaveReplicas,
+  whyNotScalable,
+} from '../scaling/external-autoscalers.ts';
 import { type CheckResult, type Remedy, subjects } from '../types.ts';
 import { adviseOnImmutable, findExtraObject } from './extra-objects.ts';
 
@@ -72,11 +79,18 @@ export function describeNamespaceRefusals(
   });
 }
 
+export const isReplicaConflict = ({ reason, message }: DryRunResult): boolean =>
+  reason === 'conflict' && /\.spec\.replicas\b/.test(message);
+
+const whyNotForced =
+  '--force-conflicts and --manual-changes overwrite leave a controller’s fields alone, because it would set them again.';
+
 /** Explains why the API server refuses one object, if no value is known to cause it. */
 export function describeRefusal(
   result: DryRunResult,
   input: CheckInput,
   live: LiveWorkload,
+  scalers: readonly Autoscaler[],
 ): CheckResult {
   const { id, object, reason, message } = result;
   const refusal = readRefusal(originalMessage(result)) ?? {
@@ -100,20 +114,32 @@ export function describeRefusal(
     text: `${describeDoubt(owner)} If it has, skip XV-905, and helm takes the fields back.`,
     flags: '--skip-check XV-905=gone',
   };
+  const evidence =
+    reason === 'conflict' && input.manualChanges === 'overwrite'
+      ? [whyNotForced, message]
+      : [message];
   // The tool would set the fields again, so no change of them here helps.
   if (reason === 'conflict' && tool)
     return fail(`${object}: ${tool.name} manages fields that this change would set.`, {
-      evidence: [message],
+      evidence,
       remedies: [{ text: `Make the change ${whereToEdit(tool)}.` }, ...(ifGone ? [ifGone] : [])],
     });
 
+  const scaler = isReplicaConflict(result) && scalers.find(({ target }) => target === object);
+  if (scaler)
+    return fail(
+      `${scaler.kind} ${scaler.name} scales ${object}, so helm cannot set its replicas.`,
+      {
+        evidence,
+        remedies: autoscalerRemedies(scaler, input),
+      },
+    );
+
   return fail(`${object}: ${asClause(why)}.`, {
-    evidence: [message],
+    evidence,
     ...(reason === 'not-served' && { [subjects]: groups }),
     remedies: [
-      ...(reason === 'conflict' && /\.spec\.replicas\b/.test(message)
-        ? replicaRemedies(id, input, live)
-        : []),
+      ...(isReplicaConflict(result) ? replicaRemedies(id, input, live) : []),
       ...probeRemedies(message, input),
       { text, ...more },
     ],
@@ -149,6 +175,18 @@ function probeRemedies(message: string, { values, effective }: CheckInput): Reme
       changes: [{ path: ['probeEveryContainer'], value: true }],
     },
   ];
+}
+
+/** Agreeing on a number lasts only until the autoscaler acts again, so either it or helm must let go. */
+function autoscalerRemedies(scaler: Autoscaler, input: CheckInput): Remedy[] {
+  // The older chart of a revision may lack the value, but an upgrade brings it.
+  if (input.isRollback && !whyNotScalable(input.values))
+    return [
+      { text: 'Upgrade to the earlier settings instead, and set externalAutoscaler to true.' },
+    ];
+  return canLeaveTo(scaler, input)
+    ? [leaveReplicas]
+    : [adviseRemoving(scaler, input.target.namespace, 'Remove that autoscaler')];
 }
 
 /** Someone else scaled the workload. If both set the same number, there is no conflict. */

@@ -3,6 +3,7 @@ import type { NodeFact } from '../../facts/scheduling/nodes.ts';
 import { requestOf, type Unplaced } from '../../facts/scheduling/place.ts';
 import { nodeResources, type PodSpec } from '../../facts/scheduling/pods.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
+import { isAutoscaled } from '../../values/scale.ts';
 import { isForWorkloads } from '../shared/taints.ts';
 import {
   fewerReplicas,
@@ -83,9 +84,7 @@ function withFewerReplicas(
   { name, replicas }: ScheduledWorkload,
 ): readonly Attempt[] {
   const { values } = input;
-  const isScaled = values.keda.enabled || values.autoscaling.enabled;
-  if (replicas !== values.replicaCount || (isScaled && values.dispatch.backend !== 'raft'))
-    return [];
+  if (replicas !== values.replicaCount || isAutoscaled(values)) return [];
   return fewerReplicas(input, replicas).map((count) => ({
     text: `Run ${count} of ${replicas} replicas.`,
     changes: [{ path: ['replicaCount'], value: count }],

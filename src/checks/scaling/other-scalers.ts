@@ -3,20 +3,21 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { autoscalers } from '../../facts/reads/autoscalers.ts';
 import { runningXerv } from '../../facts/reads/change.ts';
 import { currentWorkload } from '../../facts/reads/workload.ts';
-import type { ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
-import { replicaRange, scalerOf } from '../../values/scale.ts';
+import { chartDefaults } from '../../values/chart-values.ts';
+import { isAutoscaled, isScaledExternally, replicaRange, scalerOf } from '../../values/scale.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
-import { fail, pass, skip, warn } from '../results.ts';
+import { fail, fixText, pass, skip, warn } from '../results.ts';
 import { type Check, type CheckResult, type Remedy, unnumbered } from '../types.ts';
-
-type Autoscaler = ValueOf<typeof autoscalers>[number];
-
-const plurals: Readonly<Record<string, string>> = {
-  HorizontalPodAutoscaler: 'horizontalpodautoscaler',
-  ScaledObject: 'scaledobject',
-  VerticalPodAutoscaler: 'verticalpodautoscaler',
-};
+import {
+  type Autoscaler,
+  adviseRemoving,
+  canLeaveTo,
+  externalAutoscalers,
+  leaveReplicas,
+  scalesMain,
+  whyNotScalable,
+} from './external-autoscalers.ts';
 
 /** Other autoscalers, and the switch to an autoscaler. */
 export const otherScalerChecks: readonly Check[] = [
@@ -25,7 +26,7 @@ export const otherScalerChecks: readonly Check[] = [
     category: 'scaling',
     title: 'Nothing else scales XERV',
     why: 'Two autoscalers of one workload undo each other’s work. If only the other one scales, each upgrade resets the number of replicas.',
-    fix: 'Keep one autoscaler: remove the other one, or turn off the release’s own.',
+    fix: 'Keep one autoscaler: remove the other one, or turn off the release’s own and set externalAutoscaler to true.',
     reads: 'autoscalers in the namespace, what they scale, and the release that owns them',
     applies: () => true,
     run: async (input, cluster) =>
@@ -38,8 +39,7 @@ export const otherScalerChecks: readonly Check[] = [
     why: 'With an autoscaler the chart no longer sets the replica count. This program keeps the number in that upgrade. If another tool applies the release, the number can drop to one until the autoscaler acts.',
     fix: 'Upgrade while the load is low, and restore the number with kubectl scale right after.',
     reads: 'the live values; the replicas of the live workload; the tool that applies the release',
-    applies: ({ live, values }) =>
-      live !== undefined && scalerOf(values) !== undefined && !wasScaled(live),
+    applies: ({ live, values }) => live !== undefined && isAutoscaled(values) && !wasScaled(live),
     run: async (input, cluster) => {
       const { values, target } = input;
       const live = await cluster.read(currentWorkload, 'the live workload');
@@ -51,7 +51,7 @@ export const otherScalerChecks: readonly Check[] = [
       return warn(`${live.replicas} replicas may drop to one until the autoscaler acts.`, {
         evidence: [
           `${live.kind} ${live.name}: spec.replicas: ${live.replicas}`,
-          `the autoscaler keeps at least ${min}`,
+          ...(scalerOf(values) ? [`the autoscaler keeps at least ${min}`] : []),
         ],
         remedies: [
           {
@@ -64,34 +64,58 @@ export const otherScalerChecks: readonly Check[] = [
   },
 ];
 
-/** Like scalerOf, but for values without the chart's defaults. */
+/** Like isAutoscaled, but for values without the chart's defaults. */
 function wasScaled(live: Tree): boolean {
   if (getNode(live, ['dispatch', 'backend']) === 'raft') return false;
-  return [['keda'], ['autoscaling']].some((path) => getNode(live, [...path, 'enabled']) === true);
+  return [['keda', 'enabled'], ['autoscaling', 'enabled'], ['externalAutoscaler']].some(
+    (path) => getNode(live, path) === true,
+  );
 }
 
-function judgeOthers(all: readonly Autoscaler[], { values, objects, target }: CheckInput) {
-  const workloads = xervWorkloadsIn(objects).map(
-    ({ kind, metadata }) => `${kind}/${metadata.name}`,
-  );
-  if (workloads.length === 0) return skip('The release has nothing to scale.');
-  const ours = all.filter((one) => workloads.includes(one.target));
-  const madeByKeda = new Set(
-    ours.filter(({ kind }) => kind === 'ScaledObject').map(({ name }) => `keda-hpa-${name}`),
-  );
-  // KEDA creates an autoscaler for each ScaledObject; it does not count as another one.
-  const others = ours.filter(
-    ({ name, owner, isExtra }) => (isExtra || owner !== target.release) && !madeByKeda.has(name),
-  );
-  if (others.length === 0) return pass('Nothing else does.');
-  return others.map((other) => judgeOther(other, values, target.namespace));
+function judgeOthers(all: readonly Autoscaler[], input: CheckInput) {
+  if (xervWorkloadsIn(input.objects).length === 0) return skip('The release has nothing to scale.');
+  const others = externalAutoscalers(all, input);
+  const results = [
+    ...others.map((other) => judgeOther(other, input)),
+    ...judgeExternalValue(others, input),
+  ];
+  return results.length > 0 ? results : pass('Nothing else does.');
 }
 
-function judgeOther(
-  { kind, name, target, owner, keptBy, isExtra }: Autoscaler,
-  values: CheckInput['values'],
-  namespace: string,
-): CheckResult {
+/** Warns if `externalAutoscaler` does not do what the user may expect. */
+function judgeExternalValue(
+  others: readonly Autoscaler[],
+  { values, objects, live }: CheckInput,
+): CheckResult[] {
+  if (!values.externalAutoscaler) return [];
+  const warning = (message: string) => [
+    warn(message, {
+      evidence: ['externalAutoscaler: true'],
+      remedies: [
+        {
+          text: 'Let the release set the number of pods.',
+          changes: [{ path: ['externalAutoscaler'], value: false }],
+        },
+      ],
+    }),
+  ];
+
+  if (!isScaledExternally(values))
+    return warning(
+      `externalAutoscaler has no effect with ${scalerOf(values) ? 'the release’s own autoscaler' : 'raft'}.`,
+    );
+  if (!others.some((other) => scalesMain(other, objects)))
+    return warning('externalAutoscaler is true, but no HPA or ScaledObject scales XERV.');
+  if (live && values.replicaCount !== Number(live.replicaCount ?? chartDefaults.replicaCount))
+    return warning(
+      'replicaCount does not set the number of pods while externalAutoscaler is true.',
+    );
+  return [];
+}
+
+function judgeOther(other: Autoscaler, input: CheckInput): CheckResult {
+  const { kind, name, target, owner, isExtra } = other;
+  const { values } = input;
   const isVertical = kind === 'VerticalPodAutoscaler';
   const scaler = scalerOf(values);
   const section = isVertical
@@ -103,15 +127,9 @@ function judgeOther(
 
   // A release that already runs with such an extra object must still upgrade.
   const refuse = isExtra ? warn : fail;
-  const keeper = keptBy ? `the Git repository of ${keptBy}` : owner && `helm release ${owner}`;
-  const source = isExtra ? 'extraObjects' : keeper;
   const remove = (verb: string): Remedy =>
-    source
-      ? { text: `${verb} the other one from ${source}.` }
-      : {
-          text: `${verb} the other one.`,
-          command: cmd`kubectl -n ${namespace} delete ${plurals[kind] ?? kind} ${name}`,
-        };
+    adviseRemoving(other, input.target.namespace, `${verb} the other one`);
+  const canLeave = canLeaveTo(other, input);
 
   if (section)
     return refuse(`${kind} ${name} scales ${target} already; two would undo each other’s work.`, {
@@ -120,7 +138,10 @@ function judgeOther(
       remedies: [
         {
           text: 'Keep it, and turn off the release’s own.',
-          changes: [{ path: [section, 'enabled'], value: false }],
+          changes: [
+            { path: [section, 'enabled'], value: false },
+            ...(canLeave ? leaveReplicas.changes : []),
+          ],
         },
         remove('Or remove'),
       ],
@@ -132,12 +153,28 @@ function judgeOther(
       evidence,
       remedies: [remove('Remove')],
     });
+
+  if (isScaledExternally(values) && scalesMain(other, input.objects)) {
+    const why = whyNotScalable(values);
+    return why
+      ? warn(`${kind} ${name} scales ${target}, but ${why}.`, {
+          evidence,
+          remedies: [adviseRemoving(other, input.target.namespace, 'Remove it')],
+        })
+      : pass(`${kind} ${name} sets the number of pods of ${target}.`, { evidence });
+  }
+
   return warn(`${kind} ${name} scales ${target}; each upgrade resets the replicas.`, {
+    [unnumbered]: true,
     evidence,
     remedies: [
+      ...(canLeave ? [leaveReplicas] : []),
       {
         ...remove('Remove'),
-        text: 'Let the release scale itself (autoscaling or keda), and remove the other one.',
+        ...fixText(
+          canLeave,
+          'let the release scale itself (autoscaling or keda), and remove the other one.',
+        ),
       },
     ],
   });

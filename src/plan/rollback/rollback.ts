@@ -33,6 +33,7 @@ import { typedValues } from '../../values/chart-values.ts';
 import { describeTransition, diffTrees } from '../../values/diff.ts';
 import { withoutLookedUp } from '../../values/looked-up.ts';
 import { coalesce } from '../../values/merge.ts';
+import { isScaledExternally } from '../../values/scale.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
 import { checkDraft } from '../check-draft.ts';
 import { type Comparison, compareWithLive } from '../compare/compare.ts';
@@ -248,7 +249,7 @@ async function draftRollback(
   const { api, session } = draftBase;
   const storedWithReplicas = {
     ...stored,
-    manifest: withReplicas(stored.manifest, replicasOf(stored)),
+    manifest: manifestToRestore(stored),
   };
   const kept = await keepInRevision(
     context,
@@ -407,8 +408,15 @@ function toDraft(
   };
 }
 
-const replicasOf = ({ chartValues, values }: StoredRelease): number =>
-  typedValues(coalesce(chartValues as Tree, values as Tree)).replicaCount;
+/** A revision that left the number of pods to an external autoscaler gets none back. */
+function manifestToRestore({
+  chartValues,
+  values,
+  manifest,
+}: StoredRelease): StoredRelease['manifest'] {
+  const typed = typedValues(coalesce(chartValues as Tree, values as Tree));
+  return isScaledExternally(typed) ? manifest : withReplicas(manifest, typed.replicaCount);
+}
 
 /** Stands in for check XV-904 in a rollback: an older server may not read the data of a newer one. */
 function checkServerDowngrade(

@@ -15,7 +15,7 @@ import { chartClaims, dataSizes } from '../../release/volumes/claim-sizes.ts';
 import { imageVersion, isBareVersion, isRetagged } from '../../values/image-name.ts';
 import { originOf } from '../../values/layers.ts';
 import { isSmaller } from '../../values/quantity.ts';
-import { scalerOf } from '../../values/scale.ts';
+import { isAutoscaled } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import { describeLeftQueue, describeUnusedLogin, readQueue, withQueue } from './queue.ts';
@@ -60,7 +60,7 @@ export async function describeChange(
   const running = workloadOf(draft.current.running).replicas;
   const newCount = replicas === running ? undefined : replicas;
   const withRunning = (row: ChangedRow): ChangedRow =>
-    row.id === 'replicas' && scalerOf(oldSettings.values) && running !== undefined
+    row.id === 'replicas' && isAutoscaled(oldSettings.values) && running !== undefined
       ? { ...row, before: `${running} (set by the autoscaler)` }
       : row;
   const { version, rows } = compareImages(before, after, objects);

@@ -13,7 +13,7 @@ import type { Chart } from '../../release/types.ts';
 import { typedValues } from '../../values/chart-values.ts';
 import { coalesce, mergeTrees } from '../../values/merge.ts';
 import { plainQuantity } from '../../values/quantity.ts';
-import { scalerOf } from '../../values/scale.ts';
+import { isAutoscaled } from '../../values/scale.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import { valuesInEffect } from '../values/values-in-effect.ts';
@@ -43,7 +43,7 @@ export function settingsOf(
   const inEffect = valuesInEffect(chart, effective, objects);
   const values = typedValues(inEffect);
   // Turning on an autoscaler takes the number of pods out of helm's record of the revision before.
-  const fixedCount = scalerOf(values) ? undefined : getNode(effective, ['replicaCount']);
+  const fixedCount = isAutoscaled(values) ? undefined : getNode(effective, ['replicaCount']);
   const { replicas = fixedCount, server } = workloadOf(objects);
   return {
     values,

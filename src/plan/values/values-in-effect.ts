@@ -18,6 +18,8 @@ const mentions = (pattern: RegExp) => (objects: Objects) => pattern.test(JSON.st
 const effects: Readonly<Record<string, (objects: Objects) => boolean>> = {
   'auth.enabled': hasApiKey,
   'autoscaling.enabled': hasKind('HorizontalPodAutoscaler'),
+  externalAutoscaler: (objects) =>
+    typeof workloadsOf(objects)[0]?.object.spec.replicas !== 'number',
   'httpRoute.enabled': hasKind('HTTPRoute'),
   'ingress.enabled': hasKind('Ingress'),
   'keda.enabled': hasKind('ScaledObject'),

@@ -18,6 +18,7 @@ export const autoscaler = z.looseObject({
   spec: z.looseObject({
     scaleTargetRef: z.optional(z.looseObject({ kind: optionalText, name: z.string() })),
     minReplicas: optionalNumber,
+    maxReplicas: optionalNumber,
     minReplicaCount: optionalNumber,
     idleReplicaCount: optionalNumber,
   }),
@@ -57,8 +58,9 @@ export async function readAutoscalers(
 export const autoscalerIn = (objects: readonly ManifestObject[], scaled: Scaled) =>
   autoscalersOf(objects, scaled).map((object) => readFields(autoscaler, object))[0];
 
+/** The default is 1 for an HPA and 0 for KEDA. Listed objects lack their kind, but only an HPA has `maxReplicas`. */
 export const minimumOf = ({ spec }: Autoscaler): number =>
-  spec.minReplicas ?? spec.minReplicaCount ?? 0;
+  spec.minReplicas ?? spec.minReplicaCount ?? (spec.maxReplicas ? 1 : 0);
 
 const pausedReplicas = 'autoscaling.keda.sh/paused-replicas';
 

@@ -2,6 +2,7 @@ import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { autoscalerKinds, xervAutoscalers } from '../../cluster/objects/xerv-objects.ts';
 import { xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
 import { getNode } from '../../values/tree.ts';
+import type { OutsideAutoscaler } from '../autoscalers/outside-autoscalers.ts';
 import { type Snapshot, xervWorkloads } from '../rollout/snapshot.ts';
 
 /** The image of the live workload, then those that other pods still run. */
@@ -26,20 +27,36 @@ export function meshOfPods(snapshot: Snapshot): string | undefined {
   return meshes[0];
 }
 
-/** Such as `HPA (2 to 10 replicas)`, or `none`. The fallbacks are the defaults of each API. */
-export function autoscalerOf(objects: readonly ManifestObject[]): string {
-  const found = xervAutoscalers(objects, autoscalerKinds).flatMap(({ kind, spec }) => {
-    const read = (...path: string[]) => getNode(spec, path);
-    switch (kind) {
-      case 'HorizontalPodAutoscaler':
-        return `HPA (${read('minReplicas') ?? 1} to ${read('maxReplicas')} replicas)`;
-      case 'ScaledObject':
-        return `KEDA (${read('minReplicaCount') ?? 0} to ${read('maxReplicaCount') ?? 100} replicas)`;
-      case 'VerticalPodAutoscaler':
-        return `VPA (mode ${read('updatePolicy', 'updateMode') ?? 'Auto'})`;
-      default:
-        return [];
-    }
-  });
+/** Such as `HPA (2 to 10 replicas)`, or `none`. An autoscaler outside the release has its name, too. */
+export function autoscalerOf(
+  objects: readonly ManifestObject[],
+  outside: readonly OutsideAutoscaler[] = [],
+): string {
+  const found = [
+    ...xervAutoscalers(objects, autoscalerKinds).map(({ kind, spec }) => {
+      const [label, setting] = describeAutoscaler(kind, spec);
+      return `${label} (${setting})`;
+    }),
+    ...outside.map(({ kind, spec, metadata }) => {
+      const [label, setting] = describeAutoscaler(kind, spec);
+      return `${label} ${metadata.name} (${setting}, outside the release)`;
+    }),
+  ];
   return found.join(' and ') || 'none';
+}
+
+/** The fallbacks are the defaults of each API. */
+function describeAutoscaler(kind: string, spec: unknown): [label: string, setting: string] {
+  const read = (...path: string[]) => getNode(spec, path);
+  switch (kind) {
+    case 'HorizontalPodAutoscaler':
+      return ['HPA', `${read('minReplicas') ?? 1} to ${read('maxReplicas')} replicas`];
+    case 'ScaledObject':
+      return [
+        'KEDA',
+        `${read('minReplicaCount') ?? 0} to ${read('maxReplicaCount') ?? 100} replicas`,
+      ];
+    default:
+      return ['VPA', `mode ${read('updatePolicy', 'updateMode') ?? 'Auto'}`];
+  }
 }

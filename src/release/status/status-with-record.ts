@@ -12,6 +12,7 @@ import { callersOf, liveObjectsOf, readSurroundings } from '../addresses/callers
 import { readAddresses } from '../addresses/read-addresses.ts';
 import { describeAutoscalerFault } from '../autoscalers/autoscaler-faults.ts';
 import { findShortfall } from '../autoscalers/autoscaler-minimum.ts';
+import { readOutsideAutoscalers } from '../autoscalers/outside-autoscalers.ts';
 import { describeEditedFile, pipelineSourceOf, readOwnPipeline } from '../pipelines/own.ts';
 import { describeWaitingPipelines } from '../pipelines/stash.ts';
 import { askXerv, hasPipelines } from '../pods/ask-xerv.ts';
@@ -65,11 +66,12 @@ export async function readRecordedRelease(
   const { target } = empty;
   const { newest } = state.history;
   const objects = newest.manifest.objects;
-  const [read, states, allClaims, current] = await Promise.all([
+  const [read, states, allClaims, current, outside] = await Promise.all([
     readSnapshot(deps.api, target.namespace, releaseShape(objects), signal),
     readObjectStates(deps.api, target, objects, signal),
     readReleaseClaims(deps.api, target, objects, signal),
     readRunning(deps.api, target, state, signal),
+    readOutsideAutoscalers(deps.api, target, objects, signal),
   ]);
   const leftRoutes = findLeftRoutes(current, objects);
   const routes = leftRoutes.map(({ object }) => object);
@@ -128,6 +130,7 @@ export async function readRecordedRelease(
   return {
     ...known,
     ...running,
+    autoscaler: autoscalerOf(objects, outside),
     workloads: [...running.workloads, ...left.workloads],
     pods: [...running.pods, ...left.pods],
     health: judged.health,

@@ -18,6 +18,11 @@ const podsMetric = (metric: string, target: string) =>
   });
 
 export const autoscaling = {
+  externalAutoscaler: value(
+    z.boolean(),
+    false,
+    'Leave the number of pods to an autoscaler that the chart does not create. replicaCount then only chooses the volume and the session affinity, so keep it above 1. Ignored for raft, and if autoscaling or keda is enabled.',
+  ),
   autoscaling: section(
     'Scales with a HorizontalPodAutoscaler; KEDA uses the block keda instead. The autoscaler then sets the number of replicas, instead of replicaCount. Not created for raft, whose members are fixed, or together with keda.enabled.',
     {

@@ -16,7 +16,7 @@ export const common = {
   replicaCount: value(
     whole(0),
     1,
-    'How many pods run XERV, unless autoscaling or keda is enabled. For raft, use 3, 5 or 7. XERV 0.1.0 gives each replica its own queue, whatever the backend.',
+    'How many pods run XERV, unless autoscaling, keda or externalAutoscaler is enabled. For raft, use 3, 5 or 7. XERV 0.1.0 gives each replica its own queue, whatever the backend.',
   ),
   image: section('Which XERV the pods run, and where the nodes pull it from.', {
     repository: value(

@@ -122,6 +122,7 @@ const further: readonly Change[] = [
   },
   { what: 'a size without a unit', values: raft({ storage: { size: '5' } }) },
   { what: 'smaller volumes', values: raft({ storage: { size: '2Gi' } }), live: raft() },
+  { what: 'an external autoscaler that is missing', values: redis({ externalAutoscaler: true }) },
   { what: 'an autoscaler for raft', values: raft({ autoscaling: { enabled: true } }) },
   {
     what: 'a late scrape',

@@ -8,6 +8,8 @@ const deployment: ManifestObject = {
   kind: 'Deployment',
   metadata: { name: 'xerv', labels: {}, annotations: {} },
 };
+const redis: Tree = { dispatch: { backend: 'redis' } };
+const external: Tree = { ...redis, externalAutoscaler: true };
 const hpa: Tree = { autoscaling: { enabled: true } };
 
 describe('XV-422', () => {
@@ -27,6 +29,17 @@ describe('XV-422', () => {
     ['of another workload', hpa, [{ ...other, target: 'Deployment/web' }], ['pass']],
     ['two of them', hpa, [other], ['fail']],
     ['the other one only', {}, [other], ['warn']],
+    ['left to the other one', external, [other], ['pass']],
+    ['left to none', external, [], ['warn']],
+    ['left to a vertical one', external, [vertical], ['pass', 'warn']],
+    ['left to it on memory', { externalAutoscaler: true }, [other], ['warn']],
+    [
+      'left to it with one volume',
+      { ...external, persistence: { enabled: true } },
+      [other],
+      ['warn'],
+    ],
+    ['left to it beside our own', { ...external, ...hpa }, [other], ['fail', 'warn']],
     ['of another release', hpa, [{ ...other, owner: 'platform' }], ['fail']],
     ['a vertical one only', {}, [vertical], ['pass']],
     ['two vertical ones', { vpa: { enabled: true } }, [vertical], ['fail']],
@@ -61,6 +74,18 @@ describe('XV-422', () => {
     expect(await statuses(hpa)).toEqual(['pass']);
   });
 
+  test.each([redis, { ...redis, ...hpa }])(
+    'leaves the replicas of %j to the other one',
+    async (values) => {
+      const [result] = await runCheck('XV-422', {
+        values,
+        objects: [deployment],
+        facts: { autoscalers: [other] },
+      });
+      expect(await statuses(fix(result, values), other)).toEqual(['pass']);
+    },
+  );
+
   test('is removed from the Git repository that keeps it', async () => {
     const kept = { ...other, keptBy: 'Argo CD (Application shop)' };
     const situation = { values: hpa, objects: [deployment], facts: { autoscalers: [kept] } };
@@ -94,6 +119,7 @@ describe('XV-423', () => {
   test.each([
     ['the first time', {}, 4, ['warn']],
     ['with one replica', {}, 1, ['pass']],
+    ['after an external one', external, 4, []],
     ['switched on before', hpa, 4, []],
     ['from one to the other', { keda: { enabled: true } }, 4, []],
   ] as const)('gives $3: %s', async (_, live, replicas, expected) => {

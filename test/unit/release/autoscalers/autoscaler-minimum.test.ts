@@ -22,6 +22,7 @@ test.each([
   ['a new HPA', hpa, 1, 5, 'scaling'],
   ['an HPA that does not act', hpa, 1, 600, 'stuck'],
   ['an HPA at zero', hpa, 0, 5, 'stuck'],
+  ['an HPA at zero, with the default minimum', { ...hpa, spec: { maxReplicas: 3 } }, 0, 5, 'stuck'],
   ['KEDA without an operator', keda({}), 1, 5, 'unseen'],
   ['a new ScaledObject that KEDA has accepted', keda({}, ['Ready', 'True']), 1, 5, 'scaling'],
   ['a new ScaledObject that KEDA has rejected', keda({}, ['Ready', 'False']), 1, 5, 'stuck'],

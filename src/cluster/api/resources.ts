@@ -11,7 +11,6 @@ export interface Resource {
 const knownResources: Readonly<Record<string, Resource>> = {
   'v1/ConfigMap': { plural: 'configmaps', namespaced: true },
   'v1/Namespace': { plural: 'namespaces', namespaced: false },
-  'v1/PersistentVolume': { plural: 'persistentvolumes', namespaced: false },
   'v1/PersistentVolumeClaim': { plural: 'persistentvolumeclaims', namespaced: true },
   'v1/Pod': { plural: 'pods', namespaced: true },
   'v1/Secret': { plural: 'secrets', namespaced: true },

@@ -14,7 +14,7 @@ export async function portForward(context: CommandContext): Promise<ExitCode> {
   const session = await openSession(context, [...invocation.problems, ...checkPort(port)]);
   const notify = (notice: string) => context.showOnStderr(`${notice}\n`);
   try {
-    const release = await findPods(session, notify, signal);
+    const release = await findPods(session, notify, signal, { withoutExtraObjects: true });
     const kubectl = createStreamKubectl(context, session.access, (line) => {
       if (!cannotListen.test(line)) notify(line);
     });

@@ -1,16 +1,21 @@
 import type { Problem } from '../../base/errors.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import { timeWithoutOutages } from '../../cluster/hiccups/patience.ts';
-import { allWorkloadsOf, identityLabels } from '../../cluster/objects/manifest.ts';
+import { idsOf, workloadId } from '../../cluster/objects/identity.ts';
+import {
+  allWorkloadsOf,
+  identityLabels,
+  type ManifestWorkload,
+} from '../../cluster/objects/manifest.ts';
 import { type Pod, pod } from '../../cluster/objects/objects.ts';
 import type { ApiFailure, ApiResult, ReadApi } from '../../cluster/types.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import { isLeftover } from '../../release/pods/leftovers.ts';
+import { listPodsOf, uniquePods } from '../../release/pods/running-pods.ts';
 import { describePod } from '../../release/rollout/pod-state.ts';
 import { isTransient } from '../../release/rollout/read-snapshot.ts';
 import type { ReleaseReader } from '../../release/types.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
-import { bundledServerOf } from '../../values/bundled-server.ts';
 import { type Poller, poll } from '../poll.ts';
 import type { UninstallPlan } from './uninstall-plan.ts';
 
@@ -30,16 +35,16 @@ const pauseMilliseconds = 300;
  */
 export async function* waitForPodsToStop(
   deps: Poller & Pick<ReleaseReader, 'api'>,
-  { target, release, manifest }: UninstallPlan,
+  { target, release, manifest, removes }: UninstallPlan,
   timeoutSeconds: number | undefined,
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, PodsStopped> {
   const labels = identityLabels(target.release, release ? manifest : undefined);
-  const servers = allWorkloadsOf(manifest.filter(bundledServerOf));
-  const selectors = [
-    labels,
-    ...servers.map(({ object }) => object.spec.selector?.matchLabels ?? labels),
-  ];
+  const removed = idsOf(removes, target.namespace);
+  // The labels are the selector of the first workload.
+  const others = allWorkloadsOf(manifest)
+    .slice(1)
+    .filter((workload) => removed.has(workloadId(workload, target.namespace)));
 
   const { api, now } = deps;
   const startedAt = now();
@@ -49,7 +54,7 @@ export async function* waitForPodsToStop(
   const start = timeWithoutOutages(deps);
   const limit = (time: number) => time - start >= (timeoutSeconds ?? secondsToStop(pods)) * 1000;
   for await (const _ of poll(deps, { pauseMilliseconds, limit, signal })) {
-    const read = await listPods(api, target.namespace, selectors, signal);
+    const read = await listPods(api, target.namespace, labels, others, signal);
     if (signal.aborted) break;
     failure = read.ok ? undefined : read.failure;
     if (!read.ok && !isTransient(read.failure)) break;
@@ -80,19 +85,21 @@ function secondsToStop(pods: readonly Pod[]): number {
   return Math.max(0, ...graces) + extraSeconds;
 }
 
+/** Every pod with XERV's labels counts, because without helm's record no workload is known. */
 async function listPods(
   api: ReadApi,
   namespace: string,
-  selectors: readonly Readonly<Record<string, string>>[],
+  labels: Readonly<Record<string, string>>,
+  others: readonly ManifestWorkload[],
   signal: AbortSignal,
 ): Promise<ApiResult<Pod[]>> {
-  const reads = await Promise.all(
-    selectors.map((labels) =>
-      api.list(`${paths.pods(namespace)}${labelQuery(labels)}`, pod, signal),
-    ),
-  );
-  const value = reads.flatMap((read) => (read.ok ? read.value : []));
-  return reads.find(({ ok }) => !ok) ?? { ok: true, value };
+  const [labelled, ofOthers] = await Promise.all([
+    api.list(`${paths.pods(namespace)}${labelQuery(labels)}`, pod, signal),
+    listPodsOf(api, namespace, others, signal),
+  ]);
+  if (!labelled.ok) return labelled;
+  if (!ofOthers.ok) return ofOthers;
+  return { ok: true, value: uniquePods([...labelled.value, ...ofOthers.value.own]) };
 }
 
 /** Explains which pods do not stop, and what to do. */

@@ -1,15 +1,17 @@
 import { exitCodes } from '../../base/exit-codes.ts';
 import { throwIfProblems } from '../../base/refuse.ts';
-import { labelQuery, paths } from '../../cluster/api/paths.ts';
-import { allWorkloadsOf, type ManifestWorkload } from '../../cluster/objects/manifest.ts';
-import { type Pod, pod } from '../../cluster/objects/objects.ts';
+import { objectsNotIn } from '../../cluster/objects/identity.ts';
+import { allWorkloadsOf } from '../../cluster/objects/manifest.ts';
+import type { Pod } from '../../cluster/objects/objects.ts';
 import { hasXervApi } from '../../cluster/objects/pick-xerv.ts';
 import { releaseLabel, xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
 import type { ApiResult } from '../../cluster/types.ts';
 import { locateRelease } from '../record/context-namespace.ts';
+import { isInstalled } from '../record/release-state.ts';
 import type { Target } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
 import { notFoundError, readError } from './read-errors.ts';
+import { isPodOf, listPodsOf } from './running-pods.ts';
 
 /** The pods of a release, including those of a bundled server. */
 export interface ReleasePods extends Pick<ReleaseReader, 'api' | 'access' | 'sleep'> {
@@ -21,25 +23,22 @@ export interface ReleasePods extends Pick<ReleaseReader, 'api' | 'access' | 'sle
 /** How often `logs --follow` and `port-forward` look for replaced pods. */
 export const refreshMilliseconds = 2000;
 
-/** Whether a pod has a container of XERV's name, but runs something else, such as the user's worker. */
-function isLookalike({ metadata, spec }: Pod, workloads: readonly ManifestWorkload[]): boolean {
-  const [owner] = metadata.ownerReferences;
-  if (!owner || !xervContainerOf(spec)) return false;
-  // A ReplicaSet has its Deployment's name, followed by a hash.
-  const name = owner.kind === 'ReplicaSet' ? owner.name.replace(/-[^-]+$/, '') : owner.name;
-  const workload = workloads.find((one) => one.name === name);
-  // A tool such as Argo Rollouts runs XERV's pods under an owner of its own.
-  return workload ? Boolean(workload.isExtra) : !hasXervApi({ spec });
+/** Whether a pod of no workload of the release belongs to it anyway. Argo Rollouts runs such copies of XERV. */
+function isCopy({ metadata, spec }: Pod, { release }: Target): boolean {
+  const isLookalike =
+    metadata.ownerReferences.length > 0 && xervContainerOf(spec) && !hasXervApi({ spec });
+  return metadata.labels[releaseLabel] === release && !isLookalike;
 }
 
 /**
- * Finds the pods by their live workloads, because viewers may not read helm's record.
- * @throws DeployError if the release has no workload, or its pods cannot be read
+ * Finds the pods of the workloads that run or that helm has recorded. Viewers may not read the record.
+ * @throws DeployError if the release has neither workloads nor pods, or its pods cannot be read
  */
 export async function findPods(
   session: ReleaseReader & { readonly target: Target },
   notify: (notice: string) => void,
   signal: AbortSignal,
+  { withoutExtraObjects = false } = {},
 ): Promise<ReleasePods> {
   const { api, access, sleep } = session;
   const { target, state, notice } = await locateRelease(session, session.target, signal);
@@ -47,22 +46,24 @@ export async function findPods(
   if (state.kind === 'flux-record') throwIfProblems(exitCodes.notReady, state.problems);
   const doing = `read the pods of release ${target.release}`;
   if (!state.workloads.ok) throw readError({ access, target }, doing, state.workloads.failure);
-  const workloads = allWorkloadsOf(state.workloads.value);
-  const selectors = workloads.map(({ object }) =>
-    Object.entries(object.spec.selector?.matchLabels ?? {}),
-  );
-  if (selectors.length === 0) throw notFoundError(target, 'XERV pods');
 
-  const isOwn = (one: Pod) =>
-    selectors.some((selector) =>
-      selector.every(([key, value]) => one.metadata.labels[key] === value),
-    ) && !isLookalike(one, workloads);
-  const path = paths.pods(target.namespace) + labelQuery({ [releaseLabel]: target.release });
+  const live = state.workloads.value;
+  const record = isInstalled(state.history) ? state.history.newest : undefined;
+  const recorded = record?.chartName === 'xerv' ? record.manifest.objects : [];
+  const workloads = allWorkloadsOf([...live, ...objectsNotIn(recorded, live, target.namespace)]);
+  const skipped = withoutExtraObjects ? workloads.filter(({ isExtra }) => isExtra) : [];
+  const wanted = workloads.filter((workload) => !skipped.includes(workload));
+
   const refresh = async (): Promise<ApiResult<Pod[]>> => {
-    const all = await api.list(path, pod, signal);
-    return all.ok ? { ok: true, value: all.value.filter(isOwn) } : all;
+    const read = await listPodsOf(api, target.namespace, wanted, signal);
+    if (!read.ok) return read;
+    const copies = read.value.foreign.filter(
+      (one) => isCopy(one, target) && !skipped.some((workload) => isPodOf(one, workload)),
+    );
+    return { ok: true, value: [...read.value.own, ...copies] };
   };
   const pods = await refresh();
   if (!pods.ok) throw readError({ access, target }, doing, pods.failure);
+  if (live.length + pods.value.length === 0) throw notFoundError(target, 'XERV pods');
   return { api, access, sleep, target, pods: pods.value, refresh };
 }

@@ -2,31 +2,64 @@ import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import type { ManifestWorkload } from '../../cluster/objects/manifest.ts';
 import { type Pod, pod } from '../../cluster/objects/objects.ts';
 import { hasXervApi } from '../../cluster/objects/pick-xerv.ts';
-import type { ReadApi } from '../../cluster/types.ts';
+import type { ApiResult, ReadApi } from '../../cluster/types.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { isLeftover } from './leftovers.ts';
 
+/** The pods that the selectors of some workloads match, each of them once. */
+interface SelectedPods {
+  /** Those of the workloads, including the pods that a removed StatefulSet has left to its successor. */
+  readonly own: Pod[];
+  /** Those that only have their labels. */
+  readonly foreign: Pod[];
+}
+
+/** Goes by names, because a pod may outlast its workload and its ReplicaSet. */
+export const isPodOf = (one: Pod, { kind, name }: ManifestWorkload): boolean =>
+  kind === 'StatefulSet'
+    ? one.metadata.name === `${name}-${ordinalOfPod(one)}`
+    : one.metadata.ownerReferences.some(
+        (owner) => owner.name === `${name}-${one.metadata.labels['pod-template-hash']}`,
+      );
+
+export const uniquePods = (pods: readonly Pod[]): Pod[] => [
+  ...new Map(pods.map((one) => [one.metadata.name, one])).values(),
+];
+
+/** Finds the pods of workloads. It needs only the right to list pods. */
+export async function listPodsOf(
+  api: ReadApi,
+  namespace: string,
+  workloads: readonly ManifestWorkload[],
+  signal?: AbortSignal,
+): Promise<ApiResult<SelectedPods>> {
+  const reads = await Promise.all(
+    workloads.map(({ object }) => {
+      const query = labelQuery(object.spec.selector?.matchLabels ?? {});
+      return api.list(`${paths.pods(namespace)}${query}`, pod, signal);
+    }),
+  );
+  const failure = reads.find((read) => !read.ok);
+  if (failure) return failure;
+
+  const all = uniquePods(reads.flatMap((read) => (read.ok ? read.value : [])));
+  const own = all.filter((one) => workloads.some((workload) => isPodOf(one, workload)));
+  return { ok: true, value: { own, foreign: all.filter((one) => !own.includes(one)) } };
+}
+
 /**
- * The pods of a workload, by name. It includes those that a removed StatefulSet has left to its
- * successor.
+ * The pods of a workload that are not being deleted.
  * @returns undefined if they cannot be read
  */
 export async function readWorkloadPods(
   api: ReadApi,
   namespace: string,
-  { kind, name, object }: ManifestWorkload,
+  workload: ManifestWorkload,
   signal?: AbortSignal,
 ): Promise<{ readonly running: Pod[]; readonly leftovers: Pod[] } | undefined> {
-  const query = labelQuery(object.spec.selector?.matchLabels ?? {});
-  const pods = await api.list(`${paths.pods(namespace)}${query}`, pod, signal);
+  const pods = await listPodsOf(api, namespace, [workload], signal);
   if (!pods.ok) return undefined;
-  const isOwn = (one: Pod) =>
-    kind === 'StatefulSet'
-      ? one.metadata.name === `${name}-${ordinalOfPod(one)}`
-      : one.metadata.ownerReferences.some(
-          (owner) => owner.name === `${name}-${one.metadata.labels['pod-template-hash']}`,
-        );
-  const own = pods.value.filter((one) => isOwn(one) && !one.metadata.deletionTimestamp);
+  const own = pods.value.own.filter(({ metadata }) => !metadata.deletionTimestamp);
   return { running: own.filter((one) => !isLeftover(one)), leftovers: own.filter(isLeftover) };
 }
 

@@ -59,11 +59,15 @@ export function nameObject(
   return `${kind} ${metadata.name}${where}`;
 }
 
-/** Whether the object is one of these PVCs. */
+/** Whether the object is one of these PVCs of the release's namespace. */
 export const isOneOfClaims = (
-  { object: { kind, metadata } }: ObjectState,
+  { object: { kind, metadata }, namespace }: ObjectState,
   claims: readonly { readonly name: string }[],
-): boolean => kind === 'PersistentVolumeClaim' && claims.some(({ name }) => name === metadata.name);
+  target: Pick<CommandTarget, 'namespace'>,
+): boolean =>
+  kind === 'PersistentVolumeClaim' &&
+  namespace === target.namespace &&
+  claims.some(({ name }) => name === metadata.name);
 
 /** Explains what blocks the deletion of an object. */
 function describeDeleting(state: ObjectState, target: CommandTarget): Problem {

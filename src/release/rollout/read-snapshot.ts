@@ -15,7 +15,6 @@ import {
   type PersistentVolumeClaim,
   type Pod,
   persistentVolumeClaim,
-  pod,
   type Workload,
   workload,
 } from '../../cluster/objects/objects.ts';
@@ -24,6 +23,7 @@ import type { ApiFailure, ApiResult, ReadApi } from '../../cluster/types.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { noteSpecification } from '../../values/redact.ts';
 import { isLeftover } from '../pods/leftovers.ts';
+import { listPodsOf } from '../pods/running-pods.ts';
 import { readLostVolumes } from '../volumes/read-lost-volumes.ts';
 import { readWaitingClaims } from '../volumes/read-waiting-claims.ts';
 import { awaitedInitContainer, containersOf, describePod } from './pod-state.ts';
@@ -114,7 +114,7 @@ async function readWorkload(
   const nothing: ApiResult<never[]> = { ok: true, value: [] };
   const [live, pods, sets, claims] = await Promise.all([
     optional(api.get(`${collection}/${name}`, workload, signal)),
-    api.list(`${paths.pods(namespace)}${query}`, pod, signal),
+    listPodsOf(api, namespace, [{ kind, name, object }], signal),
     kind === 'Deployment'
       ? api.list(`${paths.replicaSets(namespace)}${query}`, workload, signal)
       : nothing,
@@ -127,9 +127,10 @@ async function readWorkload(
   if (!sets.ok) return sets;
   if (!claims.ok) return claims;
 
-  const owned = ownedBy(live.value, sets.value, pods.value);
+  const selected = [...pods.value.own, ...pods.value.foreign];
+  const owned = ownedBy(live.value, sets.value, selected);
   // A pod may run a revision whose values we have not read, or that helm has no record of.
-  for (const one of [live.value ?? object, ...pods.value]) noteSpecification(one);
+  for (const one of [live.value ?? object, ...selected]) noteSpecification(one);
   const replicas = wantedReplicas(live.value ?? object);
 
   return {
@@ -153,7 +154,7 @@ async function readWorkload(
   };
 }
 
-/** Matches pods by owner reference, because other pods may have the same labels. */
+/** A rollout counts only the pods that the live workload controls, and none that its predecessor has left. */
 function ownedBy(live: Workload | undefined, sets: readonly Workload[], pods: readonly Pod[]) {
   const uid = live?.metadata.uid;
   const isOwner = (owner: string | undefined) => (item: Workload | Pod) =>

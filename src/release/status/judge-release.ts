@@ -1,6 +1,5 @@
 import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
 import { claimsOf } from '../../cluster/objects/manifest.ts';
-import type { ReleaseHistory } from '../../cluster/types.ts';
 import { isOneOfClaims, type ObjectState, objectProblems } from '../record/object-states.ts';
 import { isPending } from '../record/release-state.ts';
 import type { TargetState } from '../record/target-state.ts';
@@ -14,13 +13,12 @@ import { findTerminating } from '../volumes/terminating.ts';
 import { findDataFaults } from './data-faults.ts';
 import { type Fault, sortFaults } from './fault.ts';
 import type { Health, ReleaseHealth } from './health.ts';
+import { findMissingServices } from './missing-services.ts';
 import { excuseFaults, type OtherWorkload } from './other-workload.ts';
 import { findStoppedServers } from './scaled-down.ts';
 import { findEmptyService } from './service-selector.ts';
 import { describeHiddenFailure, describeRollout } from './status-pods.ts';
 import { judgeRevision } from './status-revision.ts';
-
-export type RecordedState = TargetState & { readonly history: ReleaseHistory };
 
 interface Observations {
   readonly podHealth: ReleaseHealth;
@@ -28,50 +26,56 @@ interface Observations {
   readonly rollout: RolloutState;
   readonly current: CurrentObjects;
   readonly states: readonly ObjectState[];
-  readonly revisions: Revisions;
+  /** Undefined without helm's record. */
+  readonly revisions: Revisions | undefined;
   readonly ledger: readonly ReleaseClaim[];
   readonly scaledDown: readonly Fault[];
   readonly other: OtherWorkload | undefined;
 }
 
 /** Judges the whole release: its pods, its other objects, its namespace and its latest revision. */
-export function judgeRelease(target: Target, state: RecordedState, seen: Observations) {
+export function judgeRelease(target: Target, state: TargetState, seen: Observations) {
   const { podHealth, snapshot, rollout, current, states, revisions, ledger } = seen;
-  const { newest } = state.history;
-  const recordedClaims = claimsOf(newest.manifest.objects).map(({ metadata }) => metadata.name);
+  const newest = state.history?.newest;
+  const isChanging = newest !== undefined && isPending(newest.status);
+  const recordedClaims = claimsOf(current.recorded).map(({ metadata }) => metadata.name);
   const allFaults = [
     ...findDataFaults(target, state, ledger, recordedClaims),
     ...seen.scaledDown,
     ...findStoppedServers(snapshot, target),
-    ...(isPending(newest.status) ? [] : findEmptyService(target, current, snapshot, rollout)),
+    ...(newest ? [] : findMissingServices(target, current, snapshot)),
+    ...(isChanging ? [] : findEmptyService(target, current, snapshot, rollout)),
   ];
   const { faults, notices, fields } = sortFaults(excuseFaults(allFaults, seen.other));
   const terminating = findTerminating(ledger);
   const failures = [
     ...faults.map(({ problem }) => problem),
     ...objectProblems(
-      states.filter((one) => !isOneOfClaims(one, terminating)),
+      states.filter((one) => !isOneOfClaims(one, terminating, target)),
       target,
     ),
   ];
+
+  const hidden = isChanging ? undefined : describeHiddenFailure(rollout, podHealth);
+  const pods = `${describeRollout(rollout, podHealth)}.`;
+  let health: Health = failures.length > 0 ? 'failing' : podHealth.health;
+  if (!newest || !revisions)
+    return { health, summary: hidden ?? pods, faults, fields, notices, problems: failures };
+
   const unfinishedChanges = unfinishedProblems(
     newest,
     target,
     (name) => snapshot.workloads.find((workload) => workload.name === name)?.live,
   );
   const latest = judgeRevision(revisions, podHealth.health, target);
-
-  let health: Health = podHealth.health;
-  if (latest.isFailing || failures.length > 0) health = 'failing';
+  if (latest.isFailing) health = 'failing';
   else if (health === 'healthy' && unfinishedChanges.length > 0) health = 'progressing';
 
   // The summary of a failed revision or an unfinished uninstall names its fault already.
   const isNamed =
     ['failed', 'uninstalling'].includes(newest.status) ||
     (latest.isFailing && latest.rollout.state === 'failed');
-  const hidden = isPending(newest.status) ? undefined : describeHiddenFailure(rollout, podHealth);
   const fault = isNamed ? undefined : (failures[0]?.message ?? hidden);
-  const pods = `${describeRollout(rollout, podHealth)}.`;
   const summary = fault ?? `${latest.summary} ${pods}`;
   const isOnlyDeployed =
     newest.status === 'deployed' && !isNamed && latest.rollout.serving === undefined;

@@ -4,8 +4,10 @@ import { majorityOf, servers } from '../../base/backends.ts';
 import type { Problem } from '../../base/errors.ts';
 import { counted } from '../../base/text.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
+import { paths } from '../../cluster/api/paths.ts';
 import { backendOf, workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Owner } from '../../cluster/objects/object-owner.ts';
+import { configMap } from '../../cluster/objects/objects.ts';
 import type { ReadApi, Release } from '../../cluster/types.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { beyondSync } from '../../shell/command.ts';
@@ -48,10 +50,11 @@ export async function findScaledDown(
   if (!main?.live || isOwnStep(main, record)) return [];
 
   const objects = record?.manifest.objects ?? [];
-  const fixed = workloadsOf(objects)[0]?.object.spec.replicas ?? undefined;
+  const members = record ? undefined : await countRaftMembers(api, target, main, signal);
+  const fixed = workloadsOf(objects)[0]?.object.spec.replicas ?? members;
   const scaler = autoscalerIn(objects, main);
   const wanted = fixed ?? (scaler && minimumOf(scaler));
-  const needed = backendOf(objects) === 'raft' ? majorityOf(wanted ?? 1) : 1;
+  const needed = members || backendOf(objects) === 'raft' ? majorityOf(wanted ?? 1) : 1;
   if (wanted === 0 || main.replicas >= needed) return [];
 
   const { keda, hpa } = await readLiveAutoscalers(api, target.namespace, main, signal);
@@ -70,6 +73,23 @@ export async function findScaledDown(
       onlyWarns: !record || owner?.gitTool !== undefined || keda === undefined,
     },
   ];
+}
+
+/** Counts the members in the list that the pods mount, which `kubectl scale` does not change. Returns undefined if it finds none. */
+async function countRaftMembers(
+  api: ReadApi,
+  { namespace }: Target,
+  { kind, live }: WorkloadSnapshot,
+  signal: AbortSignal | undefined,
+): Promise<number | undefined> {
+  if (kind !== 'StatefulSet') return undefined;
+  const reads = await Promise.all(
+    (live?.spec.template?.spec.volumes ?? [])
+      .flatMap((volume) => volume.configMap?.name ?? [])
+      .map((name) => api.get(`${paths.configMaps(namespace)}/${name}`, configMap, signal)),
+  );
+  const [list] = reads.flatMap((read) => (read.ok && read.value.data['raft-members']) || []);
+  return list?.match(/\S+/g)?.length;
 }
 
 /** Until helm has finished, its record is only a goal. Raft members also join and leave before helm runs. */
@@ -91,7 +111,7 @@ function describeScale(
 }
 
 interface Scaling extends LiveAutoscalers {
-  /** The replicas in helm's record, which has none under an autoscaler. */
+  /** The replicas in helm's record, or else Raft's members. Undefined under an autoscaler. */
   readonly fixed: number | undefined;
   readonly wanted: number | undefined;
 }

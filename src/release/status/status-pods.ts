@@ -1,7 +1,7 @@
 // What a status says about the pods, with or without helm's record.
 
 import { counted } from '../../base/text.ts';
-import { type CurrentObjects, stayingBehind } from '../../cluster/objects/current-objects.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { describeLeftovers } from '../pods/leftovers.ts';
 import { apiPodsOf } from '../pods/running-pods.ts';
 import { describePod } from '../rollout/pod-state.ts';
@@ -70,10 +70,10 @@ export const runningSpecs = ({ workloads }: Snapshot) =>
 export async function readLeftWorkloads(
   { api, now }: ReleaseReader,
   { namespace }: Target,
-  current: CurrentObjects,
+  left: readonly ManifestObject[],
   signal: AbortSignal | undefined,
 ) {
-  const shape = releaseShape(stayingBehind(current, current.recorded));
+  const shape = releaseShape(left);
   const read = await readSnapshot(api, namespace, shape, signal);
   const workloads = read.ok ? read.value.workloads.filter(({ pods }) => pods.length > 0) : [];
   return {

@@ -31,7 +31,7 @@ interface Seen {
   readonly meshProvider?: string | undefined;
 }
 
-/** The part of a status that is the same with and without helm's record. */
+/** Describes what runs, and how to reach it. */
 export function describeRunning(
   target: Target,
   {

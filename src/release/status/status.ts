@@ -12,7 +12,7 @@ import type { ReleaseReader } from '../types.ts';
 import { namespaceEnding } from '../volumes/claims.ts';
 import { handOverNotice } from './hand-over-notice.ts';
 import type { ReleaseStatus } from './release-status.ts';
-import { readRecordedRelease } from './status-with-record.ts';
+import { readInstalledRelease } from './status-installed.ts';
 import { readUnreadableRelease, readUnrecordedRelease } from './status-without-record.ts';
 
 /**
@@ -81,7 +81,7 @@ function readByKind(
   if (state.unrecorded) return readUnrecordedRelease(deps, empty, state, signal);
   if (state.problems.length > 0) return readUnreadableRelease(deps, empty, state, signal);
   return isInstalled(state.history)
-    ? readRecordedRelease(deps, empty, { ...state, history: state.history }, signal)
+    ? readInstalledRelease(deps, empty, state, signal)
     : readAbsentRelease(deps, empty, state, signal);
 }
 

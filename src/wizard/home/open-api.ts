@@ -64,7 +64,9 @@ async function forward(
     openLines ? report(screenWith([{ text, sign: 'running' }])) : say(`${text}\n`);
 
   try {
-    const release = await findPods({ ...session, contextNamespace: undefined }, notify, signal);
+    const release = await findPods({ ...session, contextNamespace: undefined }, notify, signal, {
+      withoutExtraObjects: true,
+    });
     const kubectl = createStreamKubectl(context, session.access, (line) => {
       if (cannotListen.test(line)) return;
       // kubectl also complains of single requests, and the port stays open.

@@ -1,5 +1,6 @@
 // No command takes the user's `extraObjects` for XERV.
 import { expect, test } from 'vitest';
+import type { MemoryApi, Stored } from '../../support/memory/api.ts';
 import { openLab, raft } from '../../support/memory/lab.ts';
 
 const own = { 'app.kubernetes.io/name': 'xerv', 'app.kubernetes.io/instance': 'xerv' };
@@ -16,6 +17,26 @@ const worker = (image = 'worker:7') => ({
     template: { metadata: { labels }, spec: { containers: [{ name: 'xerv', image }] } },
   },
 });
+
+const plainWorker = (annotations = {}) => ({
+  ...worker(),
+  metadata: { name: 'job', annotations },
+  spec: {
+    selector: { matchLabels: { app: 'job' } },
+    template: {
+      metadata: { labels: { app: 'job' } },
+      spec: { containers: [{ name: 'w', image: 'worker:7' }] },
+    },
+  },
+});
+
+const workerPod = (api: MemoryApi): Stored =>
+  api.all('Pod').find(({ metadata }) => metadata.name.startsWith('job-')) ?? {};
+
+function addStranger(api: MemoryApi): void {
+  const { kind, metadata, spec, status } = workerPod(api);
+  api.put({ kind, metadata: { name: 'stranger', labels: metadata.labels }, spec, status });
+}
 
 const extra = (...objects: object[]) => `--set-json extraObjects=${JSON.stringify(objects)}`;
 const install = `install ${extra(worker())}`;
@@ -40,12 +61,54 @@ test('status and list count only XERV’s pods', async () => {
   expect((await run('list -o json')).stdout).toContain('no-pods');
 });
 
-test('logs reads only XERV’s pods', async () => {
-  const { run } = await openLab(install);
+test.each([
+  ['with', /^$/],
+  ['without', /secrets/],
+])('logs reads the worker’s pods, too, %s the right to read helm’s record', async (_, refused) => {
+  const { api, run } = await openLab(install);
+  api.refuse(refused);
   const { text } = await run('logs');
   // The lab has no logs, so the error names each pod that was asked.
   expect(text).toContain('log of xerv-');
-  expect(text).not.toContain('job-');
+  expect(text.match(/log of job-/g)).toHaveLength(2);
+});
+
+test('logs --previous reads the crash of a worker', async () => {
+  const { api, run } = await openLab(install);
+  const [container] = workerPod(api).status.containerStatuses;
+  container.lastState = { terminated: { exitCode: 1, containerID: 'crashed' } };
+  expect((await run('logs --previous')).text).toContain('log of job-');
+});
+
+test('logs reads a worker without the chart’s labels, but no stranger with its labels', async () => {
+  const { api, run } = await openLab(`install ${extra(plainWorker())}`);
+  addStranger(api);
+  const { text } = await run('logs -c w');
+  expect(text).toContain('log of job-');
+  expect(text).not.toContain('stranger');
+});
+
+test('port-forward never leads to a worker', async () => {
+  const { api, run } = await openLab(install);
+  workerPod(api).spec.containers[0].ports = [{ name: 'http', containerPort: 8080 }];
+  for (const name of api.names('Pod')) if (name.startsWith('xerv-')) api.remove('Pod', name);
+  expect((await run('port-forward 0')).text).toContain('No XERV pod of release xerv is ready');
+});
+
+test('an uninstall waits for the pod of a worker without the chart’s labels', async () => {
+  const { api, run } = await openLab(`install ${extra(plainWorker())}`);
+  // The lab removes only the pods that have this mark.
+  delete workerPod(api).workload;
+  expect((await run('uninstall --confirm=xerv')).text).toMatch(/job-\S+ has not stopped/);
+});
+
+test.each([
+  ['a stranger with the worker’s labels', {}],
+  ['a worker that helm keeps', { 'helm.sh/resource-policy': 'keep' }],
+])('an uninstall does not wait for %s', async (_, annotations) => {
+  const { api, run } = await openLab(`install ${extra(plainWorker(annotations))}`);
+  addStranger(api);
+  expect((await run('uninstall --confirm=xerv')).code).toBe(0);
 });
 
 test('logs reads a copy of XERV, such as the pod of an Argo Rollout', async () => {

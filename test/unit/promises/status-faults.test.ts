@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { CRDS } from '../../../scripts/control-plane/add-ons/install.mjs';
 import { changeNote } from '../../../src/release/record/unfinished-change.ts';
 import type { MemoryApi, Stored } from '../../support/memory/api.ts';
+import { editRecord } from '../../support/memory/helm.ts';
 import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
 import { rollOut } from '../../support/memory/workloads.ts';
 
@@ -233,6 +234,47 @@ describe('status', () => {
     expect(status).toMatchObject({ code: 0, problems: [], findings: [] });
     expect(status.notices.find((one: string) => one.startsWith(down))).toContain(advice);
   });
+});
+
+describe('status without helm’s record', () => {
+  const removeService =
+    (name: string): Change =>
+    (api) =>
+      api.remove('Service', name);
+  const replaceService: Change = (api) => {
+    api.put({ ...api.find('Service', 'xerv'), metadata: { name: 'flows' } });
+    api.remove('Service', 'xerv');
+  };
+
+  test.each<[string, Change, RegExp]>([
+    ['a lost majority', scale(1), /no majority.*1 of 3 members.*statefulset\/xerv --replicas=3/s],
+    ['a missing Service', removeService('xerv'), /Service xerv is missing.*apply its manifests/s],
+    ['a missing headless Service', removeService('xerv-headless'), /xerv-headless is missing/],
+  ])('warns of %s', async (_, change, warning) => {
+    const { code, text } = await (await openChanged(raft, change, loseRecord)).run('status');
+    expect(code).toBe(0);
+    expect(text).toMatch(warning);
+  });
+
+  test.each<[string, Change]>([
+    ['a majority', scale(2)],
+    ['a Service of the user’s in place of the chart’s', replaceService],
+    ['what it may not read', (api) => api.refuse(/services|configmaps/)],
+  ])('does not warn of %s', async (_, change) => {
+    const { code, text } = await (await openChanged(raft, change, loseRecord)).run('status');
+    expect(code).toBe(0);
+    expect(text).not.toMatch(/no majority|is missing/);
+  });
+});
+
+test('a PVC that is being deleted does not hide its missing namesake in another namespace', async () => {
+  const metadata = { name: 'data-xerv-1', namespace: 'kube-system' };
+  const lab = await openChanged(raft, deleteClaim(metadata.name));
+  editRecord(lab.api, 1, (record) => {
+    const claim = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata, spec: {} };
+    record.manifest += `\n---\n${JSON.stringify(claim)}\n`;
+  });
+  expect((await lab.run('status')).text).toContain('data-xerv-1 in namespace kube-system');
 });
 
 describe('the home screen', () => {

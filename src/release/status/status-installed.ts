@@ -1,10 +1,11 @@
 import { bundledChartVersion } from '../../base/bundled-chart.ts';
 import { isNewer } from '../../base/versions.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
+import { stayingBehind } from '../../cluster/objects/current-objects.ts';
 import { describeName, idOf, objectName } from '../../cluster/objects/identity.ts';
 import { backendOf } from '../../cluster/objects/manifest.ts';
 import { describeOwner } from '../../cluster/objects/owner.ts';
-import type { ApiFailure, Release } from '../../cluster/types.ts';
+import type { ApiFailure, Release, StoredRelease } from '../../cluster/types.ts';
 import { describeLeftRoute, findLeftRoutes } from '../../facts/access/left-routes.ts';
 import { describeUnreadableRecord } from '../../facts/unreadable.ts';
 import type { Tree } from '../../values/tree.ts';
@@ -21,6 +22,7 @@ import { type ObjectState, readObjectStates } from '../record/object-states.ts';
 import { readRunning } from '../record/read-running.ts';
 import { releaseStateProblems } from '../record/release-state.ts';
 import { meshOf, meshProviderOf } from '../record/selected-mesh.ts';
+import type { TargetState } from '../record/target-state.ts';
 import {
   lastWorkingRevision,
   type Revisions,
@@ -34,14 +36,17 @@ import { addDetails, looksWrong, readSnapshot, releaseShape } from '../rollout/r
 import type { RolloutState } from '../rollout/rollout-state.ts';
 import { rolloutState } from '../rollout/rollout-state.ts';
 import type { Snapshot } from '../rollout/snapshot.ts';
-import { findOutdated } from '../start-inputs/outdated.ts';
+import { compareInputs } from '../start-inputs/compare.ts';
+import { describeInput, findOutdated, missingInputs } from '../start-inputs/outdated.ts';
 import type { Target } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
 import { sizeNotices } from '../volumes/claim-sizes.ts';
 import { namespaceEnding, readReleaseClaims } from '../volumes/claims.ts';
 import { versionIn } from '../xerv-version.ts';
+import { findDataFaults } from './data-faults.ts';
+import { sortFaults } from './fault.ts';
 import { judgeHealth } from './health.ts';
-import { judgeRelease, type RecordedState } from './judge-release.ts';
+import { judgeRelease } from './judge-release.ts';
 import { findOtherWorkload } from './other-workload.ts';
 import { describeRecentEnds } from './recent-ends.ts';
 import {
@@ -56,65 +61,66 @@ import { podsOf, readLeftWorkloads, runningSpecs } from './status-pods.ts';
 import { describeRunning } from './status-running.ts';
 import { autoscalerOf } from './status-setup.ts';
 
-/** Reads the status of a release that helm has a record of. */
-export async function readRecordedRelease(
+/**
+ * Reads the status of a release that is installed. Without helm's record, the live objects stand in
+ * for it, and the summary is only about the pods.
+ */
+export async function readInstalledRelease(
   deps: ReleaseReader,
   empty: ReleaseStatus,
-  state: RecordedState,
+  state: TargetState,
   signal: AbortSignal | undefined,
 ): Promise<ReleaseStatus> {
   const { target } = empty;
-  const { newest } = state.history;
-  const objects = newest.manifest.objects;
-  const [read, states, allClaims, current, outside] = await Promise.all([
-    readSnapshot(deps.api, target.namespace, releaseShape(objects), signal),
-    readObjectStates(deps.api, target, objects, signal),
-    readReleaseClaims(deps.api, target, objects, signal),
-    readRunning(deps.api, target, state, signal),
-    readOutsideAutoscalers(deps.api, target, objects, signal),
-  ]);
+  const { history } = state;
+  const newest = history?.newest;
+  const { known, read, objects, states, current } = await readObjects(deps, empty, state, signal);
+  if (!read.ok) return describeUnreadPods(deps, known, state, read.failure);
+
   const leftRoutes = findLeftRoutes(current, objects);
   const routes = leftRoutes.map(({ object }) => object);
 
-  const known = describeRecord(empty, state, allClaims.ok ? allClaims.value : []);
-  if (!read.ok) return describeUnreadPods(deps, known, state, read.failure);
-
   const now = deps.now();
-  const [snapshot, xerv, revisions, addresses, outdated, waiting, own, left] = await Promise.all([
+  const [snapshot, xerv, revisions, addresses, outdated, waiting, left] = await Promise.all([
     looksWrong(read.value, now)
       ? addDetails(deps.api, target.namespace, read.value, signal)
       : read.value,
     askXerv(deps, target.namespace, podsOf(read.value), signal),
-    readRevisions(deps, state.history, signal, read.value),
+    history && readRevisions(deps, history, signal, read.value),
     readAddresses(deps.api, target.namespace, [...objects, ...routes], signal),
-    findOutdated(deps.api, target, newest, signal, read.value.workloads),
-    describeWaitingPipelines(deps.api, target, signal),
-    readOwnPipeline(deps.api, target.namespace, pipelineSourceOf(objects), signal),
-    readLeftWorkloads(deps, target, current, signal),
+    readOutdated(deps, target, newest, read.value, signal),
+    newest ? describeWaitingPipelines(deps.api, target, signal) : [],
+    readLeftWorkloads(deps, target, stayingBehind(current, objects), signal),
   ]);
-  const stale = [...outdated.notices, ...(await describeEditedFile(target, own))];
 
   // Once a revision has run, a pod that comes back or is added has nothing left to prove.
-  const hasRun = stateOf(revisions, newest.revision) === 'ran';
+  const hasRun = revisions && stateOf(revisions, revisions.newest.revision) === 'ran';
   const progress = hasRun ? withoutPause(snapshot) : snapshot;
   const rollout = rolloutState(progress, now);
   const scaling = await judgeScaling(deps, target, state, { snapshot, rollout, now }, signal);
   const other = await findOtherWorkload(deps.api, target.namespace, current, snapshot, signal);
 
   const hasFault = looksWrong(snapshot, now);
-  const ran = hasFault
-    ? await readRevision(deps, newest, lastWorkingRevision(revisions), signal)
-    : newest;
-  const failing = { values: newest.values as Tree, ran };
-  const possibleCauses = findPossibleCauses(snapshot, { target, now, failing });
-  const podHealth = judgeHealth(newest, progress, possibleCauses, now);
+  const ran =
+    newest && revisions && hasFault
+      ? await readRevision(deps, newest, lastWorkingRevision(revisions), signal)
+      : newest;
+  const failure = newest && { failing: { values: newest.values as Tree, ran } };
+  const possibleCauses = findPossibleCauses(snapshot, { target, now, ...failure });
+  const podHealth = judgeHealth(
+    newest ?? { status: 'deployed', updated: '' },
+    progress,
+    possibleCauses,
+    now,
+  );
   const seen = { podHealth, snapshot, rollout, current, states, revisions, ledger: known.ledger };
   const judged = judgeRelease(target, state, { ...seen, scaledDown: scaling.faults, other });
 
+  const surroundings = await readSurroundings(deps.api, [...objects, ...routes], current, signal);
   const callers = callersOf(
-    [...liveObjectsOf(states), ...routes],
+    newest ? [...liveObjectsOf(states), ...routes] : objects,
     [...runningSpecs(snapshot), ...left.specs],
-    await readSurroundings(deps.api, [...objects, ...routes], current, signal),
+    { ...surroundings, lacksRecord: !newest },
   );
   const running = describeRunning(target, {
     objects: [...objects, ...routes],
@@ -122,22 +128,22 @@ export async function readRecordedRelease(
     rollout,
     addresses,
     callers,
-    hasPipelines: hasPipelines(xerv),
+    // The command that adds a pipeline needs the record.
+    hasPipelines: !newest || hasPipelines(xerv),
     possibleCauses,
-    meshProvider: meshProviderOf(newest),
+    meshProvider: newest && meshProviderOf(newest),
   });
 
   return {
     ...known,
     ...running,
-    autoscaler: autoscalerOf(objects, outside),
     workloads: [...running.workloads, ...left.workloads],
     pods: [...running.pods, ...left.pods],
     health: judged.health,
     summary: judged.summary,
     [podSummary]: judged.podSummary,
-    rollout: judged.latest.rollout,
-    outdated: stale,
+    ...(judged.latest && { rollout: judged.latest.rollout }),
+    outdated: outdated.notices,
     ...describeMissing(states, target.namespace, [
       ...running[reported],
       ...outdated.missing,
@@ -150,29 +156,99 @@ export async function readRecordedRelease(
     notices: [
       ...known.notices,
       ...judged.notices,
-      ...recoveryNotices(revisions, target, now),
-      ...judged.latest.notices,
+      ...(revisions ? recoveryNotices(revisions, target, now) : []),
+      ...(judged.latest?.notices ?? []),
       ...describeRecentEnds(snapshot, target, now),
       ...left.notices,
       ...leftRoutes.map(describeLeftRoute),
       ...scaling.notices,
       ...waiting,
-      ...stale,
+      ...outdated.notices,
       ...outdated.movingTags,
-      ...sizeNotices(target, objects, rollout.claims),
+      ...(newest ? sizeNotices(target, objects, rollout.claims) : []),
       ...running.notices,
     ],
   };
 }
 
+/** Reads the release's objects and pods. `known` is the part of the status that needs no pods. */
+async function readObjects(
+  deps: ReleaseReader,
+  empty: ReleaseStatus,
+  state: TargetState,
+  signal: AbortSignal | undefined,
+) {
+  const { target } = empty;
+  const { history, workloads } = state;
+  const newest = history?.newest;
+  const recorded = newest?.manifest.objects;
+  const shape = releaseShape(recorded ?? (workloads.ok ? workloads.value : []));
+  const [read, states, allClaims, current, outside] = await Promise.all([
+    readSnapshot(deps.api, target.namespace, shape, signal),
+    readObjectStates(deps.api, target, recorded ?? [], signal),
+    readReleaseClaims(deps.api, target, recorded, signal),
+    readRunning(deps.api, target, state, signal),
+    readOutsideAutoscalers(deps.api, target, recorded ?? [], signal),
+  ]);
+
+  const objects = recorded ?? current.running;
+  const known: ReleaseStatus = {
+    ...empty,
+    version: versionIn(objects),
+    backend: backendOf(objects),
+    ledger: allClaims.ok ? allClaims.value : [],
+    ...(newest && describeRecord(target, newest, state)),
+    ...(recorded && { autoscaler: autoscalerOf(recorded, outside) }),
+  };
+  return { known, read, objects, states, current };
+}
+
+/** Finds what has changed or gone since the pods read it. */
+async function readOutdated(
+  { api }: ReleaseReader,
+  target: Target,
+  newest: Release | undefined,
+  { workloads }: Snapshot,
+  signal: AbortSignal | undefined,
+) {
+  if (newest) {
+    const [outdated, own] = await Promise.all([
+      findOutdated(api, target, newest, signal, workloads),
+      readOwnPipeline(api, target.namespace, pipelineSourceOf(newest.manifest.objects), signal),
+    ]);
+    const edited = await describeEditedFile(target, own);
+    return { ...outdated, notices: [...outdated.notices, ...edited] };
+  }
+
+  const pods = workloads.flatMap((workload) => workload.pods);
+  const inputs = await compareInputs(api, target.namespace, pods, undefined, signal);
+  // A viewer can never read Secrets, so a note about that would always be there.
+  const readable = inputs.filter(({ state }) => state !== 'unreadable');
+  const notices = [...new Set(readable.flatMap(describeInput))];
+  return { notices, missing: missingInputs(inputs), movingTags: [] };
+}
+
 function describeUnreadPods(
   { access, now }: ReleaseReader,
   known: ReleaseStatus,
-  { history, namespace }: RecordedState,
+  { history, namespace }: TargetState,
   failure: ApiFailure,
 ): ReleaseStatus {
   const { target, ledger } = known;
   const doing = `read the pods of release ${target.release}`;
+  const unread = describeApiFailure(failure, { doing, access });
+  if (!history) {
+    const found = sortFaults(findDataFaults(target, { namespace }, ledger));
+    return {
+      ...known,
+      ...(found.faults.length > 0 && { health: 'failing' }),
+      summary: 'The state of its pods is unknown.',
+      notices: found.notices,
+      problems: [...found.faults.map(({ problem }) => problem), unread],
+      [faults]: found.faults,
+    };
+  }
+
   return {
     ...known,
     summary: describeState(history, target),
@@ -181,7 +257,7 @@ function describeUnreadPods(
       ...known.notices,
       ...recoveryNotices(history, target, now()),
     ],
-    problems: [describeApiFailure(failure, { doing, access })],
+    problems: [unread],
   };
 }
 
@@ -189,15 +265,17 @@ function describeUnreadPods(
 async function judgeScaling(
   { api }: ReleaseReader,
   target: Target,
-  { history: { newest }, owner }: RecordedState,
+  { history, owner }: TargetState,
   { snapshot, rollout, now }: { snapshot: Snapshot; rollout: RolloutState; now: number },
   signal: AbortSignal | undefined,
 ) {
+  const newest = history?.newest;
   const scaledDown = await findScaledDown(api, target, { snapshot, record: newest, owner }, signal);
   if (scaledDown.length > 0) return { faults: scaledDown, notices: [] };
 
-  const { objects } = newest.manifest;
-  const shortfall = await findShortfall(api, target, objects, { ...rollout, now }, signal);
+  const objects = newest?.manifest.objects;
+  const shortfall =
+    objects && (await findShortfall(api, target, objects, { ...rollout, now }, signal));
   const notices =
     shortfall && shortfall.state !== 'scaling'
       ? [shortfall.message]
@@ -222,24 +300,13 @@ function describeMissing(
   };
 }
 
-/** The part of the status that is known even if the pods cannot be read. */
-function describeRecord(
-  empty: ReleaseStatus,
-  state: RecordedState,
-  ledger: ReleaseStatus['ledger'],
-): ReleaseStatus {
-  const { target } = empty;
-  const { newest } = state.history;
+/** The part of the status that only helm's record tells. */
+function describeRecord(target: Target, newest: StoredRelease, state: TargetState) {
   const objects = newest.manifest.objects;
   const { revision, status, chartName, chartVersion, appVersion, updated } = newest;
   return {
-    ...empty,
     release: { revision, status, chartName, chartVersion, appVersion, updated },
-    version: versionIn(objects),
-    backend: backendOf(objects),
     mesh: meshOf(newest),
-    autoscaler: autoscalerOf(objects),
-    ledger,
     notices: [
       ...(state.owner ? [Object.values(describeOwner(state.owner, target)).join('\n')] : []),
       ...describeNewerChart(newest),

@@ -19,6 +19,8 @@ import { describeMissingProxies } from '../release/pods/missing-proxies.ts';
 import { objectProblems, readObjectStates } from '../release/record/object-states.ts';
 import { meshProviderOf } from '../release/record/selected-mesh.ts';
 import { withSkipped } from '../release/record/skipped-revisions.ts';
+import { describeHeldPods, findHeldPods, type HeldPods } from '../release/rollout/held-pods.ts';
+import { readSnapshot, releaseShape } from '../release/rollout/read-snapshot.ts';
 import type { RolloutState } from '../release/rollout/rollout-state.ts';
 import { findOutdated } from '../release/start-inputs/outdated.ts';
 import type { Change } from '../release/types.ts';
@@ -36,7 +38,7 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
   const { deps, change, progress } = attempt;
   const { target, manifest } = change;
   const objects = deployedObjects(attempt);
-  const [replacement, states, addresses, outdated, surroundings, kept] = await Promise.all([
+  const [replacement, states, addresses, outdated, surroundings, kept, held] = await Promise.all([
     // Someone may have replaced the revision during the volume's probe, or the steps after the watch.
     findReplacement(attempt),
     readObjectStates(deps.api, target, objects),
@@ -44,6 +46,7 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
     findOutdated(deps.api, target, { manifest, inputDigests: change.live?.inputDigests }),
     readSurroundings(deps.api, withLeftRoutes(change, objects), change),
     reportHolders(attempt),
+    readHeldPods(attempt),
     progress.marking,
   ]);
 
@@ -74,7 +77,7 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
   const { editedPipeline = [], leftBehind = [] } = change.notes;
   const isOutdated =
     outdated.isOutdated || editedPipeline.length > 0 || change.valuesFile?.hasEdits;
-  const upToDate = isOutdated ? [] : ['Already up to date.'];
+  const upToDate = isOutdated || held ? [] : ['Already up to date.'];
   const deployed = `Release ${target.release} is deployed in namespace ${target.namespace}.`;
   const notices = [
     ...[...outdated.notices, ...editedPipeline].flatMap((text) => text.split('\n')),
@@ -97,7 +100,7 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
   if (shortfall)
     yield notice(shortfall.message, shortfall.state === 'scaling' ? 'info' : 'warning');
 
-  const result = deps.writes.any() ? describeResult(change) : upToDate;
+  const result = deps.writes.any() ? describeResult(change, held) : upToDate;
   return yield* concludeDone({
     message: [...result, doneMessage(progress.rollout, shortfall) + describeRestarts(attempt)].join(
       ' ',
@@ -105,12 +108,21 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
     state: [deployed, ...callers].join(' '),
     next: [...notices, ...nextSteps(attempt, addresses)],
     xerv: progress.xervAnswers,
-    warnings: warnOfMissingProxies(attempt),
+    warnings: [...describeHeldPods(held, target), ...warnOfMissingProxies(attempt)],
     brief: {
       ...briefOutcome(change, addresses, deployed, newCallers, notices),
       result: result.join(' '),
     },
   });
+}
+
+/** Counts the old pods again, because a step after the watch may have restarted them to grow their volumes. */
+async function readHeldPods(attempt: Attempt): Promise<HeldPods | undefined> {
+  const { deps, change, progress } = attempt;
+  if (!progress.rollout?.held) return undefined;
+  const shape = releaseShape(deployedObjects(attempt));
+  const read = await readSnapshot(deps.api, change.target.namespace, shape);
+  return read.ok ? findHeldPods(read.value) : progress.rollout.held;
 }
 
 /** Pods become ready without their proxy, so only this warning tells that the injector has failed. */
@@ -182,7 +194,7 @@ function doneMessage(rollout: RolloutState | undefined, shortfall: Shortfall | u
   const below =
     shortfall && shortfall.state !== 'scaling' ? `, below the minimum of ${shortfall.minimum}` : '';
   return rollout && rollout.wanted > 0
-    ? `XERV is running: ${rollout.ready} of ${rollout.wanted} ready${below}`
+    ? `XERV is running: ${rollout.ready + (rollout.held ? rollout.earlierReady : 0)} of ${rollout.wanted} ready${below}`
     : `XERV is installed with no pods${below}`;
 }
 

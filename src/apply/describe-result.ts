@@ -2,6 +2,7 @@ import { counted, joinWithAnd } from '../base/text.ts';
 import { isNewer } from '../base/versions.ts';
 import type { ChangedRow, Switch } from '../questions/describe.ts';
 import { pipelineSourceOf } from '../release/pipelines/own.ts';
+import type { HeldPods } from '../release/rollout/held-pods.ts';
 import type { Change, InstallChange } from '../release/types.ts';
 import { imageIn, versionIn } from '../release/xerv-version.ts';
 import { diffTrees } from '../values/diff.ts';
@@ -11,8 +12,17 @@ import type { Tree } from '../values/tree.ts';
 import type { Attempt } from './steps/step.ts';
 
 /** Says what a change has done, in short sentences: `Upgraded to 0.2.0.`, `Volumes grew to 80Gi.` */
-export function describeResult(change: Attempt['change']): readonly string[] {
-  return [...describeAction(change), ...(change.notes.keptVolumes ?? [])];
+export function describeResult(change: Attempt['change'], held?: HeldPods): readonly string[] {
+  const action = held ? [describeHeld(change, held)] : describeAction(change);
+  return [...action, ...(change.notes.keptVolumes ?? [])];
+}
+
+/** The usual sentences would claim that the change is in effect. */
+function describeHeld({ action }: Change, { old }: HeldPods): string {
+  const pods = `${counted(old.length, 'pod')} ${old.length === 1 ? 'does' : 'do'}`;
+  return action === 'restart'
+    ? `Restarted the pods, but ${pods} not run the newest revision yet.`
+    : `The ${action} is applied, but ${pods} not run it yet.`;
 }
 
 function describeAction(change: Attempt['change']): readonly string[] {

@@ -18,7 +18,13 @@ import {
   ownRevision,
 } from './own-revision.ts';
 import { probeVolume } from './probe-volume.ts';
-import { type Attempt, concluded, helmMayHaveChangedRelease, type StepEnd } from './steps/step.ts';
+import {
+  type Attempt,
+  concluded,
+  helmMayHaveChangedRelease,
+  type StepResult,
+  unfinished,
+} from './steps/step.ts';
 import { mustStayUp, readAdviceContext } from './watched-pods.ts';
 
 interface WaitOptions extends Pick<WatchOptions, 'act'> {
@@ -31,8 +37,7 @@ interface WaitOptions extends Pick<WatchOptions, 'act'> {
 
 type Ready = Extract<WatchResult, { kind: 'ready' }>;
 
-/** Returns the end of the change, or undefined if the next step may run. */
-type StepRun = AsyncGenerator<ReleaseEvent, StepEnd | undefined>;
+type StepRun = AsyncGenerator<ReleaseEvent, StepResult>;
 
 /**
  * The step that waits until all pods are ready. It ends the change if they fail, or if another command
@@ -102,13 +107,14 @@ async function* confirmRevisionRuns(
     return concluded(yield* concludeUnready(attempt, failure, 'unwritable'));
   }
 
-  progress.marking = markRevision(attempt, 'ran');
+  // Old pods prove nothing about this revision. `readRevisions` recognises it once they are replaced.
+  if (state.held?.updated !== 0) progress.marking = markRevision(attempt, 'ran');
   progress.rollout = state;
   progress.watchedSeconds = spentSeconds;
   progress.pods = pods;
   progress.xervPods = xervPods;
   progress.xervAnswers = await answers;
-  return undefined;
+  return state.held ? unfinished : undefined;
 }
 
 /** @param failureMark the mark that the revision gets if its rollout has failed or timed out */

@@ -62,6 +62,7 @@ export function createQuietFormatter(
     const message = event.brief?.message ?? event.message;
     return [
       palette.strong(palette.good(`${palette.signs.done} ${message}`)),
+      ...formatWarnings(event.warnings, palette),
       ...(aside ? [`  ${aside}`] : []),
     ];
   };
@@ -104,6 +105,9 @@ function formatEvent(
   }
 }
 
+const formatWarnings = (warnings: readonly string[] | undefined, palette: Palette): string[] =>
+  (warnings ?? []).flatMap((text) => hanging(palette.careful(palette.signs.warning), text));
+
 function formatOutcome(
   event: Omit<Extract<ReleaseEvent, { type: 'outcome' }>, 'type'>,
   palette: Palette,
@@ -119,7 +123,7 @@ function formatOutcome(
     palette.strong(headline),
     ...(state ? indented(state, 2) : []),
     ...summariseXerv(event.xerv ?? []).flatMap((line) => indented(line, 2)),
-    ...(event.warnings ?? []).flatMap((text) => hanging(palette.careful(signs.warning), text)),
+    ...formatWarnings(event.warnings, palette),
     ...describeCopies(event).flatMap((line) => indented(line, 2)),
     ...diagnoses.flatMap((diagnosis) =>
       formatDiagnosis(diagnosis, palette, event.brief?.quotedCause),

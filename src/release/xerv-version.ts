@@ -4,7 +4,7 @@ import { isCanary, xervContainerOf } from '../cluster/objects/xerv-workloads.ts'
 import { imageVersion } from '../values/image-name.ts';
 import { isPodReady, type Snapshot, xervWorkloads } from './rollout/snapshot.ts';
 
-function versionInPod(spec: Pod['spec'] | undefined): string | undefined {
+export function versionInPod(spec: Pod['spec'] | undefined): string | undefined {
   const image = xervContainerOf(spec)?.image;
   return image ? imageVersion(image) : undefined;
 }

@@ -356,13 +356,13 @@ async function planRollbackFile(
   return { ...planned, notices: [...planned.notices, ...copy] };
 }
 
-/** Whether the newest revision is a rollback to this one, and worked. */
+/** Whether the newest revision is a rollback to this one, and worked or only waits for the user to replace the pods. */
 function isRestored(history: Revisions, { revision, values }: StoredRelease): boolean {
   const { newest } = history;
   return (
     restoredRevision(newest) === revision &&
     newest.status === 'deployed' &&
-    stateOf(history, newest.revision) === 'ran' &&
+    (stateOf(history, newest.revision) === 'ran' || history.isHeld === true) &&
     areEqual(newest.values as Tree, values as Tree)
   );
 }

@@ -3,6 +3,7 @@ import { inParallel } from '../../base/in-parallel.ts';
 import { allWorkloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Pod, Workload } from '../../cluster/objects/objects.ts';
 import type { Release, ReleaseHistory } from '../../cluster/types.ts';
+import { findHeldPods } from '../rollout/held-pods.ts';
 import { followsTemplate, hasImagesOf } from '../rollout/pod-template.ts';
 import { readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
 import {
@@ -24,6 +25,8 @@ export interface Revisions extends ReleaseHistory {
   readonly isUnfinished?: boolean;
   /** Set if the newest revision is not known to have run, but the ready pods are its own. */
   readonly isServing?: boolean;
+  /** Set if OnDelete or a partition keeps the newest revision from every pod. */
+  readonly isHeld?: boolean;
 }
 
 type Reader = Pick<ReleaseReader, 'api' | 'releases' | 'now'>;
@@ -60,13 +63,21 @@ export async function readRevisions(
   );
   if (newest.status === 'deployed' && !isUnfinished && isAsStored)
     return withRan(history, newest.revision);
+
+  const pending = { isUnfinished, ...(isWhollyHeld(read.value) && { isHeld: true }) };
   const found = await findServing(deps, history, workloads, signal);
-  if (!found) return { ...history, isUnfinished };
-  if (found.revision === newest.revision) return { ...history, isUnfinished, isServing: true };
+  if (!found) return { ...history, ...pending };
+  if (found.revision === newest.revision) return { ...history, ...pending, isServing: true };
   const { revision, isWhole } = found;
   // A rollback undoes a whole upgrade, so it does not stop at the first of two revisions.
   const hasRun = isWhole && !isHalfway(history, revision);
-  return { ...(hasRun ? withRan(history, revision) : history), serving: revision, isUnfinished };
+  return { ...(hasRun ? withRan(history, revision) : history), serving: revision, ...pending };
+}
+
+/** A missing pod may be one that the newest revision could not start, so all old pods must be there. */
+function isWhollyHeld(snapshot: Snapshot): boolean {
+  const wanted = xervWorkloads(snapshot).reduce((sum, { replicas }) => sum + replicas, 0);
+  return findHeldPods(snapshot)?.old.length === wanted;
 }
 
 function isRolledOut(workload: WorkloadSnapshot): boolean {

@@ -3,6 +3,7 @@ import type { PersistentVolumeClaim, Pod, Workload } from '../../cluster/objects
 import type { ClaimState } from '../events.ts';
 import { oneLine } from './causes/possible-cause.ts';
 import { findPreparationFailures } from './causes/preparation.ts';
+import { findHeldPods, type HeldPods } from './held-pods.ts';
 import { describePod, type PodState, secondsSince } from './pod-state.ts';
 import {
   isCurrentPod,
@@ -22,8 +23,10 @@ export interface RolloutState {
   readonly earlierReady: number;
   readonly pods: readonly PodState[];
   readonly claims: readonly ClaimState[];
-  /** Whether the rollout is complete. */
+  /** Whether there is nothing left to wait for. */
   readonly done: boolean;
+  /** The old pods that remain although the rollout is done. */
+  readonly held?: HeldPods | undefined;
   /** What the rollout waits for, one phrase each; empty when done. */
   readonly waitingFor: readonly string[];
 }
@@ -55,6 +58,7 @@ export function rolloutState(snapshot: Snapshot, now: number): RolloutState {
       .sort((one, other) => compareNames(one.name, other.name)),
     claims: snapshot.claims.map(describeClaim),
     done: waitingFor.length === 0,
+    held: waitingFor.length === 0 ? findHeldPods(snapshot) : undefined,
     waitingFor,
   };
 }
@@ -88,15 +92,14 @@ function pendingWork(workload: WorkloadSnapshot, now: number): string[] {
   const wanted = workload.replicas;
   const status = live.status;
   const missing: string[] = [];
-  const updated = wanted - (status?.updatedReplicas ?? 0);
+  const outdated = countRolledPods(live, wanted) - (status?.updatedReplicas ?? 0);
   const unready = wanted - (status?.readyReplicas ?? 0);
   const unavailable = wanted - (status?.availableReplicas ?? 0);
   if (unready > 0)
     missing.push(
       `${nameUnready(workload) ?? `${unready} of ${wanted} pods of ${name}`} to be ready`,
     );
-  else if (updated > 0 && wanted > 0 && isRollingUpdate(live))
-    missing.push(`${updated} of ${wanted} pods of ${name} to be replaced`);
+  else if (outdated > 0) missing.push(`${outdated} of ${wanted} pods of ${name} to be replaced`);
   else if (unavailable > 0)
     missing.push(`${unavailable} of ${wanted} pods of ${name} to stay ready long enough`);
 
@@ -123,10 +126,10 @@ function nameUnready({ pods }: WorkloadSnapshot): string | undefined {
   return names.length > 0 && names.length <= maxNames ? names.join(', ') : undefined;
 }
 
-/** Whether the controller replaces all pods on its own. */
-function isRollingUpdate({ spec }: Workload): boolean {
-  if (spec.updateStrategy?.type === 'OnDelete') return false;
-  return (spec.updateStrategy?.rollingUpdate?.partition ?? 0) === 0;
+/** How many pods the controller replaces on its own. */
+function countRolledPods({ spec }: Workload, wanted: number): number {
+  if (spec.updateStrategy?.type === 'OnDelete') return 0;
+  return wanted - (spec.updateStrategy?.rollingUpdate?.partition ?? 0);
 }
 
 /**

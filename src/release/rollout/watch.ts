@@ -210,14 +210,15 @@ async function* handleSnapshot(
   const judged = withoutAddedPods(snapshot, before.complete);
   const pauses = findPauses(judged);
   yield* timeLimit.allowFor(pauses, time);
-  const { done, waitingFor } = rolloutState(judged, time);
+  const { done, waitingFor, held } = rolloutState(judged, time);
   const containers = watch.timeContainers(judged, time);
   const awaited = done ? yield* findAwaitedContainers(watch, containers, time) : undefined;
   const isComplete = done && !awaited;
   if (isComplete || options.isEnough?.(state) || (options.act && (yield* options.act(snapshot)))) {
     const pods = podsOf(snapshot).filter((pod) => isPodReady(pod) || podsOf(judged).includes(pod));
     const xervPods = xervWorkloads(snapshot).flatMap((workload) => workload.pods);
-    return { kind: 'ready', state, pods, xervPods, spentSeconds: timeLimit.spentSeconds(time) };
+    const spentSeconds = timeLimit.spentSeconds(time);
+    return { kind: 'ready', state: { ...state, held }, pods, xervPods, spentSeconds };
   }
 
   const unproven = awaited?.unproven ?? containers.filter(({ hasStayedUp }) => !hasStayedUp);

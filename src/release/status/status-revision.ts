@@ -33,7 +33,7 @@ export function judgeRevision(
 ): JudgedRevision {
   const { newest, serving, isUnfinished = false } = revisions;
   const back = ranBefore(revisions);
-  const failsNow = health === 'failing' && serving !== undefined;
+  const failsNow = health === 'failing' && serving !== undefined && !revisions.isHeld;
   const state = failsNow ? 'failed' : stateOf(revisions, newest.revision);
   const rollout = { state, serving, ranBefore: back };
   const recorded = describeState(revisions, target);

@@ -9,6 +9,7 @@ import { uncordon } from '../events.ts';
 import { describeMissingProxies } from '../pods/missing-proxies.ts';
 import type { PossibleCause } from '../rollout/causes/possible-cause.ts';
 import { toDiagnoses } from '../rollout/diagnose.ts';
+import { describeHeldPods } from '../rollout/held-pods.ts';
 import type { RolloutState } from '../rollout/rollout-state.ts';
 import { isPodReady, type Snapshot } from '../rollout/snapshot.ts';
 import type { Target } from '../target.ts';
@@ -65,6 +66,7 @@ export function describeRunning(
     diagnoses: toDiagnoses(possibleCauses),
     notices: [
       ...(callers.warning ? [callers.warning] : []),
+      ...describeHeldPods(rollout.held, target),
       ...missingProxies,
       ...describeMeshRefusals(addresses.values(), target),
       ...leftoverNotices(snapshot, target),

@@ -54,6 +54,19 @@ export function bindClaim(api: MemoryApi, { metadata, spec }: Stored): void {
   });
 }
 
+/** The old pods that OnDelete or a partition keeps. */
+function heldPods(api: MemoryApi, { kind, metadata, spec }: Stored, revision: string): Stored[] {
+  const { type, rollingUpdate } = spec.updateStrategy ?? {};
+  const count = type === 'OnDelete' ? spec.replicas : (rollingUpdate?.partition ?? 0);
+  return api.objects.filter(
+    (one) =>
+      one.kind === 'Pod' &&
+      one.workload === `${kind}/${metadata.name}` &&
+      one.metadata.labels['controller-revision-hash'] !== revision &&
+      Number(one.metadata.name.split('-').at(-1)) < count,
+  );
+}
+
 /** Gives a workload its pods and PVCs. A rollout that fails stops at its first pod, the highest. */
 export function rollOut(api: MemoryApi, object: Stored): void {
   const { kind, metadata, spec } = object;
@@ -62,6 +75,7 @@ export function rollOut(api: MemoryApi, object: Stored): void {
   const revision = `${metadata.name}-${hash}`;
   const workload = `${kind}/${metadata.name}`;
   const works = template.spec.containers.every(canPull);
+  const held = heldPods(api, object, revision);
   if (works) removePods(api, object);
   else
     api.objects = api.objects.filter(
@@ -100,7 +114,10 @@ export function rollOut(api: MemoryApi, object: Stored): void {
       status: statusOfPod(template.spec),
     });
   }
-  const ready = works ? replicas : 0;
+  const isHeld = (one: Stored) =>
+    one.kind === 'Pod' && held.some((pod) => pod.metadata.name === one.metadata.name);
+  api.objects = [...api.objects.filter((one) => !isHeld(one)), ...held];
+  const ready = works ? replicas : held.length;
   if (!isSet) history.status = { availableReplicas: ready };
   Object.assign(metadata, {
     generation: 1,
@@ -111,7 +128,7 @@ export function rollOut(api: MemoryApi, object: Stored): void {
     replicas,
     readyReplicas: ready,
     availableReplicas: ready,
-    updatedReplicas: works ? replicas : 1,
+    updatedReplicas: works || held.length > 0 ? replicas - held.length : 1,
     ...(isSet && { updateRevision: revision, currentRevision: works ? revision : '' }),
   };
 }

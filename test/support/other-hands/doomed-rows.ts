@@ -323,7 +323,10 @@ const templates: readonly Row[] = [
       await stage.kubectl('patch', 'statefulset/xerv', '-p', JSON.stringify({ spec: strategy }));
       await editTemplate(stage, 'statefulset/xerv', { spec: { nodeSelector: { disk: 'none' } } });
     },
-    status: warns([/XV-801/, /XV-907.*nodeSelector/s]),
+    status: warns([/XV-801/, /XV-907.*nodeSelector/s, /3 pods run .* older settings/], {
+      // Once the template is repaired, no pod is old.
+      chooses: /^(?!.* restart\b)/,
+    }),
     cells: { restart: refuses('XV-801'), rollback: refuses('XV-907'), upgrade: refuses('XV-907') },
     skipped: ['restart', 'pod without a node'],
   },

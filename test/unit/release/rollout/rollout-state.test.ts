@@ -49,6 +49,12 @@ describe('a StatefulSet', () => {
     );
   });
 
+  test('with a partition waits for the pods from the partition up', () => {
+    const spec = { updateStrategy: { rollingUpdate: { partition: 1 } } };
+    const live = makeSet({ replicas: 2, spec, status: { updatedReplicas: 0 } });
+    expect(state({ live, pods: ready }).waitingFor).toEqual(['1 of 2 pods of xerv to be replaced']);
+  });
+
   test('with a partition or OnDelete need not replace its pods', () => {
     for (const updateStrategy of [
       { type: 'OnDelete' },

@@ -12,7 +12,7 @@ import { getNode } from '../../values/tree.ts';
 import { fail, orElse, pass, warn } from '../results.ts';
 import { type Check, type CheckResult, subjects } from '../types.ts';
 import { type BackendInput, offerAnotherBackend } from './another-backend.ts';
-import { unsupportedScheme } from './unspoken-scheme.ts';
+import { unsupportedScheme } from './unsupported-scheme.ts';
 
 const credentialNotes: Record<Credential['kind'], string> = {
   url: ': a URL with a password',

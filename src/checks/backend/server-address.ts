@@ -29,7 +29,7 @@ import { fail, orElse, orPass, report, skip, unknown, warn } from '../results.ts
 import { awaited, skipIfLater } from '../shared/coming-later.ts';
 import { asksAddress, type Check, type CheckResult, type Remedy } from '../types.ts';
 import { findServices, judgePort } from './named-services.ts';
-import { unsupportedScheme } from './unspoken-scheme.ts';
+import { unsupportedScheme } from './unsupported-scheme.ts';
 import { adviseUrlSecret } from './url-secret.ts';
 
 type Input = Pick<

@@ -1,7 +1,7 @@
 import type { Problem } from '../../base/errors.ts';
 import { capitalise } from '../../base/text.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
-import { unsupportedScheme } from '../../checks/backend/unspoken-scheme.ts';
+import { unsupportedScheme } from '../../checks/backend/unsupported-scheme.ts';
 import { describeEmpty, type Question } from '../../questions/question.ts';
 import { SecretMaterial } from '../../values/secret-material.ts';
 import {

@@ -7,7 +7,7 @@ const exitCodeOfSignal = {
   SIGHUP: exitCodes.hangup,
 } as const satisfies Partial<Record<NodeJS.Signals, ExitCode>>;
 
-/** npm forwards a signal that we have already received, so it can arrive again this much later. */
+/** npm repeats a signal that we have already received, and pnpm adds a SIGTERM, up to this much later. */
 const forwardMilliseconds = 250;
 
 export interface Cancellation {
@@ -43,7 +43,7 @@ export function finalExitCode(
 
 /**
  * Turns the first signal into an abort. The second one ends the process at once; clean-up runs in
- * its `exit` event. The copy of a signal that npm forwards does not count.
+ * its `exit` event. A signal that a package manager adds does not count.
  */
 export function listenForSignals(proc: NodeJS.Process): Cancellation {
   const controller = new AbortController();
@@ -70,13 +70,16 @@ export function listenForSignals(proc: NodeJS.Process): Cancellation {
     }
   };
 
-  const recent = new Set<ExitCode>();
+  let hasRecentSignal = false;
+  const forgetSignal = () => {
+    hasRecentSignal = false;
+  };
   const receive = (code: ExitCode) => {
-    if (recent.has(code) || (ignoresKeys && code === exitCodeOfSignal.SIGINT)) return;
-    recent.add(code);
+    if (hasRecentSignal) return;
+    hasRecentSignal = true;
     // A busy process runs a due timer before it reads a waiting signal, but an immediate after it.
-    setTimeout(() => setImmediate(() => recent.delete(code)), forwardMilliseconds).unref();
-    cancel(code);
+    setTimeout(() => setImmediate(forgetSignal), forwardMilliseconds).unref();
+    if (!ignoresKeys || code !== exitCodeOfSignal.SIGINT) cancel(code);
   };
 
   // Never removed: without handlers, a signal would kill a process that has already reported

@@ -23,11 +23,14 @@ function listen() {
   return { proc, exit, cancellation: listenForSignals(proc as unknown as NodeJS.Process) };
 }
 
-test('the first signal cancels, the second one ends the process with the code of the first', () => {
+test('the first signal cancels, the second one ends the process with the code of the first', async () => {
   const { proc, exit, cancellation } = listen();
   proc.emit('SIGTERM');
   expect([cancellation.signal.aborted, cancellation.exitCode()]).toEqual([true, 143]);
   expect(exit).not.toHaveBeenCalled();
+
+  await sleep(300);
+  await setImmediate();
   proc.emit('SIGINT');
   expect(exit.mock.calls).toEqual([[143]]);
 });
@@ -43,6 +46,14 @@ test('a Ctrl+C that npm forwards counts once, and a later one ends the process',
   await setImmediate();
   proc.emit('SIGINT');
   expect(exit.mock.calls).toEqual([[130]]);
+});
+
+test('a Ctrl+C counts once if pnpm adds a SIGTERM', () => {
+  const { proc, exit, cancellation } = listen();
+  proc.emit('SIGINT');
+  proc.emit('SIGTERM');
+  expect(cancellation.exitCode()).toBe(130);
+  expect(exit).not.toHaveBeenCalled();
 });
 
 test('two presses of Ctrl+C that a prompt reads end the process, however quick they are', () => {
@@ -64,9 +75,12 @@ test('Ctrl+C in an editor cancels nothing, even if npm forwards it after the edi
   const { proc, cancellation } = listen();
   await cancellation.ignoringKeys(async () => {
     proc.emit('SIGINT');
+    // pnpm adds this signal.
+    proc.emit('SIGTERM');
     setTimeout(() => proc.emit('SIGINT'), 10);
   });
   await sleep(20);
+  await setImmediate();
   expect(cancellation.signal.aborted).toBe(false);
 
   proc.emit('SIGINT');

@@ -1,6 +1,6 @@
 import { bundledChartVersion } from '../../base/bundled-chart.ts';
 import { backupGuide } from '../../base/repository.ts';
-import { isNewer, oldestKubernetes } from '../../base/versions.ts';
+import { isInRange, isNewer, oldestKubernetes } from '../../base/versions.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { chartLabel } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
@@ -65,14 +65,20 @@ export const versionChecks: readonly Check[] = [
     id: 'XV-108',
     category: 'cluster',
     title: 'helm itself is maintained',
-    why: 'helm 3 gets only security fixes, until 10 February 2027, and no support for new Kubernetes versions. helm 4 takes over releases made with helm 3.',
-    fix: 'Install helm 4.',
+    why: 'helm 3 gets only security fixes, until 10 February 2027, and no support for new Kubernetes versions. helm 4 takes over releases made with helm 3. helm 4.0.0 to 4.1.0 delete an object when an upgrade changes its API version.',
+    fix: 'Install helm 4.1.1 or newer.',
     reads: 'the helm version in use',
     anyChart: true,
     applies: () => true,
     // Source: helm.sh/blog/helm-v3-end-of-life. The program refuses helm before `oldestHelm` earlier.
     run: ({ helm }) => {
       if (helm === '') return unknown('helm did not report its version.');
+      // Source: github.com/helm/helm/issues/31768.
+      if (isInRange(helm, '>=4.0.0 <4.1.1'))
+        return warn(`helm ${helm} deletes an object when an upgrade changes its API version.`, {
+          evidence: [`helm version: ${helm}`],
+          remedies: [{ text: 'Install helm 4.1.1 or newer: https://helm.sh/docs/intro/install/' }],
+        });
       if (!helm.startsWith('3.')) return pass(`It is ${helm}.`);
       return warn(`helm ${helm} reaches its end of life in February 2027.`, {
         evidence: [`helm version: ${helm}`],

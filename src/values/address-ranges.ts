@@ -1,10 +1,21 @@
 /** Whether CIDR ranges add up to all of IPv4 or IPv6, as 0.0.0.0/0 does, or its two halves. */
 export function admitsEveryone(ranges: readonly string[]): boolean {
-  const shareOf = (isV6: boolean) =>
-    ranges
-      .filter((range) => range.includes(':') === isV6)
-      .reduce((sum, range) => sum + (2 ** -Number(range.split('/')[1]) || 0), 0);
-  return shareOf(false) >= 1 || shareOf(true) >= 1;
+  return [false, true].some((isV6) =>
+    coversBlock(ranges.filter((range) => range.includes(':') === isV6).flatMap(prefixOf), ''),
+  );
+}
+
+/** The bits that all addresses of a range begin with. */
+function prefixOf(range: string): string | [] {
+  const [network = '', length] = range.split('/');
+  return Number(length) >= 0 ? bitsOf(network).slice(0, Number(length)) : [];
+}
+
+/** Ranges cover a block of addresses if it is one of them, or if they cover both of its halves. */
+function coversBlock(prefixes: readonly string[], block: string): boolean {
+  if (prefixes.includes(block)) return true;
+  const inside = prefixes.filter((prefix) => prefix.startsWith(block));
+  return inside.length > 0 && coversBlock(inside, `${block}0`) && coversBlock(inside, `${block}1`);
 }
 
 /** Whether a CIDR range holds an address. */

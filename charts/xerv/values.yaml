@@ -1642,7 +1642,8 @@ serviceAccount:
 
 ## Environment and volumes
 
-# Environment variables. One with the name of a chart variable replaces it.
+# Environment variables. One with the name of a chart variable replaces it. A value that becomes
+# a variable, such as the tracing endpoint, can refer to one as $(NAME).
 # Example:
 #   extraEnv:
 #     - name: XERV_WAL_SYNC

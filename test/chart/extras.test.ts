@@ -49,3 +49,32 @@ test.concurrent.each(Object.entries(backends))(
     expect(container.volumeMounts).toContainEqual({ name: 'tmp', mountPath: '/data' });
   },
 );
+
+test.concurrent.each([
+  ['$(HOST_IP)', ['HOST_IP', 'XERV_DISPATCH_REDIS_URL', 'PORT', 'COPY']],
+  ['$(HOST_IP):$(PORT)', ['HOST_IP', 'PORT', 'XERV_DISPATCH_REDIS_URL', 'COPY']],
+  ['$$(HOST_IP)', ['XERV_DISPATCH_REDIS_URL', 'HOST_IP', 'PORT', 'COPY']],
+  ['$(OTHER)', ['XERV_DISPATCH_REDIS_URL', 'HOST_IP', 'PORT', 'COPY']],
+])('a URL with %s orders the variables as %j', async (host, expected) => {
+  const { container } = await render({
+    dispatch: { backend: 'redis', redis: { url: `redis://${host}` } },
+    extraEnv: [
+      { name: 'HOST_IP', valueFrom: { fieldRef: { fieldPath: 'status.hostIP' } } },
+      { name: 'PORT', value: 6380 },
+      { name: 'COPY', value: '$(XERV_DISPATCH_REDIS_URL)' },
+    ],
+  });
+  const names = container.env.map(({ name }) => name);
+  expect(names.filter((name) => expected.includes(name))).toEqual(expected);
+});
+
+test.concurrent('extraEnv also replaces a variable that refers to it', async () => {
+  const { environment } = await render({
+    monitoring: { tracing: { enabled: true, endpoint: 'http://$(HOST_IP):4317' } },
+    extraEnv: [
+      { name: 'OTEL_EXPORTER_OTLP_ENDPOINT', value: 'mine' },
+      { name: 'HOST_IP', value: '10.0.0.1' },
+    ],
+  });
+  expect(environment).toMatchObject({ OTEL_EXPORTER_OTLP_ENDPOINT: { value: 'mine' } });
+});

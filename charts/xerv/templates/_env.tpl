@@ -28,12 +28,23 @@
 {{- end -}}
 {{- end -}}
 
-{{/* The container's environment: the chart's variables, then extraEnv in its own order. */}}
+{{/*
+The container's environment: the chart's variables, then extraEnv in its own order. Kubernetes fills
+in $(NAME) only from earlier variables, so a variable of the chart follows the last entry of extraEnv
+that it refers to: xerv.mergeLists keeps only the last copy. $$ escapes a reference.
+*/}}
 {{- define "xerv.env" -}}
+{{- $ours := include "xerv.ownEnv" . | fromYamlArray -}}
+{{- $replaced := list -}}
+{{- range .Values.extraEnv }}{{ $replaced = append $replaced .name }}{{ end -}}
 {{- $theirs := list -}}
 {{- range .Values.extraEnv -}}
 {{- $entry := hasKey . "valueFrom" | ternary . (dict "name" .name "value" (include "xerv.string" .value)) -}}
 {{- $theirs = append $theirs $entry -}}
+{{- range $ours -}}
+{{- $refers := .value | default "" | toString | replace "$$" " " | contains (printf "$(%s)" $entry.name) -}}
+{{- if and $refers (not (has .name $replaced)) }}{{ $theirs = append $theirs . }}{{ end -}}
 {{- end -}}
-{{- include "xerv.mergeLists" (dict "key" "name" "ours" (include "xerv.ownEnv" . | fromYamlArray) "theirs" $theirs) -}}
+{{- end -}}
+{{- include "xerv.mergeLists" (dict "key" "name" "ours" $ours "theirs" $theirs) -}}
 {{- end -}}

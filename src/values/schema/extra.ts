@@ -15,7 +15,7 @@ export const extra = {
       }),
     ),
     [],
-    'Environment variables. One with the name of a chart variable replaces it.',
+    'Environment variables. One with the name of a chart variable replaces it. A value that becomes a variable, such as the tracing endpoint, can refer to one as $(NAME).',
     [{ name: 'XERV_WAL_SYNC', value: 'true' }],
   ),
   extraEnvFrom: value(

@@ -8,6 +8,7 @@ import { chartDefaults } from './chart-values.ts';
 import { dropNulls } from './dropping-nulls.ts';
 import { adviceFor, ourNameFor } from './foreign-values.ts';
 import { describeOrigin, type Layers, originOf, userValues } from './layers.ts';
+import { locateValue, nameValue } from './name-value.ts';
 import { parsePath, printPath } from './path.ts';
 import { valuesSchema } from './schema/index.ts';
 import { allPaths, isKeyWithoutNull, keysAt, schemaAt } from './schema/look-up.ts';
@@ -68,26 +69,48 @@ export function findUnknownPaths(values: Tree): readonly Path[] {
 /**
  * Lets null remove an unknown key, or an entry of a map such as the labels. helm keeps a null that
  * removes no default, and the chart would refuse it.
- * @returns the layers, and a warning for each key that may be misspelt
+ * @returns the layers, and a warning for each key that may be misspelt or blank by mistake
  */
 export function removeRefusedNulls(given: Layers): { layers: Layers; warnings: Problem[] } {
   const isEntry = (path: Path) => isKeyWithoutNull(path) && !hasNode(chartDefaults, path);
   const layers = given.map((layer) => dropNulls(layer, isEntry));
+  const blanks = describeBlankEntries(given, layers);
 
   const values = userValues(layers);
   const hasNull = [...leaves(values)].some(({ node }) => node === null);
   const paths = hasNull
     ? findUnknownPaths(values).filter((path) => getNode(values, path) === null)
     : [];
-  if (paths.length === 0) return { layers, warnings: [] };
+  if (paths.length === 0) return { layers, warnings: blanks };
   return {
     layers: layers.map((layer) => ({ ...layer, values: paths.reduce(deleteNode, layer.values) })),
-    warnings: paths.flatMap((path) => {
-      const meant = suggestPath(path.slice(0, -1), String(path.at(-1)));
-      const message = `The chart has no default ${printPath(path)} for null to remove.`;
-      return meant ? { message: `${message} Did you mean ${printPath(meant)}?` } : [];
-    }),
+    warnings: [
+      ...blanks,
+      ...paths.flatMap((path) => {
+        const meant = suggestPath(path.slice(0, -1), String(path.at(-1)));
+        const message = `The chart has no default ${printPath(path)} for null to remove.`;
+        return meant ? { message: `${message} Did you mean ${printPath(meant)}?` } : [];
+      }),
+    ],
   };
+}
+
+/**
+ * Warns of a file's null that removes nothing. An unset variable leaves such a blank, and a missing
+ * annotation can make a load balancer public.
+ * @param dropped the same layers, with those nulls turned into deletions
+ */
+function describeBlankEntries(given: Layers, dropped: Layers): Problem[] {
+  return given.flatMap((layer, index) => {
+    if (layer.origin.kind !== 'file') return [];
+    const isSetElsewhere = (path: Path) =>
+      [dropped.slice(0, index), dropped].some((layers) => hasNode(userValues(layers), path));
+    return (dropped[index]?.replaces ?? [])
+      .filter((path) => !isSetElsewhere(path))
+      .map((path) => ({
+        message: `${nameValue(locateValue(path, [layer]))} is blank, so it is left out. Give it a value, or delete the key.`,
+      }));
+  });
 }
 
 /**

@@ -31,8 +31,9 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
   await state.remember?.(state);
 
   const { values, layers: layersWithSecrets } = currentValues(state);
+  const accepted = removeRefusedNulls(layersWithSecrets);
   const { layers, pending } = extractSecrets(
-    removeRefusedNulls(layersWithSecrets).layers,
+    accepted.layers,
     (backend) => `${choices.release}-${backend}`,
   );
   const given = userValues(layers);
@@ -53,7 +54,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
       layers: typedLayers(choices, state),
       values: given,
     }),
-    ...warningsOf(state).map(({ message }) => message),
+    ...[...warningsOf(state), ...accepted.warnings].map(({ message }) => message),
     ...warningsIn(copy).map(({ text }) => text),
     ...(namedPath(context) ? [] : describeHeldPasswords(file.shown, old.document?.toTree())),
     ...describeSuspected(file.shown, given),

@@ -3,6 +3,7 @@ import { chartOf } from '../../plan/input/chart.ts';
 import type { PlanRequest } from '../../plan/input/request.ts';
 import type { ValuesInput } from '../../plan/input/values-input.ts';
 import { parseValuesFile } from '../../values/file/values-file.ts';
+import { removeRefusedNulls } from '../../values/validate.ts';
 import { typedLayers } from '../choices/values-of.ts';
 import { withCurrentPipeline } from '../files/pipeline.ts';
 import { existingFiles, writesMergedFile } from '../files/values-files.ts';
@@ -15,14 +16,18 @@ export async function planRequest(state: WizardState): Promise<PlanRequest> {
   const { chosen, layers } = currentValues(state);
   const pipeline = await withCurrentPipeline(context, chosen.pipeline);
   const isChange = choices.intent === 'change';
+  const chart = chartOf(context, []);
   return {
-    chart: chartOf(context, []),
+    chart,
     skips: new Map(Object.entries(choices.skips)),
     input: {
       chosen: { ...chosen, pipeline, setFiles: given.setFiles },
       layers,
       topmostFile: await readTopmostFile(state),
-      warnings: warningsOf(state),
+      warnings: [
+        ...warningsOf(state),
+        ...(chart.bundled ? removeRefusedNulls(layers).warnings : []),
+      ],
     },
     layers: typedLayers(choices, state),
     requestedAction: isChange ? 'upgrade' : 'install',

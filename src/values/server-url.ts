@@ -62,6 +62,16 @@ export function addressOf(name: ServerName, text: string): string | undefined {
   return addresses.join(', ');
 }
 
+/** The host and port of each server in a URL. Like {@link addressOf}, it trusts no URL with a problem. */
+export function hostsOf(name: ServerName, text: string): { host: string; port: number }[] {
+  if (urlProblem(name, text) !== undefined) return [];
+  return readUrls(name, text).flatMap((url) => {
+    if (!url) return [];
+    const port = Number(url.port || servers[name].schemes[url.protocol.slice(0, -1)]);
+    return { host: url.hostname, port };
+  });
+}
+
 /**
  * Parses URLs by the WHATWG standard, as XERV's clients do.
  * @returns undefined in place of each URL that a client refuses

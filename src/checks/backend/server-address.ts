@@ -165,7 +165,7 @@ function warnOfSentinel(
 }
 
 /** @returns undefined if there is none, if the chart makes its Secret, or if XV-202 reports what is missing */
-async function findUrl(
+export async function findUrl(
   api: ReadApi,
   server: ServerName,
   input: Input,

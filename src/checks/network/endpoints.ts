@@ -17,7 +17,7 @@ export function externalEndpoints(values: Values): readonly Endpoint[] {
   );
 }
 
-/** Name of the Secret with the backend's URL, which the checks cannot read. */
+/** Name of the Secret with the backend's URL, which the chart cannot read. */
 export function backendUrlSecret({ dispatch }: Values): string | undefined {
   const server = serverOf(dispatch.backend);
   return (

@@ -11,6 +11,7 @@ import { isIstioInjected, isLinkerdInjected } from '../mesh/selected-mesh.ts';
 import { fail, orPass, pass, skip, unknown, unread, warn } from '../results.ts';
 import type { Check, CheckResult } from '../types.ts';
 import { backendUrlSecret, endpointsOf, externalEndpoints } from './endpoints.ts';
+import { findServerPorts, judgeServerPorts, namePorts } from './network-policy-backend.ts';
 import { admitController, judgeGuessedController } from './network-policy-controller.ts';
 import { judgeLoadBalancers } from './network-policy-load-balancers.ts';
 import { judgeSelectors } from './network-policy-selectors.ts';
@@ -60,16 +61,34 @@ export const networkPolicyChecks: readonly Check[] = [
     id: 'XV-711',
     category: 'network',
     title: 'The NetworkPolicy limits where XERV may connect',
-    why: 'A NetworkPolicy matches addresses and namespaces, not DNS names: for names outside the cluster the chart opens the port to every address. For a URL in a Secret it does not even know the port.',
-    fix: 'Name the servers in networkPolicy.backendServers, by namespaces or cidrs.',
-    reads: 'dispatch, monitoring.tracing.endpoint; networkPolicy.backendServers',
+    why: 'A NetworkPolicy matches addresses and namespaces, not DNS names: for names outside the cluster the chart opens the port to every address. For a URL in a Secret the chart does not even know the port, so the check warns if no rule opens it.',
+    fix: 'Name the servers in networkPolicy.backendServers, by namespaces or cidrs, and list their ports.',
+    reads:
+      'dispatch, monitoring.tracing.endpoint; networkPolicy.backendServers; the ports of the rendered rules, of the backend’s URL, also in a Secret, and of its Service',
     applies: (input) =>
       isOn(input) &&
       (endpointsOf(input.values).length > 0 || backendUrlSecret(input.values) !== undefined),
-    run: ({ values }) => {
+    run: async (input, cluster) => {
+      const serverPorts = await findServerPorts(input, cluster);
+      const closed = judgeServerPorts(serverPorts, input);
+      if (closed) return closed;
+
+      const { values } = input;
       const { namespaces, cidrs, ports } = values.networkPolicy.backendServers;
       const secret = backendUrlSecret(values);
       const isNamed = namespaces.length > 0 || cidrs.length > 0;
+      if (secret !== undefined && !isNamed && serverPorts.length > 0)
+        return warn(
+          `The NetworkPolicy lets XERV reach ${namePorts(serverPorts)}, but does not limit the address.`,
+          {
+            evidence: ['networkPolicy.backendServers: neither namespaces nor cidrs'],
+            remedies: [
+              {
+                text: 'To allow only your server, set networkPolicy.backendServers.namespaces or cidrs.',
+              },
+            ],
+          },
+        );
       if (secret !== undefined && !isNamed)
         return warn(`The NetworkPolicy does not know the server in Secret ${secret}.`, {
           evidence: [

@@ -90,6 +90,19 @@ const further: readonly Change[] = [
       keda: { enabled: true, minReplicaCount: 0, triggers: prometheusTrigger },
     },
   },
+  {
+    what: 'a NetworkPolicy that closes the port of Redis',
+    values: {
+      dispatch: { backend: 'redis', redis: { existingSecret: 'queue' } },
+      networkPolicy: { enabled: true, backendServers: { cidrs: ['10.0.0.0/8'] } },
+    },
+    answers: {
+      '/secrets/queue': {
+        metadata: { name: 'queue' },
+        data: { url: btoa('redis://10.0.0.9:14820') },
+      },
+    },
+  },
   { what: 'two members', values: raft({ replicaCount: 2 }) },
   { what: 'no members', values: raft({ replicaCount: 0 }), live: raft() },
   { what: 'a missing class', values: raft({ replicaCount: 5, storage: { class: 'gold' } }) },

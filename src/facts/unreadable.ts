@@ -9,6 +9,7 @@ import {
 } from '../cluster/objects/manifest.ts';
 import { persistentVolumeClaim, service, workload } from '../cluster/objects/objects.ts';
 import { readFields, unreadableFields } from '../cluster/objects/read-fields.ts';
+import { cutOf } from '../values/cut-short.ts';
 import { printPath } from '../values/path.ts';
 import type { Path } from '../values/tree.ts';
 import { ReadError } from './reads.ts';
@@ -31,9 +32,16 @@ export interface Unreadable {
   readonly fields: readonly Path[];
 }
 
+/** Whether the YAML parser has lost a part of the object. */
+export const isCutShort = (object: ManifestObject): boolean =>
+  cutOf(asWritten(object)) !== undefined;
+
 /** Finds the objects of a manifest that a safeguard needs, and cannot read in full. */
 export function findUnreadable(objects: readonly ManifestObject[]): Unreadable[] {
   return objects.flatMap((object) => {
+    const cut = cutOf(asWritten(object));
+    if (cut) return { object, fields: [cut] };
+
     const ofKind = (isBuiltIn(object) && neededSchemas.get(object.kind)) || [];
     const fields = [objectHeader, ...ofKind].flatMap((schema) =>
       unreadableFields(schema, asWritten(object)),
@@ -45,7 +53,7 @@ export function findUnreadable(objects: readonly ManifestObject[]): Unreadable[]
 /** Names the fields, but not their content, which may be a password. */
 export function nameUnreadable({ object, fields }: Unreadable): string {
   const name = object.kind ? keyOf(object) : 'an object';
-  return `${joinWithAnd([...new Set(fields.map(printPath))])} of ${name}`;
+  return `${joinWithAnd([...new Set(fields.map(printPath))]) || 'a part'} of ${name}`;
 }
 
 /** helm's record blocks no command, because the user cannot correct it. So the command only warns. */
@@ -60,7 +68,8 @@ export function describeUnreadableRecord(recorded: readonly ManifestObject[]): s
  * @throws ReadError if a field is unreadable, which makes the check unknown
  */
 export function readForCheck<T>(schema: z.ZodMiniType<T>, object: ManifestObject): T {
-  const fields = unreadableFields(schema, object);
+  const cut = cutOf(asWritten(object));
+  const fields = cut ? [cut] : unreadableFields(schema, object);
   if (fields.length === 0) return readFields(schema, object);
   throw new ReadError('unreadable', nameUnreadable({ object, fields }), keyOf(object));
 }

@@ -1,10 +1,13 @@
 import { maskUrl, secretMask } from '../base/url-credentials.ts';
 import { findCredentials } from './credentials.ts';
+import { cutOf } from './cut-short.ts';
 import { formatYaml, styleOf } from './file/format.ts';
 import { maskLookedUpFields } from './looked-up.ts';
 import { maskNode, type PasswordTest, recognisedOrSuspected } from './mask.ts';
 import { areEqual, isList, isTree, setNode, type Tree, type TreeNode } from './tree.ts';
 import { maxAliasCount, readYaml } from './yaml.ts';
+
+const secretKind = /\bkind"?: *["']?Secret\b/;
 
 /** Masks the secrets in a manifest. A document without secrets stays as helm rendered it. */
 export function maskManifest(manifest: string, test = recognisedOrSuspected): string {
@@ -19,8 +22,11 @@ function maskDocument(text: string, test: PasswordTest): string {
   const masked = isTree(object)
     ? maskSecrets(maskNode(maskLookedUpFields(object), undefined, test))
     : object;
-  if (areEqual(masked, object)) return text.replace(/(?<=^|\s)#.*/g, maskUrl);
+  const isCutShort = cutOf(object) !== undefined;
+  const mayHideData = isCutShort && secretKind.test(text);
+  if (areEqual(masked, object) && !mayHideData) return text.replace(/(?<=^|\s)#.*/g, maskUrl);
   const comments = text.split('\n').filter((line) => line.startsWith('#'));
+  if (isCutShort) comments.push('# Incomplete: the rest of this object could not be read.');
   return [...comments.map(maskUrl), formatYaml(masked, styleOf(''))].join('\n');
 }
 
@@ -31,7 +37,7 @@ function maskDocument(text: string, test: PasswordTest): string {
 function holdsSecret(object: TreeNode, test: PasswordTest): boolean {
   if (typeof object !== 'string') return false;
   try {
-    return /\bkind"?: *["']?Secret\b/.test(object) || maskManifest(object, test) !== object;
+    return secretKind.test(object) || maskManifest(object, test) !== object;
   } catch {
     // A template may be valid YAML only after helm has filled it in.
     return false;

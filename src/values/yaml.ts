@@ -7,6 +7,7 @@ import {
   type Tags,
   visit,
 } from 'yaml';
+import { findCut, noteCut } from './cut-short.ts';
 import { resolveKey, resolveValue } from './plain-scalars.ts';
 
 /** Types of YAML 1.1 that helm does not support; it reads them as text. */
@@ -48,8 +49,16 @@ export const maxAliasCount = 10_000;
 /** Parses machine-written YAML, such as manifests, leniently. By default, aliases have no limit. */
 export function readYaml(text: string, aliasLimit = -1): readonly unknown[] {
   const documents = parseAllDocuments(text, { ...helmYaml, uniqueKeys: false, logLevel: 'silent' });
+  // A document that is cut short can swallow the later ones, so each is then read alone.
+  const parts = documents.some(findCut) ? text.split(/(?<=\n)(?=---\s)/) : [];
+  if (parts.length > 1) return parts.flatMap((part) => readYaml(part, aliasLimit));
+
   if (/[\u2028\u2029]/.test(text)) documents.forEach(unindentAfterSeparators);
-  return documents.map((document) => document.toJS({ maxAliasCount: aliasLimit }) as unknown);
+  return documents.map((document) => {
+    const data: unknown = document.toJS({ maxAliasCount: aliasLimit });
+    noteCut(data, findCut(document));
+    return data;
+  });
 }
 
 /** helm takes Unicode's separators for line breaks, and indents what follows them in single quotes. */

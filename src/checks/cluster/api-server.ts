@@ -35,7 +35,7 @@ import {
 } from './refusals.ts';
 import { describeRefusedValues } from './refused-values.ts';
 import { describeOtherVersion } from './served-version.ts';
-import { describeUnreadableObjects } from './unreadable-objects.ts';
+import { describeUnreadableObjects, withoutCutObjects } from './unreadable-objects.ts';
 
 /** XV-103 and XV-104 report these refusals. */
 const reportedElsewhere: ReadonlySet<string> = new Set(['pod-security', 'quota']);
@@ -69,7 +69,7 @@ export const apiServerChecks: readonly Check[] = [
     nextPod: {},
     applies: () => true,
     run: async (input, cluster) =>
-      judgeDryRun(await cluster.read(dryRun), input, cluster, (answers) =>
+      judgeDryRun(withoutCutObjects(await cluster.read(dryRun), input), input, cluster, (answers) =>
         checkDryRun(answers, input, cluster),
       ),
   },

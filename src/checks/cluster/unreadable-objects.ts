@@ -1,11 +1,16 @@
 import { joinWithAnd } from '../../base/text.ts';
 import { idOf } from '../../cluster/objects/identity.ts';
-import { isWorkload } from '../../cluster/objects/manifest.ts';
+import { isWorkload, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { type CheckInput, takesValues } from '../../facts/check-input.ts';
 import { templatePodOf } from '../../facts/reads/change.ts';
-import { findUnreadable, nameUnreadable, type Unreadable } from '../../facts/unreadable.ts';
+import {
+  findUnreadable,
+  isCutShort,
+  nameUnreadable,
+  type Unreadable,
+} from '../../facts/unreadable.ts';
 import { locateValue, nameValue } from '../../values/name-value.ts';
-import { fail } from '../results.ts';
+import { fail, unknown } from '../results.ts';
 import type { CheckResult } from '../types.ts';
 import type { DryRunResult } from './refusals.ts';
 import { findValue } from './refused-values.ts';
@@ -18,14 +23,16 @@ export function describeUnreadableObjects(
   results: readonly DryRunResult[],
   input: CheckInput,
 ): CheckResult[] {
-  if (!takesValues(input)) return [];
-  const { namespace } = input.target;
-  const refused = results.flatMap(({ id, outcome }) => (outcome === 'refused' ? id : []));
-  return findUnreadable(input.objects)
-    .filter(({ object }) => !refused.includes(idOf(object, namespace)))
+  const found = findUnreadable(input.objects);
+  const cutShort = found
+    .filter(({ object }) => isCutShort(object))
+    .map((unreadable) => describeCut(unreadable, input));
+  if (!takesValues(input)) return cutShort;
+
+  const refused = results.filter(({ outcome }) => outcome === 'refused');
+  const mistyped = found
     .filter(
-      ({ object }) =>
-        !(isWorkload(object) && refused.includes(idOf(templatePodOf(object.metadata), namespace))),
+      ({ object }) => !isCutShort(object) && !refused.some((one) => isAbout(one, object, input)),
     )
     .map((unreadable) =>
       fail(`Could not read ${nameUnreadable(unreadable)}, so the change cannot be checked.`, {
@@ -33,6 +40,35 @@ export function describeUnreadableObjects(
         remedies: [{ text: `Correct ${nameSource(unreadable, input)}.` }],
       }),
     );
+  return [...cutShort, ...mistyped];
+}
+
+/** The API server got only a part of an object that is cut short, so its answer means nothing. */
+export function withoutCutObjects(
+  results: readonly DryRunResult[],
+  input: CheckInput,
+): DryRunResult[] {
+  const cutShort = input.objects.filter(isCutShort);
+  return results.filter((one) => !cutShort.some((object) => isAbout(one, object, input)));
+}
+
+/** Whether an answer is about an object or its pod. */
+function isAbout({ id }: DryRunResult, object: ManifestObject, { target }: CheckInput): boolean {
+  return (
+    id === idOf(object, target.namespace) ||
+    (isWorkload(object) && id === idOf(templatePodOf(object.metadata), target.namespace))
+  );
+}
+
+function describeCut(unreadable: Unreadable, input: CheckInput): CheckResult {
+  const message = `Could not read ${nameUnreadable(unreadable)}, or what follows it.`;
+  const evidence = [
+    'A line inside quotes or brackets has too little indentation. helm accepts that, but this program cannot check the object.',
+  ];
+  if (!takesValues(input)) return unknown(message, { evidence });
+  const text =
+    'Indent each further line of that field deeper than its key, in extraObjects or in the chart’s template.';
+  return fail(message, { evidence, remedies: [{ text }] });
 }
 
 function nameSource({ object, fields }: Unreadable, input: CheckInput): string {

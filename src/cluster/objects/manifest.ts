@@ -1,5 +1,6 @@
 import * as z from 'zod/mini';
 import { bundledServerOf } from '../../values/bundled-server.ts';
+import { cutOf, noteCut } from '../../values/cut-short.ts';
 import { notePasswords } from '../../values/redact.ts';
 import { isList, isTree, type Tree } from '../../values/tree.ts';
 import { readYaml } from '../../values/yaml.ts';
@@ -63,8 +64,11 @@ export function parseManifest(text: string): ManifestObject[] {
 export function toObjects(data: unknown): ManifestObject[] {
   if (!isTree(data)) return [];
   const { apiVersion, kind, metadata, items } = data;
-  if (String(kind).endsWith('List') && (isList(items) || items === null))
+  if (String(kind).endsWith('List') && (isList(items) || items === null)) {
+    // The last item stands for a `List` that is cut short. Its path lacks `items` and the index.
+    noteCut(items?.at(-1), cutOf(data)?.slice(2));
     return (items ?? []).flatMap(toObjects);
+  }
 
   const object = { ...data, ...readFields(objectHeader, { apiVersion, kind, metadata }) };
   // helm treats an empty namespace as a missing one, so no reader needs to know both.

@@ -20,6 +20,7 @@ import { reportFailure } from '../../../src/commands/report-failure.ts';
 import { createCleanup } from '../../../src/files/cleanup.ts';
 import { createLineAsk } from '../../../src/plain/line-ask.ts';
 import { createPalette } from '../../../src/plain/palette.ts';
+import { cutOf } from '../../../src/values/cut-short.ts';
 import * as yaml from '../../../src/values/yaml.ts';
 import { wizard } from '../../../src/wizard/wizard.ts';
 import { foldersWith } from '../folders.ts';
@@ -243,6 +244,8 @@ const parsedDocuments = new Map<string, readonly unknown[]>();
 function readYamlOnce(text: string): readonly unknown[] {
   return text.split(/^(?=---\n# Source: )/m).flatMap((document) => {
     const parsed = parsedDocuments.get(document) ?? readYaml(document);
+    // A clone would lose the mark of a document that is cut short.
+    if (parsed.some(cutOf)) return parsed;
     parsedDocuments.set(document, parsed);
     return structuredClone(parsed);
   });

@@ -1,9 +1,13 @@
 // An object that the program cannot read never counts as absent.
 
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { describeUnreadableObjects } from '../../../src/checks/cluster/unreadable-objects.ts';
-import { toObjects } from '../../../src/cluster/objects/manifest.ts';
-import { checkInput, statusesOf } from '../../support/check-input.ts';
+import { keyOf, parseManifest, toObjects } from '../../../src/cluster/objects/manifest.ts';
+import { findUnreadable, nameUnreadable } from '../../../src/facts/unreadable.ts';
+import { maskManifest } from '../../../src/values/masked-manifest.ts';
+import { checkInput, runCheck, statusesOf } from '../../support/check-input.ts';
 import { identified } from '../../support/identified.ts';
 import { editRecord } from '../../support/memory/helm.ts';
 import { openLab } from '../../support/memory/lab.ts';
@@ -67,4 +71,58 @@ test('a check is unknown if it cannot read an object of the release', async () =
   expect(await statusesOf('XV-702', { values, objects, facts: { ingressClasses: [] } })).toEqual([
     'unknown',
   ]);
+});
+
+const annotated = (kind: string, note: string): string =>
+  `---\napiVersion: v1\nkind: ${kind}\nmetadata:\n  name: a\n  annotations:\n    note: ${note}\n`;
+const unindented = `'{\n      "a": 1\n    }'`;
+
+test.for([
+  [unindented, ['metadata.annotations.note of Service/a']],
+  ['"a\nb"', ['metadata.annotations.note of Service/a']],
+  ['a\n  finalizers: [\n  a]', ['metadata.finalizers of Service/a']],
+  [`'{\n      "a": 1\n     }'`, []],
+  ['"a"# The parser objects to this comment, but loses nothing.', []],
+] as const)('the annotation %j makes %j unreadable, and hides no later object', ([note, names]) => {
+  const objects = parseManifest(annotated('Service', note) + annotated('ConfigMap', 'a'));
+  expect(objects.map(keyOf)).toEqual(['Service/a', 'ConfigMap/a']);
+  expect(findUnreadable(objects).map(nameUnreadable)).toEqual(names);
+});
+
+test('XV-102 ignores the dry run of an object that is cut short, and says what to indent', async () => {
+  const objects = parseManifest(annotated('Service', unindented));
+  const refusal = {
+    ...identified('Service/a'),
+    outcome: 'refused' as const,
+    reason: 'invalid' as const,
+    message: 'spec.ports: Required value',
+    warnings: [],
+    elsewhere: false,
+  };
+  expect(await runCheck('XV-102', { objects, facts: { dryRun: [refusal] } })).toMatchObject([
+    { status: 'fail', remedies: [{ text: expect.stringContaining('Indent') }] },
+  ]);
+
+  const rollback = { ...checkInput({ objects }), isRollback: true };
+  expect(describeUnreadableObjects([], rollback)).toMatchObject([{ status: 'unknown' }]);
+});
+
+test('a Secret that is cut short does not show its data', () => {
+  const masked = maskManifest(`${annotated('Secret', unindented)}stringData:\n  a: hunter2\n`);
+  expect(masked).toContain('kind: Secret');
+  expect(masked).not.toContain('hunter2');
+});
+
+test('an install with an object that is cut short writes nothing', async () => {
+  const lab = await openLab();
+  const path = join(lab.directory, 'values.yaml');
+  await writeFile(path, JSON.stringify({ extraObjects: [annotated('Service', unindented)] }));
+  const { code, text, writes } = await lab.run(`install -f ${path} --yes`);
+  expect({ code, writes }, text).toEqual({ code: 3, writes: [] });
+  expect(text).toContain('Could not read metadata.annotations.note of Service/a');
+});
+
+test('a List that is cut short is unreadable', () => {
+  const list = 'kind: List\nitems:\n- kind: Service\n  metadata:\n    name: a\n  spec: {\n}\n';
+  expect(findUnreadable(parseManifest(list)).map(nameUnreadable)).toEqual(['spec of Service/a']);
 });

@@ -16,7 +16,8 @@ describeCluster('OnDelete', (cluster) => {
       const { stdout } = await kubectl('get', 'pods', '-o=jsonpath={..containers[0].image}');
       return stdout.split(' ').map((image) => image.split(':').at(-1));
     };
-    await say('install --backend=raft --set=updateStrategy.type=OnDelete,minReadySeconds=0');
+    const values = 'updateStrategy.type=OnDelete,minReadySeconds=0';
+    await say(`install --backend=raft --replicas=3 --set=${values}`);
 
     const upgraded = await say('upgrade --set=image.tag=0.1.1');
     expect(upgraded).toContain('3 pods run 0.1.0, and none runs 0.1.1.');

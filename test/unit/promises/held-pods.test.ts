@@ -79,14 +79,14 @@ test('a rollback that leaves the pods says so, and its repetition changes nothin
   expect(lab.api.writes).toEqual([]);
 });
 
-test('a failing old pod is not blamed on the new revision, and status offers no restart', async () => {
-  const lab = await openLab(onDelete, upgrade);
+test('a failing old pod is not blamed on the new revision, and gets no advice to finish', async () => {
+  const lab = await openLab(`${raft} --set updateStrategy.rollingUpdate.partition=3`, upgrade);
   const pod = lab.api.find('Pod', 'xerv-0') as Stored;
   pod.status = statusOfPod({ containers: [{ name: 'xerv', image: 'unpullable' }] });
   (lab.api.find('StatefulSet', 'xerv') as Stored).status.readyReplicas = 2;
 
   expect(await revisionState(lab)).toBe('unknown');
-  expect((await lab.run('status')).text).not.toContain('one at a time');
+  expect((await lab.run('status')).text).not.toContain('Finish the rollout');
 });
 
 test('without helm’s record, status names the next pod to delete', async () => {

@@ -17,6 +17,7 @@ import type { RevisionStatus } from './status-revision.ts';
 /** As symbols, these fields stay out of JSON. */
 export const otherWorkload = Symbol('otherWorkload');
 export const faults = Symbol('faults');
+export const isInDoubt = Symbol('isInDoubt');
 export const reported = Symbol('reported');
 export const podSummary = Symbol('podSummary');
 
@@ -76,6 +77,8 @@ export interface ReleaseStatus {
   readonly [reported]?: readonly string[];
   /** Those of the problems that no second try of a change would repair. */
   readonly [faults]?: readonly Fault[];
+  /** Set if a release without a record has a fault that may be intended. It keeps its exit code, but gets no tick. */
+  readonly [isInDoubt]?: boolean;
   /** Set if another workload serves in XERV's place. */
   readonly [otherWorkload]?: OtherWorkload | undefined;
 }

@@ -51,6 +51,7 @@ import { findOtherWorkload } from './other-workload.ts';
 import { describeRecentEnds } from './recent-ends.ts';
 import {
   faults,
+  isInDoubt,
   otherWorkload,
   podSummary,
   type ReleaseStatus,
@@ -150,6 +151,7 @@ export async function readInstalledRelease(
       ...judged.fields,
     ]),
     [faults]: judged.faults,
+    [isInDoubt]: !newest && judged.health === 'healthy' && judged.notices.length > 0,
     [otherWorkload]: other,
     xerv,
     problems: judged.problems,

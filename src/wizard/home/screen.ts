@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import type { Line } from '../../plain/line.ts';
+import { isInDoubt } from '../../release/status/release-status.ts';
 import type { SessionOffer } from '../sessions/offer.ts';
 import { hasChoices } from '../sessions/resume.ts';
 import { isScripted, type WizardState } from '../state.ts';
@@ -65,7 +66,7 @@ export async function showHome(
     layOut(addAnswerToOverview(overview, checkAnswer), news);
   const layOut = (overview: ReleaseOverview, news: readonly Line[]): ChoiceScreen => ({
     title: describeRelease(overview.status),
-    sign: healthSigns[overview.status.health],
+    sign: overview.status[isInDoubt] ? 'warning' : healthSigns[overview.status.health],
     panel: panelOf(overview, news),
     options: [...offers.map(({ option }) => option), ...menuOptions({ ...overview, ...local })],
     actions: [

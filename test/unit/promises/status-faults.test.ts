@@ -254,6 +254,7 @@ describe('status without helm’s record', () => {
     const { code, text } = await (await openChanged(raft, change, loseRecord)).run('status');
     expect(code).toBe(0);
     expect(text).toMatch(warning);
+    expect(text).not.toMatch(/^✓/m);
   });
 
   test.each<[string, Change]>([
@@ -264,6 +265,7 @@ describe('status without helm’s record', () => {
     const { code, text } = await (await openChanged(raft, change, loseRecord)).run('status');
     expect(code).toBe(0);
     expect(text).not.toMatch(/no majority|is missing/);
+    expect(text).toMatch(/^✓/m);
   });
 });
 

@@ -35,11 +35,11 @@ const usual: Rollout = {
 };
 
 /** Healthy changes in which a pod has to wait for room, or a broken pod fills it. */
-const fixed: readonly Rollout[] = [
+const fixed: readonly (Rollout & { readonly isInGate?: true })[] = [
   { ...usual, replicas: 6, limit: 'anti-affinity', spare: 0 },
-  { ...usual, replicas: 2, stopSeconds: 20 },
+  { ...usual, replicas: 2, stopSeconds: 20, isInGate: true },
   { ...usual, replicas: 5, stopSeconds: 5 },
-  { ...usual, change: 'automatic rollback' },
+  { ...usual, change: 'automatic rollback', isInGate: true },
   { ...usual, change: 'corrected upgrade' },
 ];
 
@@ -54,14 +54,14 @@ const roomy: Rollout = { ...usual, limit: 'node CPU', spare: 6, stopSeconds: 5 }
 const rolling: Rollout = { ...roomy, replicas: 6 };
 const recreated: Rollout = { ...rolling, strategy: 'Recreate' };
 
-/** Changes that must fail quickly. The gate has each fault and each rollout, but not every pair. */
+/** Changes that must fail quickly. The gate has each fault once. */
 const controls = [
   { ...crashing, rollout: roomy, tags: [] },
   { ...crashing, rollout: rolling, tags: ['extended'] },
   { ...crashing, rollout: recreated, tags: ['extended'] },
   { ...tooLarge, rollout: roomy, tags: ['extended'] },
   { ...tooLarge, rollout: rolling, tags: [] },
-  { ...tooLarge, rollout: recreated, tags: [] },
+  { ...tooLarge, rollout: recreated, tags: ['extended'] },
 ];
 
 describeCluster('Kubernetes judges our verdicts', (shared) => {
@@ -89,9 +89,11 @@ describeCluster('Kubernetes judges our verdicts', (shared) => {
     expect(allowed, `${why}\n${JSON.stringify(verdict.outcome)}`).toContain(ruling);
   }
 
-  for (const rollout of fixed)
-    test.concurrent(`fixed: ${describeRollout(rollout)}`, { timeout }, (context) =>
-      expectRuling(rollout, ['completed', 'exempt'], context),
+  for (const { isInGate, ...rollout } of fixed)
+    test.concurrent(
+      `fixed: ${describeRollout(rollout)}`,
+      { timeout, tags: isInGate ? [] : ['extended'] },
+      (context) => expectRuling(rollout, ['completed', 'exempt'], context),
     );
 
   for (const { name, cause, flags, rollout, tags } of controls)

@@ -17,8 +17,14 @@ const fixed = [
     at: 'helm PUT secrets/sh.helm.release.v1.xerv.v1 #1',
   },
   { name: 'version', helm: 'helm4', way: 'lost', at: 'we POST pods #1' },
-  { name: 'volumes', helm: 'helm4', way: 'outage', at: createsRecord },
-  { name: 'delete-data', helm: 'helm4', way: 'refused', at: 'helm DELETE statefulsets/xerv #1' },
+  { name: 'volumes', helm: 'helm4', way: 'outage', at: createsRecord, isInGate: true },
+  {
+    name: 'delete-data',
+    helm: 'helm4',
+    way: 'refused',
+    at: 'helm DELETE statefulsets/xerv #1',
+    isInGate: true,
+  },
   { name: 'rollback', helm: 'helm3', way: 'outage', at: createsRecord },
   { name: 'version', helm: 'helm4', way: 'gateway 500', at: 'helm PATCH deployments/xerv #1' },
 ] as const;
@@ -36,9 +42,10 @@ const hook = {
 
 describeCluster('hiccups of the API server', (cluster) => {
   // The rows take turns, because on an overloaded machine requests time out that the proxy did not disturb.
-  test.for(fixed)(
-    '$name with $helm ends as usual: $way at $at',
-    async ({ name, helm, way, at }, { expect, onTestFinished }) => {
+  for (const { name, helm, way, at, ...row } of fixed)
+    test(`${name} with ${helm} ends as usual: ${way} at ${at}`, {
+      tags: 'isInGate' in row ? [] : ['extended'],
+    }, async ({ expect, onTestFinished }) => {
       const open = () => openScenario(cluster, scenarios[name], helm, onTestFinished);
       const [calm, disturbed] = [await open(), await open()];
 
@@ -51,8 +58,7 @@ describeCluster('hiccups of the API server', (cluster) => {
       expect(requests).toContain(at);
       expect(text).not.toMatch(/ReverseProxy|nother command/);
       expect(await disturbed.readState()).toEqual(await calm.readState());
-    },
-  );
+    });
 
   const extended = { tags: 'extended', concurrent: true };
 

@@ -13,10 +13,10 @@ const schema = {
 describeCluster(
   'Services with the name of XERV’s, in another namespace and API group',
   (cluster) => {
-    test.for(['helm3', 'helm4'] as const)(
-      'are objects of their own with %s',
-      { timeout: 240_000 },
-      async (helm) => {
+    for (const helm of ['helm3', 'helm4'] as const)
+      test(`are objects of their own with ${helm}`, {
+        tags: helm === 'helm3' ? ['extended'] : [],
+      }, async () => {
         const [namespace, other] = [await makeNamespace(cluster), await makeNamespace(cluster)];
         const { run, kubectl, directory } = await openWorkplace(cluster, namespace, { helm });
         const group = `${namespace}.example.com`;
@@ -78,7 +78,6 @@ describeCluster(
           missing: ['Service/xerv'],
           missingObjects: [{ object: 'Service/xerv', namespace: other }],
         });
-      },
-    );
+      });
   },
 );

@@ -7,7 +7,7 @@ import { ensureNode } from './node-versions.mjs';
 import { run, runOrThrow } from './run.mjs';
 import { root, say, setUp } from './setup.mjs';
 
-/** They are no dependencies, because they need Node 22 and nothing else uses them. */
+/** They are not dependencies, because they need Node 22 and nothing else uses them. */
 const packages = ['@stryker-mutator/core@10.1.1', '@stryker-mutator/vitest-runner@10.1.1'];
 
 await setUp({ forTests: true });

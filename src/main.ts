@@ -192,7 +192,7 @@ function untilWritten(stream: NodeJS.WriteStream): Promise<void> {
 
 /**
  * Reports a failed write to stdout, which must not exit as a success. A reader that stops early,
- * such as `| head`, is no error.
+ * such as `| head`, is not an error.
  * @param exitCode undefined keeps the command's own
  */
 function watchOutput(

@@ -32,4 +32,4 @@ annotations:
       url: https://www.npmjs.com/package/create-xerv-deploy
   artifacthub.io/changes: |
     - kind: changed
-      description: "Chart 0.16.0 no longer advises ReadWriteMany for several replicas, because each new pod starts in an empty folder there. XV-303 warns of that. The chart restarts no pod."
+      description: "Chart 0.17.0 adds externalAutoscaler, which leaves the replicas to an autoscaler outside the release. A variable that refers to an entry of extraEnv now comes after it, so Kubernetes fills it in. Only pods with such a variable restart."

@@ -95,7 +95,7 @@ function describeVersion(change: InstallChange): string | undefined {
   const [before, after] = versionsOf(change);
   if (!before || !after || before === after) return undefined;
   if (isNewer(after, before)) return `Upgraded to ${after}.`;
-  // Leaving a version that never ran is no downgrade.
+  // Leaving a version that never ran is not a downgrade.
   const hasRun = workingRevision === live?.revision && !change.notes.isImageUnstarted;
   const isDowngrade = isNewer(before, after) && hasRun;
   return `${isDowngrade ? 'Downgraded' : 'Switched'} to ${after}.`;

@@ -112,7 +112,7 @@ function maskSettings(text: string): string {
   let position = 0;
   for (let found = starts.exec(text); found; found = starts.exec(text)) {
     const name = found[1] ?? found[2] ?? found[3] ?? '';
-    // In a connection string of ODBC, PWD is no folder.
+    // In a connection string of ODBC, PWD is not a folder.
     const isOdbc = name === 'PWD' && text[found.index - 1] === ';';
     if (!isOdbc && !isSuspectedName(name)) continue;
     const start = starts.lastIndex;

@@ -6,6 +6,6 @@ export const referencePattern = String.raw`\$(?:\([A-Za-z_][\w.-]*\)|\{[A-Za-z_]
 
 const wholeReference = new RegExp(`^${referencePattern}$`);
 
-/** Whether a value only names a variable, and so is no password. */
+/** Whether a value only names a variable, and so is not a password. */
 export const isReference = (value: unknown): boolean =>
   typeof value === 'string' && wholeReference.test(value);

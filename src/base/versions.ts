@@ -13,7 +13,7 @@ function read(version: string, includePrerelease: boolean) {
   return /^v?\d+\.\d+/.test(version) ? coerce(version, { includePrerelease }) : null;
 }
 
-/** In SemVer order; false if one of them is no version. */
+/** In SemVer order; false if one of them is not a version. */
 export function isNewer(version: string, other: string): boolean {
   const one = read(version, true);
   const two = read(other, true);
@@ -22,7 +22,7 @@ export function isNewer(version: string, other: string): boolean {
 
 /**
  * Whether a version lies in a range such as `>=2.14`. Vendors' suffixes do not count.
- * @returns undefined if it is no version
+ * @returns undefined if it is not a version
  */
 export function isInRange(version: string, range: string): boolean | undefined {
   const known = read(version, false);

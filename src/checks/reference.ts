@@ -27,7 +27,7 @@ export function checksPage(): string {
     'install and an upgrade with exit code 3, unless you skip the check: `--skip-check ID=REASON`.',
     '',
     `${joinWithAnd(catalogue.filter(({ nextPod }) => nextPod).map(({ id }) => id))} tell whether the next pod can start.`,
-    'They also run [before a rollback or restart](operations.md#whether-the-next-pod-can-start).',
+    'They also run [before a rollback or restart](rollbacks.md#whether-the-next-pod-can-start).',
     '',
     'The checks count what the release itself creates, `extraObjects` included. If a controller may create',
     'a missing object for the release, such as the Secret of an ExternalSecret, they only warn.',

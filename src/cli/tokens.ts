@@ -4,7 +4,7 @@ import { defaultCommand, parseCommandName } from './command-table.ts';
 import { flagsOf, flagTable } from './flag-table.ts';
 import { helmFlags, helmFlagsOf } from './helm/flags.ts';
 
-/** An argument that is no flag, and its place among the arguments. */
+/** An argument that is not a flag, and its place among the arguments. */
 export interface Word {
   readonly index: number;
   readonly value: string;

@@ -101,7 +101,7 @@ function readFlag(argument: string) {
 function hideValue(value: string, source: string, flag?: Flag): string {
   if (flag?.name !== 'set-file') return isContent(value) ? placeholderFor(source) : value;
   if (filesOf(value, flag)?.every(isReadable)) return value;
-  // The padding of base64 is no assignment.
+  // The padding of base64 is not an assignment.
   const [assignment = ''] = /^[\w.[\]\\/-]+=(?!=?$)/.exec(value) ?? [];
   const parts = [value, value.slice(assignment.length), ...value.split('=')];
   const isList = /^[^\n]*=\{[\w./,-]+\}[^\n]*$/.test(value);

@@ -55,7 +55,7 @@ export function createQuietFormatter(
       hasWaited ||= event.ready < event.wanted;
       return hasWaited ? format(event) : [];
     }
-    // What the watch could not check is no news if nothing changes.
+    // What the watch could not check is not news if nothing changes.
     if (event.type === 'notice') return isWatching && event.level === 'info' ? [] : format(event);
     if (event.type !== 'outcome') return [];
     if (event.outcome !== 'done') return format(event);

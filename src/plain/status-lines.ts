@@ -32,7 +32,7 @@ export function formatStatus(status: ReleaseStatus, palette: Palette): string[] 
   const width = Math.max(0, ...[...pods, ...claims, ...ledger].map(({ name }) => name.length));
   const claimNames = new Set(claims.map(({ name }) => name));
 
-  // The headline may be the problem itself; that nothing is installed, or that it runs elsewhere, is no error.
+  // The headline may be the problem itself; that nothing is installed, or that it runs elsewhere, is not an error.
   const isAlreadyShown = (one: Problem) =>
     status.health === 'absent'
       ? one === problems[0]

@@ -93,7 +93,7 @@ function hangs(line: string, lead: string, columns: number): number {
   return beginsWithSign(text) || lead === '' ? 2 : 0;
 }
 
-/** A bullet, a tick, the bar before evidence: one character that is no word. */
+/** A bullet, a tick, the bar before evidence: one character that is not a word. */
 function beginsWithSign(text: string): boolean {
   return /^[^\p{L}\p{N}\s] /u.test(text);
 }

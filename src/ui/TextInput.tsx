@@ -19,7 +19,7 @@ interface TextInputProps {
   readonly isHidden?: boolean;
   /** Completes the text before the cursor. */
   readonly onTab?: ((text: string) => string) | undefined;
-  /** Called when the user edits the text. A completion is no edit. */
+  /** Called when the user edits the text. A completion is not an edit. */
   readonly onChange?: (text: string) => void;
   /** Called for every key, with the text as it was before that key. */
   readonly onKey?: (input: string, key: Key, text: string) => void;

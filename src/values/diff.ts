@@ -107,7 +107,7 @@ function showNode(node: TreeNode, change: Difference): string {
   return JSON.stringify(maskSide(node, change));
 }
 
-/** Longer values are cut: the review is no place to read a whole object. */
+/** Longer values are cut: the review is not a place to read a whole object. */
 const maxValueLength = 100;
 /** The number of changes that are shown for one list. Further changes are only counted. */
 const maxParts = 3;
@@ -183,7 +183,7 @@ function childrenOf({ path, before, after }: Part): readonly Part[] {
   if (isShownWhole(before, after)) return [];
   if (before.masked.length === after.masked.length) return [...after.masked.keys()].map(partAt);
 
-  // Entries that only move up or down are no change.
+  // Entries that only move up or down are not a change.
   const onlyIn = ({ node }: Side, { node: otherList }: Side) =>
     isList(node) && isList(otherList)
       ? [...node.keys()].filter((index) => !otherList.some((entry) => areEqual(entry, node[index])))

@@ -148,7 +148,7 @@ export const isScripted = ({ context }: Pick<WizardState, 'context'>): boolean =
 export const hasLastChangeFailed = ({ ended }: WizardState): boolean =>
   ended.at(-1)?.event.outcome === 'failed';
 
-/** Leaving a failure is no retry. A script still gets the screens of a retry after it. */
+/** Leaving a failure is not a retry. A script still gets the screens of a retry after it. */
 export const isRetrying = (state: WizardState): boolean =>
   state.isRetry || (isScripted(state) && hasLastChangeFailed(state));
 

@@ -208,7 +208,7 @@ test('a suspended HelmRelease no longer blocks guided steps', async () => {
   expect(await readPods(cluster, team.namespace)).toHaveLength(5);
 });
 
-test('in Flux’s default layout, the record in its namespace is no copy', async () => {
+test('in Flux’s default layout, the record in its namespace is not a copy', async () => {
   const team = await open({
     ...helmRelease,
     object: () => ['-n', fluxNamespace, 'helmrelease/xerv'],

@@ -84,7 +84,7 @@ test.each(releases.slice(releases.indexOf('0.6.0')))(
     const contents = ({ objects }: Rendering) => objects.map(({ metadata: _, ...rest }) => rest);
     const upgraded = await render(record.config, { namespace: 'flows', args: ['--no-hooks'] });
     expect(upgraded.names).toContain('StatefulSet/xerv');
-    // The pause is no part of a pod, and nothing else may differ.
+    // The pause is not part of a pod, and nothing else may differ.
     const expected = record.manifest.replace('minReadySeconds: 0', 'minReadySeconds: 10');
     expect(contents(upgraded)).toEqual(contents(new Rendering(expected)));
   },

@@ -3,7 +3,7 @@ import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { readPage, sectionOf, stepsOf } from '../support/manual.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
 
-const section = sectionOf(await readPage('operations.md'), 'When a PVC is being deleted');
+const section = sectionOf(await readPage('volumes.md'), 'When a PVC is being deleted');
 
 /** `names` holds what a reader replaces in the page's examples. */
 const releases = [

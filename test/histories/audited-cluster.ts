@@ -10,7 +10,7 @@ import { LAYOUT } from '../../scripts/control-plane/roles.mjs';
 import { startControlPlane } from '../../scripts/control-plane/start.mjs';
 import { ensureTools } from '../../scripts/tools.mjs';
 
-/** A request that the API server accepted, and that was no dry run. */
+/** A request that the API server accepted, and that was not a dry run. */
 export interface Write {
   readonly verb: string;
   readonly resource: string;

@@ -4,7 +4,7 @@ import { pipeline as hello } from '../support/pipeline.ts';
 import { imageOf, type LiveObject, ofKind, type State, servingPods } from './observe.ts';
 import { foldersOf, ownApiKey, password, type World } from './world.ts';
 
-/** The file that `$PIPELINE` stands for. It is no copy: the next command may run without it. */
+/** The file that `$PIPELINE` stands for. It is not a copy: the next command may run without it. */
 export const sourceFile = 'source/pipeline.yaml';
 
 /** A pipeline in a pod. */

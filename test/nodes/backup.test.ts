@@ -6,7 +6,7 @@ import { readPage, sectionOf, stepsOf } from '../support/manual.ts';
 import { pipeline } from '../support/pipeline.ts';
 import { openPlace } from './support/xerv.ts';
 
-const page = await readPage('operations.md');
+const page = await readPage('volumes.md');
 
 /** `names` holds what a reader replaces in the page's examples. */
 const releases = [

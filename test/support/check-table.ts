@@ -54,7 +54,7 @@ export const withChanges = (results: readonly CheckResult[]) =>
 
 /**
  * Applies the check's first fix and checks again with the same facts. The check must then pass or
- * no longer apply: unknown is no pass. Returns the fixed values.
+ * no longer apply: unknown is not a pass. Returns the fixed values.
  * @param render stands in for helm if the fix changes the objects
  */
 export async function expectFixWorks(

@@ -3,7 +3,7 @@ import { makeNamespace, type SharedCluster } from './cluster.ts';
 import { openWorkplace, type Workplace } from './on-cluster.ts';
 import { runInTerminal, type TerminalOptions, type TerminalRun } from './terminal.ts';
 
-/** What terminals send for keys that are no text. */
+/** What terminals send for keys that are not text. */
 const keys: Readonly<Record<string, string>> = {
   enter: '\r',
   tab: '\t',

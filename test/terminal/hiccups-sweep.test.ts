@@ -13,6 +13,7 @@ import { wholeNumber } from '../support/whole-number.ts';
 
 const count = wholeNumber('HICCUPS', 2);
 const seed = wholeNumber('HICCUPS_SEED', 1);
+/** A file for the results. */
 const log = process.env.HICCUPS_LOG;
 
 /** Many of our own reads come before consent, where nothing waits out an outage. */

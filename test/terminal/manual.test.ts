@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { applyAsKustomization } from '../support/gitops.ts';
-import { readPage, sectionOf, stepsOf } from '../support/manual.ts';
+import { readPage, stepsOf } from '../support/manual.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
 import { expectNoSecret } from '../support/secrets.ts';
 import { program } from '../support/terminal.ts';
 
 const gitOps = await readPage('gitops.md');
-const pipelines = sectionOf(await readPage('operations.md'), 'Pipelines');
+const pipelines = await readPage('pipelines.md');
 const recipes = pipelines + (await readPage('environments.md'));
 
 /** In this order, the examples of these pages lead one release from its install to its removal. */

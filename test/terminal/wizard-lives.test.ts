@@ -5,7 +5,10 @@ import { entries, type Life, live } from '../support/lives/life.ts';
 import { openWorld } from '../support/lives/world.ts';
 import { wholeNumber } from '../support/whole-number.ts';
 
-/** docs/testing.md describes the variables. The defaults are fixed: a gate must not fail by chance. */
+/**
+ * Odd seeds run at 80×24, and even ones at 120×30. LIVES_LOG names a file for the screens.
+ * The defaults are fixed: a gate must not fail by chance.
+ */
 const settings = {
   count: wholeNumber('LIVES', 2),
   firstSeed: wholeNumber('LIVES_SEED', 2),

@@ -15,7 +15,10 @@ import { pipeline } from '../support/pipeline.ts';
 import { wholeNumber } from '../support/whole-number.ts';
 import { runWizard } from '../support/wizard.ts';
 
-/** docs/testing.md describes the variables. The defaults are fixed: a gate must not fail by chance. */
+/**
+ * A seed fixes the keys, the terminal's size, and whether a release runs.
+ * The defaults are fixed: a gate must not fail by chance.
+ */
 const settings = {
   count: wholeNumber('WIZARDS', 4),
   firstSeed: wholeNumber('WIZARDS_SEED', 1),

@@ -10,7 +10,7 @@ if answer=$(curl --silent --show-error --fail --max-time 5 \
 else
   echo "XERV does not answer at $HEALTH_URL" >&2
 fi
-# A mesh's proxy that is no native sidecar would keep the pod from ending.
+# A mesh's proxy that is not a native sidecar would keep the pod from ending.
 for url in ${PROXY_STOP_URL:-}; do
   curl --silent --output /dev/null --max-time 5 --request POST "$url" || true
 done

@@ -86,7 +86,7 @@ Under STRICT, only clients with a certificate can scrape XERV's port. The sideca
 metrics, with its own, on port 15020.
 */}}
 {{- define "xerv.istio.podAnnotations" -}}
-# A sidecar that is no native one must be ready before XERV looks for its backend.
+# A sidecar that is not a native one must be ready before XERV looks for its backend.
 proxy.istio.io/config: '{"holdApplicationUntilProxyStarts": true}'
 {{- with include "xerv.mesh.bypassedPorts" . }}
 traffic.sidecar.istio.io/excludeOutboundPorts: {{ . | quote }}

@@ -74,7 +74,7 @@ resources:
 {{- end -}}
 
 {{/*
-A quota on CPU limits refuses a pod without one. The limit is no default in values.yaml, because
+A quota on CPU limits refuses a pod without one. The limit is not a default in values.yaml, because
 Kubernetes would refuse it beside a larger request of the user.
 */}}
 {{- define "xerv.test.resources" -}}

@@ -336,7 +336,7 @@ export class Pod {
   #delay(text = this.object.metadata.annotations?.['test.xerv.io/delay'] ?? '5s') {
     const [, count, unit = ''] = /^(\d+)(ms|s|m)$/.exec(text) ?? [];
     const milliseconds = { ms: 1, s: 1000, m: 60_000 }[unit];
-    if (!milliseconds) throw new Error(`The delay of ${this.path} is no duration: ${text}`);
+    if (!milliseconds) throw new Error(`The delay of ${this.path} is not a duration: ${text}`);
     return Number(count) * milliseconds;
   }
 

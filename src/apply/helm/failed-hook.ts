@@ -172,7 +172,7 @@ function adviseLog({ hook }: FailedHook, { live, isGone, advice }: Remains): str
 function adviseDeletion(failed: FailedHook, { live }: Remains, target: CommandTarget): string[] {
   const { hook } = failed;
   if (!hook?.object.metadata.name || hasDeletePolicy(hook, 'before-hook-creation')) return [];
-  // An object of that name that is no hook belongs to someone else.
+  // An object of that name that is not a hook belongs to someone else.
   if (!live?.metadata.annotations['helm.sh/hook']) return [];
   return [
     `The ${failed.kind} blocks a retry. Once you no longer need it, delete it: ${taskCommand(target, 'delete', failed)}`,

@@ -88,7 +88,7 @@ export async function recordValuesAsApplied({
   if (current === undefined) return;
   const text = valuesFile.recordAsApplied(current, createdRevision.revision);
   const options = { ...writeOptions, keepsMode: true, backup: false, cleanup };
-  // A failed write is no reason to stop a rollout: the next change renews the header.
+  // A failed write is not a reason to stop a rollout: the next change renews the header.
   await writeFileAtomically(valuesFile.path, text, options).catch(() => undefined);
 }
 

@@ -77,7 +77,7 @@ const switches: Readonly<Record<string, Path>> = {
 };
 
 /**
- * Names the values with which the chart leaves an existing object alone. They are no automatic fix,
+ * Names the values with which the chart leaves an existing object alone. They are not an automatic fix,
  * because only the user knows whether that object is meant for XERV.
  */
 function useExisting({ object, existing }: ExistingObject, { effective }: CheckInput): Remedy[] {

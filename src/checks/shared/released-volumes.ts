@@ -107,7 +107,7 @@ const isLeftover = ({ spec, status }: PersistentVolume, namespace: string): bool
   Boolean(spec.claimRef.uid);
 
 /**
- * Warns of PVCs that get no volume because the volumes are Released. It is no failure: someone may
+ * Warns of PVCs that get no volume because the volumes are Released. It is not a failure: someone may
  * still add or free a volume, and the PVC then binds.
  */
 export async function releasedProblems(

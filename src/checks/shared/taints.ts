@@ -100,7 +100,7 @@ export function explainWithoutWorkers(taints: readonly Taint[], nodes: number): 
 /** Explains each known taint that keeps pods away, once. */
 export function explainTaints(taints: readonly Taint[]): readonly Remedy[] {
   const found = new Map<KnownTaint, Taint>();
-  // A cordon is no sign of ill health, and has its own advice.
+  // A cordon is not a sign of ill health, and has its own advice.
   for (const taint of taints.filter(({ key }) => key !== cordonTaint.key)) {
     const known = findKnown(taint);
     if (known && taint.effect !== 'PreferNoSchedule' && !found.has(known)) found.set(known, taint);

@@ -30,7 +30,7 @@ export const terminatingClaimsCheck: Check = {
   category: 'storage',
   title: 'No pod mounts a PVC that is being deleted',
   why: 'Kubernetes keeps a deleted PVC only while a pod mounts it. When that pod stops, the volume is erased, unless its reclaim policy is Retain. So this check fails an upgrade, rollback or restart that may stop the pod. With Retain it warns, because XERV does not find the volume again by itself. `check` only warns.',
-  fix: 'Set the reclaim policy of the PersistentVolume to Retain, which may need a cluster admin. Then follow “When a PVC is being deleted” in docs/operations.md.',
+  fix: 'Set the reclaim policy of the PersistentVolume to Retain, which may need a cluster admin. Then follow “When a PVC is being deleted” in docs/volumes.md.',
   reads: 'the PVCs that the pods mount, and the reclaim policy of their volumes',
   anyChart: true,
   needsTypedName: 'always',

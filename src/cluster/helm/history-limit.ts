@@ -22,7 +22,7 @@ export function revisionsToKeep(
 /** How many revisions the user lets helm keep; infinite for all. */
 export function historyLimitOf(env: Environment): number {
   const given = env.HELM_MAX_HISTORY ?? '';
-  // helm ignores a value that is no integer, and takes 0 or less for no limit.
+  // helm ignores a value that is not an integer, and takes 0 or less for no limit.
   const limit = /^[+-]?\d+$/.test(given) ? Number(given) : defaultLimit;
   return limit > 0 ? limit : Number.POSITIVE_INFINITY;
 }

@@ -75,7 +75,7 @@ export interface TemplateOptions extends HelmCallOptions {
   /** Every group/version and group/version/Kind that the cluster serves. */
   readonly apiVersions?: readonly string[];
   readonly isUpgrade?: boolean;
-  /** Whether the output also has the hooks, which are no part of the release's manifest. */
+  /** Whether the output also has the hooks, which are not part of the release's manifest. */
   readonly withHooks?: boolean;
 }
 

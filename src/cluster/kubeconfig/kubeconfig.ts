@@ -124,7 +124,7 @@ export async function resolveAccess(
 
 /**
  * Several files often have a cluster of the same name, and kubectl takes the first. People also use that
- * to replace an address on purpose, so it is no error.
+ * to replace an address on purpose, so it is not an error.
  */
 function otherServer(files: readonly KubeconfigFile[], context: string): string | undefined {
   const own = files.find(({ config }) => config.contexts.has(context));

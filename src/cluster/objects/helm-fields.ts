@@ -35,7 +35,7 @@ export const gitOpsTools = Object.keys(appliers) as readonly GitOpsTool[];
 export const gitOpsToolOf = (owner: Owner | undefined): GitOpsTool | undefined =>
   gitOpsTools.find((tool) => tool === owner?.gitTool);
 
-/** A label or an annotation is no proof of that: values can set it, too. */
+/** A label or an annotation is not proof of that: values can set it, too. */
 export const isAppliedBy = (tool: GitOpsTool, { managedFields }: Managed): boolean =>
   managedFields.some(
     ({ manager = '', subresource }) => !subresource && appliers[tool].includes(manager),

@@ -14,7 +14,7 @@ export const albDefaults: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Serves an Ingress without a class, although its own class is no default.
+ * Serves an Ingress without a class, although its own class is not a default.
  * Source: openshift/route-controller-manager, pkg/route/ingress
  */
 const openShiftRouter = 'openshift.io/ingress-to-route';

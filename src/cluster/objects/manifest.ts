@@ -50,7 +50,7 @@ export class Manifest {
 }
 
 /**
- * Parses the output of `helm template` or a stored manifest. Skips documents that are no object,
+ * Parses the output of `helm template` or a stored manifest. Skips documents that are not objects,
  * such as comments, and unpacks a `List`.
  */
 export function parseManifest(text: string): ManifestObject[] {

@@ -38,7 +38,7 @@ export const weakest = (guards: readonly Guard[]): Guard | undefined =>
 
 const addressOrRange = z.union([z.ipv4(), z.ipv6(), z.cidrv4(), z.cidrv6()]);
 
-/** An empty list is no guard. */
+/** An empty list is not a guard. */
 export function judgeAllowList(ranges: readonly string[]): Guard[] {
   if (ranges.length === 0) return [];
   const list = ranges.join(', ');

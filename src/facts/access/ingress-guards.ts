@@ -112,7 +112,7 @@ function judgeAddresses(
 }
 
 /**
- * An incomplete login is no guard.
+ * An incomplete login is not a guard.
  * @param list the allow-list of the same Ingress
  */
 function judgeLogin(

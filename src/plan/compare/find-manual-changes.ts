@@ -137,6 +137,6 @@ function isOmittedZero({ path, before, after }: FieldChange, recorded: Tree): bo
   return before === undefined && !value && after !== value;
 }
 
-/** Whether a field manager is no person. helm 3 names itself after its file, such as `helm3`. */
+/** Whether a field manager is not a person. helm 3 names itself after its file, such as `helm3`. */
 const isProgram = (manager: string): boolean =>
   manager.includes('helm') || manager === fieldManager || isController(manager);

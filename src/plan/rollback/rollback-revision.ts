@@ -62,7 +62,7 @@ export async function readRollbackRevision(
   return read.value;
 }
 
-/** Says why a record is no earlier state of this release. */
+/** Says why a record is not an earlier state of this release. */
 function findHarm(record: StoredRelease, newest: StoredRelease): Problem | undefined {
   const { revision, chartName, chartVersion } = record;
   const origin = copiedFrom(record);

@@ -138,7 +138,7 @@ async function checkAccessPaths(
   return runChecks(checks, input, openClusterReader({ api, subject: readScopeOf(input), signal }));
 }
 
-/** The route of another workload in `extraObjects` is no path to XERV. */
+/** The route of another workload in `extraObjects` is not a path to XERV. */
 function withoutOtherRoutes(objects: readonly ManifestObject[]): ManifestObject[] {
   const own = xervRoutes(objects);
   const isRoute = (object: ManifestObject) => routeKinds.some(({ kind }) => kind === object.kind);

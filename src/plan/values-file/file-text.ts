@@ -41,7 +41,13 @@ interface NewFileOptions {
 }
 
 const aboutChecksum =
-  'An install notes a checksum above, to recognise your edits. It is no secret.';
+  'An install notes a checksum above, to recognise your edits. It is not a secret.';
+
+/** Earlier versions wrote these comments, so they are not the user's. */
+const earlierComments: readonly string[] = [
+  `# ${listOfValues}`,
+  '# An install notes a checksum above, to recognise your edits. It is no secret.',
+];
 
 /**
  * Returns the text of a new file.
@@ -68,8 +74,7 @@ export function fileText(
 export function losesComments(before: string, after: string): boolean {
   const commentsOf = (text: string) =>
     findComments(withoutHeaders(text)).map(([, , comment]) => comment.trimEnd());
-  // Earlier versions wrote the address of the list of values, so that comment is not the user's.
-  const kept = [...commentsOf(after), `# ${listOfValues}`];
+  const kept = [...commentsOf(after), ...earlierComments];
   return commentsOf(before).some((comment) => !kept.includes(comment) && !isDescription(comment));
 }
 

@@ -117,7 +117,7 @@ export function rewrite(document: ValuesDocument, change: FileChange): Rewritten
   };
 }
 
-/** The generated name of a pipeline's Secret is no loss: each install makes a new one. */
+/** The generated name of a pipeline's Secret is not a loss: each install makes a new one. */
 function losesValue(difference: Difference): boolean {
   if (difference.kind === 'added') return false;
   return !(

@@ -52,7 +52,7 @@ export function describeKeptSize(kept: Tree | undefined): Note[] {
   return [{ label: 'Release', text }];
 }
 
-/** A password does not belong in values, but a suspicion is no reason to lose a change. */
+/** A password does not belong in values, but a suspicion is not a reason to lose a change. */
 function mayBecomeValue(change: ManualChange): boolean {
   // Such a variable may now come from a Secret, and `valuesForVariable` would remove it.
   if (entriesOf(change.path).some(isSecretName)) return false;

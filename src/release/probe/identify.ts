@@ -28,7 +28,7 @@ const notFound = z.object({ error: z.object({ code: z.string().check(z.regex(/^E
 /** The chart's files/auth-haproxy.cfg sends this. */
 const keyRequest = z.object({ error: z.string().check(z.startsWith('Send the API key')) });
 
-/** Short terms count only as whole words: "authors" and "lessons" are no logins. */
+/** Short terms count only as whole words: "authors" and "lessons" are not logins. */
 const loginWords =
   /login|oauth|saml|oidc|openid|authelia|authentik|keycloak|(?<![a-z])(?:(?:log|sign)[-_]?[io]n|auth[nz]?|authori[sz](?:e|ation)|authenticat(?:e|ion)|sso|client_id)(?![a-z])/;
 

@@ -38,7 +38,7 @@ export interface TargetState {
   readonly unrecorded?: Unrecorded | undefined;
   /** Set in both namespaces if a HelmRelease keeps the record in another namespace than XERV's. */
   readonly flux?: { readonly runsIn: string; readonly recordIn: string | undefined } | undefined;
-  /** The copied record. It is no `history`, since helm must not use it. */
+  /** The copied record. It is not part of `history`, since helm must not use it. */
   readonly copy?: StoredRelease;
   /** The PVCs that an earlier release of this name has left. */
   readonly keptData?: ApiResult<readonly ReleaseClaim[]>;

@@ -37,7 +37,7 @@ export async function findOtherWorkload(
 
   const selected = await api.list(`${paths.pods(namespace)}${labelQuery(selector)}`, pod, signal);
   if (!selected.ok) return undefined;
-  // A worker in `extraObjects` may have the labels of XERV, but it is no copy.
+  // A worker in `extraObjects` may have the labels of XERV, but it is not a copy.
   const podsOfRelease = snapshot.workloads.flatMap(({ pods }) =>
     pods.map(({ metadata }) => metadata.name),
   );

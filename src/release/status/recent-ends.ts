@@ -67,7 +67,7 @@ function causeOf(reason: string | null | undefined): End['cause'] {
 }
 
 function needsAttention(end: End): boolean {
-  // A node's reboot is no fault of the release, so only the lost pipelines matter.
+  // A node's reboot is not a fault of the release, so only the lost pipelines matter.
   if (end.cause === 'unknown') return losesPipelines(end);
   return end.cause === 'memory' || !isInitContainer(end.pod, end.container);
 }

@@ -114,7 +114,7 @@ export function parseValuesFile(
 
 /**
  * Parses an invalid text again without its placeholders.
- * @returns undefined if they cause none of the `problems`, so that the text is no template
+ * @returns undefined if they cause none of the `problems`, so that the text is not a template
  */
 function parseAsTemplate(
   content: string,

@@ -21,7 +21,7 @@ export async function readSavedPipeline(
 /**
  * Reads the pipeline's file again, because the user may have corrected it. A pipe is not read
  * again, because it can be read only once.
- * @throws DeployError (2) if the file is no pipeline any more
+ * @throws DeployError (2) if the file is no longer a pipeline
  */
 export function withCurrentPipeline(context: CommandContext, layers: Layers): Promise<Layers> {
   return Promise.all(

@@ -139,7 +139,7 @@ function addressWarning({ exposure, address }: OutsideAddress, status: ReleaseSt
     : [{ text: `An outside address does not work yet: ${address.why}`, sign: 'warning' }];
 }
 
-/** A viewer's missing permission is no fault of the release, and the menu names it. */
+/** A viewer's missing permission is not a fault of the release, and the menu names it. */
 function withoutDenial({ status, denied, found }: ReleaseOverview): ReleaseStatus {
   if (!denied || !isSeenWithoutRecord(status)) return status;
   const problems = status.problems.filter((problem) => !found.state.problems.includes(problem));
@@ -209,7 +209,7 @@ function faultsOf(status: ReleaseStatus, suspects: readonly Note[]): readonly No
   return [
     ...diagnoses.flatMap((diagnosis): Note[] => {
       const error = errorLineOf(diagnosis);
-      // A pod that is still starting is no fault.
+      // A pod that is still starting is not a fault.
       const sign = health === 'healthy' ? 'running' : healthSigns[health];
       return [
         { text: diagnosis.message, sign, givesWay: error !== undefined },

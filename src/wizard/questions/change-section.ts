@@ -113,7 +113,7 @@ async function askMain(
     const reply = await ui.choose(withMoreKey(screen, rarer));
     wantsMore = reply.kind === 'action' && reply.id === moreKey.id;
     if (reply.kind !== 'action' || !wantsMore) return reply;
-    // The key keeps the ticks that the user has changed. A cursor that rests on an option is no answer.
+    // The key keeps the ticks that the user has changed. A cursor that rests on an option is not an answer.
     const hasNewTicks = screen.ticked && reply.value !== ticks.join();
     return hasNewTicks ? { kind: 'chosen', value: reply.value } : { kind: 'back' };
   };

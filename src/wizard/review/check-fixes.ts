@@ -45,7 +45,7 @@ export function fixOf({ remedies = [] }: Finding): Remedy | undefined {
   return remedies.find(({ changes }) => changes && changes.length > 0);
 }
 
-/** A cordon is no fault of the values, so no key and no cursor suggests changing them. */
+/** A cordon is not a fault of the values, so no key and no cursor suggests changing them. */
 export const withoutFixesForCordons = (
   state: WizardState,
   failed: readonly Finding[],

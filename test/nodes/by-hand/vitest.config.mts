@@ -2,7 +2,7 @@ import { defineConfig } from 'vitest/config';
 import '../../support/home.ts';
 import '../../support/no-downloads.ts';
 
-/** Jobs that need real nodes but are no tests: no run of the tests includes them. */
+/** Jobs that need real nodes but are not tests: no run of the tests includes them. */
 export default defineConfig({
   test: {
     include: ['test/nodes/by-hand/*.job.ts'],

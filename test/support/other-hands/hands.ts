@@ -178,7 +178,7 @@ export async function runOwn({ run }: Stage, ...args: string[]): Promise<void> {
   if (code !== 0) throw new Error(`${args.join(' ')} exited with ${code}: ${stdout}${stderr}`);
 }
 
-/** Follows "When a PVC is being deleted" in docs/operations.md. @throws if XERV ends on other volumes */
+/** Follows "When a PVC is being deleted" in docs/volumes.md. @throws if XERV ends on other volumes */
 export async function moveToNewClaims(stage: Stage, workload: string): Promise<void> {
   const { kubectl } = stage;
   const { ready, volumes } = await observe(stage);

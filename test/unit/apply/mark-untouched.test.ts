@@ -75,7 +75,7 @@ test('a change that the cluster refuses writes nothing, so the mark stays', asyn
   expect(await restart(() => [deleting('guarded')])).toEqual({ code: 3, isUntouched: true });
 });
 
-test('a trial is no change yet', async () => {
+test('a trial is not a change yet', async () => {
   const trial = deleting('xerv-trial', { kind: 'trial' });
   expect(await restart(() => [trial])).toMatchObject({ isUntouched: true });
 });

@@ -119,7 +119,7 @@ test('a later step starts only when the revision has its mark', async () => {
   expect(waits.slice(1, 3)).toEqual([['ran'], ['later step']]);
 });
 
-test('a revision that is replaced during the probe is no success', async () => {
+test('a revision that is replaced during the probe is not a success', async () => {
   const { code } = await watchReadyPods({ afterProbe: { ...live, revision: 2 } });
   expect(code).toBe(4);
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { isController } from '../../../src/cluster/objects/field-managers.ts';
 
-test('an autoscaler’s change is no manual change, on k3s too', () => {
+test('an autoscaler’s change is not a manual change, on k3s too', () => {
   const managers = ['kube-controller-manager', 'k3s', 'kubectl-edit', 'k9s'];
   expect(managers.filter(isController)).toEqual(['kube-controller-manager', 'k3s']);
 });

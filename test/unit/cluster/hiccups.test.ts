@@ -105,7 +105,7 @@ describe('what counts as a hiccup', () => {
     expect(await patient.delete(`${pods}/a`)).toMatchObject({ ok: true });
   });
 
-  test('a failure that outlasts the outage is no hiccup', async () => {
+  test('a failure that outlasts the outage is not a hiccup', async () => {
     let failures = 2;
     const { patient, seconds } = await connect(({ method }) =>
       method === 'DELETE' || failures-- > 0 ? { status: 500, body: 'no luck' } : { json: {} },

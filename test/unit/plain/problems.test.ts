@@ -9,12 +9,12 @@ describe('formatProblems', () => {
     const problem = {
       message: 'Cannot be three.',
       where: '--replicas',
-      why: 'It is no number.',
+      why: 'It is not a number.',
       next: 'Give one.',
     };
     expect(formatProblems([problem], palette)).toEqual([
       '✗ Error: Cannot be three. (--replicas)',
-      '    It is no number.',
+      '    It is not a number.',
       '    Give one.',
     ]);
   });

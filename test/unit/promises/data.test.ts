@@ -168,7 +168,7 @@ describe('while the data is being deleted', () => {
     expect(api.names(claim)).toEqual(['data-xerv-2']);
   });
 
-  test('a PVC that another pod holds is no success', async () => {
+  test('a PVC that another pod holds is not a success', async () => {
     const { api, run } = await openLab(raft);
     api.patch(claim, 'data-xerv-0', { metadata: { finalizers: ['kubernetes.io/pvc-protection'] } });
     for (const [name, pod] of Object.entries({ backup: 'xerv-0', bystander: 'xerv-1' }))

@@ -23,7 +23,7 @@ describe('the pause after each new pod', () => {
 });
 
 describe('a field that the live workload lacks', () => {
-  test('is no manual change if the API server has omitted its zero', async () => {
+  test('is not a manual change if the API server has omitted its zero', async () => {
     const lab = await openLab('install --set minReadySeconds=0');
     delete lab.api.find('Deployment', 'xerv')?.spec.minReadySeconds;
 

@@ -72,7 +72,7 @@ describe('a hiccup drops no safeguard', () => {
   });
 
   test.each([upgrade, 'uninstall'])(
-    'a proxy that cuts every exec is no hiccup, and does not block %s',
+    'a proxy that cuts every exec is not a hiccup, and does not block %s',
     async (line) => {
       const lab = await openLab(raft, 'upgrade --log-level debug');
       lab.api.cutsExec = () => true;

@@ -238,7 +238,7 @@ test.each([
   expect(JSON.parse((await run('status -o json')).stdout).version).toBe('2.1.0');
 });
 
-test('a new tag on the old digest is no upgrade, and its fix works', async () => {
+test('a new tag on the old digest is not an upgrade, and its fix works', async () => {
   const lab = await openLab(`install --image x.test/xerv:1.0.0@${digest}`);
   await writeFile(join(lab.directory, 'pinned.yaml'), `image: {digest: '${digest}'}`);
   const onFile = await lab.run('install -f pinned.yaml --set image.tag=2.0.0 --dry-run');

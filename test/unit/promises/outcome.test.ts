@@ -41,7 +41,7 @@ test.each<Meanwhile>([
 });
 
 test.each([upgrades, deletesService])(
-  'it is no success if someone $what after helm',
+  'it is not a success if someone $what after helm',
   async ({ act }) => {
     const { api, run } = await openLab(raft);
     api.before(/^helm/, () => api.before(/^GET pods/, () => act(api)));

@@ -355,16 +355,19 @@ test('a rollback says that it returns to the previous password', async () => {
 test.each([
   { server: 'still fails', flags: '' },
   { server: 'runs by now', flags: '--set dispatch.nats.bundled.image=nats:2' },
-])('a revision whose bundled server never ran is no way back, if it $server', async ({ flags }) => {
-  const { run } = await openLab(
-    'install --backend nats --nats-bundled --replicas 2 --set dispatch.nats.bundled.image=unpullable:1',
-    `upgrade ${unpullable} ${flags}`,
-  );
-  expect(await run('rollback --confirm=xerv')).toMatchObject({
-    code: 3,
-    text: expect.stringContaining('No earlier revision of release xerv is known to have run.'),
-  });
-});
+])(
+  'a revision whose bundled server never ran is not a way back, if it $server',
+  async ({ flags }) => {
+    const { run } = await openLab(
+      'install --backend nats --nats-bundled --replicas 2 --set dispatch.nats.bundled.image=unpullable:1',
+      `upgrade ${unpullable} ${flags}`,
+    );
+    expect(await run('rollback --confirm=xerv')).toMatchObject({
+      code: 3,
+      text: expect.stringContaining('No earlier revision of release xerv is known to have run.'),
+    });
+  },
+);
 
 test.each([
   { volumes: 'remain', deleted: [], warns: true },

@@ -280,7 +280,7 @@ test('a review takes the name from the moment that it asks for it, and no earlie
   await vi.waitFor(() => expect(replied).toBeCalledWith({ kind: 'chosen', value: 'y' }), 20_000);
 });
 
-test('a name that is typed before the review is visible is no consent', async () => {
+test('a name that is typed before the review is visible is not consent', async () => {
   const { ui, stdin, untilDrawn } = openScreens();
   const reply = ui.review({ title: 'Go?', verb: 'go', typed: typedName, actions: [save] });
   stdin.write('my-new-app\r');

@@ -42,7 +42,7 @@ describe('a reference', () => {
     ['BUS', 'nats://$(TOKEN)@bus'],
     ['DB', 'postgres://orders@server:$(LOGIN)@db/orders'],
     ['DB', 'jdbc:postgresql://db/orders?password=$(LOGIN)&ssl=true'],
-  ])('is no password: %s=%s', (name, value) => {
+  ])('is not a password: %s=%s', (name, value) => {
     expectNoPassword(variable(name, value));
     const set = `extraEnv[0].name=${name},extraEnv[0].value=${value}`;
     expect(findPasswordsInArguments(['--set', set])).toEqual([]);
@@ -85,13 +85,13 @@ describe('a reference', () => {
     'nats://$(HOST),hunter2@two',
   ])('hides no password beside it: %s', (text) => expectPassword(variable('DB', text)));
 
-  test('is no password in an object that is given as text', () => {
+  test('is not a password in an object that is given as text', () => {
     for (const value of ['$(A)', '"$(A)"', "'$(A)'"]) expectNoPassword(job(value));
     for (const value of ['$(A)\n      hunter2', "'$(A)''hunter2'", '$(A) hunter2'])
       expect(findCredentials(job(value))).toHaveLength(1);
   });
 
-  test('is no password under a key with the name of one', () => {
+  test('is not a password under a key with the name of one', () => {
     expectNoPassword({ extraObjects: [{ kind: 'ConfigMap', data: { password: '$(A)' } }] });
   });
 
@@ -130,7 +130,7 @@ describe('a template', () => {
   const login = 'postgres://{{ .Data.username }}:{{ .Data.password }}@db:5432/orders';
 
   test.each([login, url('{{.Data.data.pw}}'), url('{{ index .Data.data "db-pw" }}')])(
-    'that reads a field is no password in an annotation of a pod: %s',
+    'that reads a field is not a password in an annotation of a pod: %s',
     (text) => {
       const annotations = { [key]: vault(text) };
       const manifest = JSON.stringify({ spec: { template: { metadata: { annotations } } } });
@@ -161,7 +161,7 @@ describe('a template', () => {
   });
 });
 
-test('a switch of Vault’s agent is no password', () => {
+test('a switch of Vault’s agent is not a password', () => {
   expectNoPassword({ podAnnotations: { 'vault.hashicorp.com/agent-inject-token': 'true' } });
 });
 

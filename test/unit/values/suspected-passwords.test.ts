@@ -94,11 +94,14 @@ test.each([
   for (const { typed, shown } of flagsFor(variable)) expect(shown).toBe(typed);
 });
 
-test.each(['', 'true', '$(OTHER)', '/etc/tls/tls.key'])('the value %j is no password', (value) => {
-  expect(nameSuspected({ extraEnv: [{ name: 'TLS_KEY', value }] })).toEqual([]);
-});
+test.each(['', 'true', '$(OTHER)', '/etc/tls/tls.key'])(
+  'the value %j is not a password',
+  (value) => {
+    expect(nameSuspected({ extraEnv: [{ name: 'TLS_KEY', value }] })).toEqual([]);
+  },
+);
 
-test.each(['/Ab3+xY/Zq', '/hunter2', '/opt/Hunter2', 'opt/tls'])('%s is no path', (value) => {
+test.each(['/Ab3+xY/Zq', '/hunter2', '/opt/Hunter2', 'opt/tls'])('%s is not a path', (value) => {
   const variable = { name: 'TLS_KEY', value };
   expect(nameSuspected({ extraEnv: [variable] })).toHaveLength(1);
   for (const { shown } of flagsFor(variable)) expect(shown).not.toContain(value);

@@ -53,9 +53,9 @@ describe('a values file without a header', () => {
 
   test.each([
     { name: 'is the first row', text: saved, line: here, index: 0 },
-    { name: 'is no row for a script', text: saved, line: piped, index: -1 },
-    { name: 'is no row if it is broken', text: 'a: [', line: here, index: -1 },
-    { name: 'is no row without values', text: '# Later.\n', line: here, index: -1 },
+    { name: 'gets no row for a script', text: saved, line: piped, index: -1 },
+    { name: 'gets no row if it is broken', text: 'a: [', line: here, index: -1 },
+    { name: 'gets no row without values', text: '# Later.\n', line: here, index: -1 },
   ])('$name', async ({ text, line, index }) => {
     const { last } = await (await withFile(text)).wizard([], line);
     expect(last?.options?.findIndex(({ label }) => label === row)).toBe(index);

@@ -94,7 +94,7 @@ function memoryCause(
 export const memoryLimitOf = (pod: Pod, container: string) =>
   allContainersOf(pod.spec).find(({ name }) => name === container)?.resources.limits.memory;
 
-/** Says how final the restarts of a container are. Undefined if they are no reason for concern. */
+/** Says how final the restarts of a container are. Undefined if they are not a reason for concern. */
 function restartStage(
   pod: Pod,
   status: ContainerStatus,

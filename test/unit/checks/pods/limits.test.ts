@@ -10,7 +10,7 @@ describe('XV-803: limit ranges', () => {
     ['above the maximum of a request', range('Container', { max: { cpu: '400m' } })],
     ['above the maximum of a limit', range('Container', { max: { memory: '768Mi' } })],
     ['below the minimum', range('Container', { min: { memory: '1Gi' } })],
-    ['below a minimum that is no whole Mi', range('Container', { min: { memory: '600M' } })],
+    ['below a minimum that is not a whole Mi', range('Container', { min: { memory: '600M' } })],
     ['above the maximum of the pod', range('Pod', { max: { cpu: '800m' } })],
     [
       'a limit too far above the request',

@@ -85,7 +85,7 @@ interface Options extends Partial<WorkloadChange> {
   readonly secrets?: readonly PlannedSecret[];
 }
 
-/** A change from the key in one Secret to that in another; undefined is no key. */
+/** A change from the key in one Secret to that in another; undefined means no key. */
 function change(from: string | undefined, to: string | undefined, options: Options = {}) {
   const { type, secrets = [], ...rest } = options;
   const pods = [podWith(from)];

@@ -24,7 +24,7 @@ describe('a new file', () => {
     expect(newFile(values)).toBe(`${header}
 
 # All values: create-xerv-deploy show values
-# An install notes a checksum above, to recognise your edits. It is no secret.
+# An install notes a checksum above, to recognise your edits. It is not a secret.
 
 # How many pods run XERV, unless autoscaling or keda is enabled.
 replicaCount: 3
@@ -106,4 +106,9 @@ test('the address that earlier versions wrote is not a comment of the user’s',
   const address = 'https://github.com/ml-rust/create-xerv-deploy/blob/main/charts/xerv/README.md';
   expect(losesComments(`# All values: ${address}\n`, '')).toBe(false);
   expect(losesComments('# All values: ask Ann\n', '')).toBe(true);
+});
+
+test('the earlier wording of the note on the checksum is not a comment of the user’s', () => {
+  const note = '# An install notes a checksum above, to recognise your edits. It is no secret.\n';
+  expect(losesComments(note, '')).toBe(false);
 });

@@ -383,7 +383,7 @@ describe('a forgotten file', () => {
       'by absolute paths',
       (home) => ({ files: all.map((name) => join(home, name)), folder: newFolder({}) }),
     ],
-  ])('is no file that is given %s, even if a line is deleted', async (_, commandIn) => {
+  ])('is not a file that is given %s, even if a line is deleted', async (_, commandIn) => {
     const site = await installed(withSecrets);
     mkdirSync(join(site.home, 'sub'));
     site.save('base.yaml', {});
@@ -456,7 +456,7 @@ describe('files that are merged into the release', () => {
     expect(site.merge()).toEqual({ files: 'prod.yaml', onlyInRelease: [] });
   });
 
-  it('are not those of an install, and a flag is no file', async () => {
+  it('are not those of an install, and a flag is not a file', async () => {
     const site = await installed();
     await site.install({ files: both });
     expect(site.merge()).toBeUndefined();

@@ -56,7 +56,7 @@ describe('an autoscaler that cannot work', () => {
     expect(await faultsOf(scaler)).toEqual(isQuoted ? [expect.stringContaining(message)] : []);
   });
 
-  test('is no fault at zero replicas', async () => {
+  test('is not a fault at zero replicas', async () => {
     expect(await faultsOf(hpa(4), 0)).toEqual([]);
   });
 

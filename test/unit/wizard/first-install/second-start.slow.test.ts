@@ -39,7 +39,7 @@ describe('the first row', () => {
     expect(lab.api.find('StatefulSet', 'xerv')?.spec.replicas).toBe(5);
   });
 
-  test('is no file of another release, and none that was installed', async () => {
+  test('is neither a file of another release, nor one that was installed', async () => {
     const lab = await openLab();
     await saveRaft(lab);
     expect(rows(await firstScreen(lab, `${here} --release other`))).not.toContain(savedRow);
@@ -205,7 +205,7 @@ describe('Raft on three nodes', () => {
     expect((await wizard([raftPreset, '5', 'esc'], here)).last?.cursor).toBe('5');
   });
 
-  // A cordon passes, so it is no reason for fewer members.
+  // A cordon passes, so it is not a reason for fewer members.
   test.each([
     { node: 'tainted', spec: { taints: [{ key: 'gpu', effect: 'NoSchedule' }] }, cursor: '3' },
     { node: 'cordoned', spec: { unschedulable: true }, cursor: '5' },

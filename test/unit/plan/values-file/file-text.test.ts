@@ -26,7 +26,7 @@ describe('a new file', () => {
 # All values: create-xerv-deploy show values
 # An install notes a checksum above, to recognise your edits. It is not a secret.
 
-# How many pods run XERV, unless autoscaling or keda is enabled.
+# How many pods run XERV, unless autoscaling, keda or externalAutoscaler is enabled.
 replicaCount: 3
 
 # Lets KEDA add and remove pods as the load changes.

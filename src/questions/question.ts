@@ -188,6 +188,16 @@ export function describeEmpty({ ifEmpty }: Question, context: QuestionContext): 
   return typeof ifEmpty === 'function' ? ifEmpty(context) : ifEmpty;
 }
 
+/** Whether the answer is a number or a size. */
+export function takesAmount({ placeholder }: Question): boolean {
+  return ['N', 'PERCENT', 'SIZE', 'REQUEST[:LIMIT]'].includes(placeholder);
+}
+
+/** Whether the answer names a host, alone or in a URL. */
+export function takesHost({ placeholder }: Question): boolean {
+  return placeholder === 'URL' || placeholder.startsWith('HOST');
+}
+
 /** The flag that gives an answer: `--backend`, `--alerts`, `--no-alerts`. */
 export function flagOf({ flag, choices }: Pick<Question, 'flag' | 'choices'>, answer: string) {
   return `--${choices === yesNo && answer === 'false' ? 'no-' : ''}${flag}`;

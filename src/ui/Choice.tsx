@@ -13,7 +13,7 @@ import {
   type Reply,
   type TopicRow,
 } from '../wizard/ui.ts';
-import { effectOfKey } from './choice-keys.ts';
+import { effectOfKey, type KeyEffect } from './choice-keys.ts';
 import { FieldText } from './FieldText.tsx';
 import { Lines } from './Lines.tsx';
 import { labelColumns } from './label-columns.ts';
@@ -145,6 +145,7 @@ function useChoice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
   const [ticked, newestTicked, setTicked] = useLiveState(screen.ticked);
   const [{ text, cursor }, newestTyped, setTyped] = useLiveState(fieldWith(''));
   const newestText = () => newestTyped().text;
+  const lastDigit = useRef('');
   const [matches, setMatches] = useState('');
 
   const options = optionsFor(screen, text);
@@ -166,7 +167,10 @@ function useChoice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
   }, [initialScreen]);
 
   const type = (typed: Field) => {
-    const from = optionsFor(newestScreen(), newestText())[newestIndex()];
+    // A digit that begins a text did not mean its row, so the text goes to the first field.
+    const from = lastDigit.current
+      ? undefined
+      : optionsFor(newestScreen(), newestText())[newestIndex()];
     const isEdited = typed.text !== newestText();
     setTyped(typed);
     if (!isEdited) return;
@@ -174,25 +178,13 @@ function useChoice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
     setIndex(rowFor(newestScreen(), typed.text, from));
   };
   const completePath = () => {
-    const typed = newestTyped();
+    const typed = lastDigit.current ? fieldWith(lastDigit.current) : newestTyped();
     const completion = completeFilePath(typed.text.slice(0, typed.cursor), folders);
     type(withStart(typed, completion.text));
     setMatches(completion.note);
   };
-
-  useKeys((input, key) => {
-    const list = {
-      options: optionsFor(newestScreen(), newestText()),
-      cursor: newestIndex(),
-      typed: newestTyped(),
-      ticked: newestTicked(),
-      // Fixes belong to the option that is drawn, which the cursor may have left.
-      actions: newestIndex() === index ? actions : (screen.actions ?? []),
-      takesText,
-      offersReview: offersReview === true,
-    };
-    const effect = effectOfKey(list, input, key);
-    switch (effect?.kind) {
+  const apply = (effect: KeyEffect) => {
+    switch (effect.kind) {
       case 'reply':
         return onReply(takesPath ? withHome(effect.reply, folders) : effect.reply);
       case 'tick':
@@ -201,10 +193,30 @@ function useChoice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
         return type(effect.typed);
       case 'complete':
         return completePath();
+      case 'jump':
+        return setIndex(effect.cursor);
       case 'move':
         if (effect.clearsText) setTyped(fieldWith(''));
         return setIndex(effect.cursor);
     }
+  };
+
+  useKeys((input, key) => {
+    const list = {
+      options: optionsFor(newestScreen(), newestText()),
+      cursor: newestIndex(),
+      typed: newestTyped(),
+      digit: lastDigit.current,
+      ticked: newestTicked(),
+      // Fixes belong to the option that is drawn, which the cursor may have left.
+      actions: newestIndex() === index ? actions : (screen.actions ?? []),
+      takesText,
+      offersReview: offersReview === true,
+      escapeQuits: screen.backLabel === 'quit',
+    };
+    const effect = effectOfKey(list, input, key);
+    if (effect) apply(effect);
+    lastDigit.current = effect?.kind === 'jump' ? input : '';
   });
 
   return { screen, options, index, ticked, text, cursor, matches, advice, actions };

@@ -324,7 +324,7 @@ const minPinnedRows = 2;
 /** Where Esc leads, by its label in the row of keys. */
 const escapeHelp: Readonly<Record<string, string>> = {
   home: 'back to the home screen; your answers are kept',
-  quit: 'quit',
+  quit: 'quit; so does q, unless letters are text',
 };
 
 const helpForKeys = (backLabel = ''): readonly Line[] => [

@@ -8,24 +8,30 @@ interface List {
   readonly options: readonly Option[];
   readonly cursor: number;
   readonly typed: Field;
+  /** The previous key if it was the digit of a row, or else empty. It may yet begin a text, such as `10.0.0.5`. */
+  readonly digit: string;
   /** The ticked values, or undefined if the list has nothing to tick. */
   readonly ticked: readonly string[] | undefined;
   readonly actions: readonly KeyAction[];
   /** Whether letters go to a filter or a field. The keys of actions then need Ctrl. */
   readonly takesText: boolean;
   readonly offersReview: boolean;
+  readonly escapeQuits: boolean;
 }
 
-type KeyEffect =
+export type KeyEffect =
   | { readonly kind: 'reply'; readonly reply: Reply }
   | { readonly kind: 'tick'; readonly ticked: readonly string[] }
   | { readonly kind: 'move'; readonly cursor: number; readonly clearsText: boolean }
+  | { readonly kind: 'jump'; readonly cursor: number }
   | { readonly kind: 'type'; readonly typed: Field }
   | { readonly kind: 'complete' };
 
 /** Returns what a key does on a list, or undefined if it does nothing. */
 export function effectOfKey(list: List, input: string, key: Key): KeyEffect | undefined {
-  if (key.escape && list.typed.text === '')
+  const character = key.ctrl || key.meta ? '' : input;
+  const quits = character === 'q' && list.escapeQuits && !list.takesText;
+  if (quits || (key.escape && list.typed.text === ''))
     return {
       kind: 'reply',
       reply: { kind: 'back', ...(list.ticked && { input: list.ticked.join() }) },
@@ -38,7 +44,9 @@ export function effectOfKey(list: List, input: string, key: Key): KeyEffect | un
     return { kind: 'tick', ticked: toggle(list.ticked, option.value) };
   const reply = replyTo(list, option, input, key);
   if (reply) return { kind: 'reply', reply };
-  const cursor = cursorAfter(list, input, key);
+
+  if (isRowNumber(list, character)) return { kind: 'jump', cursor: Number(character) - 1 };
+  const cursor = cursorAfter(list, character, key);
   // Leaving a secret field clears its text, because any other row would show the password unmasked.
   if (cursor !== undefined) return { kind: 'move', cursor, clearsText: option.isSecret === true };
   return effectOnText(list, input, key);
@@ -65,16 +73,27 @@ function replyTo(list: List, option: Option, input: string, key: Key): Reply | u
   return action && { kind: 'action', id: action.id, value };
 }
 
-/** Returns the row that a key moves to. `j`, `k` and digits move only where they are not text. */
-function cursorAfter(list: List, input: string, key: Key): number | undefined {
+function hasAmountField({ options }: List): boolean {
+  return options.some(({ isAmount }) => isAmount);
+}
+
+/** Where a name can be typed, only a lone digit outside the fields stands for a row. */
+function isRowNumber(list: List, character: string): boolean {
+  const { options, cursor, typed, digit, takesText } = list;
+  if (!/^[1-9]$/.test(character) || Number(character) > options.length) return false;
+  if (!takesText) return true;
+  return !hasAmountField(list) && !options[cursor]?.isField && typed.text === '' && digit === '';
+}
+
+/** Returns the row that a key moves to. `j` and `k` move unless they can begin a name. */
+function cursorAfter(list: List, character: string, key: Key): number | undefined {
   const { cursor, options, takesText } = list;
   const count = options.length;
-  const shortcut = takesText ? '' : input;
+  const shortcut = takesText && !hasAmountField(list) ? '' : character;
   if (key.downArrow || shortcut === 'j') return (cursor + 1) % count;
   if (key.upArrow || shortcut === 'k') return (cursor + count - 1) % count;
   if (key.home) return 0;
   if (key.end) return count - 1;
-  if (/^[1-9]$/.test(shortcut) && Number(shortcut) <= count) return Number(shortcut) - 1;
   return undefined;
 }
 
@@ -82,7 +101,10 @@ function effectOnText(list: List, input: string, key: Key): KeyEffect | undefine
   if (!list.takesText) return undefined;
   const opensHelp = input === '?' && !isTypingInField(list);
   if (opensHelp) return undefined;
-  const edited = typeInto(list.typed, input, key);
+
+  const edited = typeInto(list.digit ? fieldWith(list.digit) : list.typed, input, key);
+  // Only a further character turns the digit of a row into text. A space or Page Down does not.
+  if (list.digit && edited.text.trim() === list.digit) return undefined;
   const text = edited.text.trimStart();
   const cursor = Math.max(0, edited.cursor - (edited.text.length - text.length));
   return { kind: 'type', typed: { text, cursor } };

@@ -42,6 +42,8 @@ export interface Option {
   readonly stays?: boolean;
   /** Whether the option leads to a text field, and takes what the user types on the list. */
   readonly isField?: boolean;
+  /** Whether the option's field takes a number or a size. Digits are then text, and `j` and `k` move. */
+  readonly isAmount?: boolean;
   /** Whether the option's field may hold a password, which the list masks. */
   readonly isSecret?: boolean;
   /** Whether the option's field takes a path, as `isPath` of a text screen does. */
@@ -163,7 +165,7 @@ export interface ChoiceScreen extends Screen {
   readonly listsNames?: boolean;
   /** The labels are numbers, and the field takes any other. Line mode asks for the number itself. */
   readonly listsNumbers?: boolean;
-  /** What Esc does, if it does not go back. */
+  /** What Esc does, if it does not go back. With `quit`, so does `q`, unless letters are text. */
   readonly backLabel?: string;
   /** The value of the option under the cursor, by default the first. */
   readonly selected?: string | undefined;

@@ -165,7 +165,8 @@ async function pressKeys(
     while (rest.length > 0 && !wizard.hasEnded()) {
       const [one = ''] = rest.splice(0, 1);
       // Quitting would spend the run on starts.
-      await press(one === 'escape' && wizard.visible().includes('esc quit') ? 'up' : one);
+      const quits = ['escape', 'q'].includes(one) && wizard.visible().includes('esc quit');
+      await press(quits ? 'up' : one);
     }
     for (let presses = 0; !wizard.hasEnded() && presses < 60; presses += 1) await press('escape');
     expect(wizard.hasEnded(), `no way out ${report()}`).toBe(true);

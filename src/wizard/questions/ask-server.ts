@@ -20,6 +20,7 @@ import { askPassword, askUnsaved, askWhetherPassword } from './ask-password.ts';
 import { askText, withText } from './ask-text.ts';
 import { decisionOn, findQuestion, lacksAddress } from './path.ts';
 import { askProposingHost } from './propose-host.ts';
+import { strayHostProblem } from './stray-host.ts';
 
 /** The ways to name a server. Each has a question of its own, such as `redis-url`. */
 const sources = ['bundled', 'secret', 'url'] as const;
@@ -199,7 +200,7 @@ async function askHost(
     placeholder: `${server}.data.svc:${defaultPort(server)}`,
     check: (text) =>
       isHost(text.trim()) || isOwnUrl(text.trim())
-        ? undefined
+        ? strayHostProblem(state, text.trim())
         : { message: 'Write HOST or HOST:PORT.' },
   };
 

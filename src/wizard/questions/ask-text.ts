@@ -2,7 +2,7 @@ import type { Problem } from '../../base/errors.ts';
 import { capitalise } from '../../base/text.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
 import { unsupportedScheme } from '../../checks/backend/unsupported-scheme.ts';
-import { describeEmpty, type Question } from '../../questions/question.ts';
+import { describeEmpty, type Question, takesHost } from '../../questions/question.ts';
 import { SecretMaterial } from '../../values/secret-material.ts';
 import {
   currentValues,
@@ -14,6 +14,7 @@ import {
 import type { TextScreen } from '../ui.ts';
 import { ruledOut } from './blocked-options.ts';
 import { askProposingHost } from './propose-host.ts';
+import { strayHostProblem } from './stray-host.ts';
 
 interface TextOptions {
   /** The field's initial text. The default is the current answer. */
@@ -82,7 +83,13 @@ export function problemOf(
   text: string,
 ): Problem | undefined {
   const answer = question.write(text);
-  return answer.ok ? question.conflict?.(text, currentValues(state).values) : answer.problem;
+  if (!answer.ok) return answer.problem;
+
+  const { values } = currentValues(state);
+  // The current host may come from a flag, a file or the release, and Enter must keep it.
+  const current = state.secrets[question.id]?.reveal() ?? question.read(values);
+  const isNewHost = takesHost(question) && text !== current;
+  return (isNewHost && strayHostProblem(state, text)) || question.conflict?.(text, values);
 }
 
 /**

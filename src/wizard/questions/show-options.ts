@@ -2,7 +2,7 @@ import { hasFeature } from '../../base/xerv-features.ts';
 import { serverAddressCheck } from '../../checks/backend/server-address.ts';
 import type { Finding } from '../../checks/types.ts';
 import { answerOf } from '../../questions/describe.ts';
-import type { Question } from '../../questions/question.ts';
+import { type Question, takesAmount } from '../../questions/question.ts';
 import { findingOnScreen } from '../../review/finding-on-screen.ts';
 import { originOf } from '../../values/layers.ts';
 import {
@@ -148,7 +148,8 @@ function listOptions(
     value: String(index),
     note: option === fallback ? note : undefined,
   }));
-  const field = { value: otherValue, label: 'Other…', hint: typed, isField: true };
+  const isAmount = takesAmount(question);
+  const field = { value: otherValue, label: 'Other…', hint: typed, isField: true, isAmount };
   const rows = takesText(question) ? [...listed, field] : listed;
   if (!current) return { rows, preselected: typed && otherValue };
 

@@ -54,6 +54,8 @@ const edit = { id: 'edit', key: 'e', label: 'edit' };
 const field = { value: 'other', label: 'Other…', isField: true };
 const urlField = { value: 'url', label: 'URL…', isField: true, isSecret: true };
 const end = '\u001b[F';
+const amounts = [...sizes, { ...field, isAmount: true }];
+const servers = [{ value: 'bundled', label: 'Run one' }, field, urlField];
 
 test.each([
   ['fills the field', [...sizes, field], '2Gi', { value: 'other', typed: '2Gi' }],
@@ -61,6 +63,29 @@ test.each([
   ['takes the letter of a key as text', [...sizes, field], 'eu', { value: 'other', typed: 'eu' }],
   ['finds the option of that name', [...sizes, field], '4Gi', { value: '4Gi' }],
   ['chooses by number without a field', sizes, '2', { value: '4Gi' }],
+  ['of amounts moves with j and k', amounts, 'jjk', { value: '4Gi' }],
+  ['of amounts takes a digit as text', amounts, '2', { value: 'other', typed: '2' }],
+  ['of amounts edits with Ctrl+K', amounts, '7\u0001\u000b8', { value: 'other', typed: '8' }],
+  ['of names chooses by a lone digit', servers, '1', { value: 'bundled' }],
+  ['of names opens an empty field by its digit', servers, '3', { value: 'url' }],
+  ['of names takes an address', servers, '10.0.0.5', { value: 'other', typed: '10.0.0.5' }],
+  [
+    'of names leaves the row of a digit',
+    servers,
+    '34.1.1.2',
+    { value: 'other', typed: '34.1.1.2' },
+  ],
+  ['of names takes a digit without a row as text', servers, '9a', { value: 'other', typed: '9a' }],
+  ['of names takes a digit in a field as text', servers, `${end}1`, { value: 'url', typed: '1' }],
+  ['of names forgets a digit after a move', servers, `1${end}a`, { value: 'url', typed: 'a' }],
+  [
+    'of names keeps the row of a digit after Page Down',
+    servers,
+    '1\u001b[6~',
+    { value: 'bundled' },
+  ],
+  ['of names takes two digits as text', servers, '12', { value: 'other', typed: '12' }],
+  ['of names deletes a digit', servers, '1\u0015a', { value: 'other', typed: 'a' }],
 ])('typing on a list %s', async (_, options, keys, expected) => {
   const { ui, stdin, untilDrawn } = openScreens();
   const reply = ui.choose({ title: 'How much memory?', options, actions: [edit] });
@@ -69,6 +94,31 @@ test.each([
   stdin.write(`${keys}\r`);
 
   expect(await reply).toEqual({ kind: 'chosen', ...expected });
+});
+
+test.each([
+  ['quits where Esc does', 'quit', sizes, { kind: 'back' }],
+  ['does not go back', 'back', sizes, { kind: 'chosen' }],
+  ['is text beside a field', 'quit', servers, { typed: 'q' }],
+])('q %s', async (_, backLabel, options, expected) => {
+  const { ui, stdin, untilDrawn } = openScreens();
+  const reply = ui.choose({ title: 'What next?', options, backLabel });
+  await untilDrawn('What next?');
+
+  stdin.write('q\r');
+
+  expect(await reply).toMatchObject(expected);
+});
+
+test('a password stays masked if its URL follows the digit of a row', async () => {
+  const { ui, stdin, untilDrawn, rowsDrawn } = openScreens();
+  void ui.choose({ title: 'Where?', options: servers });
+  await untilDrawn('Where?');
+
+  stdin.write('3redis://:hunter2@cache');
+
+  await untilDrawn('•••••••');
+  expect(rowsDrawn(/hunter/)).toEqual([]);
 });
 
 test('a list masks a password in the field under the cursor, and drops it when the cursor leaves', async () => {

@@ -4,6 +4,7 @@
 //                                the preset production-raft there
 //   npm start -s -- ARGS         runs the program with ARGS there; -s hides npm's banner
 //   npm start -s -- kubectl ARGS runs kubectl with ARGS on the playground
+//   npm start -s -- helm ARGS    runs helm with ARGS on the playground
 //   npm start -- stop            stops the playground
 import { join } from 'node:path';
 import { bringUpPlayground, stopPlayground } from './playground.mjs';
@@ -27,7 +28,8 @@ const stepsAfterWizard = `
 
 const playgroundSteps = `
   See a check fail   npm start -s -- check --preset linkerd
-  Use kubectl        npm start -s -- kubectl get pods -A`;
+  Use kubectl        npm start -s -- kubectl get pods -A
+  Use helm           npm start -s -- helm list -A`;
 
 const stillRuns = `
 The playground still runs. To stop it: npm start -- stop`;
@@ -40,10 +42,14 @@ if (args[0] === 'stop') {
 
 /** @param {Awaited<ReturnType<typeof setUp>>} tools */
 async function runOnPlayground(tools) {
-  const env = { ...process.env, ...(await bringUpPlayground(tools, say)) };
+  // Variables such as HELM_KUBEAPISERVER would lead helm to the user's own cluster.
+  const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith('HELM_KUBE'));
+  const env = { ...Object.fromEntries(inherited), ...(await bringUpPlayground(tools, say)) };
   // npm runs this script in the clone, but a relative path starts where the user typed it.
   const cwd = process.env.INIT_CWD ?? process.cwd();
   if (args[0] === 'kubectl') return (await run(tools.kubectl, args.slice(1), { cwd, env })).code;
+  if (args[0] === 'helm') return (await run(tools.helm4, args.slice(1), { cwd, env })).code;
+
   const firstRun = args.length === 0;
   const isInteractive = process.stdin.isTTY && process.stdout.isTTY;
   const isTour = firstRun && !isInteractive;

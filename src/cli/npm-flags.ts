@@ -1,11 +1,12 @@
 import type { Problem } from '../base/errors.ts';
 import type { QuestionId } from '../base/question-id.ts';
-import { cmd } from '../shell/command.ts';
+import { type Command, cmd, startedAs, unpack } from '../shell/command.ts';
 import type { Flag } from './flag.ts';
 import type { Word } from './tokens.ts';
 
 /** The arguments that reached the program, and the flags that it knows. */
 export interface ReceivedArguments {
+  readonly program: Command | undefined;
   readonly args: readonly string[];
   readonly flags: readonly Flag[];
   /** Values that arrived, by flag. */
@@ -130,15 +131,18 @@ function keptLong(
 
 /** The command that started the program, up to where its flags belong. */
 function startOf(
-  { args, loose }: ReceivedArguments,
+  { program, args, loose }: ReceivedArguments,
   environment: Environment,
 ): string[] | undefined {
   const others = args.filter((_, place) => !loose.some(({ index }) => index === place));
+  const own = unpack(startedAs(program)).calls.flatMap((call) => [call.program, ...call.args]);
   switch (environment.npm_command) {
     case 'init':
-      return ['npm', 'create', 'xerv-deploy', '--', ...others];
+      return own.includes('create-xerv-deploy')
+        ? ['npm', 'create', 'xerv-deploy', '--', ...others]
+        : [...own, ...others];
     case 'exec':
-      return ['npx', 'create-xerv-deploy', ...others];
+      return [...own, ...others];
     case 'run':
     case 'run-script':
       // The npm script contains the other arguments.

@@ -1,4 +1,3 @@
-import { maskArgument } from '../base/suspected-passwords.ts';
 import { maskUrl } from '../base/url-credentials.ts';
 import {
   type CommandTarget,
@@ -6,7 +5,7 @@ import {
   namespaceFlag,
   type RepeatedFlags,
 } from '../shell/cluster-commands.ts';
-import { type Command, mapCalls, pack, unpack } from '../shell/command.ts';
+import { type Command, mapCalls, pack, startedAs, unpack } from '../shell/command.ts';
 import type { CommandName, GivenFlags, TypedCommand } from '../shell/typed-command.ts';
 import { setKinds } from '../values/set.ts';
 import { commandTable, type FlagGroup } from './command-table.ts';
@@ -188,12 +187,6 @@ export function ownCommand(
     ),
   ];
   return startedAs(program, ...words.flat());
-}
-
-/** A command of this program, started as the user did. */
-export function startedAs(program: string | undefined, ...args: readonly string[]): Command {
-  const [start = { program: 'create-xerv-deploy', args: [] }] = unpack(program ?? '').calls;
-  return pack([{ ...start, args: [...start.args, ...args.map(maskArgument)] }]);
 }
 
 const separator = ': ';

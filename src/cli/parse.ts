@@ -2,7 +2,7 @@ import type { Problem } from '../base/errors.ts';
 import { findHiddenContent } from '../base/hidden-content.ts';
 import { suggest } from '../base/suggest.ts';
 import { maskUrl } from '../base/url-credentials.ts';
-import type { Command } from '../shell/command.ts';
+import { type Command, startedAs } from '../shell/command.ts';
 import {
   type ChartOperand,
   type CommandName,
@@ -27,7 +27,7 @@ import { impliesReuse, readValuesAsHelm } from './helm/values.ts';
 import { readHelmVariables } from './helm/variables.ts';
 import { warnOfMistypedVariables } from './mistyped-variables.ts';
 import { findFlagsTakenByNpm } from './npm-flags.ts';
-import { commandTarget, startedAs, typedCommand } from './own-command.ts';
+import { commandTarget, typedCommand } from './own-command.ts';
 import { type CommandScope, findWaitFlag, readOptions } from './read-options.ts';
 import { joinSplitSets } from './split-sets.ts';
 import { readTokens, type Word } from './tokens.ts';
@@ -37,6 +37,8 @@ export interface Invocation {
   readonly command: CommandName;
   /** Whether the user typed the command, or it is the default. */
   readonly commandGiven: boolean;
+  /** Set if the typed command does not exist. Nothing else can be judged then. */
+  readonly unknownCommand?: Problem | undefined;
   readonly operands: readonly string[];
   /** Set for a line as helm takes it: `upgrade NAME CHART`. NAME is in the flag `release`. */
   readonly chart?: ChartOperand | undefined;
@@ -74,6 +76,8 @@ export function parseInvocation(
   const parse = (args: readonly string[]) =>
     parseArguments(args, environment, program, hasChart, isPreset);
   const { invocation: asTyped, isCutByNpm, guesses: typedGuesses } = parse(given);
+  if (asTyped.unknownCommand)
+    return { ...asTyped, notices: [], problems: [asTyped.unknownCommand] };
   if (isCutByNpm || (asTyped.chart && asTyped.problems.length === 0)) return asTyped;
 
   // Correct common slips, such as a split --set or --json, and parse again to suggest the right command.
@@ -113,7 +117,7 @@ function parseArguments(
   const notices = warnOfMistypedVariables(environment);
   const args = given.map((argument) => withPlainDashes(argument, problems));
   const { options, words } = readTokens(args);
-  const { command, rest, isDryRun } = readCommand(words, problems);
+  const { command, rest, isDryRun, unknownCommand } = readCommand(words, args, problems);
   const flags = flagsOf(commandTable[command].groups);
   const known = { command, flags, seeHelp: `All flags: ${startedAs(program, command, '--help')}` };
   const typed = readOptions(options, known, problems, notices);
@@ -123,7 +127,10 @@ function parseArguments(
   const { chart, release, unexpected } = operands;
   // A lone name may as well be the value of a flag that npm took.
   const loose = release && !chart ? [release, ...unexpected] : unexpected;
-  const npmProblem = findFlagsTakenByNpm({ args, flags, given: typed, loose }, environment);
+  const npmProblem = findFlagsTakenByNpm(
+    { program, args, flags, given: typed, loose },
+    environment,
+  );
   problems.push(
     ...findRewrittenPaths(typed, environment),
     ...addAsFlags(command, operands, typed),
@@ -161,6 +168,7 @@ function parseArguments(
   const invocation = {
     command,
     commandGiven: words.length > 0,
+    unknownCommand: npmProblem ? undefined : unknownCommand,
     operands: operands.own.map(({ value }) => value),
     chart,
     helmNamespace: helm.undecided,
@@ -230,8 +238,9 @@ const advice: ReadonlyMap<string, string> = new Map([
 /** @returns also the words after the command */
 function readCommand(
   [word, ...rest]: readonly Word[],
+  args: readonly string[],
   problems: Problem[],
-): { command: CommandName; rest: readonly Word[]; isDryRun?: true } {
+): { command: CommandName; rest: readonly Word[]; isDryRun?: true; unknownCommand?: Problem } {
   if (word === undefined) return { command: defaultCommand, rest };
   // The plugin helm-diff repeats the command that it previews.
   const previewed = word.value === 'diff' ? rest[0]?.value : undefined;
@@ -239,12 +248,16 @@ function readCommand(
   if (previewed === 'rollback') return { command: 'rollback', rest: rest.slice(1), isDryRun: true };
   const command = parseCommandName(word.value);
   if (command) return { command, rest };
+
   const near = advice.has(word.value) ? undefined : suggest(word.value, commandNames);
-  problems.push({
+  const problem = {
     message: `There is no command "${word.value}"${near ? `. Did you mean ${near}?` : ''}`,
     next: advice.get(word.value) ?? `The commands: ${commandNames.join(', ')}`,
-  });
-  return { command: defaultCommand, rest: [] };
+  };
+  problems.push(problem);
+  // If the word is the value of a mistyped flag, the user needs that flag's error.
+  const mayBeValue = !near && /^-[^=]+$/.test(args[word.index - 1] ?? '');
+  return { command: defaultCommand, rest: [], ...(!mayBeValue && { unknownCommand: problem }) };
 }
 
 /** What a user may have meant with an argument that the command does not take. */

@@ -16,6 +16,10 @@ import { installSavedPlan } from './install-saved-plan.ts';
 
 /** `install`: gives the release exactly the values of presets, files and flags, or of a saved plan. */
 export async function install(context: CommandContext): Promise<ExitCode> {
+  // An unknown command ends up here, because this is the default one.
+  const { unknownCommand } = context.invocation;
+  if (unknownCommand) throw new DeployError(exitCodes.usage, unknownCommand);
+
   const planPath = context.flags.text('plan');
   if (planPath !== undefined) return installSavedPlan(context, planPath);
   return changeRelease(context, 'install');

@@ -1,10 +1,10 @@
 import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
-import { startedAs } from '../cli/own-command.ts';
 import type { CommandContext } from '../command-context.ts';
 import { chartOf, unreadableChart } from '../plan/input/chart.ts';
 import { openOfflineHelm } from '../plan/render.ts';
+import { startedAs } from '../shell/command.ts';
 
 /** `show values`: prints the chart's values.yaml, with its comments. Needs no cluster. */
 export async function show(context: CommandContext): Promise<ExitCode> {

@@ -8,6 +8,7 @@ import { openSession } from '../plan/session.ts';
 import { checkRunning } from '../plan/status/check-running.ts';
 import { addWarningsToStatus } from '../plan/status/status-findings.ts';
 import { describeOwnFile } from '../plan/values-file/edits.ts';
+import { adviseSavedValues } from '../plan/values-file/kept-values.ts';
 import { warnOfFolderRelease } from '../plan/values-file/values-owner.ts';
 import { probeAddresses } from '../release/probe/probe.ts';
 import { adviceFor } from '../release/record/advice-under-tool.ts';
@@ -32,7 +33,9 @@ export async function status(context: CommandContext): Promise<ExitCode> {
     await warnOfFolderRelease(context, session.target);
     const found = await locateRelease(session, session.target, context.signal);
     const [plain, checks, edits] = await Promise.all([
-      readStatusOf(session, found, context.signal),
+      readStatusOf(session, found, context.signal, (volumes) =>
+        adviseSavedValues(context, found.target, volumes),
+      ),
       checkRunning(session, found, context.signal),
       describeOwnFile(context, { ...session, target: found.target }),
     ]);

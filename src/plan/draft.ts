@@ -242,12 +242,12 @@ function refuseInvalidValues(
   live: Release | undefined,
   chartVersion: string,
 ): void {
-  const problems = validateLayers(layers, isReuseImplied(invocation));
+  const problems = validateLayers(layers, invocation.program, isReuseImplied(invocation));
   if (problems.length > 0 && live && isNewer(live.chartVersion, chartVersion))
     throw new DeployError(exitCodes.notReady, {
       message: `Release ${live.name} has chart ${live.chartVersion}, which is newer than chart ${chartVersion} of this program.`,
       why: `This program cannot use all of its values: ${problems.flatMap(({ where }) => where ?? []).join(', ')}.`,
-      next: 'Use the newest version: npx create-xerv-deploy@latest',
+      next: 'Use the newest version of this program.',
     });
   throwIfProblems(exitCodes.usage, problems);
 }

@@ -94,6 +94,12 @@ export function cmd(
   return commandOf(String(program), ...args.map(String));
 }
 
+/** A command of this program, started as the user did. */
+export function startedAs(program: string | undefined, ...args: readonly string[]): Command {
+  const [start = { program: 'create-xerv-deploy', args: [] }] = unpack(program ?? '').calls;
+  return pack([{ ...start, args: [...start.args, ...args.map(maskArgument)] }]);
+}
+
 /** Two commands on one line. */
 export function chain(first: Command, after: '|' | '&&', second: Command): Command {
   return pack([

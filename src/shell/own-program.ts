@@ -1,5 +1,6 @@
-import { existsSync, lstatSync, realpathSync } from 'node:fs';
-import { delimiter, join, relative, sep } from 'node:path';
+import { existsSync, lstatSync, readFileSync, realpathSync } from 'node:fs';
+import { basename, delimiter, dirname, join, relative, resolve, sep } from 'node:path';
+import * as z from 'zod/mini';
 import { type Command, cmd } from './command.ts';
 
 const name = 'create-xerv-deploy';
@@ -18,9 +19,13 @@ export function findOwnProgram(
   // Without -s, npm prints a banner to stdout, which would get into a pipe or a file.
   if (env.XERV_PLAYGROUND)
     return cmd`npm ${relative(root, here) === '' ? [] : ['--prefix', root]} start -s --`;
+
   const isInstalled = root.split(sep).includes('node_modules');
-  if (isInstalled && /^(?:exec|init|run(?:-script)?)$/.test(env.npm_command ?? ''))
-    return cmd`npx ${name}`;
+  if (isInstalled && /^(?:exec|init|run(?:-script)?)$/.test(env.npm_command ?? '')) {
+    const source = findInProject(resolve(here)) === root ? [name] : findNpxSource(root);
+    if (source) return cmd`npx ${source}`;
+  }
+
   const script = join(root, 'bin', `${name}.js`);
   const onPath = (env.PATH ?? '')
     .split(delimiter)
@@ -33,4 +38,43 @@ export function findOwnProgram(
   if (onPath && isInstalled && !lstatSync(onPath).isSymbolicLink()) return undefined;
   const near = relative(here, script);
   return cmd`node ${(near.startsWith('..') ? script : near).replaceAll(sep, '/')}`;
+}
+
+/** Returns the copy that npx finds from a folder without asking the registry. */
+function findInProject(folder: string): string | undefined {
+  const copy = join(folder, 'node_modules', name);
+  if (existsSync(copy)) return realpathSync(copy);
+  return dirname(folder) === folder ? undefined : findInProject(dirname(folder));
+}
+
+const registryVersion = /^[~^]?\d+\.\d+\.\d+[\w.+-]*$/;
+/** A query, or any user name but SSH's `git`, may be a token. */
+const gitWithoutLogin = /^(?:git\+ssh:\/\/git@|git(?:\+\w+)?:|github:|gitlab:|bitbucket:)[^@?]+$/;
+
+/**
+ * Returns the arguments with which npx fetches the package in its cache again. Unless the package came
+ * from the registry, its name may lead to someone else's.
+ */
+function findNpxSource(root: string): readonly string[] | undefined {
+  const entry = resolve(root, '../..');
+  if (basename(dirname(entry)) !== '_npx') return undefined;
+
+  const source = readSource(entry) ?? '';
+  if (registryVersion.test(source)) return [name];
+  if (gitWithoutLogin.test(source)) return ['--allow-git=all', source];
+  if (!source.startsWith('file:')) return undefined;
+  const tarball = resolve(entry, source.slice('file:'.length));
+  // Without the prefix, npx takes an absolute path for a program.
+  return existsSync(tarball) ? [`file:${tarball}`] : undefined;
+}
+
+/** Each entry of npx's cache is a project that depends on the fetched package. */
+function readSource(entry: string): string | undefined {
+  const manifest = z.object({ dependencies: z.object({ [name]: z.string() }) });
+  try {
+    return manifest.parse(JSON.parse(readFileSync(join(entry, 'package.json'), 'utf8')))
+      .dependencies[name];
+  } catch {
+    return undefined;
+  }
 }

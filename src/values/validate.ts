@@ -1,8 +1,8 @@
 import * as z from 'zod/mini';
 import { serverOf, servers } from '../base/backends.ts';
 import type { Problem } from '../base/errors.ts';
-import { repositoryUrl } from '../base/repository.ts';
 import { suggest } from '../base/suggest.ts';
+import { type Command, startedAs } from '../shell/command.ts';
 import { addressPaths, isBundled } from './bundled-server.ts';
 import { chartDefaults } from './chart-values.ts';
 import { dropNulls } from './dropping-nulls.ts';
@@ -28,17 +28,18 @@ import {
 } from './tree.ts';
 
 /** Where users can look up a path. */
-export const listOfValues = `All values: ${repositoryUrl}/blob/main/charts/xerv/README.md`;
+export const listOfValues = (program?: Command): string =>
+  `All values: ${startedAs(program, 'show', 'values')}`;
 
 /**
  * Finds all problems of values for the bundled chart. Messages quote a value only if it is a short
  * word, never if it may be a secret.
  * @param values the user's values; null, which removes a default, is always valid
  */
-export function validateValues(values: Tree): Problem[] {
+export function validateValues(values: Tree, program?: Command): Problem[] {
   const given = withoutNulls(values);
   return [
-    ...findIssues(given).flatMap((issue) => describeIssue(issue, given)),
+    ...findIssues(given).flatMap((issue) => describeIssue(issue, given, program)),
     ...(given.enabled === false ? [switchedOff] : []),
   ];
 }
@@ -117,10 +118,10 @@ function describeBlankEntries(given: Layers, dropped: Layers): Problem[] {
  * Finds all problems of the merged layers, and names the layer that causes each.
  * @param needsReuse whether a `--set` that is added to the typed command would replace the live values
  */
-export function validateLayers(layers: Layers, needsReuse = false): Problem[] {
+export function validateLayers(layers: Layers, program?: Command, needsReuse = false): Problem[] {
   const reuse = needsReuse ? ' --reuse-values' : '';
   const values = userValues(layers);
-  return validateValues(values).map((problem) => {
+  return validateValues(values, program).map((problem) => {
     const path = problem.where === undefined ? undefined : parsePath(problem.where);
     const origin = path && originOf(layers, path);
     if (!origin) return problem;
@@ -165,7 +166,11 @@ const boundAdvice: Readonly<Record<string, string>> = {
     'A window is when XERV runs. Give the working hours as start and end, and set keda.minReplicaCount to 0 for the rest of the time.',
 };
 
-function describeIssue(issue: z.core.$ZodIssue, values: Tree): Problem[] {
+function describeIssue(
+  issue: z.core.$ZodIssue,
+  values: Tree,
+  program: Command | undefined,
+): Problem[] {
   const path = issue.path as Path;
   const node = getNode(values, path);
   const where = printPath(path);
@@ -175,7 +180,7 @@ function describeIssue(issue: z.core.$ZodIssue, values: Tree): Problem[] {
 
   switch (issue.code) {
     case 'unrecognized_keys':
-      return issue.keys.map((key) => describeUnknownKey(path, key, values));
+      return issue.keys.map((key) => describeUnknownKey(path, key, values, program));
     case 'invalid_value':
       return [describeWrongChoice(where, issue.values.map(String), node)];
     case 'invalid_type': {
@@ -189,7 +194,7 @@ function describeIssue(issue: z.core.$ZodIssue, values: Tree): Problem[] {
       const inner = issue.errors[expected.indexOf(undefined)];
       if (!inner) return problem(wrongType(expected.map(String), node));
       return inner.flatMap((innerIssue) =>
-        describeIssue({ ...innerIssue, path: [...path, ...innerIssue.path] }, values),
+        describeIssue({ ...innerIssue, path: [...path, ...innerIssue.path] }, values, program),
       );
     }
     case 'too_small':
@@ -239,14 +244,19 @@ export function suggestPath(path: Path, key: string): Path | undefined {
 
 const isInList = (path: Path): boolean => path.some((step) => typeof step === 'number');
 
-function describeUnknownKey(path: Path, key: string, values: Tree): Problem {
+function describeUnknownKey(
+  path: Path,
+  key: string,
+  values: Tree,
+  program: Command | undefined,
+): Problem {
   const full = printPath([...path, key]);
   const near = suggestPath(path, key);
   // Outside a list, the suggested value may come from another layer, which the user can override.
   const meant = near && isInList(near) && hasNode(values, near) ? undefined : near;
   const next = meant
-    ? adviseForm(meant, getNode(values, [...path, key]) ?? null)
-    : `${adviceFor([...path, key]) ?? adviseRemoval(path)}\n${listOfValues}`;
+    ? adviseForm(meant, getNode(values, [...path, key]) ?? null, program)
+    : `${adviceFor([...path, key]) ?? adviseRemoval(path)}\n${listOfValues(program)}`;
   return {
     message: `Unknown value ${full}.${meant ? ` Did you mean ${printPath(meant)}?` : ''}`,
     next,
@@ -255,12 +265,12 @@ function describeUnknownKey(path: Path, key: string, values: Tree): Problem {
 }
 
 /** Says what else must change with the key, so that a suggestion leads into no further refusal. */
-function adviseForm(meant: Path, node: TreeNode): string {
+function adviseForm(meant: Path, node: TreeNode, program: Command | undefined): string {
   const schema = schemaAt(meant);
   const problems = ((schema && z.safeParse(schema, node).error?.issues) ?? []).flatMap((issue) =>
-    describeIssue({ ...issue, path: [...meant, ...issue.path] }, setNode({}, meant, node)),
+    describeIssue({ ...issue, path: [...meant, ...issue.path] }, setNode({}, meant, node), program),
   );
-  const next = problems.at(-1)?.next ?? listOfValues;
+  const next = problems.at(-1)?.next ?? listOfValues(program);
   return [...problems.map(({ message }) => message), next].join('\n');
 }
 

@@ -14,7 +14,7 @@ import {
   ownsItsClaims,
   whyItStays,
 } from '../../release/volumes/holders.ts';
-import { answersToMount } from '../../release/volumes/kept-data.ts';
+import { adviseReinstall, answersToMount } from '../../release/volumes/kept-data.ts';
 import { isTerminating } from '../../release/volumes/terminating.ts';
 import { kubectlCommand, onCluster } from '../../shell/cluster-commands.ts';
 import { pipelineSecretPath } from '../../values/pipeline.ts';
@@ -213,18 +213,10 @@ function reinstallSteps(
   const volumes = ownClaims(plan).filter(({ volume, heldBy }) => volume.kind !== 'none' && !heldBy);
   const answers =
     volumes.length > 0 ? answersToMount({ name: target.release, volumes }, values) : {};
-  if (!answers) return ['To use the kept data, install with the values that made these volumes.'];
   const files = valuesFile ? [valuesFile] : userFiles;
-  const flags = [
-    ...(files ?? ['FILE']).flatMap((file) => ['-f', file]),
-    ...Object.entries(answers).flatMap(([flag, answer]) =>
-      answer === 'true' ? `--${flag}` : [`--${flag}`, answer],
-    ),
-    ...(pipeline ? ['--pipeline', pipeline] : []),
-  ];
   return [
-    `Install again on the kept data${files ? '' : ', from your values FILE'}: ${ownCommand(target, 'install', ...flags)}`,
-    ...(answers.backend ? [] : describeRemovedUrls(plan)),
+    adviseReinstall(target, answers, { files, pipeline }),
+    ...(!answers || answers.backend ? [] : describeRemovedUrls(plan)),
   ];
 }
 

@@ -37,7 +37,7 @@ export const chartVersionCheck: Check = {
     if (!isNewer(chartVersion, bundledChartVersion))
       return pass(`The release has chart ${chartVersion}.`);
     return warn(
-      `The release has chart ${chartVersion}; this program would take it back to chart ${bundledChartVersion}. Use npx create-xerv-deploy@latest.`,
+      `The release has chart ${chartVersion}; this program would take it back to chart ${bundledChartVersion}. Use the newest version of this program.`,
     );
   },
 };

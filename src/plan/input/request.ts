@@ -60,7 +60,7 @@ export async function readRequest(context: CommandContext, problems: Problem[]):
   // `--set list[1].image=…` is complete only with the release's list, so the draft validates it.
   const editsLiveList = keepsLiveValues(context, { layers }) && editedLists(layers).length > 0;
   if (chart.bundled && problems.length === 0 && !editsLiveList)
-    problems.push(...validateLayers(layers));
+    problems.push(...validateLayers(layers, context.invocation.program));
   if (canCorrect) problems.push(...withCorrectedSets(context, input, problems.splice(0)));
   const manualChanges = readManualChoice(context.flags);
   return {

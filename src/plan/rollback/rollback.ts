@@ -457,7 +457,7 @@ function describeRevision(goal: StoredRelease, history: Revisions): string[] {
       : []),
     ...(isNewer(chartVersion, bundledChartVersion)
       ? [
-          `Revision ${revision} has chart ${chartVersion}, which is newer than chart ${bundledChartVersion} of this program. Make later changes with npx create-xerv-deploy@latest.`,
+          `Revision ${revision} has chart ${chartVersion}, which is newer than chart ${bundledChartVersion} of this program. Make later changes with the newest version of this program.`,
         ]
       : []),
   ];

@@ -1,5 +1,6 @@
 import { basename, isAbsolute } from 'node:path';
-import { ownCommand, startedAs } from '../../cli/own-command.ts';
+import { repositoryUrl } from '../../base/repository.ts';
+import { ownCommand } from '../../cli/own-command.ts';
 import { formatIdentity } from '../../cluster/kubeconfig/identity.ts';
 import { portablePath } from '../../files/stored-path.ts';
 import type { Target } from '../../release/target.ts';
@@ -45,7 +46,7 @@ const aboutChecksum =
 
 /** Earlier versions wrote these comments, so they are not the user's. */
 const earlierComments: readonly string[] = [
-  `# ${listOfValues}`,
+  `# All values: ${repositoryUrl}/blob/main/charts/xerv/README.md`,
   '# An install notes a checksum above, to recognise your edits. It is no secret.',
 ];
 
@@ -65,7 +66,7 @@ export function fileText(
   // Users lay out their own files, and our descriptions may be wrong for another chart.
   if (base || !isBundledChart) return withHeader(body, header);
 
-  const allValues = printCommands(`All values: ${startedAs(undefined, 'show', 'values')}`);
+  const allValues = printCommands(listOfValues());
   const notes = header === undefined ? [allValues] : [allValues, aboutChecksum];
   return withHeader(notes.map((note) => `# ${note}\n`).join('') + withDescriptions(body), header);
 }

@@ -8,12 +8,13 @@ import { shownPath } from '../../files/shown-path.ts';
 import { findWriteProblem } from '../../files/write-file.ts';
 import type { Line } from '../../plain/line.ts';
 import type { Target } from '../../release/target.ts';
+import { adviseReinstall, answersToMount, type KeptData } from '../../release/volumes/kept-data.ts';
 import type { ValuesDocument } from '../../values/file/document.ts';
 import { checksumsOf, compareValues, valuesThatRan } from '../../values/file/drift.ts';
 import { noChecksums, parseChecksums, parseHeader, withHeader } from '../../values/file/header.ts';
 import { parsePath } from '../../values/path.ts';
 import { onlyFileFor, pipelineSecretPath } from '../../values/pipeline.ts';
-import { areEqual, deleteNode, type Tree } from '../../values/tree.ts';
+import { areEqual, deleteNode, getNode, type Tree } from '../../values/tree.ts';
 import { findPipelines } from '../input/find-pipelines.ts';
 import type { ValuesInput } from '../input/values-input.ts';
 import { type Notice, notesIn, warningsIn } from '../summary/notice.ts';
@@ -141,6 +142,24 @@ export function keptValuesLines(
 export async function findKeptValues(context: CommandContext, target: Target): Promise<KeptValues> {
   const file = await findOwnFile(context, target);
   return { valuesFile: file?.shown, values: file?.document?.toTree() };
+}
+
+/** Says how to install on kept volumes, with the files that the uninstall left in this folder. */
+export async function adviseSavedValues(
+  context: CommandContext,
+  target: Target,
+  volumes: KeptData['volumes'],
+): Promise<string> {
+  const { valuesFile, values } = await findKeptValues(context, target);
+  // The values may still name the pipeline's Secret, which the uninstall has deleted.
+  const secret = getNode(values, pipelineSecretPath);
+  return adviseReinstall(target, answersToMount({ name: target.release, volumes }, values), {
+    files: valuesFile ? [valuesFile] : undefined,
+    pipeline:
+      typeof secret === 'string'
+        ? onlyFileFor(secret, target.release, await findPipelines(context))
+        : undefined,
+  });
 }
 
 /** Whether the input has the file that the uninstall saved. Outside its folder, only the header tells. */

@@ -2,10 +2,9 @@
 // the change in the tool's source instead.
 
 import { questionFlag } from '../../base/question-id.ts';
-import { startedAs } from '../../cli/own-command.ts';
 import type { Owner } from '../../cluster/objects/object-owner.ts';
 import { passwordCommand } from '../../cluster/secret-command.ts';
-import { pack, replaceCommands, unpack } from '../../shell/command.ts';
+import { pack, replaceCommands, startedAs, unpack } from '../../shell/command.ts';
 import { apiKeySecretIn } from '../../values/api-key.ts';
 import type { LocatedRelease } from './context-namespace.ts';
 

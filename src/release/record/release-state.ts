@@ -125,11 +125,15 @@ function since(time: string, now: number): string {
   return Number.isFinite(age) ? `${describeDuration(age)} ago (${seconds})` : 'at an unknown time';
 }
 
-/** Reports that the release is not installed, and names XERV releases elsewhere. */
+/**
+ * Reports that the release is not installed, and names XERV releases elsewhere.
+ * @param reinstall replaces the advice of a plain install, which would ignore kept volumes
+ */
 export function nothingInstalled(
   target: CommandTarget,
   action: Exclude<Action, 'rollback'> | 'status',
   elsewhere: readonly OtherRelease[],
+  reinstall?: string,
 ): Problem {
   const commands = commandsFor(elsewhere, target, action);
   const message = `Nothing is installed as release ${target.release} in namespace ${target.namespace}.`;
@@ -142,10 +146,13 @@ export function nothingInstalled(
     return {
       message,
       why: 'XERV is installed elsewhere on this cluster.',
-      next: [...commands, ...(mayBeMeant ? [`Or install it here: ${install}`] : [])].join('\n'),
+      next: [
+        ...commands,
+        ...(mayBeMeant ? [reinstall ?? `Or install it here: ${install}`] : []),
+      ].join('\n'),
     };
   if (action === 'uninstall' || action === 'hand-over') return { message };
-  return { message, next: `To install it: ${install}` };
+  return { message, next: reinstall ?? `To install it: ${install}` };
 }
 
 /** Names each other release, with the command that leads to it. */

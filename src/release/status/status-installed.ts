@@ -320,7 +320,7 @@ function describeRecord(target: Target, newest: StoredRelease, state: TargetStat
 function describeNewerChart({ chartName, chartVersion }: Release): string[] {
   if (chartName !== 'xerv' || !isNewer(chartVersion, bundledChartVersion)) return [];
   return [
-    `The release has chart ${chartVersion}, which is newer than chart ${bundledChartVersion} of this program. Use the newest version: npx create-xerv-deploy@latest`,
+    `The release has chart ${chartVersion}, which is newer than chart ${bundledChartVersion} of this program. Use the newest version of this program.`,
   ];
 }
 

@@ -9,7 +9,7 @@ import type { TargetState } from '../record/target-state.ts';
 import { adviseChange } from '../record/unrecorded.ts';
 import type { Target } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
-import { namespaceEnding } from '../volumes/claims.ts';
+import { namespaceEnding, type ReleaseClaim } from '../volumes/claims.ts';
 import { handOverNotice } from './hand-over-notice.ts';
 import type { ReleaseStatus } from './release-status.ts';
 import { readInstalledRelease } from './status-installed.ts';
@@ -26,13 +26,17 @@ export async function readStatus(
   return readStatusOf(deps, await locateRelease(deps, target, signal), signal);
 }
 
+/** Says how to install on kept volumes. That depends on the user's files, which only the caller can read. */
+type AdviseOnKept = (volumes: readonly ReleaseClaim[]) => Promise<string>;
+
 export async function readStatusOf(
   deps: ReleaseReader,
   found: LocatedRelease,
   signal?: AbortSignal,
+  adviseOnKept?: AdviseOnKept,
 ): Promise<ReleaseStatus> {
   const { target, state, notice } = found;
-  const read = await readByKind(deps, found, signal);
+  const read = await readByKind(deps, found, signal, adviseOnKept);
   // The probe needs the real addresses.
   const status = { ...withoutLookedUp(read), outside: read.outside };
   const fitAdvice = adviceFor(found);
@@ -60,6 +64,7 @@ function readByKind(
   deps: ReleaseReader,
   found: LocatedRelease,
   signal: AbortSignal | undefined,
+  adviseOnKept: AdviseOnKept | undefined,
 ): Promise<ReleaseStatus> {
   const { target, state } = found;
   const empty: ReleaseStatus = {
@@ -82,7 +87,7 @@ function readByKind(
   if (state.problems.length > 0) return readUnreadableRelease(deps, empty, state, signal);
   return isInstalled(state.history)
     ? readInstalledRelease(deps, empty, state, signal)
-    : readAbsentRelease(deps, empty, state, signal);
+    : readAbsentRelease(deps, empty, state, signal, adviseOnKept);
 }
 
 async function readAbsentRelease(
@@ -90,6 +95,7 @@ async function readAbsentRelease(
   empty: ReleaseStatus,
   { namespace, workloads, keptData }: TargetState,
   signal: AbortSignal | undefined,
+  adviseOnKept: AdviseOnKept | undefined,
 ): Promise<ReleaseStatus> {
   const { target } = empty;
   if (!workloads.ok) {
@@ -107,8 +113,10 @@ async function readAbsentRelease(
     ends ? findNamespaceHolders(deps.api, target, signal) : [],
   ]);
 
-  const problem = nothingInstalled(target, 'status', elsewhere);
   const left = keptData?.ok ? keptData.value : [];
+  const kept = left.filter(({ owner, volume }) => owner !== 'user' && volume.kind !== 'none');
+  const reinstall = kept.length > 0 && !ends ? await adviseOnKept?.(kept) : undefined;
+  const problem = nothingInstalled(target, 'status', elsewhere, reinstall);
   // A PVC that never got a volume holds nothing.
   const what = left.every(({ phase }) => phase === 'Pending') ? 'PVCs without data' : 'its data';
   return {

@@ -1,12 +1,14 @@
 import { inParallel } from '../../base/in-parallel.ts';
 import type { Answers } from '../../base/question-id.ts';
 import { counted } from '../../base/text.ts';
+import { ownCommand } from '../../cli/own-command.ts';
 import { byLabels } from '../../cluster/api/paths.ts';
 import { persistentVolumeClaim } from '../../cluster/objects/objects.ts';
 import { listWorkloads, releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
 import type { ApiResult, ObjectMetadata } from '../../cluster/types.ts';
 import { getNode } from '../../values/tree.ts';
 import { isInstalled } from '../record/release-state.ts';
+import type { Target } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
 import { findReleaseClaims, type ReleaseClaim } from './claims.ts';
 
@@ -111,4 +113,30 @@ export function answersToMount(
       ...unscaled,
     }
   );
+}
+
+/** The files for an install on kept volumes, as the user sees their paths. */
+interface ReinstallFiles {
+  readonly files?: readonly string[] | undefined;
+  readonly pipeline?: string | undefined;
+}
+
+/**
+ * Says how to install on the kept volumes.
+ * @param answers the result of {@link answersToMount}
+ */
+export function adviseReinstall(
+  target: Target,
+  answers: Answers | undefined,
+  { files, pipeline }: ReinstallFiles,
+): string {
+  if (!answers) return 'To use the kept data, install with the values that made these volumes.';
+  const flags = [
+    ...(files ?? ['FILE']).flatMap((file) => ['-f', file]),
+    ...Object.entries(answers).flatMap(([flag, answer]) =>
+      answer === 'true' ? `--${flag}` : [`--${flag}`, answer],
+    ),
+    ...(pipeline ? ['--pipeline', pipeline] : []),
+  ];
+  return `Install again on the kept data${files ? '' : ', from your values FILE'}: ${ownCommand(target, 'install', ...flags)}`;
 }

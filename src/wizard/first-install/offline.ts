@@ -37,7 +37,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
     (backend) => `${choices.release}-${backend}`,
   );
   const given = userValues(layers);
-  const problems = [...validateLayers(layers)];
+  const problems = [...validateLayers(layers, context.invocation.program)];
 
   const { path, notice } = await choosePath(contextFor(context, choices), choices);
   const { file, old } = await planOfflineFile(context, path, given, {

@@ -1,4 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
+import type { Command } from '../../shell/command.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
 import { userValues } from '../../values/layers.ts';
 import { parsePath, printPath } from '../../values/path.ts';
@@ -11,16 +12,17 @@ import { currentValues, type WizardState, withEdits } from '../state.ts';
 /** Asks for any value of the chart, in the syntax of `--set`. */
 export async function askAnyValue(state: WizardState): Promise<WizardState | undefined> {
   const { given } = currentValues(state);
+  const { program } = state.context.invocation;
   const reply = await state.ui.type({
     title: 'Set a value',
     lines: [
       { label: 'A value', text: 'image.pullPolicy=Always' },
       { label: 'A list', text: 'service.loadBalancerSourceRanges={10.0.0.0/8,192.0.2.7/32}' },
-      { text: listOfValues, tone: 'faint' },
+      { text: listOfValues(program), tone: 'faint' },
       { text: '' },
     ],
     complete: completePath,
-    check: (text) => findProblem(given, text.trim()),
+    check: (text) => findProblem(given, text.trim(), program),
   });
   if (reply.kind !== 'chosen') return undefined;
   return withEdits(state, editsIn(parseExpression(given, reply.value.trim()).layers));
@@ -29,11 +31,15 @@ export async function askAnyValue(state: WizardState): Promise<WizardState | und
 const parseExpression = (given: Tree, expression: string) =>
   applySets(given, [{ kind: 'set', expression }], () => '');
 
-function findProblem(given: Tree, expression: string): Problem | undefined {
+function findProblem(
+  given: Tree,
+  expression: string,
+  program: Command | undefined,
+): Problem | undefined {
   if (!expression.includes('=')) return { message: 'Write PATH=VALUE.' };
   const { layers, problems } = parseExpression(given, expression);
   const values = userValues(layers);
-  const [problem] = [...problems, ...validateValues(values)];
+  const [problem] = [...problems, ...validateValues(values, program)];
   const [name = ''] = expression.split('=');
   const isList = Array.isArray(getNode(chartDefaults, parsePath(name) ?? []));
   return problem && isList && !Array.isArray(getNode(values, parsePath(name) ?? []))

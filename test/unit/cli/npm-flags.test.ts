@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest';
 import { parseInvocation } from '../../../src/cli/parse.ts';
+import { cmd } from '../../../src/shell/command.ts';
 import { printed } from '../../support/printed.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 
 const problemsOf = (line: string, environment: Record<string, string>) =>
-  parseInvocation(line.split(' ').filter(Boolean), environment).problems;
+  parseInvocation(line.split(' ').filter(Boolean), environment, cmd`npx create-xerv-deploy`)
+    .problems;
 
 // As npm 11.19 passes them on.
 test.each<[typed: string, received: string, Record<string, string>, works: string]>([
@@ -114,3 +116,14 @@ test('hides a password in a flag that npm took', () => {
   expect(problems).toHaveLength(1);
   expectNoSecret(problems, 'hunter2');
 });
+
+test.each(['exec', 'init'])(
+  'after npm %s, the line that works keeps the package’s source',
+  (npm_command) => {
+    const env = { npm_command, npm_config_dry_run: 'true' };
+    const { problems } = parseInvocation(['upgrade'], env, cmd`npx file:/a.tgz`);
+    expect(printed(problems)).toMatchObject([
+      { next: 'Run this instead: npx file:/a.tgz upgrade --dry-run' },
+    ]);
+  },
+);

@@ -34,8 +34,7 @@ describe('parseInvocation', () => {
   });
 
   it('lists every problem at once, each with a suggestion', () => {
-    expect(messages('instal --contxt eu --output yaml --replicas')).toEqual([
-      'There is no command "instal". Did you mean install?',
+    expect(messages('install --contxt eu --output yaml --replicas')).toEqual([
       'There is no flag --contxt. Did you mean --context?',
       expect.stringContaining('--output cannot be "yaml"'),
       '--replicas needs a value: --replicas N',

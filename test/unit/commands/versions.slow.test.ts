@@ -58,10 +58,7 @@ test('another version of XERV appears in the last line, in status and in history
 });
 
 describe('a release of a newer chart', () => {
-  const advice = new RegExp(
-    `chart 9\\.8\\.7.* ${bundledChartVersion}.*npx create-xerv-deploy@latest`,
-    's',
-  );
+  const advice = new RegExp(`chart 9\\.8\\.7.* ${bundledChartVersion}.*newest version`, 's');
 
   async function openNewer(config = {}): Promise<Lab> {
     const lab = await openLab('install');
@@ -112,7 +109,7 @@ describe('a release of a newer chart', () => {
     'stops %s if we do not know its values',
     async (line) => {
       const text = await outputOf(await openNewer({ queueLimit: 500 }), line, 3);
-      for (const part of ['has chart 9.8.7', 'queueLimit', 'npx create-xerv-deploy@latest'])
+      for (const part of ['has chart 9.8.7', 'queueLimit', 'newest version'])
         expect(text).toContain(part);
       expect(text).not.toContain('Unknown value');
     },

@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
 import type { UninstallPlan } from '../../../src/apply/uninstall/uninstall-plan.ts';
 import type { Finding } from '../../../src/checks/types.ts';
-import { advise, startedAs } from '../../../src/cli/own-command.ts';
+import { advise } from '../../../src/cli/own-command.ts';
 import { Manifest } from '../../../src/cluster/objects/manifest.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { reviewLines, reviewScreen, uninstallLines } from '../../../src/review/layout.ts';
+import { startedAs } from '../../../src/shell/command.ts';
 
 const finding = (check: string, status: string, more: object = {}) =>
   ({ check, status, message: `about ${check}`, ...more }) as Finding;

@@ -6,14 +6,14 @@ import { runCommand } from '../../support/run-command.ts';
 
 const root = join(import.meta.dirname, '../../..');
 
-/** These replace the build and the control plane. Node plays kubectl, and the program prints its last argument's file. */
+/** These replace the build and the control plane. Node plays kubectl and helm, and the program prints its last argument's file. */
 const standIns = {
   'scripts/setup.mjs': `
     export const root = process.cwd();
     export const say = () => {};
-    export const setUp = () => ({ kubectl: process.execPath });`,
+    export const setUp = () => ({ kubectl: process.execPath, helm4: process.execPath });`,
   'scripts/playground.mjs': `
-    export const bringUpPlayground = () => ({});
+    export const bringUpPlayground = () => ({ KUBECONFIG: 'playground' });
     export const stopPlayground = () => 0;`,
   'bin/create-xerv-deploy.js': `process.stdout.write(require('fs').readFileSync(process.argv.at(-1)));`,
 };
@@ -55,3 +55,17 @@ test.each([0, 4, 130])(
     expect(result.stdout).toMatch(/The playground still runs\. To stop it: npm start -- stop\n$/);
   },
 );
+
+test('npm start -- helm runs helm on the playground, whatever cluster the user’s variables name', async () => {
+  const script =
+    'process.env.KUBECONFIG + Object.keys(process.env).filter((name) => /^HELM_KUBE/.test(name))';
+  const result = await runCommand(process.execPath, ['scripts/start.mjs', 'helm', '-p', script], {
+    cwd: await makeClone(),
+    env: {
+      KUBECONFIG: 'prod',
+      HELM_KUBEAPISERVER: 'https://prod.invalid',
+      HELM_KUBECONTEXT: 'prod',
+    },
+  });
+  expect(result).toEqual({ code: 0, stdout: 'playground\n', stderr: '' });
+});

@@ -6,11 +6,10 @@ import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { describeRemedy } from '../../../src/checks/describe-remedy.ts';
-import { startedAs } from '../../../src/cli/own-command.ts';
 import { passwordCommand, secretCommand } from '../../../src/cluster/secret-command.ts';
 import { wrap, wrapRows } from '../../../src/plain/wrap.ts';
 import { requestWithKey } from '../../../src/release/pods/request-command.ts';
-import { chain, cmd, pack, withVariables } from '../../../src/shell/command.ts';
+import { chain, cmd, pack, startedAs, withVariables } from '../../../src/shell/command.ts';
 import type { Shell } from '../../../src/shell/dialects.ts';
 import { isMissing, offlineShell } from '../../support/shells.ts';
 

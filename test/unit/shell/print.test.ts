@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { toAscii, toTerminal } from '../../../src/base/printable.ts';
 import { maskUrl } from '../../../src/base/url-credentials.ts';
-import { commandTarget, ownCommand, startedAs } from '../../../src/cli/own-command.ts';
+import { commandTarget, ownCommand } from '../../../src/cli/own-command.ts';
 import { parseInvocation } from '../../../src/cli/parse.ts';
 import { wrap, wrapRows } from '../../../src/plain/wrap.ts';
 import { kubectlCommand } from '../../../src/shell/cluster-commands.ts';
-import { cmd, pack, unpack } from '../../../src/shell/command.ts';
+import { cmd, pack, startedAs, unpack } from '../../../src/shell/command.ts';
 import { detectShell } from '../../../src/shell/dialects.ts';
 import { findOwnProgram } from '../../../src/shell/own-program.ts';
 import { printCommands } from '../../../src/shell/print.ts';
@@ -104,7 +104,7 @@ test.skipIf(onWindows)('commands start the program as the user did', async () =>
     printCommands(startedAs(findOwnProgram(root, { PATH: home, ...env })));
 
   expect(start(installed)).toBe('create-xerv-deploy');
-  expect(start(installed, { npm_command: 'exec' })).toBe('npx create-xerv-deploy');
+  expect(start(installed, { npm_command: 'exec' })).toBe('create-xerv-deploy');
   expect(start(clone)).toBe(`node '${clone}/${script}'`);
   expect(start(clone, { npm_command: 'exec', INIT_CWD: clone })).toBe(`node ${script}`);
   expect(start(clone, { XERV_PLAYGROUND: '1', INIT_CWD: clone })).toBe('npm start -s --');

@@ -4,8 +4,7 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { root } from '../../../scripts/setup.mjs';
 import { flagArguments } from '../../../src/cli/flag.ts';
-import { startedAs } from '../../../src/cli/own-command.ts';
-import { cmd } from '../../../src/shell/command.ts';
+import { cmd, startedAs } from '../../../src/shell/command.ts';
 import {
   findCredentials,
   findPasswordsInArguments,

@@ -154,7 +154,7 @@ describe('an unknown key', () => {
   const inHost = (host: Tree): Tree => ({ ingress: { hosts: ['a.example.com', host] } });
   const advise = (values: Tree) =>
     validateValues(values).map(({ message, next = '' }) =>
-      `${message.replace(/^Unknown value \S+/, '')}\n${next.replace(listOfValues, '')}`.trim(),
+      `${message.replace(/^Unknown value \S+/, '')}\n${next.replace(listOfValues(), '')}`.trim(),
     );
 
   it.each<[Tree, string]>([

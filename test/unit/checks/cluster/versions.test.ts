@@ -19,7 +19,7 @@ test.each([
 
 test('XV-904 names both versions and the latest program', async () => {
   const [result] = await runCheck('XV-904', madeWith('99.0.0'));
-  for (const part of ['99.0.0', bundledChartVersion, 'npx create-xerv-deploy@latest'])
+  for (const part of ['99.0.0', bundledChartVersion, 'newest version'])
     expect(result?.message).toContain(part);
 });
 

@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import type { QuestionId } from '../../../../src/base/question-id.ts';
 import { askOption } from '../../../../src/wizard/questions/ask-option.ts';
 import { askServer } from '../../../../src/wizard/questions/ask-server.ts';
-import { askText, problemOf } from '../../../../src/wizard/questions/ask-text.ts';
+import { problemOf } from '../../../../src/wizard/questions/ask-text.ts';
 import { decisionOn, findQuestion } from '../../../../src/wizard/questions/path.ts';
 import { type WizardState, withAnswers } from '../../../../src/wizard/state.ts';
 import { actAs } from '../../../support/memory/user.ts';
@@ -44,10 +44,9 @@ test.for<readonly [QuestionId, string, boolean]>([
   );
 });
 
-test('Enter keeps such a host if a flag or a file gave it', async () => {
-  const state = withAnswers(await userWith('enter'), { expose: 'ingress', 'ingress-host': 'jk' });
-  const answered = await askText(state, findQuestion('ingress-host'));
-  expect(answered?.choices.answers['ingress-host']).toBe('jk');
+test('such a host is accepted if it is the current one', async () => {
+  const state = withAnswers(await userWith(), { expose: 'ingress', 'ingress-host': 'jk' });
+  expect(problemOf(state, findQuestion('ingress-host'), 'jk')).toBeUndefined();
 });
 
 test.for<readonly [QuestionId, boolean]>([

@@ -117,7 +117,7 @@ function parseArguments(
   const notices = warnOfMistypedVariables(environment);
   const args = given.map((argument) => withPlainDashes(argument, problems));
   const { options, words } = readTokens(args);
-  const { command, rest, isDryRun, unknownCommand } = readCommand(words, args, problems);
+  const { command, rest, isDryRun, unknownCommand } = readCommand(words);
   const flags = flagsOf(commandTable[command].groups);
   const known = { command, flags, seeHelp: `All flags: ${startedAs(program, command, '--help')}` };
   const typed = readOptions(options, known, problems, notices);
@@ -236,11 +236,12 @@ const advice: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** @returns also the words after the command */
-function readCommand(
-  [word, ...rest]: readonly Word[],
-  args: readonly string[],
-  problems: Problem[],
-): { command: CommandName; rest: readonly Word[]; isDryRun?: true; unknownCommand?: Problem } {
+function readCommand([word, ...rest]: readonly Word[]): {
+  command: CommandName;
+  rest: readonly Word[];
+  isDryRun?: true;
+  unknownCommand?: Problem;
+} {
   if (word === undefined) return { command: defaultCommand, rest };
   // The plugin helm-diff repeats the command that it previews.
   const previewed = word.value === 'diff' ? rest[0]?.value : undefined;
@@ -250,14 +251,11 @@ function readCommand(
   if (command) return { command, rest };
 
   const near = advice.has(word.value) ? undefined : suggest(word.value, commandNames);
-  const problem = {
+  const unknownCommand = {
     message: `There is no command "${word.value}"${near ? `. Did you mean ${near}?` : ''}`,
     next: advice.get(word.value) ?? `The commands: ${commandNames.join(', ')}`,
   };
-  problems.push(problem);
-  // If the word is the value of a mistyped flag, the user needs that flag's error.
-  const mayBeValue = !near && /^-[^=]+$/.test(args[word.index - 1] ?? '');
-  return { command: defaultCommand, rest: [], ...(!mayBeValue && { unknownCommand: problem }) };
+  return { command: defaultCommand, rest: [], unknownCommand };
 }
 
 /** What a user may have meant with an argument that the command does not take. */

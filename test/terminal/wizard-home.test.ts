@@ -77,8 +77,7 @@ describeCluster('the home of a running release', (cluster) => {
       '❯ Roll back',
     );
     await wizard.open('Roll back');
-    await wizard.on(/❯ Revision 1/, 'enter');
-    await wizard.on(/\by roll back/, 'y');
+    await wizard.on(/Roll back to revision 1 on [\s\S]*\by roll back/, 'y');
     await wizard.on(/✓ xerv runs XERV 0\.1\.0 /);
     expect(await liveValues(place)).not.toHaveProperty('image');
 

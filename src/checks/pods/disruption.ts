@@ -4,11 +4,12 @@ import { counted } from '../../base/text.ts';
 import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import { localObjects } from '../../cluster/objects/manifest.ts';
 import { objectMetadata } from '../../cluster/objects/parts.ts';
+import { readFields } from '../../cluster/objects/read-fields.ts';
 import { inPods } from '../../cluster/objects/rolling-update.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { selector } from '../../facts/reads/common-schemas.ts';
 import { labelSelector, selects } from '../../facts/reads/selectors.ts';
-import { defineRead, unwrap } from '../../facts/reads.ts';
+import { type ClusterReader, defineRead, unwrap } from '../../facts/reads.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { replicaRange } from '../../values/scale.ts';
 import { pass, warn } from '../results.ts';
@@ -81,12 +82,8 @@ export const disruptionChecks: readonly Check[] = [
     applies: ({ values, objects }) =>
       values.podDisruptionBudget.enabled && scheduledWorkloads(objects).length > 0,
     run: async ({ objects, target }, cluster) => {
-      const labels = scheduledWorkloads(objects)
-        .filter(({ server, isExtra }) => !server && !isExtra)
-        .map((workload) => workload.labels);
-      const own = localObjects(objects)
-        .filter(({ kind }) => kind === 'PodDisruptionBudget')
-        .map(({ metadata }) => metadata.name);
+      const labels = xervPodLabels(objects);
+      const own = budgetsIn(objects).map(({ metadata }) => metadata.name);
       const others = (await cluster.read(disruptionBudgets)).filter(
         ({ name, release, selector }) =>
           release !== target.release &&
@@ -106,6 +103,27 @@ export const disruptionChecks: readonly Check[] = [
     },
   },
 ];
+
+const xervPodLabels = (objects: CheckInput['objects']) =>
+  scheduledWorkloads(objects)
+    .filter(({ server, isExtra }) => !server && !isExtra)
+    .map(({ labels }) => labels);
+
+const budgetsIn = (objects: CheckInput['objects']) =>
+  localObjects(objects).filter(({ kind }) => kind === 'PodDisruptionBudget');
+
+/** Whether a budget of the manifest or of the namespace is known to cover XERV's pods. */
+export async function hasDisruptionBudget(
+  objects: CheckInput['objects'],
+  cluster: ClusterReader,
+): Promise<boolean> {
+  const labels = xervPodLabels(objects);
+  const own = budgetsIn(objects).map((object) => readFields(disruptionBudget, object).spec);
+  const live = (await cluster.hint(disruptionBudgets)) ?? [];
+  return [...own, ...live].some(({ selector }) =>
+    labels.some((one) => selector && selects(selector, one)),
+  );
+}
 
 const disruptionBudgets = defineRead({
   name: 'disruptionBudgets',

@@ -1,5 +1,6 @@
 import type { ByQuestion, QuestionId } from '../../base/question-id.ts';
 import { meshDefaults, meshModes, optsOut } from '../../checks/mesh/mesh-defaults.ts';
+import { hasDisruptionBudget } from '../../checks/pods/disruption.ts';
 import { claimsOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
@@ -8,6 +9,7 @@ import { reviewRows } from '../../questions/describe.ts';
 import type { Preview } from '../../release/preview.ts';
 import { defaultImage } from '../../release/rollout/causes/image.ts';
 import type { Change } from '../../release/types.ts';
+import type { Values } from '../../values/schema/index.ts';
 import type { Draft } from '../draft.ts';
 import { readQueue } from './queue.ts';
 import { settingsWithRoutes, workloadOf } from './settings.ts';
@@ -41,7 +43,7 @@ export async function describeInstall(
     ...(!hasImage &&
       texts?.image === defaultImage &&
       ({ image: `${defaultImage} (may need building)` } satisfies ByQuestion<string | undefined>)),
-    replicas: workloadOf(objects).replicas?.toString(),
+    replicas: await describeReplicas(values, objects, cluster),
     ...(text &&
       ({ 'storage-class': text, 'persistence-class': text } satisfies ByQuestion<
         string | undefined
@@ -55,6 +57,21 @@ export async function describeInstall(
       : row,
   );
   return limit ? [...shown, { label: 'Queue', text: limit }] : shown;
+}
+
+/** From three members on, a disruption budget can keep Raft's majority through a drain. */
+async function describeReplicas(
+  { dispatch, podDisruptionBudget }: Values,
+  objects: readonly ManifestObject[],
+  cluster: ClusterReader,
+): Promise<string | undefined> {
+  const { replicas } = workloadOf(objects);
+  const needsBudget = dispatch.backend === 'raft' && (replicas ?? 0) >= 3;
+  return needsBudget &&
+    !podDisruptionBudget.enabled &&
+    !(await hasDisruptionBudget(objects, cluster))
+    ? `${replicas} (a drain may stop them all: podDisruptionBudget is off)`
+    : replicas?.toString();
 }
 
 function namesNoClass(objects: readonly ManifestObject[]): boolean {

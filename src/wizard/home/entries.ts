@@ -14,7 +14,6 @@ import type { Option } from '../ui.ts';
 import { manageApiKey } from './api-key.ts';
 import { applyEdits } from './apply-edits.ts';
 import { changePipeline } from './change-pipeline.ts';
-import { chooseRevision } from './choose-revision.ts';
 import type { Need } from './denied.ts';
 import { showHistory, showLogs } from './inspect.ts';
 import { hasUnnamedFile, mergeFiles } from './merge-files.ts';
@@ -27,7 +26,7 @@ import {
   skippedByAdvice,
 } from './overview.ts';
 import { restartFlow } from './restart.ts';
-import { rollBack } from './roll-back.ts';
+import { rollBackFlow } from './roll-back.ts';
 import { takeOver } from './take-over.ts';
 import { testAddress } from './test-address.ts';
 import { tryAgain } from './try-again.ts';
@@ -86,6 +85,12 @@ export function suggestedRepair({ status }: ReleaseOverview): string | undefined
   // A tool would undo the rollback.
   if (managedBy) return undefined;
   return rollout?.state === 'failed' && rollout.ranBefore !== undefined ? rollBackLabel : undefined;
+}
+
+/** Returns the revision that the entry names. Its hint has no room for skipped revisions, so it then names none. */
+function namedRevision(overview: ReleaseOverview): number | undefined {
+  const { state, ranBefore } = overview.status.rollout ?? {};
+  return state === 'failed' && skippedByAdvice(overview).length === 0 ? ranBefore : undefined;
 }
 
 const draftLabel = 'Review my changes';
@@ -265,24 +270,14 @@ export const entries: readonly Entry[] = [
   {
     label: rollBackLabel,
     hint: (overview) => {
-      const { state, ranBefore } = overview.status.rollout ?? {};
-      // The hint has no room for skipped revisions, so it then leaves the choice to the next screen.
-      const isClear = ranBefore !== undefined && skippedByAdvice(overview).length === 0;
-      return state === 'failed' && isClear
-        ? `to revision ${ranBefore}, which ran`
-        : 'to an earlier revision';
+      const revision = namedRevision(overview);
+      return revision === undefined
+        ? 'to an earlier revision'
+        : `to revision ${revision}, which ran`;
     },
     blocked: ({ history }) =>
       history?.revisions.length === 1 ? 'not yet: there is no earlier revision' : undefined,
-    run: async (state) => {
-      let revision = await chooseRevision(state);
-      while (revision !== undefined) {
-        const result = await rollBack(state, revision);
-        if (result || isScripted(state)) return result;
-        revision = await chooseRevision(state, revision);
-      }
-      return undefined;
-    },
+    run: (state, overview) => rollBackFlow(state, namedRevision(overview)),
   },
   {
     label: 'Restart',

@@ -15,13 +15,40 @@ import { describeDetails, reviewWithDetails } from '../review/review-details.ts'
 import { isScripted, type WizardState } from '../state.ts';
 import { problemLines } from '../target/connect.ts';
 import { contextFor } from '../target/context-for.ts';
+import type { KeyAction } from '../ui.ts';
+import { chooseRevision } from './choose-revision.ts';
 
 const verb = 'roll back';
+const anotherKey: KeyAction = { id: 'revision', key: 'a', label: 'another revision' };
+
+/**
+ * Asks for a revision and rolls back to it.
+ * @param named the revision that the menu has named. Only piped answers are asked for it again.
+ * @returns undefined if the user goes back
+ */
+export async function rollBackFlow(
+  state: WizardState,
+  named?: number,
+): Promise<Ending | Failure | undefined> {
+  if (named !== undefined && !isScripted(state)) {
+    const hasOthers = (state.cluster?.history?.revisions.length ?? 0) > 2;
+    return rollBack(state, named, hasOthers ? [anotherKey] : []);
+  }
+
+  let revision = await chooseRevision(state);
+  while (revision !== undefined) {
+    const result = await rollBack(state, revision);
+    if (result || isScripted(state)) return result;
+    revision = await chooseRevision(state, revision);
+  }
+  return undefined;
+}
 
 /** Rolls back after a review. @returns undefined if the user goes back */
 export async function rollBack(
   state: WizardState,
   revision: number,
+  moreKeys: readonly KeyAction[] = [],
 ): Promise<Ending | Failure | undefined> {
   const { ui, cluster, context, choices, manualChanges } = state;
   if (!cluster) return undefined;
@@ -31,6 +58,8 @@ export async function rollBack(
   const session = { ...cluster.session, target };
   const skips = new Map(Object.entries(choices.skips));
   const title = `Roll back to revision ${revision} on ${session.target.context}?`;
+  const chooseAnother = async () =>
+    (await rollBackFlow(state)) ?? rollBack(state, revision, moreKeys);
 
   const writesValuesFile = await writesMergedFile(state);
   const plan = await ui
@@ -49,8 +78,9 @@ export async function rollBack(
     });
   if (plan instanceof DeployError) {
     const lines = plan.problems.flatMap(problemLines);
-    await ui.review({ title, lines, verb, refusal: 'This rollback is not possible.' });
-    return undefined;
+    const refusal = 'This rollback is not possible.';
+    const reply = await ui.review({ title, lines, verb, refusal, actions: moreKeys });
+    return reply.kind === 'action' ? chooseAnother() : undefined;
   }
 
   const { findings, preview } = plan;
@@ -66,14 +96,15 @@ export async function rollBack(
     verb,
     refusal: whyNotYet(failed, fixes),
     typed: typedNameFor(findings, session.target, preview),
-    actions: fixes,
+    actions: [...fixes, ...moreKeys],
   };
   const reply = await reviewWithDetails(ui, screen, () =>
     describeDetails(plan, typedCommand(target), context.terminal),
   );
   if (reply.kind === 'back') return undefined;
+  if (reply.kind === 'action' && reply.id === anotherKey.id) return chooseAnother();
   if (reply.kind === 'action')
-    return rollBack((await act(state, reply.id, failed, false)) ?? state, revision);
+    return rollBack((await act(state, reply.id, failed, false)) ?? state, revision, moreKeys);
 
   const events = applyRelease(session.withConsent(consentGiven), plan.change, context.signal);
   const result = await follow(state, `Rolling back to revision ${revision}`, events);

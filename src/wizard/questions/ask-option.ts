@@ -14,7 +14,7 @@ import {
 import { checkAgain, checkAgainKey, refreshFacts } from '../target/connect.ts';
 import { awaitAddOns, describeBlocked } from './add-ons.ts';
 import { askText } from './ask-text.ts';
-import { ruledOut, whyBlocked } from './blocked-options.ts';
+import { readRuledOut, whyBlocked } from './blocked-options.ts';
 import { type Decision, type DecisionOption, dependentIds } from './path.ts';
 import { type ListedOption, showOptions, takesText } from './show-options.ts';
 
@@ -96,9 +96,10 @@ export async function optionsOf(
   const usual = decision.options(chosen, facts);
   const options = withCurrent(usual, question, live ? [live, chosen.values] : [chosen.values]);
   const failures = await whyBlocked(forgetAnswers(state, dependentIds(state, decision)), options);
+  const ruledOut = await readRuledOut(state, question);
   return options.map((option, index) => {
     const answer = option.answers[question.id] ?? '';
-    const blocked = ruledOut(state, question, answer);
+    const blocked = ruledOut(answer);
     return {
       ...option,
       ...(blocked

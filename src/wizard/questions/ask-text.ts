@@ -12,7 +12,7 @@ import {
   withoutAnswers,
 } from '../state.ts';
 import type { TextScreen } from '../ui.ts';
-import { ruledOut } from './blocked-options.ts';
+import { readRuledOut } from './blocked-options.ts';
 import { askProposingHost } from './propose-host.ts';
 import { strayHostProblem } from './stray-host.ts';
 
@@ -53,9 +53,10 @@ export async function askText(
     check: (text) => problemOf(state, question, text.trim()),
   };
 
+  const ruledOut = await readRuledOut(state, question);
   const warningOf = (text: string) => {
     if (question.section === 'connection' && isSecret) return unsupportedScheme(text, values.image);
-    const reason = ruledOut(state, question, text);
+    const reason = ruledOut(text);
     return reason && `${capitalise(reason)}.`;
   };
 

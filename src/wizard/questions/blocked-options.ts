@@ -12,6 +12,7 @@ import {
   type WizardState,
   withAnswers,
 } from '../state.ts';
+import { readFixedClass } from './fixed-class.ts';
 import { missingAddOns } from './missing-add-ons.ts';
 import type { DecisionOption } from './path.ts';
 
@@ -71,6 +72,18 @@ export async function findingsOf(
     },
     state.cluster?.reads ?? savedClusterReader({}),
   );
+}
+
+/** Returns a function that says why an answer cannot work, also in view of the existing volumes. */
+export async function readRuledOut(
+  state: WizardState,
+  question: Question,
+): Promise<(answer: string) => string | undefined> {
+  const fixed = await readFixedClass(state, question);
+  return (answer) =>
+    fixed && !fixed.answers.includes(answer)
+      ? 'the class of a volume is fixed'
+      : ruledOut(state, question, answer);
 }
 
 /** Says why an answer cannot work, if the question itself knows. */

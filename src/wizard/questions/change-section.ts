@@ -8,12 +8,13 @@ import {
   type Section,
   sections,
 } from '../../questions/question.ts';
-import { currentValues, isScripted, type WizardState } from '../state.ts';
+import { currentValues, isScripted, liveValuesOf, type WizardState } from '../state.ts';
 import type { ChoiceScreen, KeyAction, Ui } from '../ui.ts';
 import { askWithFollowUps } from './ask.ts';
 import { callersLabel, keyQuestion } from './ask-callers.ts';
 import { askObservability, observabilityTitle, tickedItems } from './ask-observability.ts';
 import { changedQuestions, markIf } from './changed-settings.ts';
+import { readFixedClass } from './fixed-class.ts';
 import { type Decision, decisionFor, findQuestion, idsOf } from './path.ts';
 import type { Stop } from './walk.ts';
 
@@ -144,17 +145,19 @@ async function chooseDecision(
 
   const { values } = currentValues(state);
   const differing = changedQuestions(state);
-  let selected: string | undefined;
+  const fixedHints = await Promise.all(decisions.map((one) => describeFixed(state, one)));
+  let selected = findLiveSize(state, decisions)?.title;
   for (;;) {
     const reply = await state.ui.choose({
       title: heading,
-      options: decisions.map(({ title, questions: answered }) => ({
+      options: decisions.map(({ title, questions: answered }, index) => ({
         value: title,
         label: title,
         note: markIf(answered.some((question) => differing.includes(question))),
         hint: answered.includes(keyQuestion)
           ? callersLabel(values)
-          : (answered.map((question) => answerOf(question, values)).find(Boolean) ??
+          : (fixedHints[index] ??
+            answered.map((question) => answerOf(question, values)).find(Boolean) ??
             describeUnanswered(answered[0], { values, facts: state.cluster?.facts ?? {} })),
       })),
       selected,
@@ -168,6 +171,26 @@ async function chooseDecision(
     if (changed) return changed;
     selected = decision.title;
   }
+}
+
+const sizeIds: readonly QuestionId[] = ['storage-size', 'persistence-size'];
+
+/** Finds the decision on the size of a running release's volumes, which can only grow. */
+function findLiveSize(state: WizardState, decisions: readonly Decision[]): Decision | undefined {
+  const live = liveValuesOf(state);
+  if (!live || isScripted(state)) return undefined;
+  return decisions.find(({ questions: [{ id, when }] }) => sizeIds.includes(id) && when?.(live));
+}
+
+/** Names a fixed class, unless the row must show that the user has chosen another. */
+async function describeFixed(
+  state: WizardState,
+  { questions: [question] }: Decision,
+): Promise<string | undefined> {
+  const fixed = await readFixedClass(state, question);
+  return fixed?.answers.includes(question.read(currentValues(state).values) ?? '')
+    ? `fixed: ${fixed.name}`
+    : undefined;
 }
 
 /** Values that no answer stands for do not mean what an empty answer means. */

@@ -48,6 +48,7 @@ const aboutChecksum =
 const earlierComments: readonly string[] = [
   `# All values: ${repositoryUrl}/blob/main/charts/xerv/README.md`,
   '# An install notes a checksum above, to recognise your edits. It is no secret.',
+  '# How many pods run XERV, unless autoscaling or keda is enabled.',
 ];
 
 /**

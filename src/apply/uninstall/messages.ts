@@ -5,6 +5,7 @@ import { counted } from '../../base/text.ts';
 import { eraseVolumes, freeVolumes } from '../../checks/shared/released-volumes.ts';
 import { isRetained } from '../../checks/shared/terminating-claims.ts';
 import { ownCommand } from '../../cli/own-command.ts';
+import { withNotedChart } from '../../cluster/helm/storage/chart-note.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import type { PlannedFile } from '../../release/types.ts';
 import { nameClaim, namespaceEnding } from '../../release/volumes/claims.ts';
@@ -215,7 +216,7 @@ function reinstallSteps(
     volumes.length > 0 ? answersToMount({ name: target.release, volumes }, values) : {};
   const files = valuesFile ? [valuesFile] : userFiles;
   return [
-    adviseReinstall(target, answers, { files, pipeline }),
+    adviseReinstall(withNotedChart(target, plan.release?.chartNote), answers, { files, pipeline }),
     ...(!answers || answers.backend ? [] : describeRemovedUrls(plan)),
   ];
 }

@@ -1,4 +1,5 @@
 import { typedCommand } from '../../cli/own-command.ts';
+import { withNotedChart } from '../../cluster/helm/storage/chart-note.ts';
 import type { Planned } from './planned.ts';
 
 /** Warns if the new revision puts the bundled chart in the place of the user's. */
@@ -13,7 +14,5 @@ export function warnOfReplacedChart({ draft, request }: Planned): string[] {
       `${start}plan again with --chart ${reference}${version ? ` --chart-version ${version}` : ''}`,
     ];
 
-  const { target } = draft.session;
-  const flags = { ...target.flags, chart: [reference], 'chart-version': version ? [version] : [] };
-  return [`${start}run this instead: ${typedCommand({ ...target, flags })}`];
+  return [`${start}run this instead: ${typedCommand(withNotedChart(draft.session.target, note))}`];
 }

@@ -41,6 +41,12 @@ test('the wizard prints an upgrade with the user’s choices', async () => {
   expect(last?.text).toMatch(/instead:\s+create-xerv-deploy upgrade --log-level warn .*--chart /);
 });
 
+test('an uninstall advises the install on the kept data with the fork', async () => {
+  const { run, fork } = await installFork();
+  await run(`upgrade --chart ${fork} --persistence --yes`);
+  expect((await run('uninstall --yes')).text).toMatch(/Install again.* --chart \S+fork/);
+});
+
 test('a saved plan cannot change its chart, so it needs a new plan', async () => {
   const { run, fork } = await installFork();
   expect((await run('plan --out plan.json')).text).toContain(warning);

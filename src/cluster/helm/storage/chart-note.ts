@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import type { CommandTarget } from '../../../shell/cluster-commands.ts';
 
 const printable = z.string().check(z.regex(/^\P{Cc}{1,2048}$/u));
 
@@ -16,4 +17,12 @@ export type ChartNote = z.infer<typeof chartNote>;
 export function toChartNote({ reference, version }: Omit<ChartNote, 'lacksLogin'>): ChartNote {
   const bare = reference.replace(/^([\w+.-]+:\/\/)(?:[^/?#]*@)?([^?#]*).*/s, '$1$2');
   return { reference: bare, version, ...(bare !== reference && { lacksLogin: true }) };
+}
+
+/** Makes the commands that are printed for a target name the noted chart. */
+export function withNotedChart<T extends CommandTarget>(target: T, note: ChartNote | undefined): T {
+  if (!note) return target;
+  const { reference, version } = note;
+  const flags = { ...target.flags, chart: [reference], 'chart-version': version ? [version] : [] };
+  return { ...target, flags };
 }

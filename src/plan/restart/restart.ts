@@ -22,7 +22,11 @@ import { listEndedTrialPods } from '../../release/pods/trial-pods.ts';
 import { isInstalled, releaseStateProblems } from '../../release/record/release-state.ts';
 import { expectedSeconds } from '../../release/rollout/expected-seconds.ts';
 import { readSnapshot, releaseShape } from '../../release/rollout/read-snapshot.ts';
-import { isCurrentPod, type WorkloadSnapshot } from '../../release/rollout/snapshot.ts';
+import {
+  isBelowPartition,
+  isCurrentPod,
+  type WorkloadSnapshot,
+} from '../../release/rollout/snapshot.ts';
 import { findOutdated } from '../../release/start-inputs/outdated.ts';
 import type { Target } from '../../release/target.ts';
 import { readReleaseClaims } from '../../release/volumes/claims.ts';
@@ -220,7 +224,8 @@ function workloadProblems({ kind, name, live }: WorkloadSnapshot, target: Target
 
 function describeUnfinished(workload: WorkloadSnapshot): string[] {
   if (workload.pods.every((pod) => isCurrentPod(workload, pod))) return [];
-  return [
-    `The last rollout of ${workload.name} is not finished. New pods get its settings, not those of the older pods.`,
-  ];
+  const effect = workload.pods.some((pod) => isBelowPartition(workload, pod))
+    ? 'Pods below its partition come back with their old settings.'
+    : 'New pods get its settings, not those of the older pods.';
+  return [`The last rollout of ${workload.name} is not finished. ${effect}`];
 }

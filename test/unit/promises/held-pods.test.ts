@@ -47,6 +47,7 @@ test('with a partition, the printed command finishes the rollout', async () => {
   const said = await say(lab, `${upgrade} --yes`);
   expect(said).toContain('2 pods run 0.1.0, and 1 pod runs 0.1.1.');
   expect(said).toContain(finish);
+  expect(await say(lab, 'restart --dry-run')).toContain('come back with their old settings');
   expect(await revisionState(lab)).toBe('ran');
 
   expect(await say(lab, `${finish} --yes`)).toContain('the rollout is complete');

@@ -53,11 +53,13 @@ export async function uninstall(context: CommandContext): Promise<ExitCode> {
 /** Problems that need no cluster to find. */
 function flagProblems(context: CommandContext): Problem[] {
   const { flags, terminal } = context;
+  const target = readTargetFlags(flags);
   const problems = misnamedConsent(context);
   if (flags.isOn('delete-data') && flags.text('confirm') === undefined && !terminal.interactive)
-    problems.push(
-      unconfirmed('--delete-data', readTargetFlags(flags), 'It erases data permanently.'),
-    );
+    problems.push({
+      ...unconfirmed('--delete-data', target, 'It erases data permanently.'),
+      next: `Preview it with --dry-run --confirm=${target.release}, then leave out --dry-run.`,
+    });
   return problems;
 }
 

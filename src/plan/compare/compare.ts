@@ -21,6 +21,7 @@ import type { StepsInput } from '../steps/steps-input.ts';
 import { planTerminatingClaims } from '../steps/terminating-claims.ts';
 import type { Notice } from '../summary/notice.ts';
 import { planData } from './data.ts';
+import { findDeletedElsewhere } from './data-elsewhere.ts';
 import { keepNotes, keptClaimNames } from './departing.ts';
 import { asWorkload } from './disruption.ts';
 import { type CompareAccess, type Effects, findEffects } from './effects.ts';
@@ -77,7 +78,7 @@ export async function compareWithLive(
 
   const { pipelines, untried, apiKey, outside, password } = effects;
   return {
-    preview: { ...preview, data },
+    preview: { ...preview, data: [...findDeletedElsewhere(cluster.objects), ...data] },
     objects: effects.objects,
     steps,
     findings,

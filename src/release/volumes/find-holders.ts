@@ -190,7 +190,7 @@ async function fateOf(
   object: ObjectReference,
   visited: readonly ObjectId[],
 ): Promise<Fate> {
-  const { id, address } = await locate(search, object);
+  const { id, address, isNamespaced } = await locate(search, object);
   if (visited.includes(id)) return { holders: [] };
   const holders = [...search.deleted].flatMap(([deletedId, deleted]) =>
     deletedId === id || defines(deleted, object) ? deleted : [],
@@ -198,7 +198,9 @@ async function fateOf(
   if (address.path === undefined) return { holders, isUnsure: address.state === 'unknown' };
 
   const read = await optional(search.api.get(address.path, anyObject, search.signal));
-  if (!read.ok || !read.value) return { holders, isUnsure: !read.ok };
+  // An object in a namespace cannot own a cluster-wide one.
+  const mayBeOwned = isNamespaced || search.isClusterWide;
+  if (!read.ok || !read.value) return { holders, isUnsure: !read.ok && mayBeOwned };
   const above = await fateThroughOwners(search, read.value.metadata, [...visited, id]);
   return combine([{ holders }, above]);
 }

@@ -151,6 +151,14 @@ test.each<{ it: string; stays: boolean; arrange: (api: MemoryApi) => void }>([
       api.refuse(/^GET configmaps\/part/);
     },
   },
+  {
+    it: 'cannot own the unreadable, cluster-wide owner of a PVC',
+    stays: false,
+    arrange: (api) => {
+      addClaim(api, api.put(namespaceNamed('other')));
+      api.refuse(/^GET namespaces\/other/);
+    },
+  },
 ])('an object that $it stays: $stays', async ({ stays, arrange }) => {
   const { api, succeed } = await deploy(database());
   arrange(api);
@@ -176,20 +184,27 @@ test('a PVC in a List stays, although helm ignores its own policy', async () => 
   expect([api.names(pvc), api.names('Database')]).toEqual([['store'], []]);
 });
 
-test('fewer replicas of a StatefulSet that deletes their PVCs need the typed name', async () => {
-  const withReplicas = (replicas: number) => ({
+test.each([
+  ['xerv', 'work-worker-1'],
+  ['kube-system', 'work-worker-1 in namespace kube-system'],
+])('fewer replicas need the typed name if that deletes PVCs in %s', async (namespace, lost) => {
+  const withReplicas = (replicas: number, whenScaled = 'Delete') => ({
     ...workerSet,
+    metadata: { name: 'worker', namespace },
     spec: {
       ...workerSet.spec,
       replicas,
-      persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' },
+      persistentVolumeClaimRetentionPolicy: { whenScaled },
     },
   });
-  const { run, save } = await deploy(withReplicas(2));
+  const { run, save, succeed } = await deploy(withReplicas(2));
   await save([withReplicas(1)]);
   const { text, writes } = await run('upgrade -f extra.json --yes');
   expect(writes).toEqual([]);
-  expect(text).toContain('DELETED with all data (work-worker-1)');
+  expect(text).toContain(`DELETED with all data (${lost})`);
+
+  await save([withReplicas(1, 'Retain')]);
+  await succeed('upgrade -f extra.json --yes');
 });
 
 test('a rollback does not call the PVCs new that an upgrade has kept', async () => {
@@ -218,6 +233,13 @@ test('a failed install over a kept holder is removed, and the holder stays again
 
 describe('--delete-data', () => {
   const store = claim('store', { namespace: 'jobs' });
+
+  test('advises a preview that works without a terminal', async () => {
+    const { run } = await openLab('install');
+    const [, flags] =
+      /Preview it with (.*),/.exec((await run('uninstall --delete-data')).text) ?? [];
+    expect(await run(`uninstall --delete-data ${flags}`)).toMatchObject({ code: 0, writes: [] });
+  });
 
   test('lists the volumes, and deletes owners, PVCs and Namespaces in that order', async () => {
     const { api, succeed } = await deploy(

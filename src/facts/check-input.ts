@@ -1,7 +1,7 @@
 import type { Problem } from '../base/errors.ts';
 import type { CurrentObjects } from '../cluster/objects/current-objects.ts';
 import type { ManifestObject } from '../cluster/objects/manifest.ts';
-import type { Release } from '../cluster/types.ts';
+import type { Release, StoredRelease } from '../cluster/types.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
 import type { Layers } from '../values/layers.ts';
 import type { Values } from '../values/schema/index.ts';
@@ -39,9 +39,7 @@ export interface CheckInput {
   readonly action: 'install' | 'upgrade' | undefined;
   readonly isRollback?: boolean;
   /** The revision that a rollback restores. `manualValues` are those of its values that the rollback has added. */
-  readonly goal?:
-    | { readonly revision: number; readonly values: unknown; readonly manualValues?: Tree }
-    | undefined;
+  readonly goal?: (StoredRelease & { readonly manualValues?: Tree }) | undefined;
   /** Set if `objects` are only the live workloads, so that nothing creates what their pods lack. */
   readonly isRestart?: boolean;
   /** Complete: a default that the user removed with null is present here. */

@@ -39,7 +39,7 @@ import { isOwnerPaused } from './target/owned-release.ts';
 import { recordProblems } from './target/record-problems.ts';
 import { findInherited } from './values/inherited-values.ts';
 import { isOverriddenByFlag } from './values/manual-values.ts';
-import { typedValuesFor } from './values/values-in-effect.ts';
+import { liftXervValues, typedValuesFor } from './values/values-in-effect.ts';
 
 /** The results of the checks for a draft, and the cluster that they have read. */
 export interface CheckReport {
@@ -257,7 +257,11 @@ function toCheckInput(
     given: draft.values,
     layers: chart.bundled ? draft.layers : undefined,
     // Checks assume our defaults for what the live values lack, but a fork has its own.
-    live: live && coalesce(chart.bundled ? {} : (live.chartValues as Tree), live.values as Tree),
+    live:
+      live &&
+      liftXervValues(
+        coalesce(chart.bundled ? {} : (live.chartValues as Tree), live.values as Tree),
+      ),
     helm: session.helmVersion.version,
     manualChanges: draft.manualChanges,
     skipped: [...(draft.skips?.keys() ?? [])],

@@ -105,7 +105,7 @@ export async function openSession(
       cleanup,
       ...clock,
     };
-    const hideLookups = hidingLookups(context, { ...reader, helm });
+    const hideLookups = hidingLookups(context, { ...reader, helm, target });
     const writerFor = (writes: Writes, patience?: Patience): ReleaseWriter => {
       const writer = guardWrites(connection, helmDependencies, writes, patience);
       return {

@@ -1,5 +1,6 @@
 import { bundledChartVersion } from '../../base/bundled-chart.ts';
 import { hookFlags, ownCommand } from '../../cli/own-command.ts';
+import { withNotedChart } from '../../cluster/helm/storage/chart-note.ts';
 import type { ImmutableDifference } from '../../cluster/objects/immutable-fields.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { xervClaim } from '../../cluster/objects/xerv-objects.ts';
@@ -17,10 +18,17 @@ import { setFlagsOf } from '../describe-remedy.ts';
  * @param grown every volume that is larger than in the revision, because an upgrade may shrink none
  */
 export function adviseUpgradeBack(
-  { revision, values, manualValues: kept }: NonNullable<CheckInput['goal']>,
+  { revision, values, chartName, chartNote, manualValues: kept }: NonNullable<CheckInput['goal']>,
   grown: readonly ImmutableDifference[],
   input: CheckInput,
 ): string {
+  // Our `get values` does not read such a release, and its sizes may have other paths.
+  if (chartName !== 'xerv')
+    return [
+      `A PVC cannot shrink, so upgrade chart ${chartName} with helm and the values of revision ${revision}.`,
+      ...grown.map(({ kind, name, live }) => `Keep the size of ${kind} ${name} at ${live}.`),
+    ].join('\n');
+
   const { target } = input;
   const file = `${target.release}-revision-${revision}.yaml`;
 
@@ -40,15 +48,18 @@ export function adviseUpgradeBack(
   const keptSize = getNode(kept, ['persistence', 'size']);
   if (keptSize !== undefined)
     flags.push(...setFlagsOf({ path: ['persistence', 'size'], value: keptSize }));
+  const chart = chartNote
+    ? `${chartNote.reference} as it is today`
+    : `${bundledChartVersion}, unless you add --chart`;
   const args = ['--reset-values', '-f', file, ...flags, ...hookFlags(target)];
 
   return [
-    `A PVC cannot shrink, so return to the values of revision ${revision} with an upgrade. It uses chart ${bundledChartVersion}, unless you add --chart.`,
+    `A PVC cannot shrink, so return to the values of revision ${revision} with an upgrade. It uses chart ${chart}.`,
     `Save the values${hasPasswords ? ', and keep the file private, because it holds passwords' : ''}: ${save}`,
     ...sizes
       .filter(({ path }) => !path)
       .map(({ kind, name, live }) => `In that file, set the size of ${kind} ${name} to ${live}.`),
-    `Apply them: ${ownCommand(target, 'upgrade', ...args)}`,
+    `Apply them: ${ownCommand(withNotedChart(target, chartNote), 'upgrade', ...args)}`,
   ].join('\n');
 }
 

@@ -64,8 +64,9 @@ async function render(draft: Draft, signal: AbortSignal): Promise<ClusterRender>
   if (!result.ok || result.value.namespace !== options.namespace) return { warning: failedDryRun };
 
   const release = result.value;
-  const mayLookUp = chartText === undefined ? release.mayLookUp : mentionsLookup(source);
-  if (mayLookUp) hideDifferences(release, baseline, chartText ?? '');
+  const mayLookUp =
+    chartText === undefined ? release.mayLookUp || release.hasSubcharts : mentionsLookup(source);
+  if (mayLookUp) hideDifferences(release, baseline, chartText ?? '', session.target);
   return {
     release,
     baseline,

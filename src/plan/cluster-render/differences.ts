@@ -3,8 +3,9 @@
 import { mentionsLookup } from '../../cluster/helm/cluster-use.ts';
 import { type ManifestObject, parseManifest } from '../../cluster/objects/manifest.ts';
 import type { HelmReader, Release, TemplateOptions } from '../../cluster/types.ts';
+import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { noteLookedUp } from '../../values/redact.ts';
-import { leaves, type Tree } from '../../values/tree.ts';
+import { leaves, type Path, type Tree } from '../../values/tree.ts';
 import { helmJson } from '../../values/yaml.ts';
 
 type Rendered = Pick<Release, 'manifest' | 'hooks' | 'revision' | 'values'>;
@@ -12,6 +13,7 @@ type Rendered = Pick<Release, 'manifest' | 'hooks' | 'revision' | 'values'>;
 interface Field {
   readonly key: string;
   readonly text: string;
+  readonly path: Path;
 }
 
 /**
@@ -33,13 +35,20 @@ export async function renderBaseline(
 }
 
 /** Tells the masks about each field that differs from the baseline by more than the revision's number. */
-export function hideDifferences(rendered: Rendered, baseline: string, chartText: string): void {
-  const { manifest, hooks = [], revision, values } = rendered;
-  const objects = [...manifest.objects, ...hooks.map(({ object }) => object)];
+export function hideDifferences(
+  rendered: Rendered,
+  baseline: string,
+  chartText: string,
+  { context, flags }: CommandTarget,
+): void {
+  const { revision, values } = rendered;
+  const objects = objectsOf(rendered);
   const isOffline = matcherOf(baseline, revision);
-  // The review must name each object that it changes.
+  // The review must name each object that it changes, and a printed command its cluster.
   const names = objects.flatMap(({ kind, metadata }) => [kind, metadata.name, metadata.namespace]);
-  const readable = [baseline, chartText, JSON.stringify(values), ...names].join('\n');
+  const readable = [baseline, chartText, JSON.stringify([values, context, flags]), ...names].join(
+    '\n',
+  );
 
   for (const { key, text } of objects.flatMap(fieldsOf).filter((field) => !isOffline(field))) {
     // A log may quote one line of a file, or only the password of a URL.
@@ -50,6 +59,24 @@ export function hideDifferences(rendered: Rendered, baseline: string, chartText:
     noteLookedUp(key, text, unknown);
   }
 }
+
+const freeTextKeys: Path = ['annotations', 'args', 'binaryData', 'command', 'data', 'value'];
+
+/**
+ * Nothing tells whether a recorded subchart has used `lookup`, and all of its fields differ from the baseline.
+ * So this hides only the fields that can hold any text, and only in diffs and manifests.
+ */
+export function hideFreeText(rendered: Rendered, baseline: string): void {
+  const isOffline = matcherOf(baseline, rendered.revision);
+  for (const field of objectsOf(rendered).flatMap(fieldsOf))
+    if (field.path.some((step) => freeTextKeys.includes(step)) && !isOffline(field))
+      noteLookedUp(field.key, field.text, []);
+}
+
+const objectsOf = ({ manifest, hooks = [] }: Rendered): ManifestObject[] => [
+  ...manifest.objects,
+  ...hooks.map(({ object }) => object),
+];
 
 /** Finds the objects that hold the revision's number. */
 export function findRevised({ manifest, revision }: Rendered, baseline: string): ManifestObject[] {
@@ -64,7 +91,7 @@ function fieldsOf(object: ManifestObject): Field[] {
   return [...leaves(object as Tree)].flatMap(({ path, node }) => {
     const key = String(path.findLast((step) => typeof step === 'string'));
     const isType = path.length === 1 && ['apiVersion', 'kind'].includes(key);
-    return typeof node === 'object' || isType ? [] : { key, text: String(node) };
+    return typeof node === 'object' || isType ? [] : { key, text: String(node), path };
   });
 }
 

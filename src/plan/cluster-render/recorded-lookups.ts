@@ -6,11 +6,15 @@ import { versionInfo } from '../../cluster/objects/objects.ts';
 import type { ReleaseStorage, StoredRelease } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import type { ReleaseReader } from '../../release/types.ts';
+import type { CommandTarget } from '../../shell/cluster-commands.ts';
+import { chartDefaults } from '../../values/chart-values.ts';
+import { mergeTrees } from '../../values/merge.ts';
 import type { Tree } from '../../values/tree.ts';
-import { hideDifferences, renderBaseline } from './differences.ts';
+import { liftXervValues } from '../values/values-in-effect.ts';
+import { hideDifferences, hideFreeText, renderBaseline } from './differences.ts';
 
 type Context = Pick<CommandContext, 'cleanup' | 'packageRoot' | 'signal'>;
-type Reader = Pick<ReleaseReader, 'api' | 'helm' | 'releases'>;
+type Reader = Pick<ReleaseReader, 'api' | 'helm' | 'releases'> & { readonly target: CommandTarget };
 
 /** Returns a wrapper for helm's storage. It hands out a revision only after the masks know what its `lookup` has read. */
 export function hidingLookups(
@@ -19,7 +23,7 @@ export function hidingLookups(
 ): (storage: ReleaseStorage) => ReleaseStorage {
   const started = new Map<string, Promise<void>>();
   const hideOnce = async (record: StoredRelease | undefined): Promise<void> => {
-    if (!record?.mayLookUp) return;
+    if (!record?.mayLookUp && !record?.hasSubcharts) return;
     const content = record.manifest.text + JSON.stringify(record.hooks);
     if (!started.has(content)) started.set(content, hideLookups(context, reader, record));
     await started.get(content);
@@ -42,15 +46,15 @@ export function hidingLookups(
 
 async function hideLookups(
   { cleanup, packageRoot, signal }: Context,
-  { api, helm, releases }: Reader,
+  { api, helm, releases, target }: Reader,
   record: StoredRelease,
 ): Promise<void> {
   const [chart, version] = await Promise.all([
     releases.chart(record, signal),
     api.get('/version', versionInfo, signal),
   ]);
-  const render = (reference: string) =>
-    renderBaseline(helm, record.values as Tree, {
+  const render = (reference: string, values: Tree) =>
+    renderBaseline(helm, values, {
       chart: { reference },
       release: record.name,
       namespace: record.namespace,
@@ -60,8 +64,22 @@ async function hideLookups(
       signal,
     });
 
-  // helm records no subcharts. If its chart cannot be rendered again, ours still explains most fields.
+  const values = record.values as Tree;
   const folder = chart.ok && (await writeChart(chart.value, cleanup).catch(() => undefined));
-  const baseline = (folder && (await render(folder))) || (await render(bundledChart(packageRoot)));
-  hideDifferences(record, baseline, Object.values(chart.ok ? chart.value : {}).join('\n'));
+  const own = folder ? await render(folder, values) : '';
+
+  // If the chart cannot be rendered in full, ours still explains most fields.
+  const isWhole = own !== '' && !record.hasSubcharts;
+  const ours = isWhole ? '' : await render(bundledChart(packageRoot), valuesForOurChart(record));
+  const baseline = `${own}\n${ours}`;
+
+  const chartText = Object.values(chart.ok ? chart.value : {}).join('\n');
+  if (record.mayLookUp) hideDifferences(record, baseline, chartText, target);
+  else hideFreeText(record, baseline);
+}
+
+/** Leaves out the values of other charts, which ours would refuse. */
+function valuesForOurChart({ chartValues: { xerv = {} }, values }: StoredRelease): Tree {
+  const all = liftXervValues(mergeTrees({ xerv } as Tree, values as Tree));
+  return Object.fromEntries(Object.entries(all).filter(([key]) => key in chartDefaults));
 }

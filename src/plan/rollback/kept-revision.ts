@@ -1,5 +1,6 @@
 import { DeployError } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
+import { ownCommand } from '../../cli/own-command.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { writeChart } from '../../cluster/helm/write-chart.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
@@ -30,7 +31,7 @@ export interface KeptRevision extends StoredRelease {
  * @param draft the revision, in the form that the checks read
  * @param earlierChanges manual changes that have become values since that revision
  * @returns undefined if a rollback would revert nothing
- * @throws DeployError (3) if the record cannot be read
+ * @throws DeployError (3) if the record cannot be read, or lacks a part of the chart
  */
 export async function keepInRevision(
   context: CommandContext,
@@ -40,10 +41,16 @@ export async function keepInRevision(
 ): Promise<KeptRevision | undefined> {
   const { session, live } = draft;
   const manual = await readManualValues(context, draft, 'rollback', revision);
-  const size = await readKeptSize(draft, revision.manifest.objects, context.signal);
+  const size = await readKeptSize(draft, revision, context.signal);
   const kept = mergeTrees(mergeTrees(earlierChanges ?? {}, manual ?? {}), size ?? {});
   const hasManualChanges = [...leaves(kept)].some(({ path }) => !overlap(path, sizePath));
   if (!hasManualChanges && !size) return undefined;
+  if (revision.hasSubcharts)
+    throw new DeployError(exitCodes.notReady, {
+      message: `A rollback to revision ${revision.revision} cannot keep the manual changes.`,
+      why: 'That needs its whole chart, and helm does not record the subcharts.',
+      next: `Upgrade with your chart and the values that you want. Or drop those changes: ${ownCommand(session.target, 'rollback', String(revision.revision), '--manual-changes', 'overwrite')}`,
+    });
 
   const read = await session.releases.chart(revision, context.signal);
   if (!read.ok) {

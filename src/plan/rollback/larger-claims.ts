@@ -5,6 +5,7 @@ import { idOf } from '../../cluster/objects/identity.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { persistentVolumeClaim } from '../../cluster/objects/objects.ts';
 import { xervClaim } from '../../cluster/objects/xerv-objects.ts';
+import type { Release } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { readRevision } from '../../release/record/working-revisions.ts';
 import { isSmaller } from '../../values/quantity.ts';
@@ -17,11 +18,9 @@ export const sizePath: Path = ['persistence', 'size'];
 const sizeOf = (claim: unknown): string =>
   String(getNode(claim, ['spec', 'resources', 'requests', 'storage']) ?? 0);
 
-/** Keeping a size needs the revision's chart, which helm does not hand out from SQL storage. */
-const adjustableClaim = (
-  { session }: Draft,
-  goal: readonly ManifestObject[],
-): ManifestObject | undefined => (session.releases.isOutside ? undefined : xervClaim(goal));
+/** Keeping a size needs the revision's whole chart. helm hands out none from SQL storage, and no subcharts. */
+const adjustableClaim = ({ session }: Draft, goal: Release): ManifestObject | undefined =>
+  session.releases.isOutside || goal.hasSubcharts ? undefined : xervClaim(goal.manifest.objects);
 
 /**
  * Returns the value that keeps the size of XERV's PVC, if that is larger than in the rollback's goal.
@@ -29,7 +28,7 @@ const adjustableClaim = (
  */
 export async function readKeptSize(
   draft: Draft,
-  goal: readonly ManifestObject[],
+  goal: Release,
   signal: AbortSignal,
 ): Promise<Tree | undefined> {
   const claim = adjustableClaim(draft, goal);
@@ -68,9 +67,10 @@ export async function findBlockingClaim(
   if (!wanted.some(({ kind }) => kind === 'PersistentVolumeClaim')) return undefined;
   const { session, live } = draft;
   const { namespace } = session.target;
-  const goal = (await readRevision(session, live, revision, signal))?.manifest.objects ?? [];
+  const goal = await readRevision(session, live, revision, signal);
+  if (!goal) return undefined;
   const adjustable = adjustableClaim(draft, goal);
-  return goal
+  return goal.manifest.objects
     .filter((old) => old.kind === 'PersistentVolumeClaim' && old !== adjustable)
     .find((old) =>
       wanted.some(

@@ -2,10 +2,10 @@ import { backendOf, type ManifestObject, workloadsOf } from '../../cluster/objec
 import { listAt } from '../../cluster/objects/rendered.ts';
 import { hasApiKey } from '../../facts/access/protection.ts';
 import type { Chart } from '../../release/types.ts';
-import { typedValues, withoutOtherShapes } from '../../values/chart-values.ts';
-import { mergeTrees } from '../../values/merge.ts';
+import { chartDefaults, typedValues, withoutOtherShapes } from '../../values/chart-values.ts';
+import { coalesce, mergeTrees } from '../../values/merge.ts';
 import type { Values } from '../../values/schema/index.ts';
-import { deleteNode, type Tree } from '../../values/tree.ts';
+import { deleteNode, isTree, type Tree } from '../../values/tree.ts';
 
 type Objects = readonly ManifestObject[];
 
@@ -32,6 +32,10 @@ const effects: Readonly<Record<string, (objects: Objects) => boolean>> = {
   'vpa.enabled': hasKind('VerticalPodAutoscaler'),
 };
 
+/** A parent chart keeps XERV's values under the key `xerv`, without their defaults. This copies both to where our code reads them. */
+export const liftXervValues = (values: Tree): Tree =>
+  isTree(values.xerv) ? coalesce(chartDefaults, mergeTrees(values, values.xerv)) : values;
+
 /**
  * Returns the values that checks and the review can rely on. Another chart may ignore one of our values,
  * or take it from elsewhere, so its objects overrule them.
@@ -43,7 +47,7 @@ export function valuesInEffect(
   objects: Objects,
 ): Tree {
   // Even with the bundled chart, the values may be those of a revision that a fork has made.
-  const readable = withoutOtherShapes(effective);
+  const readable = withoutOtherShapes(liftXervValues(effective));
   if (bundled || objects.length === 0) return readable;
 
   const obeyed = Object.entries(effects)

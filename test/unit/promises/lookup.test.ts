@@ -136,3 +136,10 @@ test('a chart gets a dry run only if its templates need one', async () => {
   await writeFile(join(chart, 'templates/run.yaml'), numbered);
   expect(await run(`check --chart ${chart}`)).toContain('dry run failed');
 });
+
+test('printed commands keep their context and flags, even if lookup reads the same text', async () => {
+  const { run, setWord } = await open(configMap('copy', { team: read }));
+  setWord('payments-eu');
+  for (const line of [install, 'status'])
+    expect(await run(`${line} --as payments-eu`)).not.toContain('[secret]');
+});

@@ -115,14 +115,16 @@ function toRelease(record: z.infer<typeof recordSchema>): StoredRelease {
     chartValues: chart.values,
     hooks: hooks.flatMap(toHooks),
     ...(mayLookUp(record) && { mayLookUp: true }),
+    ...(hasSubcharts(record) && { hasSubcharts: true }),
     ...(record.apply_method !== undefined && { applyMethod: record.apply_method }),
   };
 }
 
-function mayLookUp({ chart, config, manifest }: z.infer<typeof recordSchema>): boolean {
-  // helm records no subcharts, so any of them may use it.
-  if (chart.metadata.dependencies.length > 0 || /^# Source: [^/\n]+\/charts\//m.test(manifest))
-    return true;
+/** A chart need not declare the subcharts in its folder. */
+const hasSubcharts = ({ chart, manifest }: z.infer<typeof recordSchema>): boolean =>
+  chart.metadata.dependencies.length > 0 || /^# Source: [^/\n]+\/charts\//m.test(manifest);
+
+function mayLookUp({ chart, config }: z.infer<typeof recordSchema>): boolean {
   const texts = [...chart.templates, ...chart.files]
     .filter(({ name }) => name !== 'README.md')
     .map(({ data }) => Buffer.from(data, 'base64').toString());

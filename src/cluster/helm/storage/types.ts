@@ -29,6 +29,8 @@ export interface Release {
   readonly inputDigests?: InputDigests | undefined;
   /** See `noteFiles`. */
   readonly filesNote?: FilesNote | undefined;
+  /** helm records no subcharts, so such a revision cannot be rendered again. */
+  readonly hasSubcharts?: true;
   /** See `noteChart`. */
   readonly chartNote?: ChartNote | undefined;
 }

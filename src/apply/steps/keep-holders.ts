@@ -58,20 +58,28 @@ export async function reportHolders({
   change: { target, manifest, holders = [] },
 }: Attempt): Promise<{ readonly loss?: Problem; readonly lines: readonly string[] }> {
   const { namespace, release } = target;
-  const owned = holders.filter(ownsItsClaims).flatMap(({ claims }) => claims);
-  const { loss, doubt } = await confirmKept(
-    deps.api,
-    target,
-    owned.map(({ metadata }) => metadata),
-  );
+  const claimsOf = (some: readonly Holder[]) => some.flatMap(({ claims }) => claims);
+  const readAgain = (claims: readonly PersistentVolumeClaim[]) =>
+    confirmKept(
+      deps.api,
+      target,
+      claims.map(({ metadata }) => metadata),
+    );
+  const owned = claimsOf(holders.filter(ownsItsClaims));
+  const { loss, doubt } = await readAgain(owned);
   if (loss) return { loss, lines: [] };
   if (doubt) return { lines: [doubt] };
+
+  // Others may delete their own PVCs in a Namespace at any time, so that fails no change.
+  const others = await readAgain(claimsOf(holders).filter((claim) => !owned.includes(claim)));
+  const caveat = others.loss?.message ?? others.doubt;
+  const kept = caveat ? holders.filter(ownsItsClaims) : holders;
 
   const isLocal = ({ metadata }: PersistentVolumeClaim) => metadata.namespace === namespace;
   const isFoundLater = ({ object, claims }: Holder) =>
     holderKindOf(object) === 'claim' &&
     claims.some((claim) => isLocal(claim) && isFoundWithoutRecord(claim, release));
-  const strays = holders.filter((holder) => !isFoundLater(holder));
+  const strays = kept.filter((holder) => !isFoundLater(holder));
 
   const used = claimsInUse(manifest.objects);
   const unused = owned
@@ -82,6 +90,7 @@ export async function reportHolders({
   );
   return {
     lines: [
+      ...(caveat ? [caveat] : []),
       ...strays.map((holder) => `Kept ${describeHolder(holder, namespace)}.`),
       ...adviseDeletion(deletable, target),
     ],

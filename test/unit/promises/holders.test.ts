@@ -214,6 +214,15 @@ test('a rollback does not call the PVCs new that an upgrade has kept', async () 
   expect(text).toContain('2 volumes of 1Gi: already there, with data');
 });
 
+test('someone else’s PVC that vanishes fails no upgrade, and is not called kept', async () => {
+  const { api, succeed } = await deploy(namespaceNamed('jobs'));
+  bindClaim(api, claim('theirs', { namespace: 'jobs' }));
+  api.before(/^helm/, () => api.remove(pvc, 'theirs'));
+  const { text } = await succeed(drop);
+  expect(text).toContain('PVC theirs in namespace jobs should have stayed');
+  expect(text).not.toContain('Kept');
+});
+
 test('a PVC that is a hook gets a warning', async () => {
   const { deployed } = await deploy(
     claim('seed', { annotations: { 'helm.sh/hook': 'pre-upgrade' } }),

@@ -141,3 +141,9 @@ export function storedKeys(ids: Iterable<ObjectId>): ReadonlyMap<string, ObjectI
   const collides = (key: string) => all.filter((one) => one.key === key).length > 1;
   return new Map(all.map(({ id, key }) => [collides(key) ? id : key, id]));
 }
+
+/** Add-ons may share the name of a kind, such as HTTPRoute, so their objects name the group. */
+export function nameForKubectl({ apiVersion, kind, metadata }: ObjectReference): string {
+  const group = groupOf(apiVersion);
+  return `${kind.toLowerCase()}${group.includes('.') ? `.${group}` : ''}/${metadata.name}`;
+}

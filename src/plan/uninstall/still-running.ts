@@ -1,7 +1,7 @@
-import type { ReleaseObject } from '../../apply/hand-over.ts';
 import { retainPatch } from '../../apply/keep-claims.ts';
 import type { Problem } from '../../base/errors.ts';
 import { typedCommand } from '../../cli/own-command.ts';
+import { nameForKubectl } from '../../cluster/objects/identity.ts';
 import {
   allWorkloadsOf,
   isKeptByHelm,
@@ -80,10 +80,4 @@ async function removalCommands(
       return kubectlCommand({ ...target, namespace }, 'delete', ...names);
     }),
   ];
-}
-
-/** Add-ons may share the name of a kind, such as HTTPRoute, so their objects name the group. */
-function nameForKubectl({ kind, path, metadata }: ReleaseObject): string {
-  const [, group] = /^\/apis\/([^/]+\.[^/]+)\//.exec(path) ?? [];
-  return `${kind.toLowerCase()}${group ? `.${group}` : ''}/${metadata.name}`;
 }

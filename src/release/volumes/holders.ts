@@ -6,6 +6,7 @@ import type { Hook } from '../../cluster/helm/hooks.ts';
 import {
   describeObject,
   inNamespace,
+  nameForKubectl,
   namespaceOf,
   type ObjectReference,
   otherNamespaceOf,
@@ -125,10 +126,6 @@ export function adviseDeletion(holders: readonly Holder[], target: CommandTarget
       : 'To delete the PersistentVolumes after their PVCs';
     return `${what}: ${kubectlCommand({ ...target, namespace }, 'delete', ...names)}`;
   });
-}
-
-function nameForKubectl({ apiVersion, kind, metadata }: ObjectReference): string {
-  return `${[kind.toLowerCase(), groupOf(apiVersion)].filter(Boolean).join('.')}/${metadata.name}`;
 }
 
 /** helm deletes a hook by its delete policy, whatever its resource policy says (pkg/action/hooks.go). */

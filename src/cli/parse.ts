@@ -76,13 +76,16 @@ export function parseInvocation(
   const parse = (args: readonly string[]) =>
     parseArguments(args, environment, program, hasChart, isPreset);
   const { invocation: asTyped, isCutByNpm, guesses: typedGuesses } = parse(given);
-  if (asTyped.unknownCommand)
-    return { ...asTyped, notices: [], problems: [asTyped.unknownCommand] };
+  // An unknown flag such as --json takes the next word for its value, even the command.
+  const unknownCommand =
+    asTyped.unknownCommand && parse(withoutJson(given)).invocation.unknownCommand;
+  if (unknownCommand)
+    return { ...asTyped, unknownCommand, notices: [], problems: [unknownCommand] };
   if (isCutByNpm || (asTyped.chart && asTyped.problems.length === 0)) return asTyped;
 
   // Correct common slips, such as a split --set or --json, and parse again to suggest the right command.
   const joined = joinSplitSets(given);
-  const args = joined.filter((argument) => argument !== '--json');
+  const args = withoutJson(joined);
   const hasJson = args.length < joined.length;
   if (joined === given && !hasJson && typedGuesses.length === 0) return asTyped;
   const { guesses } = parse(args);
@@ -104,6 +107,9 @@ export function parseInvocation(
   };
   return { ...invocation, problems: [mistake, ...invocation.problems] };
 }
+
+const withoutJson = (args: readonly string[]): string[] =>
+  args.filter((argument) => argument !== '--json');
 
 /** @returns also whether npm kept some of the flags for itself, and the arguments that lack their flag */
 function parseArguments(

@@ -57,9 +57,9 @@ export async function render(context: CommandContext): Promise<ExitCode> {
   throwIfProblems(exitCodes.usage, problems);
 
   const helm = openOfflineHelm(context);
-  const { defaults } = await describeChart(helm, chart, signal);
+  const readDefaults = async () => (await describeChart(helm, chart, signal)).defaults;
   if (flags.text('pipeline') !== undefined)
-    throwIfProblems(exitCodes.usage, findUnusedPipeline(layers, defaults));
+    throwIfProblems(exitCodes.usage, findUnusedPipeline(layers, await readDefaults()));
 
   const secrets = extractSecrets(layers, (backend) => `${release}-${backend}`);
   const values = userValues(secrets.layers);
@@ -85,7 +85,7 @@ export async function render(context: CommandContext): Promise<ExitCode> {
     values: () => userValues(layers),
   };
   const objects = parseManifest(manifest);
-  const typed = typedValuesFor(chart, coalesce(defaults, values), objects);
+  const typed = typedValuesFor(chart, coalesce(await readDefaults(), values), objects);
   warnOfMemory(context, { target, layers, given: values, values: typed });
   warnOfOtherRelease(context, files, { namespace, release });
 

@@ -222,5 +222,5 @@ test('XV-206 speaks of queued work once, and of data only if there is a volume',
   const redis = await from('redis');
   expect(redis.match(/queued work/gi)).toHaveLength(1);
   expect(redis).not.toMatch(/PVC|back up/i);
-  expect(await from('raft')).toMatch(/back up.*operations\.md#backing-up-a-volume/i);
+  expect(await from('raft')).toMatch(/back up.*volumes\.md#backing-up-a-volume/i);
 });

@@ -34,7 +34,9 @@ async function openRelease(answers: Record<string, string>, ...texts: string[]) 
   };
   const state = withChoices(await stateWith(keepingInput(ui), {}), { intent: 'change' });
   const values = userValues(stackLayers({ answers }).layers);
-  const history = { newest: { revision: 1, status: 'deployed', values } };
+  const history = {
+    newest: { revision: 1, status: 'deployed', values, manifest: { objects: [] } },
+  };
   return { fields, state: { ...state, cluster: { ...state.cluster, history } } as WizardState };
 }
 

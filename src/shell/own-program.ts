@@ -22,7 +22,7 @@ export function findOwnProgram(
 
   const isInstalled = root.split(sep).includes('node_modules');
   if (isInstalled && /^(?:exec|init|run(?:-script)?)$/.test(env.npm_command ?? '')) {
-    const source = findInProject(resolve(here)) === root ? [name] : findNpxSource(root);
+    const source = findInProject(resolve(here)) === resolve(root) ? [name] : findNpxSource(root);
     if (source) return cmd`npx ${source}`;
   }
 

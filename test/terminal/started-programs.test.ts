@@ -52,7 +52,7 @@ test.skipIf(process.platform === 'win32').each([
   const { run, started } = await openPlace();
   const { code, stderr } = await run(args);
   expect(code, stderr).toBe(2);
-  expect(stderr).toContain('no flag --no-such');
+  expect(stderr).toContain(args[0] === 'verify' ? 'no command "verify"' : 'no flag --no-such');
   expect(await started()).toBe('');
 });
 

@@ -20,7 +20,9 @@ function namesake(namespace: string, image: string, storage = '1Gi'): string {
 }
 
 describeCluster('a workload with XERV’s name in another namespace', (cluster) => {
-  test('changes only through helm, and never stands in for XERV', async () => {
+  test('changes only through helm, and never stands in for XERV', {
+    tags: 'extended',
+  }, async () => {
     const place = await openWorkplace(cluster, await makeNamespace(cluster));
     const other = await makeNamespace(cluster);
     const run = async (expected: number, ...args: string[]) => {
@@ -52,5 +54,5 @@ describeCluster('a workload with XERV’s name in another namespace', (cluster) 
     await run(0, 'restart', '--confirm=xerv');
     expect(await generationIn(other)).toBe('3');
     await run(0, 'uninstall', '--keep-data', '--yes');
-  }, 240_000);
+  });
 });

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { QuestionId } from '../../../../src/base/question-id.ts';
+import { Manifest } from '../../../../src/cluster/objects/manifest.ts';
 import { stackLayers } from '../../../../src/plan/input/stack-layers.ts';
 import { questions } from '../../../../src/questions/catalogue.ts';
 import type { Diagnosis } from '../../../../src/release/events.ts';
@@ -35,7 +36,7 @@ async function openRelease(answers: Record<string, string>, ...texts: string[]) 
   const state = withChoices(await stateWith(keepingInput(ui), {}), { intent: 'change' });
   const values = userValues(stackLayers({ answers }).layers);
   const history = {
-    newest: { revision: 1, status: 'deployed', values, manifest: { objects: [] } },
+    newest: { revision: 1, status: 'deployed', values, manifest: new Manifest('') },
   };
   return { fields, state: { ...state, cluster: { ...state.cluster, history } } as WizardState };
 }

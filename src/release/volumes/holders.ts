@@ -2,7 +2,7 @@
 
 import { cut } from '../../base/text.ts';
 import { groupOf } from '../../cluster/api/resources.ts';
-import type { Hook } from '../../cluster/helm/hooks.ts';
+import { deletePolicyKey, type Hook } from '../../cluster/helm/hooks.ts';
 import {
   describeObject,
   inNamespace,
@@ -132,11 +132,9 @@ export function adviseDeletion(holders: readonly Holder[], target: CommandTarget
 export function warnOfClaimHooks(hooks: readonly Hook[], releaseNamespace: string): string[] {
   return hooks
     .filter(({ object }) => holderKindOf(object) === 'claim')
-    .filter(({ object }) => object.metadata.annotations[deletePolicy]?.trim() !== 'hook-failed')
+    .filter(({ object }) => object.metadata.annotations[deletePolicyKey]?.trim() !== 'hook-failed')
     .map(
       ({ object }) =>
         `${describeObject(object, releaseNamespace)} is a hook, so helm replaces it with an empty one each time it runs. Keep lasting data in a PVC that is not a hook.`,
     );
 }
-
-const deletePolicy = 'helm.sh/hook-delete-policy';

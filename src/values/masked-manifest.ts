@@ -19,15 +19,38 @@ export function maskManifest(manifest: string, test = recognisedOrSuspected): st
 
 function maskDocument(text: string, test: PasswordTest): string {
   const object = (readYaml(text, maxAliasCount)[0] ?? null) as TreeNode;
-  const masked = isTree(object)
-    ? maskSecrets(maskNode(maskLookedUpFields(object), undefined, test))
-    : object;
+  const masked = isTree(object) ? maskObject(object, test) : object;
   const isCutShort = cutOf(object) !== undefined;
-  const mayHideData = isCutShort && secretKind.test(text);
-  if (areEqual(masked, object) && !mayHideData) return text.replace(/(?<=^|\s)#.*/g, maskUrl);
+  const mayHideSecret = isCutShort && (secretKind.test(text) || hasSecretLine(text, test));
+  if (areEqual(masked, object) && !mayHideSecret) return text.replace(/(?<=^|\s)#.*/g, maskUrl);
   const comments = text.split('\n').filter((line) => line.startsWith('#'));
   if (isCutShort) comments.push('# Incomplete: the rest of this object could not be read.');
   return [...comments.map(maskUrl), formatYaml(masked, styleOf(''))].join('\n');
+}
+
+const maskObject = (object: TreeNode, test: PasswordTest): TreeNode =>
+  maskSecrets(maskNode(maskLookedUpFields(object), undefined, test));
+
+/** Throws if the YAML has an alias that cannot be resolved. */
+const needsMask = (yaml: string, test: PasswordTest): boolean =>
+  (readYaml(yaml, maxAliasCount) as TreeNode[]).some(
+    (node) => typeof node === 'object' && !areEqual(maskObject(node, test), node),
+  );
+
+/**
+ * Searches a document that the parser cannot read to its end. It reads two lines at a time, because
+ * a password often follows the line that names it.
+ */
+function hasSecretLine(text: string, test: PasswordTest): boolean {
+  return text.split('\n').some((line, index, lines) => {
+    if (maskObject(line, test) !== line) return true;
+    try {
+      return needsMask(`${line}\n${lines[index + 1] ?? ''}`, test);
+    } catch {
+      // A line of a longer text may look like an alias.
+      return false;
+    }
+  });
 }
 
 /**
@@ -37,7 +60,7 @@ function maskDocument(text: string, test: PasswordTest): string {
 function holdsSecret(object: TreeNode, test: PasswordTest): boolean {
   if (typeof object !== 'string') return false;
   try {
-    return secretKind.test(object) || maskManifest(object, test) !== object;
+    return secretKind.test(object) || needsMask(object, test);
   } catch {
     // A template may be valid YAML only after helm has filled it in.
     return false;

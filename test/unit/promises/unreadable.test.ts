@@ -107,10 +107,24 @@ test('XV-102 ignores the dry run of an object that is cut short, and says what t
   expect(describeUnreadableObjects([], rollback)).toMatchObject([{ status: 'unknown' }]);
 });
 
-test('a Secret that is cut short does not show its data', () => {
-  const masked = maskManifest(`${annotated('Secret', unindented)}stringData:\n  a: hunter2\n`);
-  expect(masked).toContain('kind: Secret');
+test.for([
+  ['Secret', 'stringData:\n  a: hunter2'],
+  ['ConfigMap', 'data:\n  password: hunter2'],
+  ['ConfigMap', 'data:\n  url: redis://:hunter2@redis'],
+  ['ConfigMap', 'data:\n  jobs: |\n    */5 * * * * curl https://a:hunter2@b'],
+  ['Pod', 'spec:\n  containers:\n  - env:\n    - name: DB_PASSWORD\n      value: hunter2'],
+  ['Pod', 'spec:\n  containers:\n  - env:\n    - value: hunter2\n      name: DB_PASS'],
+  ['Pod', 'spec:\n  containers:\n  - args:\n    - --password\n    - hunter2'],
+] as const)('a %s that is cut short before %j shows no password', ([kind, rest]) => {
+  const masked = maskManifest(`${annotated(kind, unindented)}${rest}\n`);
+  expect(masked).toContain(`kind: ${kind}`);
+  expect(masked).toContain('# Incomplete');
   expect(masked).not.toContain('hunter2');
+});
+
+test('an object that is cut short is printed whole if it holds no password', () => {
+  const manifest = `${annotated('ConfigMap', unindented)}data:\n  hosts: |\n    *.example.com\n`;
+  expect(maskManifest(manifest)).toBe(manifest);
 });
 
 test('an install with an object that is cut short writes nothing', async () => {

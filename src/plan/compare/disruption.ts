@@ -24,7 +24,8 @@ export function estimateDisruption(
     const { id, action } = planned;
     const change = workloads.find((candidate) => candidate.id === id);
     if (!change || action === 'kept') return [];
-    if (action === 'removed' || action === 'replaced') return [describeRemoval(change, action)];
+    if (action === 'removed' || action === 'replaced')
+      return currentReplicas(change) > 0 ? [describeRemoval(change, action)] : [];
     const update = describeUpdate(change, {
       rolls: changesPods(planned) || change.outdated.length > 0,
       hasRestartRow: restarted.includes(id),

@@ -117,3 +117,13 @@ test('a workload that restarts for a new key gets no second row for its restarts
   const found = estimateDisruption([changed('spec.template.spec')], [fewer], true, [change.id]);
   expect(found.map(({ message }) => message)).toEqual(['1 pod stops for good']);
 });
+
+test.each([
+  [3, ['3 pods stop for good']],
+  [0, []],
+])('removing a workload with %i replicas says %j', (replicas, messages) => {
+  const removed: PlannedObject = { ...changed('spec'), action: 'removed', changes: [] };
+  const before = { ...workload, spec: { replicas } };
+  const found = estimateDisruption([removed], [{ ...change, before, after: undefined }]);
+  expect(found.map(({ message }) => message)).toEqual(messages);
+});

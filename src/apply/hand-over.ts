@@ -4,6 +4,7 @@ import { ownCommand } from '../cli/own-command.ts';
 import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
 import { fieldManager } from '../cluster/objects/field-managers.ts';
 import { helmAnnotations, isHelmEntry } from '../cluster/objects/helm-fields.ts';
+import { nameInSentence } from '../cluster/objects/identity.ts';
 import type { Owner } from '../cluster/objects/object-owner.ts';
 import type { ManagedField } from '../cluster/objects/objects.ts';
 import type { Release } from '../cluster/types.ts';
@@ -71,11 +72,6 @@ export function withoutHelm(metadata: ManagedMetadata, keepsAnnotations: boolean
     managedFields: others.length > 0 ? others : [{}],
     annotations: Object.fromEntries(annotations.map((key) => [key, null])),
   };
-}
-
-export function nameOf({ kind, metadata }: ReleaseObject, { namespace }: Target): string {
-  const isElsewhere = (metadata.namespace ?? namespace) !== namespace;
-  return `${kind} ${metadata.name}${isElsewhere ? ` in namespace ${metadata.namespace}` : ''}`;
 }
 
 interface HandOverStep extends PlanStep {
@@ -158,7 +154,7 @@ async function freeObjects(
     );
     // The tool may have pruned the object since the review.
     if (changed.ok || changed.failure.kind === 'not-found') continue;
-    const doing = `change ${nameOf(object, target)}`;
+    const doing = `change ${nameInSentence(object, target.namespace)}`;
     return describeApiFailure(changed.failure, { doing, access });
   }
   return undefined;

@@ -1,7 +1,6 @@
 import type { KeptValues } from '../apply/uninstall/messages.ts';
 import { missingDeletePermission } from '../apply/uninstall/protect.ts';
 import {
-  nameInPlan,
   nameRemoved,
   ownClaims,
   sortHolders,
@@ -9,6 +8,7 @@ import {
 } from '../apply/uninstall/uninstall-plan.ts';
 import { uninstallRelease } from '../apply/uninstall/uninstall-release.ts';
 import type { Problem } from '../base/errors.ts';
+import { nameInSentence } from '../cluster/objects/identity.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import type { Line } from '../plain/line.ts';
 import type { Reporter } from '../plain/reporter.ts';
@@ -120,7 +120,9 @@ export function showUninstall(
   for (const warning of warnings) reporter.event(notice(warning, 'warning'));
 
   const { secrets, trialPods, hooks, claims } = plan;
-  const keeps = sortHolders(plan, deleteData).staying.map(({ object }) => nameInPlan(object, plan));
+  const keeps = sortHolders(plan, deleteData).staying.map(({ object }) =>
+    nameInSentence(object, plan.target.namespace),
+  );
   const event = {
     type: 'uninstall-plan',
     removes: nameRemoved(plan, deleteData),

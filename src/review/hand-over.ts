@@ -1,5 +1,5 @@
-import { type HandOverPlan, handOverSteps, helmMarksOf, nameOf } from '../apply/hand-over.ts';
-import { idOf, objectName } from '../cluster/objects/identity.ts';
+import { type HandOverPlan, handOverSteps, helmMarksOf } from '../apply/hand-over.ts';
+import { idOf, nameInSentence, objectName } from '../cluster/objects/identity.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import type { Reporter } from '../plain/reporter.ts';
@@ -34,7 +34,7 @@ export function showHandOver(
 }
 
 function changeLines({ target, owner, objects, keepsAnnotations, record }: HandOverPlan): Line[] {
-  const names = objects.map((object) => nameOf(object, target));
+  const names = objects.map((object) => nameInSentence(object, target.namespace));
   const forFlux = record === 'used by Flux' ? 'record and annotations' : 'annotations';
   return [
     { label: 'Hands over to', text: owner.name },

@@ -3,16 +3,13 @@ import { findAddress } from '../../cluster/api/address.ts';
 import { hooksToRun } from '../../cluster/helm/hooks.ts';
 import { repeatIfTransient } from '../../cluster/helm/repeat-change.ts';
 import { fieldManager } from '../../cluster/objects/field-managers.ts';
+import { nameInSentence } from '../../cluster/objects/identity.ts';
 import type { FailedRun, Recovery } from '../../cluster/types.ts';
 import type { ReleaseEvent, StepState } from '../../release/events.ts';
 import { concludeCancelled, concludeFailed, type Outcome, step } from '../../release/outcome.ts';
 import { findNewPipeline } from '../../release/pipelines/forgotten.ts';
 import { describeState, recoveryCommands } from '../../release/record/describe-state.ts';
-import {
-  nameObject,
-  type ObjectState,
-  readObjectStates,
-} from '../../release/record/object-states.ts';
+import { type ObjectState, readObjectStates } from '../../release/record/object-states.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 import { findNewHolders } from '../../release/volumes/find-holders.ts';
 import { checkPrecondition, concludeConflict, findConflict } from '../find-conflict.ts';
@@ -42,7 +39,8 @@ export async function* waitForRemoval(
   for await (const _ of poll(deps, { pauseMilliseconds: 500, limit, signal })) {
     const states = await readObjectStates(deps.api, target, awaited);
     const gone = states.filter(({ state }) => state === 'missing' || state === 'not-served');
-    for (const state of gone) yield { type: 'removed', object: nameObject(state, target) };
+    for (const state of gone)
+      yield { type: 'removed', object: nameInSentence(state.object, target.namespace) };
     remaining = states.filter((state) => !gone.includes(state));
     awaited = remaining.map(({ object }) => object);
     if (awaited.length === 0) break;

@@ -6,6 +6,7 @@ import { eraseVolumes, freeVolumes } from '../../checks/shared/released-volumes.
 import { isRetained } from '../../checks/shared/terminating-claims.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { withNotedChart } from '../../cluster/helm/storage/chart-note.ts';
+import { nameInSentence } from '../../cluster/objects/identity.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import type { PlannedFile } from '../../release/types.ts';
 import { nameClaim, namespaceEnding } from '../../release/volumes/claims.ts';
@@ -22,13 +23,7 @@ import { pipelineSecretPath } from '../../values/pipeline.ts';
 import { connectionPaths } from '../../values/secrets.ts';
 import { getNode } from '../../values/tree.ts';
 import type { Deletion } from './delete-claims.ts';
-import {
-  doomedClaims,
-  nameInPlan,
-  ownClaims,
-  sortHolders,
-  type UninstallPlan,
-} from './uninstall-plan.ts';
+import { doomedClaims, ownClaims, sortHolders, type UninstallPlan } from './uninstall-plan.ts';
 
 /** The values that fit the kept data. */
 export interface KeptValues {
@@ -303,13 +298,13 @@ export function* reportKept(
   for (const object of plan.leaves)
     yield {
       type: 'kept',
-      object: nameInPlan(object, plan),
+      object: nameInSentence(object, plan.target.namespace),
       why: 'the chart tells helm to leave it',
     };
   for (const holder of sortHolders(plan, deleteData).staying)
     yield {
       type: 'kept',
-      object: nameInPlan(holder.object, plan),
+      object: nameInSentence(holder.object, plan.target.namespace),
       why: whyItStays(holder, plan.target.namespace),
     };
   for (const claim of plan.claims.filter((one) => !isTerminating(one)))

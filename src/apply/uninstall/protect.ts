@@ -3,19 +3,14 @@ import { isRetained, terminatingProblems } from '../../checks/shared/terminating
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import { checkPermissions } from '../../cluster/api/permissions.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
+import { nameInSentence } from '../../cluster/objects/identity.ts';
 import { resourcePolicyAnnotation } from '../../cluster/objects/manifest.ts';
 import type { ReleaseReader, ReleaseWriter } from '../../release/types.ts';
 import { readReleaseClaims } from '../../release/volumes/claims.ts';
 import { describeHolder, holdsOnly, isDetached } from '../../release/volumes/holders.ts';
 import { detachClaims, keepOnUninstall } from '../keep-claims.ts';
 import type { UninstallChoices } from './messages.ts';
-import {
-  doomedClaims,
-  nameInPlan,
-  ownClaims,
-  sortHolders,
-  type UninstallPlan,
-} from './uninstall-plan.ts';
+import { doomedClaims, ownClaims, sortHolders, type UninstallPlan } from './uninstall-plan.ts';
 
 /**
  * Checks the permission to delete PVCs before anything is removed.
@@ -78,7 +73,7 @@ export async function protectClaims(
   const kept = objects.length > 0 ? await keepOnUninstall(deps, release, objects) : undefined;
   const mayAllGo = sortHolders(plan, true).staying.length === 0;
   if (kept && !kept.ok && !(deleteData && mayAllGo)) {
-    const names = objects.map((object) => nameInPlan(object, plan)).join(', ');
+    const names = objects.map((object) => nameInSentence(object, plan.target.namespace)).join(', ');
     const annotate = `helm would delete the data. In your values or chart, annotate each of these objects with “${resourcePolicyAnnotation}: keep”. Then upgrade, and uninstall again.`;
     const erase = advise(
       'Or copy the data first, then uninstall',

@@ -1,6 +1,6 @@
 import type { Problem } from '../../base/errors.ts';
 import type { TerminatingClaim } from '../../checks/shared/terminating-claims.ts';
-import { inNamespace, otherNamespaceOf } from '../../cluster/objects/identity.ts';
+import { nameInSentence } from '../../cluster/objects/identity.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import type { Release } from '../../cluster/types.ts';
@@ -84,12 +84,10 @@ export function sortHolders(
 /** Names every object that goes, besides PVCs and our Secrets. */
 export function nameRemoved(plan: UninstallPlan, deleteData: boolean): string[] {
   const erased = sortHolders(plan, deleteData).erased.map(({ object }) => object);
-  return [...plan.removes, ...erased].map((object) => nameInPlan(object, plan));
+  return [...plan.removes, ...erased].map((object) =>
+    nameInSentence(object, plan.target.namespace),
+  );
 }
-
-/** Such as `StatefulSet xerv`, or `Role reader in namespace jobs`. */
-export const nameInPlan = (object: ManifestObject, { target }: UninstallPlan): string =>
-  inNamespace(`${object.kind} ${object.metadata.name}`, otherNamespaceOf(object, target.namespace));
 
 /**
  * Returns the PVCs that go with the pods whatever the user chooses, because someone has deleted them.

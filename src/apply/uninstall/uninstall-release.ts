@@ -1,3 +1,4 @@
+import { nameInSentence } from '../../cluster/objects/identity.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import {
   concludeCancelled,
@@ -10,7 +11,6 @@ import { findNewPipeline } from '../../release/pipelines/forgotten.ts';
 import { describeState } from '../../release/record/describe-state.ts';
 import {
   leftProblems,
-  nameObject,
   type ObjectState,
   readObjectStates,
 } from '../../release/record/object-states.ts';
@@ -179,7 +179,7 @@ async function* checkLeftovers(
   const unread = stuck.filter(({ state }) => state === 'unknown');
   if (unread.length > 0)
     yield notice(
-      `Could not check whether these objects are gone: ${unread.map((state) => nameObject(state, target)).join(', ')}`,
+      `Could not check whether these objects are gone: ${unread.map(({ object }) => nameInSentence(object, target.namespace)).join(', ')}`,
       'warning',
     );
   return undefined;

@@ -62,6 +62,10 @@ export const inNamespace = (name: string, otherNamespace: string | undefined): s
 export const describeObject = (object: ObjectReference, releaseNamespace: string): string =>
   inNamespace(`${object.kind}/${object.metadata.name}`, otherNamespaceOf(object, releaseNamespace));
 
+/** Names an object in a sentence: `Role reader`, or `Role reader in namespace jobs`. */
+export const nameInSentence = (object: ObjectReference, releaseNamespace: string): string =>
+  inNamespace(`${object.kind} ${object.metadata.name}`, otherNamespaceOf(object, releaseNamespace));
+
 export const idsOf = (
   objects: readonly ObjectReference[],
   releaseNamespace: string,

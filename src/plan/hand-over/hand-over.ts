@@ -1,9 +1,4 @@
-import {
-  type HandOverPlan,
-  helmMarksOf,
-  nameOf,
-  type ReleaseObject,
-} from '../../apply/hand-over.ts';
+import { type HandOverPlan, helmMarksOf, type ReleaseObject } from '../../apply/hand-over.ts';
 import { DeployError } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { throwIfProblems } from '../../base/refuse.ts';
@@ -11,6 +6,7 @@ import { ownCommand } from '../../cli/own-command.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { readReleaseDriver } from '../../cluster/helm/storage/releases.ts';
 import { gitOpsToolOf, isAppliedBy } from '../../cluster/objects/helm-fields.ts';
+import { nameInSentence } from '../../cluster/objects/identity.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { type Owner, ownerOf } from '../../cluster/objects/object-owner.ts';
 import { describeDoubt } from '../../cluster/objects/owner.ts';
@@ -60,7 +56,9 @@ export async function planHandOver(
   const driver = readReleaseDriver(env);
   const record = await fateOfRecord(session, history, keepsAnnotations, driver, signal);
 
-  const orphans = held.filter((one) => unapplied.includes(one)).map((one) => nameOf(one, target));
+  const orphans = held
+    .filter((one) => unapplied.includes(one))
+    .map((one) => nameInSentence(one, target.namespace));
   const warnings: string[] = [];
   if (owner.mayHaveGone)
     warnings.push(

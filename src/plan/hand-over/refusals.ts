@@ -1,15 +1,11 @@
-import {
-  type HandOverPlan,
-  nameOf,
-  type ReleaseObject,
-  withoutHelm,
-} from '../../apply/hand-over.ts';
+import { type HandOverPlan, type ReleaseObject, withoutHelm } from '../../apply/hand-over.ts';
 import type { Problem } from '../../base/errors.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { checkPermissions, describePermission } from '../../cluster/api/permissions.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { fieldManager } from '../../cluster/objects/field-managers.ts';
 import { type GitOpsTool, gitOpsToolOf, gitOpsTools } from '../../cluster/objects/helm-fields.ts';
+import { nameInSentence } from '../../cluster/objects/identity.ts';
 import type { Owner } from '../../cluster/objects/object-owner.ts';
 import type { ReleaseDriver } from '../../cluster/types.ts';
 import type { Target } from '../../release/target.ts';
@@ -58,7 +54,7 @@ export function unappliedProblem(
   workloads: readonly ReleaseObject[],
 ): Problem {
   return {
-    message: `${owner.name} has not applied ${workloads.map((one) => nameOf(one, target)).join(', ')} yet.`,
+    message: `${owner.name} has not applied ${workloads.map((one) => nameInSentence(one, target.namespace)).join(', ')} yet.`,
     why: 'Every workload must be in Git and synced once, or nobody would manage its pods.',
     next: syncAdvice(target, owner),
   };
@@ -80,7 +76,7 @@ export async function findRefusedWrites(
       const request = { method: 'merge', path: one.path, object, fieldManager } as const;
       const { result } = await api.dryRun(request, signal);
       if (result.ok || ['not-found', 'conflict'].includes(result.failure.kind)) return [];
-      const doing = `change ${nameOf(one, target)}`;
+      const doing = `change ${nameInSentence(one, target.namespace)}`;
       return [describeApiFailure(result.failure, { doing, access })];
     }),
   ]);

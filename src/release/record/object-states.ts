@@ -3,6 +3,7 @@ import { advise, ownCommand } from '../../cli/own-command.ts';
 import { findAddress } from '../../cluster/api/address.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { describeHeld } from '../../cluster/objects/finalizers.ts';
+import { nameInSentence } from '../../cluster/objects/identity.ts';
 import { isPartOfRelease, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
@@ -50,15 +51,6 @@ export async function readObjectStates(
   );
 }
 
-/** Such as `ScaledObject xerv`, with the namespace if it is not the release's. */
-export function nameObject(
-  { object: { kind, metadata }, namespace }: ObjectState,
-  target: Pick<CommandTarget, 'namespace'>,
-): string {
-  const where = namespace === target.namespace ? '' : ` in namespace ${namespace}`;
-  return `${kind} ${metadata.name}${where}`;
-}
-
 /** Whether the object is one of these PVCs of the release's namespace. */
 export const isOneOfClaims = (
   { object: { kind, metadata }, namespace }: ObjectState,
@@ -83,7 +75,7 @@ export function leftProblems(states: readonly ObjectState[], target: CommandTarg
     if (state.state !== 'present') return [];
     return [
       {
-        message: `${nameObject(state, target)} still exists, or exists again.`,
+        message: `${nameInSentence(state.object, target.namespace)} still exists, or exists again.`,
         why: 'helm has deleted it, so something else creates it: Flux, Argo CD or a pipeline.',
         next: 'Remove XERV there, too.',
       },
@@ -98,7 +90,9 @@ export function leftProblems(states: readonly ObjectState[], target: CommandTarg
 export function objectProblems(states: readonly ObjectState[], target: CommandTarget): Problem[] {
   const lasting = states.filter(({ object }) => !isExpiringJob(object));
   const named = (wanted: ObjectState['state']) =>
-    lasting.filter(({ state }) => state === wanted).map((state) => nameObject(state, target));
+    lasting
+      .filter(({ state }) => state === wanted)
+      .map(({ object }) => nameInSentence(object, target.namespace));
   const missing = named('missing');
   const unserved = named('not-served');
   const gone = states.filter(({ state }) => state === 'not-served').map(({ object }) => object);

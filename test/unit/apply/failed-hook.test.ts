@@ -90,9 +90,12 @@ test.each([
   [late, hooksIn(job(), generated), /^helm did not finish/],
   ['pre-upgrade hooks failed: no name', hooksIn(generated), /cause is hook Job\/seed-\*/],
   ['something else', hooksIn(job()), /^helm failed\. Run/],
-])('an unreadable hook is told from helm’s record and “%s”', async (words, hooks, expected) => {
-  expect(await explain({ words, hooks, refused: /GET/ })).toMatch(expected);
-});
+])(
+  'an unreadable hook is identified from helm’s record and “%s”',
+  async (words, hooks, expected) => {
+    expect(await explain({ words, hooks, refused: /GET/ })).toMatch(expected);
+  },
+);
 
 test.each<[string, Situation, says: RegExp, omits: RegExp]>([
   ['has crashed', { live: [job(), pod(crashed)] }, /Read its log.*logs job\/migrate/s, /delete/],

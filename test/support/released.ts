@@ -52,6 +52,10 @@ export const releases: readonly string[] = readdirSync(`${packageRoot}test/fixtu
 
 export const newestRelease = releases.at(-1) ?? '';
 
+/** The gate runs the slow tests only for the oldest and the newest release. */
+export const isInGate = (version: string, among = releases): boolean =>
+  version === among[0] || version === among.at(-1);
+
 /** The folder with what a release wrote and offered. */
 export function releasedFiles(version: string): string {
   return `${packageRoot}test/fixtures/release-${version}`;

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
-import { copyReleased, releases, releasesWithOwn } from '../support/released.ts';
+import { copyReleased, isInGate, releases, releasesWithOwn } from '../support/released.ts';
 
 describeCluster('a file that an earlier release wrote', (cluster) => {
   async function open(version: string) {
@@ -33,9 +33,10 @@ describeCluster('a file that an earlier release wrote', (cluster) => {
     },
   );
 
-  test.each(releases)(
-    'facts of %s: the checks run on them without the cluster',
-    async (version) => {
+  for (const version of releases)
+    test(`facts of ${version}: the checks run on them without the cluster`, {
+      tags: isInGate(version) ? [] : 'extended',
+    }, async () => {
       const { run } = await open(version);
       /** What the checks say about some flags. */
       const judge = async (...flags: string[]) => {
@@ -54,12 +55,12 @@ describeCluster('a file that an earlier release wrote', (cluster) => {
       expect(await judge('--backend=raft', '--replicas=3', '--cpu=5', '--mesh=linkerd')).toEqual(
         expect.arrayContaining(['XV-801 fail', 'XV-520 fail']),
       );
-    },
-  );
+    });
 
-  test.each(releases)(
-    'plan of %s: it is read, and refused for another cluster or chart',
-    async (version) => {
+  for (const version of releases)
+    test(`plan of ${version}: it is read, and refused for another cluster or chart`, {
+      tags: isInGate(version) ? [] : 'extended',
+    }, async () => {
       const { run, files } = await open(version);
       const path = join(files, 'plan.json');
       const plan = JSON.parse(await readFile(path, 'utf8'));
@@ -79,6 +80,5 @@ describeCluster('a file that an earlier release wrote', (cluster) => {
       const otherChart = await install();
       expect(otherChart, otherChart.stderr).toMatchObject({ code: 3 });
       expect(otherChart.stderr).toMatch(/chart.* changed/i);
-    },
-  );
+    });
 });

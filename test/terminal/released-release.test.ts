@@ -8,6 +8,7 @@ import type { HistoryEntry } from '../../src/release/record/history-entry.ts';
 import { describeCluster, kubectl, kubectlJson, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
 import {
+  isInGate,
   type ReleasedRevision,
   readReleased,
   releasedFiles,
@@ -61,11 +62,9 @@ describeCluster('a release that an earlier version installed', (cluster) => {
     expect(code, stderr).toBe(0);
   }
 
-  const inBetween = releases.slice(1, -1);
-
   for (const version of releases)
     test(`${version}: keeps its volumes and values in an upgrade`, {
-      tags: inBetween.includes(version) ? 'extended' : [],
+      tags: isInGate(version) ? [] : 'extended',
     }, async () => {
       const namespace = await makeNamespace(cluster);
       await restore(version, namespace);
@@ -125,9 +124,10 @@ describeCluster('a release that an earlier version installed', (cluster) => {
 
   const noted = releases.filter((one) => existsSync(`${releasedFiles(one)}/revisions.json`));
 
-  test.each(noted)(
-    '%s: its marks and its note of the values files still count',
-    async (version) => {
+  for (const version of noted)
+    test(`${version}: its marks and its note of the values files still count`, {
+      tags: isInGate(version, noted) ? [] : 'extended',
+    }, async () => {
       const namespace = await makeNamespace(cluster);
       await restore(version, namespace, await readReleased(version, 'revisions.json'));
       const { run, directory } = await openWorkplace(cluster, namespace);
@@ -153,6 +153,5 @@ describeCluster('a release that an earlier version installed', (cluster) => {
       const back = await run(['rollback', '--yes']);
       expect(back.code, back.stderr).toBe(0);
       expect(JSON.parse((await run(['history', '-o', 'json'])).stdout).revisions).toHaveLength(5);
-    },
-  );
+    });
 });

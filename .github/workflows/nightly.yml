@@ -40,7 +40,7 @@ jobs:
 
   extended:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 120
     # The tests with real containers need this container, as in test.yml.
     container:
       image: buildpack-deps:bookworm

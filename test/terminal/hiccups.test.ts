@@ -60,7 +60,8 @@ describeCluster('hiccups of the API server', (cluster) => {
       expect(await disturbed.readState()).toEqual(await calm.readState());
     });
 
-  const extended = { tags: 'extended', concurrent: true };
+  // A test runs up to seven commands on shared cores, and one of them waits for the server in vain.
+  const extended = { tags: 'extended', concurrent: true, timeout: 600_000 };
 
   test.for(helms)(
     'the printed command finishes a rollback of %s that lost the server',

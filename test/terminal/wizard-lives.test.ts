@@ -45,9 +45,10 @@ describeCluster('lives in the wizard', (shared) => {
   });
 
   const { firstSeed, count, changes } = settings;
+  // The lives take turns. Each has a cluster of its own, and two at once starve the tests beside them.
   for (let seed = firstSeed; seed < firstSeed + count; seed += 1) {
     const { columns, rows } = sizeOf(seed);
-    it.concurrent(`seed ${seed} at ${columns}x${rows}: every change works, and every screen reads at a glance`, {
+    it(`seed ${seed} at ${columns}x${rows}: every change works, and every screen reads at a glance`, {
       tags: 'extended',
       timeout: timeFor(changes),
     }, async (context) => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 /** @typedef {import('./bundled-packages.mjs').BundledPackage} BundledPackage */
 
-const notice = /^(licen[cs]e|notice|copying)(\.(md|txt))?$/i;
+const notice = /^(licen[cs]e|notice|copying)(-mit)?(\.(md|txt))?$/i;
 
 /**
  * Packages without a licence file, and a package with the same licence and holder. yoga-layout and

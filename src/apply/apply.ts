@@ -8,6 +8,7 @@ import {
 import type { ReleaseWriter } from '../release/types.ts';
 import { withoutLookedUp } from '../values/looked-up.ts';
 import { noteSecret } from '../values/redact.ts';
+import { findChangedChart } from './changed-chart.ts';
 import { concludeRollout } from './conclude-rollout.ts';
 import { type EarlyEnd, endEarly, isDeployed } from './end-early.ts';
 import { concludeConflict, findConflictAfterWait, findConflictWithSteps } from './find-conflict.ts';
@@ -57,11 +58,12 @@ async function* runAttempt(
   signal: AbortSignal,
   afterSteps?: AfterSteps,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
-  const [conflict, stepDeps, earlierPods] = await Promise.all([
+  const [clusterConflict, stepDeps, earlierPods] = await Promise.all([
     findConflictWithSteps(deps, change, change.steps),
     clearUntouchedOnFirstWrite(deps, change),
     readEarlierPods(deps, change),
   ]);
+  const conflict = clusterConflict ?? (await findChangedChart(change));
   if (conflict)
     return yield* concludeConflict(
       deps,

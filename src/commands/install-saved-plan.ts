@@ -16,7 +16,8 @@ import { stackLayers } from '../plan/input/stack-layers.ts';
 import type { ValuesInput } from '../plan/input/values-input.ts';
 import { makePlan } from '../plan/plan.ts';
 import { findPlanDrift, otherTarget, refuseStalePlan } from '../plan/plan-file/drift.ts';
-import type { PlanFile } from '../plan/plan-file/schema.ts';
+import { wholeFolderDigest } from '../plan/plan-file/fingerprint.ts';
+import type { PlanBinding, PlanFile } from '../plan/plan-file/schema.ts';
 import { readPlanFile } from '../plan/plan-file/store.ts';
 import { openSession } from '../plan/session.ts';
 import type { Chart } from '../release/types.ts';
@@ -67,7 +68,7 @@ export async function installSavedPlan(context: CommandContext, path: string): P
 
     const { liveObjects, findings } = plan;
     const [binding, program] = await Promise.all([
-      bindPlan(planContext, plan),
+      bindPlan(planContext, plan).then((current) => withOlderDigest(current, saved)),
       programVersion(planContext),
     ]);
     refuseStalePlan([
@@ -80,6 +81,14 @@ export async function installSavedPlan(context: CommandContext, path: string): P
   } finally {
     await session.close();
   }
+}
+
+/** Keeps an older plan valid, whose digest covers every file in the chart's folder. */
+async function withOlderDigest(current: PlanBinding, saved: PlanFile): Promise<PlanBinding> {
+  const { digest } = saved.binding.chart;
+  if (digest === current.chart.digest) return current;
+  const older = await wholeFolderDigest(current.chart.reference).catch(() => undefined);
+  return older === digest ? { ...current, chart: { ...current.chart, digest } } : current;
 }
 
 function warnOfIgnoredNamespace(

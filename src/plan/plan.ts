@@ -30,6 +30,7 @@ import type { PlanRequest } from './input/request.ts';
 import { skipFindings } from './input/skips.ts';
 import { isTargetTyped } from './input/target-flags.ts';
 import { toInstallChange } from './install-change.ts';
+import { pinChart } from './pin-chart.ts';
 import { findBlockingClaim } from './rollback/larger-claims.ts';
 import { chooseOnFailure, type OnFailure } from './rollback/on-failure.ts';
 import type { Session } from './session.ts';
@@ -86,7 +87,8 @@ export async function makePlan(
   const { signal, flags } = context;
 
   // Look at the target, stack the choices and merge the values.
-  const draft = await makeDraftWithManualChanges(context, session, request);
+  const chart = await pinChart(session.helm, request.chart, signal);
+  const draft = await makeDraftWithManualChanges(context, session, { ...request, chart });
   const { api, live, state } = draft;
   const { target } = draft.session;
   // The checks would judge an install, which is not what the user asked for.

@@ -8,6 +8,7 @@ import type { Unrecorded } from '../cluster/objects/owner.ts';
 import type { RunInPod } from '../cluster/process/run-in-pod.ts';
 import type {
   Api,
+  ChartSource,
   ClusterAccess,
   Helm,
   HelmReader,
@@ -31,11 +32,7 @@ import type { Target } from './target.ts';
 import type { Holder } from './volumes/holders.ts';
 
 /** A chart reference for helm. */
-export interface Chart {
-  /** Directory, archive, `repo/name` or `oci://…`. */
-  readonly reference: string;
-  /** `--version` for a chart from a repository. */
-  readonly version?: string;
+export interface Chart extends ChartSource {
   /** Whether it is the chart in this package. */
   readonly bundled: boolean;
 }

@@ -146,10 +146,7 @@ function callHelm(attempt: Attempt, change: HelmChange, attempts: HelmAttempts, 
   const upgrade = ({ chart, values, description }: HelmInput) =>
     helm.upgradeInstall({
       ...common,
-      chart: {
-        reference: chart.reference,
-        ...(chart.version === undefined ? {} : { version: chart.version }),
-      },
+      chart,
       values: helmJson(values),
       ...(description === undefined ? {} : { description }),
     });

@@ -108,6 +108,7 @@ function hookArguments(options: HookOptions): string[] {
   ];
 }
 
-function chartArguments({ version }: ChartSource): string[] {
+function chartArguments(chart: ChartSource): string[] {
+  const version = chart.pinned?.version ?? chart.version;
   return version === undefined ? [] : [`--version=${version}`];
 }

@@ -7,6 +7,8 @@ export interface ChartSource {
   readonly reference: string;
   /** Only for `repo/name` and `oci://…`; the newest version by default. */
   readonly version?: string;
+  /** What the reference stood for in the review: a local chart's digest, or the version that helm chose. */
+  readonly pinned?: { readonly digest?: string | undefined; readonly version?: string };
 }
 
 export interface ChartMetadata {

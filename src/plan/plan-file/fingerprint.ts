@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { readdir, readFile, stat } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import * as z from 'zod/mini';
-import { withUnixLineEnds } from '../../base/line-ends.ts';
+import { filesDigest } from '../../cluster/helm/chart-digest.ts';
 import { managedObject } from '../../cluster/objects/objects.ts';
 import type { HelmReader } from '../../cluster/types.ts';
 import { portablePath } from '../../files/stored-path.ts';
@@ -88,18 +88,15 @@ function withSortedKeys(node: TreeNode): TreeNode {
 }
 
 /**
- * Hashes a chart: the bytes of an archive, or the names and contents of a directory's files. For a
- * chart that helm downloads, it hashes the output of `helm show`, and the hash of the rendered
- * manifest covers the templates.
+ * The digest of a pinned chart. For a chart that helm downloads, it hashes the output of `helm show`,
+ * and the hash of the rendered manifest covers the templates.
  */
 export async function chartDigest(
   helm: HelmReader,
   chart: Chart,
   signal: AbortSignal,
 ): Promise<string> {
-  const found = await stat(chart.reference).catch(() => undefined);
-  if (found?.isDirectory()) return directoryDigest(chart.reference);
-  if (found?.isFile()) return digestOf(await readFile(chart.reference));
+  if (chart.pinned?.digest) return chart.pinned.digest;
   const [metadata, values] = await Promise.all([
     helm.showChart(chart, { signal }),
     helm.showValues(chart, { signal }),
@@ -109,22 +106,12 @@ export async function chartDigest(
   );
 }
 
-/** Ignores `.git` and line ends, so that every checkout of a commit has the same digest. */
-async function directoryDigest(directory: string): Promise<string> {
+/** The digest of a chart's folder in the plans of 0.16.0 and earlier. */
+export async function wholeFolderDigest(directory: string): Promise<string> {
   const entries = await readdir(directory, { recursive: true, withFileTypes: true });
   const names = entries
     .filter((entry) => entry.isFile())
     .map((entry) => portablePath(relative(directory, join(entry.parentPath, entry.name))))
-    .filter((name) => !/^\.git(?:\/|$)/.test(name))
-    .sort();
-  // latin1 keeps every byte, also of a file that is not text.
-  const contents = await Promise.all(
-    names.map((name) => readFile(join(directory, name), 'latin1')),
-  );
-  const hash = createHash('sha256');
-  for (const [index, name] of names.entries()) {
-    const content = withUnixLineEnds(contents[index] ?? '');
-    hash.update(`${name}\0${content.length}\0`).update(content, 'latin1');
-  }
-  return `sha256:${hash.digest('hex')}`;
+    .filter((name) => !/^\.git(?:\/|$)/.test(name));
+  return filesDigest(directory, names);
 }

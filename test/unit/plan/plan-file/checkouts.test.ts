@@ -1,37 +1,25 @@
 // A checkout of the same commit changes nothing, whichever system Git made it on.
 import { scryptSync } from 'node:crypto';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
 import { parseInvocation } from '../../../../src/cli/parse.ts';
-import type { HelmReader } from '../../../../src/cluster/types.ts';
 import type { CommandContext } from '../../../../src/command-context.ts';
 import { plannedPipeline } from '../../../../src/commands/plan-pipeline.ts';
 import { portablePath } from '../../../../src/files/stored-path.ts';
 import { readSets } from '../../../../src/plan/input/sets.ts';
 import { stackLayers } from '../../../../src/plan/input/stack-layers.ts';
-import { chartDigest } from '../../../../src/plan/plan-file/fingerprint.ts';
+import { wholeFolderDigest } from '../../../../src/plan/plan-file/fingerprint.ts';
 import type { PlanFile } from '../../../../src/plan/plan-file/schema.ts';
 import { describeEditedFile } from '../../../../src/release/pipelines/own.ts';
 import { userValues } from '../../../../src/values/layers.ts';
 import { withLiveLineEnds } from '../../../../src/values/live-line-ends.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
+import { folderWith } from '../../../support/folders.ts';
 import { printed } from '../../../support/printed.ts';
 
 const pipeline = 'name: orders\nversion: "1"\n';
 const withCrlf = (text: string) => text.replaceAll('\n', '\r\n');
 const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: {} };
-
-async function folderWith(files: Readonly<Record<string, string>>): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'xerv-checkout-'));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  for (const [name, text] of Object.entries(files)) {
-    await mkdir(dirname(join(folder, name)), { recursive: true });
-    await writeFile(join(folder, name), text);
-  }
-  return folder;
-}
 
 const fileWith = async (text: string) =>
   portablePath(join(await folderWith({ 'orders.yaml': text }), 'orders.yaml'));
@@ -97,11 +85,10 @@ test('only a file with the same pipeline name is offered for a deploy', async ()
   ]);
 });
 
-test("a chart's folder has the same digest in every clone", async () => {
+test("for an older plan, a chart's folder has the same digest in every clone", async () => {
   const digestOf = async (text: string, head: string) => {
     const reference = await folderWith({ 'templates/a.yaml': text, '.git/HEAD': head });
-    const { signal } = new AbortController();
-    return chartDigest({} as HelmReader, { reference, bundled: false }, signal);
+    return wholeFolderDigest(reference);
   };
   const digest = await digestOf('a: 1\n', 'main');
   expect(await digestOf('a: 1\r\n', 'other')).toBe(digest);

@@ -1,0 +1,28 @@
+import { localChartDigest } from '../cluster/helm/chart-digest.ts';
+import type { HelmReader } from '../cluster/types.ts';
+import type { Chart } from '../release/types.ts';
+import { unreadableChart } from './input/chart.ts';
+
+/**
+ * Notes what a chart's reference stands for now. Call it before the first render, so that no later
+ * state of the chart passes for the reviewed one.
+ * @throws DeployError (2) if helm cannot read the chart
+ */
+export async function pinChart(
+  helm: HelmReader,
+  chart: Chart,
+  signal: AbortSignal,
+): Promise<Chart> {
+  const digest = await localChartDigest(chart);
+  if (digest || chart.bundled || namesOneArchive(chart)) return { ...chart, pinned: { digest } };
+
+  const shown = await helm.showChart(chart, { signal });
+  if (!shown.ok) throw unreadableChart(shown.failure);
+  return { ...chart, pinned: { version: shown.value.version } };
+}
+
+/** A URL, a tag or a digest leaves helm no choice, and a tag may differ from the version in Chart.yaml. */
+function namesOneArchive({ reference, version = '' }: Chart): boolean {
+  if (!reference.startsWith('oci://')) return reference.includes('://');
+  return /:[^/]+$/.test(reference) || /^v?\d+\.\d+\.\d+[\w.+-]*$/.test(version);
+}

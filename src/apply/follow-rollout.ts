@@ -9,6 +9,7 @@ import { releaseShape } from '../release/rollout/read-snapshot.ts';
 import { countPods, type RolloutState } from '../release/rollout/rollout-state.ts';
 import { type WatchOptions, type WatchResult, watchRollout } from '../release/rollout/watch.ts';
 import type { Change } from '../release/types.ts';
+import { loseSight } from './lose-sight.ts';
 import {
   concludeReplaced,
   deployedObjects,
@@ -136,8 +137,9 @@ async function* concludeUnready(
       });
     case 'unwatchable':
       return yield* concludeFailed(deps.writes.any(), {
-        message: `The rollout can no longer be watched: ${result.message}`,
+        message: 'The rollout can no longer be watched.',
         state: `Release ${target.release} is deployed; the state of its pods is unknown.`,
+        problems: [await loseSight(attempt, result.failure, 'watch the pods')],
         next: [
           status,
           ...(change.action === 'rollback' ? [finishRollback(target, change.revision)] : []),

@@ -1,6 +1,6 @@
 import { ownCommand } from '../cli/own-command.ts';
 import { allWorkloadsOf, type ManifestObject } from '../cluster/objects/manifest.ts';
-import type { ReleaseHistory } from '../cluster/types.ts';
+import type { ApiFailure, ReleaseHistory } from '../cluster/types.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { concludeFailed, type Outcome } from '../release/outcome.ts';
 import { hasManualImage, templateKey } from '../release/rollout/pod-template.ts';
@@ -51,22 +51,32 @@ function describeReplacement(
 }
 
 /**
- * Whether a rollback would undo this change and no other. The answer is false if that is unknown.
+ * Says why a rollback might undo more than this change. Returns undefined if it would not.
  * @param goal the revision to roll back to, or 0 for an uninstall
  */
-export async function isOnlyChange(attempt: Attempt, goal: number): Promise<boolean> {
+export async function findUndoRisk(attempt: Attempt, goal: number): Promise<string | undefined> {
   const { deps, change, progress } = attempt;
   const changeRevision = ownRevision(attempt);
-  if (!changeRevision || progress.foundConflict) return false;
+  const conflict = 'someone else may have changed the release meanwhile';
+  if (progress.foundConflict) return conflict;
+
   const read = await deps.releases.history({
     namespace: change.target.namespace,
     name: change.target.release,
   });
-  if (!read.ok || describeReplacement(change.target.release, changeRevision, read.value))
-    return false;
+  if (!read.ok) return describeUnread(read.failure);
+  if (!changeRevision || describeReplacement(change.target.release, changeRevision, read.value))
+    return conflict;
+
   // A rollout that was unfinished at the review may have succeeded since.
   const reviewed = change.live?.revision ?? 0;
-  return !read.value?.ranRevisions.some((revision) => revision > goal && revision <= reviewed);
+  const ran = read.value?.ranRevisions ?? [];
+  return ran.some((revision) => revision > goal && revision <= reviewed) ? conflict : undefined;
+}
+
+function describeUnread({ kind, isHiccup }: ApiFailure): string {
+  if (kind === 'unauthorized') return 'the cluster does not accept your credentials';
+  return isHiccup ? 'the cluster does not answer' : 'helm’s records cannot be read';
 }
 
 /** The shortest time between two reads of helm's records. */

@@ -1,7 +1,7 @@
 import { timeWithoutOutages } from '../cluster/hiccups/patience.ts';
 import type { ReleaseWriter } from '../release/types.ts';
 
-export type Poller = Pick<ReleaseWriter, 'now' | 'sleep' | 'patience'>;
+export type Poller = Pick<ReleaseWriter, 'now' | 'asleep' | 'sleep' | 'patience'>;
 
 interface PollOptions {
   readonly pauseMilliseconds: number;
@@ -13,7 +13,7 @@ interface PollOptions {
 /**
  * The one way in which a change waits for the cluster: `for await (const time of poll(…))`. There is always a
  * first round. The rounds end at the limit, with the signal, or when the wait for the API server has run out.
- * @yields the time of {@link timeWithoutOutages}, so that an outage uses up no limit
+ * @yields the time of {@link timeWithoutOutages}, so that neither an outage nor a sleeping laptop uses up a limit
  */
 export async function* poll(
   deps: Poller,

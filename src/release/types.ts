@@ -55,6 +55,8 @@ export interface ReleaseReader {
   readonly cleanup: Cleanup;
   /** Milliseconds since the epoch. */
   readonly now: () => number;
+  /** The milliseconds in which this process has not run. No wait counts them. */
+  readonly asleep?: () => number;
   readonly sleep: (milliseconds: number, signal?: AbortSignal) => Promise<void>;
 }
 

@@ -3,7 +3,7 @@
 
 import { type AfterSteps, applyRelease } from '../apply/apply.ts';
 import { markUndone } from '../apply/follow-rollout.ts';
-import { isOnlyChange } from '../apply/own-revision.ts';
+import { findUndoRisk } from '../apply/own-revision.ts';
 import { type Attempt, helmMayHaveChangedRelease } from '../apply/steps/step.ts';
 import { isFinalHelm } from '../apply/steps/step-kind.ts';
 import { uninstallRelease } from '../apply/uninstall/uninstall-release.ts';
@@ -68,12 +68,6 @@ type PlannedUndo =
 
 const skipped = (why: string): Skipped => ({ kind: 'skipped', why });
 const nothingChanged = skipped('this command has not changed what runs');
-const possibleConflict = ({ deps }: Attempt): Skipped =>
-  skipped(
-    deps.patience?.isOver
-      ? 'the cluster does not answer'
-      : 'someone else may have changed the release meanwhile',
-  );
 
 /** Returns the hook that undoes a failed change, or undefined without `--rollback-on-failure`. */
 export function rollBackOnFailure(
@@ -149,7 +143,10 @@ async function decide(
     // Guided steps change the current revision's objects before helm makes a new revision.
     (progress.reachedPods && restoresCurrent);
   if (!needsUndo) return nothingChanged;
-  if (!(await isOnlyChange(attempt, revision))) return possibleConflict(attempt);
+  if (progress.hasLostSight) return skipped('this command could not see how the rollout ended');
+
+  const risk = await findUndoRisk(attempt, revision);
+  if (risk) return skipped(risk);
   if (progress.failedTrial && restoresCurrent) return { kind: 'still-runs', revision };
   return { kind: 'undo', action: onFailure };
 }
@@ -199,8 +196,8 @@ async function planUndo(failed: FailedChange, undo: UndoAction): Promise<Planned
   if (attempt.signal.aborted) return { kind: 'cancelled' };
   if (planned.kind === 'skipped') return planned;
   // Someone may have changed the release during the planning. The undo itself detects a later conflict.
-  if (!(await isOnlyChange(attempt, revisionToRestore(undo)))) return possibleConflict(attempt);
-  return planned;
+  const risk = await findUndoRisk(attempt, revisionToRestore(undo));
+  return risk ? skipped(risk) : planned;
 }
 
 async function prepareRollback(

@@ -34,8 +34,21 @@ subscribe('child_process', (message) => {
 const realNow = Date.now;
 let skipped = 0;
 Date.now = () => realNow() + skipped;
+// The program would take one leap for a sleep and subtract it, so its intervals fire each second.
+const realSetInterval = setInterval;
+/** @type {(() => void)[]} */
+const intervals = [];
+/** @param {() => void} callback @param {number} milliseconds */
+function noteInterval(callback, milliseconds) {
+  intervals.push(callback);
+  return realSetInterval(callback, milliseconds);
+}
+Object.assign(globalThis, { setInterval: noteInterval });
 process.on('SIGUSR2', () => {
-  skipped += 61_000;
+  for (let second = 0; second < 61; second += 1) {
+    skipped += 1000;
+    for (const callback of intervals) callback();
+  }
 });
 
 // SIGALRM simulates a CI runner that goes away: the program and its helm both get SIGKILL.

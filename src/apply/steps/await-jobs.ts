@@ -9,6 +9,7 @@ import { expiredLog, readRemains, taskCommand } from '../../release/rollout/job-
 import { isJob, type JobState, readJob } from '../../release/rollout/jobs.ts';
 import type { InstallChange, RollbackChange } from '../../release/types.ts';
 import { rollbackAdvice } from '../follow-rollout.ts';
+import { loseSight } from '../lose-sight.ts';
 import { concludeReplaced, deployedObjects, findReplacement, noRollback } from '../own-revision.ts';
 import { poll } from '../poll.ts';
 import { type Attempt, concluded, type Step, type StepEnd } from './step.ts';
@@ -74,6 +75,16 @@ async function* concludeUnfinished(
 
   const replacement = await findReplacement(attempt);
   if (replacement) return yield* concludeReplaced(attempt, replacement);
+
+  const failure = jobs.every((job) => job.failure) && jobs[0]?.failure;
+  if (failure)
+    return yield* concludeFailed(deps.writes.any(), {
+      message: 'The Jobs can no longer be watched.',
+      state,
+      problems: [await loseSight(attempt, failure, 'read the Jobs')],
+      next: [status],
+    });
+
   const diagnoses = await Promise.all(jobs.map((job) => diagnoseJob(attempt, job, seconds)));
   const quotedCause = diagnoses[0]?.message;
   return yield* concludeFailed(deps.writes.any(), {

@@ -15,6 +15,7 @@ import { templateClaims } from '../../release/volumes/claim-sizes.ts';
 import { isSmaller } from '../../values/quantity.ts';
 import { redact } from '../../values/redact.ts';
 import { ownFields } from '../field-manager.ts';
+import { loseSight } from '../lose-sight.ts';
 import { poll } from '../poll.ts';
 import { noteChange } from './note-change.ts';
 import { stepFailure } from './prepare.ts';
@@ -74,7 +75,7 @@ export async function* awaitVolumes(
   // Each PVC has its own limit: the time without a change of its status.
   for await (const time of poll(deps, { pauseMilliseconds, limit: Infinity, signal })) {
     const small = await findSmallClaims(attempt, ({ status }) => status.capacity.storage);
-    if (!small.ok) return stepFailure(attempt, small.failure, 'read the PVCs');
+    if (!small.ok) return stepFailed(await loseSight(attempt, small.failure, 'read the PVCs'));
     if (small.value.length === 0) return undefined;
     const end = yield* handleStalledClaims(attempt, small.value, history, time);
     if (end) return end;
@@ -145,8 +146,10 @@ async function* restartPodOfClaim(
   claimName: string,
 ): AsyncGenerator<ReleaseEvent, Restart> {
   const pods = await attempt.deps.api.list(paths.pods(attempt.change.target.namespace), podSchema);
-  if (!pods.ok)
-    return { kind: 'failed', end: stepFailure(attempt, pods.failure, 'find the pod of a PVC') };
+  if (!pods.ok) {
+    const problem = await loseSight(attempt, pods.failure, 'find the pod of a PVC');
+    return { kind: 'failed', end: stepFailed(problem) };
+  }
   const pod = pods.value.find((candidate) => claimsOfPod(candidate).includes(claimName));
   if (!pod) return { kind: 'no-pod' };
   yield notice(`Pod ${pod.metadata.name} restarts, so that the volume of ${claimName} grows.`);

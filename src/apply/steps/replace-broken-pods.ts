@@ -1,3 +1,4 @@
+import { timeAwake } from '../../base/heartbeat.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
@@ -77,9 +78,9 @@ function deleteWhenBlocking(
   let idleSince: number | undefined;
   return async function* ({ workloads }) {
     const blocking = workloads.flatMap(blockingPods).filter(isReviewed);
-    const now = attempt.deps.now();
-    idleSince = blocking.length > 0 ? (idleSince ?? now) : undefined;
-    if (idleSince !== undefined && now - idleSince >= idleMilliseconds) {
+    const time = timeAwake(attempt.deps);
+    idleSince = blocking.length > 0 ? (idleSince ?? time) : undefined;
+    if (idleSince !== undefined && time - idleSince >= idleMilliseconds) {
       for (const pod of blocking) if (!(yield* deletePod(attempt, pod))) left.push(pod);
       return true;
     }
@@ -87,7 +88,7 @@ function deleteWhenBlocking(
     // A pod that is ready between two crashes never becomes available, so it is still in the way.
     const suspects = workloads.flatMap((workload) => [
       ...brokenOldPods(workload),
-      ...workload.pods.filter((pod) => isReadyBetweenCrashes(pod, now)),
+      ...workload.pods.filter((pod) => isReadyBetweenCrashes(pod, attempt.deps.now())),
     ]);
     return isKnown && !suspects.some(isReviewed);
   };

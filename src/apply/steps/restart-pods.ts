@@ -1,8 +1,10 @@
 import * as z from 'zod/mini';
 import { advise, ownCommand } from '../../cli/own-command.ts';
+import { optional } from '../../cluster/api/api-result.ts';
 import { collectionOf, paths } from '../../cluster/api/paths.ts';
 import { timeWithoutOutages } from '../../cluster/hiccups/patience.ts';
 import { anyObject, type Pod, pod as podSchema } from '../../cluster/objects/objects.ts';
+import type { ApiFailure } from '../../cluster/types.ts';
 import type { Diagnosis, ReleaseEvent } from '../../release/events.ts';
 import { askXerv } from '../../release/pods/ask-xerv.ts';
 import { ordinalOfPod } from '../../release/pods/running-pods.ts';
@@ -24,6 +26,7 @@ import { restartedAt } from '../../release/rollout/pod-template.ts';
 import { addDetails, readSnapshot, releaseShape } from '../../release/rollout/read-snapshot.ts';
 import { isPodReady, type RunningWorkload, type Snapshot } from '../../release/rollout/snapshot.ts';
 import { ownFields } from '../field-manager.ts';
+import { loseSight } from '../lose-sight.ts';
 import { poll } from '../poll.ts';
 import { readAdviceContext } from '../watched-pods.ts';
 import { stepFailure } from './prepare.ts';
@@ -116,7 +119,7 @@ async function* awaitReplacement(
   timeLimit: TimeLimit,
 ): AsyncGenerator<ReleaseEvent, StepResult> {
   const { deps, change, signal, progress } = attempt;
-  const { api, now, gracePeriods = defaultGracePeriods } = deps;
+  const { api, gracePeriods = defaultGracePeriods } = deps;
   const { namespace } = change.target;
   const confirmCauses = createGraceWait(timeLimit, progress.announcedWaits);
   const waitForNodes = createNodeWait(api, change.timeoutSeconds);
@@ -124,31 +127,34 @@ async function* awaitReplacement(
   const advice = await readAdviceContext(attempt);
   let causes: readonly PossibleCause[] = [];
   let wasReady = false;
+  let failure: ApiFailure | undefined;
 
   for await (const time of poll(deps, { pauseMilliseconds, limit: timeLimit.isOver, signal })) {
     const [current, read] = await Promise.all([
-      api.get(`${paths.pods(namespace)}/${name}`, podSchema),
+      optional(api.get(`${paths.pods(namespace)}/${name}`, podSchema)),
       readSnapshot(api, namespace, releaseShape(change.manifest.objects), signal),
     ]);
-    if (!read.ok && read.failure.isHiccup && !signal.aborted)
-      return stepFailure(attempt, read.failure, `see whether pod ${name} came back`);
-    if (read.ok) {
-      const isBack = current.ok && current.value.metadata.uid !== uid && isPodReady(current.value);
+    failure = [read, current].find((result) => !result.ok)?.failure;
+    if (failure?.isHiccup || failure?.kind === 'unauthorized') break;
+    if (read.ok && current.ok) {
+      const isBack =
+        current.value && current.value.metadata.uid !== uid && isPodReady(current.value);
       const pod = isBack ? current.value : undefined;
       const owner = read.value.workloads.find((one) => one.name === ownerReferences[0]?.name);
-      if (pod && hasStayedReady(pod, owner, now())) return await askAgain(attempt, pod);
-      wasReady ||= isBack;
+      if (pod && hasStayedReady(pod, owner, timeWithoutOutages(deps)))
+        return await askAgain(attempt, pod);
+      wasReady ||= pod !== undefined;
       yield* timeLimit.allowFor(pod ? [{ pod, seconds: pauseSecondsOf(owner) }] : [], time);
 
       causes = yield* findCauses(attempt, read.value, advice, name, waitForNodes);
-      const [diagnosis] = toDiagnoses(
-        yield* confirmCauses(causes, read.value, now(), gracePeriods),
-      );
+      const [diagnosis] = toDiagnoses(yield* confirmCauses(causes, read.value, time, gracePeriods));
       if (diagnosis) return diagnosedFailure(`Pod ${name} did not come back`, diagnosis);
     }
   }
 
   if (signal.aborted) return unfinished;
+  if (failure)
+    return stepFailed(await loseSight(attempt, failure, `see whether pod ${name} came back`));
   const problem = wasReady
     ? 'does not stay ready'
     : `is not ready after ${change.timeoutSeconds} s`;

@@ -106,11 +106,11 @@ export async function confirmHelm(
   const read = known
     ? { ok: true as const, value: known }
     : await deps.releases.history({ namespace, name });
-  if (!read.ok)
-    return read.failure.isHiccup
-      ? { kind: 'helm-failed', failure: lostServer(read.failure.message) }
-      : undefined;
-  if (!read.value || read.value.newest.revision !== progress.createdRevision?.revision)
+  if (!read.ok && read.failure.isHiccup) {
+    progress.hasLostSight = true;
+    return { kind: 'helm-failed', failure: lostServer(read.failure.message) };
+  }
+  if (!read.ok || !read.value || read.value.newest.revision !== progress.createdRevision?.revision)
     return undefined;
 
   const recorded = await finishRecords(attempt, read.value);

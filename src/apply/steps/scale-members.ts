@@ -15,6 +15,7 @@ import { releaseShape } from '../../release/rollout/read-snapshot.ts';
 import type { RolloutState } from '../../release/rollout/rollout-state.ts';
 import { watchRollout } from '../../release/rollout/watch.ts';
 import { disownFields, freeReplicas, ownFields } from '../field-manager.ts';
+import { loseSight } from '../lose-sight.ts';
 import { stepFailure } from './prepare.ts';
 import { type Attempt, type StepEnd, type StepResult, stepFailed, unfinished } from './step.ts';
 
@@ -132,10 +133,11 @@ async function* scaleOnce(
  * @param isEnough ends the wait before all pods are ready. It applies only while members leave.
  */
 async function* awaitMembers(
-  { deps, change, signal, progress }: Attempt,
+  attempt: Attempt,
   staying: readonly string[],
   isEnough: (state: Pick<RolloutState, 'pods'>) => boolean,
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
+  const { deps, change, signal, progress } = attempt;
   const { target, timeoutSeconds } = change;
   const result = yield* watchRollout(
     deps,
@@ -152,18 +154,22 @@ async function* awaitMembers(
   );
   if (result.kind === 'ready' || result.kind === 'stopped') return undefined;
 
-  const ready =
-    result.kind === 'unwatchable' ? [] : result.state.pods.filter(({ state }) => state === 'ready');
-  if (ready.filter(({ name }) => staying.includes(name)).length >= majorityOf(staying.length))
-    return undefined;
-
-  const [diagnosis] = result.kind === 'unwatchable' ? [] : result.diagnoses;
   const retryAdvice = advise(
     'Then run the same command again: it continues with the existing members. See the state',
     ownCommand(target, 'status'),
   );
+  if (result.kind === 'unwatchable') {
+    const problem = await loseSight(attempt, result.failure, 'watch the raft members');
+    return stepFailed({ ...problem, next: `${problem.next}\n${retryAdvice}` });
+  }
+
+  const ready = result.state.pods.filter(({ state }) => state === 'ready');
+  if (ready.filter(({ name }) => staying.includes(name)).length >= majorityOf(staying.length))
+    return undefined;
+
+  const [diagnosis] = result.diagnoses;
   return stepFailed({
-    message: `Not every raft member is ready, so none joins or leaves: ${result.kind === 'unwatchable' ? result.message : (diagnosis?.message ?? result.state.waitingFor.join('; '))}`,
+    message: `Not every raft member is ready, so none joins or leaves: ${diagnosis?.message ?? result.state.waitingFor.join('; ')}`,
     ...(diagnosis ? { why: diagnosis.evidence.join('\n') } : {}),
     next: [diagnosis?.next, retryAdvice].filter(Boolean).join('\n'),
   });

@@ -59,6 +59,8 @@ export interface Progress {
   leftFailedRevision?: true;
   /** Set once it is known that someone else changed the release during this change. */
   foundConflict?: boolean;
+  /** Set if a wait has ended because it could not read the cluster, and not because it saw a failure. */
+  hasLostSight?: true;
   /** How many calls had met a hiccup when the change last looked for conflicts. */
   hiccupsAtLastLook?: number;
   /** Set while helm has succeeded, but the cluster has not shown whether it finished its work. */

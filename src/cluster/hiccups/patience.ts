@@ -1,3 +1,4 @@
+import { timeAwake, type WakingClock } from '../../base/heartbeat.ts';
 import { shareSignal } from '../../base/share-signal.ts';
 import { withTimeLimit } from '../../base/time-limit.ts';
 import { promptAnswerSeconds } from '../api/transport.ts';
@@ -18,16 +19,15 @@ export interface Call<T> {
   readonly signal?: AbortSignal | undefined;
 }
 
-interface Surroundings {
-  readonly now: () => number;
+interface Surroundings extends WakingClock {
   readonly sleep: (milliseconds: number, signal?: AbortSignal) => Promise<void>;
   /** Ends all waiting. */
   readonly signal: AbortSignal;
 }
 
-/** A clock for deadlines, in milliseconds. It stands still while the API server is away. */
-export const timeWithoutOutages = (deps: { now: () => number; patience?: Patience }): number =>
-  deps.now() - (deps.patience?.waited ?? 0);
+/** A clock for deadlines, in milliseconds. It stands still while the API server is away, or this process does not run. */
+export const timeWithoutOutages = (deps: WakingClock & { patience?: Patience }): number =>
+  timeAwake(deps) - (deps.patience?.waited ?? 0);
 
 /**
  * Makes the calls of one change wait for the API server. They share one budget for each outage. Once
@@ -67,12 +67,12 @@ export class Patience {
   }
 
   get #outageAge(): number {
-    return this.#outage ? this.#surroundings.now() - this.#outage.since : 0;
+    return this.#outage ? timeAwake(this.#surroundings) - this.#outage.since : 0;
   }
 
   /** Sends a call, and repeats it while it meets a hiccup. */
   async outlast<T>(call: Call<T>): Promise<T> {
-    const since = this.#surroundings.now();
+    const since = timeAwake(this.#surroundings);
     let result = await this.#try(call, call.unanswered);
     if (call.judge(result) === 'hiccup' && !(call.isWrite && this.#hasGivenUpWrites)) {
       this.hiccups += 1;

@@ -4,7 +4,7 @@ import { paths } from '../../cluster/api/paths.ts';
 import { isBuiltIn, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { event } from '../../cluster/objects/objects.ts';
 import { condition, listOf } from '../../cluster/objects/parts.ts';
-import type { ReadApi } from '../../cluster/types.ts';
+import type { ApiFailure, ReadApi } from '../../cluster/types.ts';
 import { getNode } from '../../values/tree.ts';
 
 export const isJob = (object: ManifestObject): boolean =>
@@ -25,6 +25,8 @@ export interface JobState extends JobResult {
   readonly name: string;
   readonly namespace: string;
   readonly exists: boolean;
+  /** Set if it is unreadable. */
+  readonly failure?: ApiFailure;
 }
 
 const job = z.looseObject({ status: z.optional(z.looseObject({ conditions: listOf(condition) })) });
@@ -39,7 +41,8 @@ export async function readJob(
   const namespace = object.metadata.namespace || releaseNamespace;
   const read = await optional(api.get(`${paths.jobs(namespace)}/${encodeURIComponent(name)}`, job));
   const found = { name, namespace, exists: read.ok && read.value !== undefined };
-  if (!read.ok) return { ...found, state: 'unreadable', why: read.failure.message };
+  if (!read.ok)
+    return { ...found, state: 'unreadable', why: read.failure.message, failure: read.failure };
   if (!read.value && !isExpiringJob(object)) return { ...found, state: 'missing' };
   if (!read.value) return { ...found, ...(await readExpired(api, namespace, name)) };
 

@@ -76,7 +76,7 @@ export function timeReadiness(): (
   };
 }
 
-/** A time limit against which pauses do not count. Times are milliseconds since the epoch. */
+/** A time limit against which pauses do not count. Times are in milliseconds. */
 export interface TimeLimit {
   /** Takes the pauses of each round of a wait, and announces the first one that lasts. */
   readonly allowFor: (pauses: readonly Pause[], now: number) => Generator<ReleaseEvent, void>;

@@ -1,6 +1,6 @@
 import type { GracePeriods, PossibleCause } from './causes/possible-cause.ts';
 
-/** When a watch saw the possible causes of one key, in milliseconds since the epoch. */
+/** When a watch saw the possible causes of one key, in milliseconds. */
 export interface Sighting {
   /** When each stage first began. A stage that returns gets no new grace period. */
   readonly starts: Readonly<Record<string, number>>;

@@ -1,3 +1,5 @@
+import { timeAwake } from '../../base/heartbeat.ts';
+import { patienceSeconds } from '../../cluster/hiccups/patience.ts';
 import type { ContainerStatus, Pod } from '../../cluster/objects/objects.ts';
 import type { ApiFailure, ReadApi } from '../../cluster/types.ts';
 import type { Diagnosis, ReleaseEvent } from '../events.ts';
@@ -61,7 +63,7 @@ export interface WatchOptions extends AdviceContext {
 
 export type WatchDependencies = Pick<
   ReleaseWriter,
-  'now' | 'sleep' | 'gracePeriods' | 'watchApi'
+  'now' | 'asleep' | 'sleep' | 'gracePeriods' | 'watchApi'
 > & {
   readonly api: ReadApi;
 };
@@ -89,8 +91,8 @@ export type WatchResult =
     }
   /** The user stopped watching, or another change took over. */
   | { readonly kind: 'stopped'; readonly state: RolloutState | undefined }
-  /** The server is no longer reachable. */
-  | { readonly kind: 'unwatchable'; readonly message: string };
+  /** The pods cannot be read, so the rollout may yet succeed. */
+  | { readonly kind: 'unwatchable'; readonly failure: ApiFailure };
 
 /** The parts of a watch that stay the same in every round. */
 interface Watch extends ContainerWait {
@@ -113,6 +115,8 @@ interface Watching {
   /** When the API server last answered. */
   readonly answeredAt: number;
   readonly hasReportedOutage: boolean;
+  /** When a read first failed after the time limit. */
+  readonly overdueSince?: number;
   /** The latest snapshot that passed `isNearlyComplete`. */
   readonly complete: Snapshot | undefined;
   /** When the events and logs were last read. */
@@ -120,6 +124,14 @@ interface Watching {
   readonly events: Snapshot['events'];
   /** Whether a pod has waited for the cluster's first node. */
   readonly hasAwaitedFirstNode: boolean;
+}
+
+/** When a round has read its snapshot. */
+interface Moment {
+  /** By {@link timeAwake}, for all that the watch times itself. */
+  readonly time: number;
+  /** The date, to compare with the cluster's timestamps. */
+  readonly now: number;
 }
 
 type Round = AsyncGenerator<ReleaseEvent, Watching | WatchResult>;
@@ -134,14 +146,13 @@ export async function* watchRollout(
   signal: AbortSignal,
 ): AsyncGenerator<ReleaseEvent, WatchResult> {
   const { watchApi: api = deps.api, now, sleep } = deps;
-  const startedAt = now();
   const announced = options.announcedWaits ?? new Set();
-  const timeLimit = createTimeLimit(startedAt, options.timeoutSeconds, announced);
+  const timeLimit = createTimeLimit(timeAwake(deps), options.timeoutSeconds, announced);
   const watch: Watch = {
     deps: { ...deps, api },
     options,
     signal,
-    startedAt,
+    startedAt: now(),
     announced,
     timeLimit,
     checkLiveness: createLivenessCheck(({ metadata }) =>
@@ -156,7 +167,7 @@ export async function* watchRollout(
     kind: 'watching',
     state: undefined,
     mayRest: false,
-    answeredAt: startedAt,
+    answeredAt: timeAwake(deps),
     hasReportedOutage: false,
     complete: undefined,
     detailsReadAt: Number.NEGATIVE_INFINITY,
@@ -166,9 +177,10 @@ export async function* watchRollout(
 
   for (let pause = firstPause; !signal.aborted; pause *= pauseGrowth) {
     const read = await readSnapshot(api, options.target.namespace, options.shape, signal);
+    const time = timeAwake(deps);
     const result: Watching | WatchResult = read.ok
-      ? yield* handleSnapshot(watch, watching, read.value, now())
-      : yield* handleFailedRead(watch, watching, read.failure, now());
+      ? yield* handleSnapshot(watch, watching, read.value, { time, now: now() })
+      : yield* handleFailedRead(watch, watching, read.failure, time);
     if (result.kind !== 'watching') return result;
     watching = result;
     pause = Math.min(pause, watching.mayRest ? restingPause : maxPause);
@@ -183,34 +195,43 @@ async function* handleFailedRead(
   failure: ApiFailure,
   time: number,
 ): Round {
-  const unwatchable = { kind: 'unwatchable', message: failure.message } as const;
+  const unwatchable = { kind: 'unwatchable', failure } as const;
   if (!isTransient(failure))
     return watch.signal.aborted ? { kind: 'stopped', state: watching.state } : unwatchable;
   const isOutage = time - watching.answeredAt >= outageGraceMilliseconds;
   if (isOutage && !watching.hasReportedOutage)
     yield notice(`The cluster is not answering; trying again: ${failure.message}`, 'warning');
-  if (watch.timeLimit.isOver(time)) return unwatchable;
-  return { ...watching, hasReportedOutage: watching.hasReportedOutage || isOutage };
+  const next = { ...watching, hasReportedOutage: watching.hasReportedOutage || isOutage };
+  if (!watch.timeLimit.isOver(time)) return next;
+
+  // Only the pods can tell how the rollout has ended, so the last read is worth a wait.
+  if (watching.overdueSince === undefined)
+    yield notice(
+      `The time limit has passed. Trying to read the pods for ${patienceSeconds} s more.`,
+    );
+  const { overdueSince = time } = watching;
+  return time - overdueSince < patienceSeconds * 1000 ? { ...next, overdueSince } : unwatchable;
 }
 
 async function* handleSnapshot(
   watch: Watch,
   before: Watching,
   snapshot: Snapshot,
-  time: number,
+  moment: Moment,
 ): Round {
   const { options, timeLimit } = watch;
+  const { time, now } = moment;
   if (await options.isReplaced?.(snapshot)) return { kind: 'stopped', state: before.state };
   if (before.hasReportedOutage) yield notice('The cluster answers again.');
 
-  const state = rolloutState({ ...snapshot, events: before.events }, time);
+  const state = rolloutState({ ...snapshot, events: before.events }, now);
   const hasChanged = !before.state || visibleKey(state) !== visibleKey(before.state);
-  if (hasChanged) yield toEvent(state, (time - watch.startedAt) / 1000);
+  if (hasChanged) yield toEvent(state, (now - watch.startedAt) / 1000);
 
   const judged = withoutAddedPods(snapshot, before.complete);
   const pauses = findPauses(judged);
   yield* timeLimit.allowFor(pauses, time);
-  const { done, waitingFor, held } = rolloutState(judged, time);
+  const { done, waitingFor, held } = rolloutState(judged, now);
   const containers = watch.timeContainers(judged, time);
   const awaited = done ? yield* findAwaitedContainers(watch, containers, time) : undefined;
   const isComplete = done && !awaited;
@@ -222,7 +243,7 @@ async function* handleSnapshot(
   }
 
   const unproven = awaited?.unproven ?? containers.filter(({ hasStayedUp }) => !hasStayedUp);
-  const isNearEnd = isNearlyComplete(judged, time);
+  const isNearEnd = isNearlyComplete(judged, now);
   const isVerdictNear =
     isNearEnd ||
     pauses.length > 0 ||
@@ -237,16 +258,22 @@ async function* handleSnapshot(
     hasReportedOutage: false,
     complete,
   };
-  const { watching, causes } = yield* findConfirmedCauses(watch, answered, judged, unproven, time);
+  const { watching, causes } = yield* findConfirmedCauses(
+    watch,
+    answered,
+    judged,
+    unproven,
+    moment,
+  );
   if (causes.length > 0) return { kind: 'failing', state, diagnoses: toDiagnoses(causes) };
   if (!timeLimit.isOver(time)) return watching;
   return {
     kind: 'timeout',
     state: {
-      ...rolloutState(snapshot, time),
+      ...rolloutState(snapshot, now),
       waitingFor: awaited ? [awaited.waitingFor] : waitingFor,
     },
-    diagnoses: await explain(watch.deps.api, judged, { ...options, unproven, now: time }),
+    diagnoses: await explain(watch.deps.api, judged, { ...options, unproven, now }),
   };
 }
 
@@ -261,14 +288,14 @@ async function* findConfirmedCauses(
   watching: Watching,
   snapshot: Snapshot,
   unproven: readonly Unproven[],
-  time: number,
+  { time, now }: Moment,
 ): AsyncGenerator<ReleaseEvent, { watching: Watching; causes: readonly PossibleCause[] }> {
   const { api, gracePeriods = defaultGracePeriods } = deps;
   const hasEnded = unproven.some(({ hasEndedEarly }) => hasEndedEarly);
-  if (!(hasEnded || looksWrong(snapshot, time)) || time - watching.detailsReadAt < detailPause)
+  if (!(hasEnded || looksWrong(snapshot, now)) || time - watching.detailsReadAt < detailPause)
     return { watching, causes: [] };
   const details = await addDetails(api, options.target.namespace, snapshot, signal);
-  const context = { ...options, snapshot: details, unproven, now: time };
+  const context = { ...options, snapshot: details, unproven, now };
   const possibleCauses = findBareCauses(context);
   // A cluster's first node takes minutes. It will come: the checks refuse an empty cluster that
   // has no autoscaler.

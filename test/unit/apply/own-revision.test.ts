@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isOnlyChange } from '../../../src/apply/own-revision.ts';
+import { findUndoRisk } from '../../../src/apply/own-revision.ts';
 import type { Attempt } from '../../../src/apply/steps/step.ts';
 
 const made = { revision: 3, updated: 'noon' };
@@ -9,18 +9,25 @@ const history = (newest: object, ranRevisions = [1]) => ({
 });
 
 test.each([
-  ['its own revision', history({}), {}, true],
-  ['a newer revision', history({ revision: 4 }), {}, false],
-  ['a reinstall', history({ updated: 'night' }), {}, false],
-  ['a rollout that has succeeded since the review', history({}, [2, 1]), {}, false],
-  ['a change that it met on its way', history({}), { foundConflict: true }, false],
-  ['a revision that helm may not have made', history({}), { createdRevision: undefined }, false],
-  ['records that cannot be read', { ok: false }, {}, false],
-])('an automatic rollback over %s', async (_, read, progress, isAllowed) => {
+  ['its own revision', history({}), {}, /^none$/],
+  ['a newer revision', history({ revision: 4 }), {}, /someone else/],
+  ['a reinstall', history({ updated: 'night' }), {}, /someone else/],
+  ['a rollout that has succeeded since the review', history({}, [2, 1]), {}, /someone else/],
+  ['a change that it met on its way', history({}), { foundConflict: true }, /someone else/],
+  [
+    'a revision that helm may not have made',
+    history({}),
+    { createdRevision: undefined },
+    /someone else/,
+  ],
+  ['records that cannot be read', { ok: false, failure: {} }, {}, /cannot be read/],
+  ['an outage', { ok: false, failure: { isHiccup: true } }, {}, /does not answer/],
+  ['a refused login', { ok: false, failure: { kind: 'unauthorized' } }, {}, /credentials/],
+])('an automatic rollback over %s', async (_, read, progress, risk) => {
   const attempt = {
     deps: { releases: { history: async () => read } },
     change: { target: { namespace: 'xerv', release: 'xerv' }, live: { revision: 2 } },
     progress: { startedHelm: true, createdRevision: made, ...progress },
   } as unknown as Attempt;
-  expect(await isOnlyChange(attempt, 1)).toBe(isAllowed);
+  expect((await findUndoRisk(attempt, 1)) ?? 'none').toMatch(risk);
 });

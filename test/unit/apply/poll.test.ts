@@ -10,14 +10,15 @@ import { fakeClock } from '../../support/fake-clock.ts';
 
 /** A clock, and a request that waits for a server which is away for a while. */
 function openClock() {
-  const { now, sleep } = fakeClock();
-  const patience = new Patience({ now, sleep, signal: new AbortController().signal });
+  const clock = fakeClock();
+  const { now } = clock;
+  const patience = new Patience({ ...clock, signal: new AbortController().signal });
   const waitForServer = (seconds: number) => {
     const back = now() + seconds * 1000;
     const judge = (isAway: boolean) => (isAway ? 'hiccup' : 'answered');
     return patience.outlast({ send: async () => now() < back, judge, unanswered: true });
   };
-  return { now, sleep, patience, waitForServer };
+  return { ...clock, patience, waitForServer };
 }
 
 test.each([
@@ -88,4 +89,19 @@ test('a longer --timeout reaches helm, and lengthens its wait in an outage', asy
     return { ok: true, value: '' };
   });
   expect(seen).toEqual([{ timeoutSeconds: 600, isAway: false }]);
+});
+
+test('a sleeping laptop uses up no limit', async () => {
+  const deps = openClock();
+  let count = 0;
+  for await (const _ of poll(deps, { pauseMilliseconds: 1000, limit: 10 }))
+    if (count++ === 0) deps.suspend(3600);
+  expect(count).toBe(11);
+});
+
+test('a sleeping laptop uses up no patience', async () => {
+  const { waitForServer, suspend, patience } = openClock();
+  const isAway = waitForServer(3603);
+  suspend(3600);
+  expect([await isAway, patience.waited]).toEqual([false, 3000]);
 });

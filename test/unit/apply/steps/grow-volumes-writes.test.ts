@@ -42,3 +42,10 @@ test('only the pod of a waiting PVC restarts, and no other follows if it stays a
   expect(await run('wait until the volumes', input)).toMatchObject(failed);
   expect(sent).toMatchObject([{ request: 'POST pods/xerv-1/eviction', second: 120 }]);
 });
+
+test('volumes that cannot be read have not failed to grow', async () => {
+  const { api, run, progress } = await open();
+  api.refuse(/^GET persistentvolumeclaims/, 401);
+  await run('wait until the volumes', input);
+  expect(progress.hasLostSight).toBe(true);
+});

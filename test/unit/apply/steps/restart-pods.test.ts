@@ -130,3 +130,13 @@ test('no other pod stops if the first one is ready only between its crashes', as
   });
   expect(change.requests()).toEqual(['POST pods/xerv-2/eviction']);
 });
+
+test.each([
+  { status: 401, second: 0 },
+  { status: 403, second: 20 },
+])('a pod that cannot be read ($status) has not failed', async ({ status, second }) => {
+  const change = await open();
+  change.api.refuse(/^GET pods\//, status);
+  expect(await restart(change)).toMatchObject(failed);
+  expect([change.progress.hasLostSight, change.second()]).toEqual([true, second]);
+});

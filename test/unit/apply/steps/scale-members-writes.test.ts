@@ -77,3 +77,10 @@ test('no member joins after Ctrl+C during the first wait', async () => {
   expect(await run(step)).toBe(unfinished);
   expect(sent).toEqual([]);
 });
+
+test('members that cannot be read have not failed', async () => {
+  const { api, run, progress } = await open(3, 5);
+  api.refuse(/^GET pods/, 401);
+  expect(await run(step)).toMatchObject(failed);
+  expect(progress.hasLostSight).toBe(true);
+});

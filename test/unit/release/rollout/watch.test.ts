@@ -118,11 +118,32 @@ describe('watchRollout', () => {
 
   test('reports an unknown result if the server stays unreachable', async () => {
     const server = fakeServer(['starting', unreachable]);
+    const startedAt = server.now();
 
     expect((await watch(server, 5)).result).toEqual({
       kind: 'unwatchable',
-      message: 'connection refused',
+      failure: unreachable,
     });
+    expect((server.now() - startedAt) / 1000).toBeCloseTo(65, -1);
+  });
+
+  test.each([
+    ['ready', 'ready'],
+    ['starting', 'timeout'],
+  ] as const)('after an outage at the time limit, a %s pod means %s', async (state, kind) => {
+    const server = fakeServer([...Array<ApiFailure>(40).fill(unreachable), state]);
+
+    expect((await watch(server, 5)).result.kind).toBe(kind);
+    expect(server.turns()).toBe(40);
+  });
+
+  test.each(['starting', notReady] as const)('counts no sleep against a pod: %s', async (state) => {
+    const server = fakeServer([...Array(20).fill(state), 'ready']);
+    // After a longer gap, a grace period would start again anyway.
+    const asleep = () => server.turns() * 8000;
+    const sleepy = { ...server, asleep, now: () => server.now() + asleep() };
+
+    expect((await watch(sleepy)).result.kind).toBe('ready');
   });
 
   test('waits until a cluster’s first node exists and is ready', async () => {

@@ -2,6 +2,7 @@ import type { Problem } from '../base/errors.ts';
 import { advise, ownCommand } from '../cli/own-command.ts';
 import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
 import { noticeGaps } from '../cluster/hiccups/complete-reads.ts';
+import { findSwap, swapReason } from '../cluster/kubeconfig/changes.ts';
 import { idsOf, type ObjectId, objectsNotIn, workloadId } from '../cluster/objects/identity.ts';
 import type { ApiFailure } from '../cluster/types.ts';
 import { concludeFailed } from '../release/outcome.ts';
@@ -9,6 +10,7 @@ import { isInstalled } from '../release/record/release-state.ts';
 import type { Change, ReleaseReader, ReleaseWriter } from '../release/types.ts';
 import { getNode } from '../values/tree.ts';
 import type { Attempt, Conflict, CreatedRevision, FailedLook, Step } from './steps/step.ts';
+import { isFinalHelm } from './steps/step-kind.ts';
 
 const unanswered = 'the cluster does not answer';
 
@@ -41,7 +43,7 @@ export async function findConflict(
   if (!read.ok)
     return read.failure.isHiccup || connectionFailures.includes(read.failure.kind)
       ? {
-          why: unanswered,
+          why: describeUnread(read.failure),
           isUnknown: true,
           problem: describeApiFailure(read.failure, { doing: 'ask the cluster', access }),
         }
@@ -59,6 +61,19 @@ export async function findConflict(
   };
 }
 
+function describeUnread({ kind, swap }: ApiFailure): string {
+  if (swap) return swapReason;
+  return kind === 'unauthorized' ? 'your login does not work' : unanswered;
+}
+
+/** helm would not start after a swap of the kubeconfig, so the steps before it must not run either. */
+export async function findSwapConflict({
+  access,
+}: Pick<ReleaseReader, 'access'>): Promise<Conflict | undefined> {
+  const problem = await findSwap(access);
+  return problem && { why: swapReason, isUnknown: true, problem };
+}
+
 /** Works like {@link findConflict}, and also reports the first step whose precondition no longer holds. */
 export async function findConflictWithSteps(
   deps: ReleaseWriter,
@@ -68,7 +83,8 @@ export async function findConflictWithSteps(
   // The two checks run in parallel. A changed release is reported at once, because the preconditions
   // ask pods that may never answer.
   const outdated = findOutdatedStep(deps, steps);
-  return (await findConflict(deps, change)) ?? (await outdated);
+  const conflict = (await findConflict(deps, change)) ?? (await outdated);
+  return conflict ?? (steps.some(isFinalHelm) ? findSwapConflict(deps) : undefined);
 }
 
 /** Works like {@link findConflictWithSteps} in the middle of a change, and allows for its own writes. */
@@ -126,7 +142,8 @@ export async function checkPrecondition(
   const { result, gap } = await noticeGaps(deps, precondition);
   if (result && !('failure' in result))
     return { why: 'it changed after you reviewed it', problem: result };
-  if (gap) return { why: unanswered, isUnknown: true, problem: gap };
+  if (gap)
+    return (await findSwapConflict(deps)) ?? { why: unanswered, isUnknown: true, problem: gap };
   return (
     result && {
       why: 'its last safety check failed to read the cluster',

@@ -1,6 +1,7 @@
 import { exitCodes } from '../base/exit-codes.ts';
+import { findSwap } from '../cluster/kubeconfig/changes.ts';
 import type { ReleaseEvent } from '../release/events.ts';
-import { holdOutcome, notice, type Outcome } from '../release/outcome.ts';
+import { holdOutcome, notice, type Outcome, type OutcomeEvent } from '../release/outcome.ts';
 import type { ReleaseWriter } from '../release/types.ts';
 
 type Waiter = Pick<ReleaseWriter, 'patience'>;
@@ -38,12 +39,16 @@ export async function* withOutageNotices<T>(
   }
 }
 
-/** Reports the outages of a change. If it fails because a signal has ended the wait, it counts as cancelled. */
+/**
+ * Reports the outages of a change, and a swap of the kubeconfig. If the change fails because a signal has
+ * ended the wait, it counts as cancelled.
+ */
 export async function* reportOutages(
-  deps: Waiter,
+  deps: Waiter & Pick<ReleaseWriter, 'access'>,
   events: AsyncGenerator<ReleaseEvent, Outcome>,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
-  const { event, exitCode } = yield* holdOutcome(withOutageNotices(deps, events));
+  const { event: held, exitCode } = yield* holdOutcome(withOutageNotices(deps, events));
+  const event = await warnOfSwap(deps, held);
   if (event.outcome !== 'failed' || !deps.patience?.wasInterrupted) {
     yield event;
     return { outcome: event.outcome, exitCode };
@@ -55,4 +60,15 @@ export async function* reportOutages(
     ...(event.brief && { brief: { ...event.brief, quotedCause: undefined } }),
   };
   return { outcome: 'cancelled', exitCode: exitCodes.cancelled };
+}
+
+/** The commands that an outcome advises would reach the other cluster. Its warnings come before them. */
+async function warnOfSwap(
+  { access }: Pick<ReleaseWriter, 'access'>,
+  event: OutcomeEvent,
+): Promise<OutcomeEvent> {
+  const swap = await findSwap(access);
+  if (!swap || event.problems[0]?.message === swap.message) return event;
+  const warnings = new Set([`${swap.message} ${swap.next}`, ...(event.warnings ?? [])]);
+  return { ...event, warnings: [...warnings] };
 }

@@ -1,6 +1,6 @@
 import type { Writable } from 'node:stream';
 import type * as z from 'zod/mini';
-import type { ApiFailure, ApiResult } from './api/api-result.ts';
+import type { ApiFailure, ApiResult, Swap } from './api/api-result.ts';
 
 export interface ExecResult {
   /** undefined if a signal ended the process. */
@@ -12,6 +12,8 @@ export interface ExecResult {
   readonly cancelled: boolean;
   /** Set if the program did not start: ENOENT, EACCES, E2BIG … */
   readonly startFailure?: { readonly code: string; readonly message: string };
+  /** Set if we did not start it, because it could have reached another cluster. */
+  readonly swap?: Swap;
   /** Set if we ended it because it wrote more than `maxOutputBytes`. */
   readonly outputTooLong?: boolean;
 }
@@ -45,7 +47,7 @@ export interface ClusterAccess {
   /** Value for KUBECONFIG: one or more files; undefined for in-cluster credentials. */
   readonly kubeconfig: string | undefined;
   readonly context: string | undefined;
-  /** The API server's address, for display. */
+  /** The API server's address when the session began. */
   readonly server: string | undefined;
   readonly impersonateUser: string | undefined;
   readonly impersonateGroups: readonly string[];

@@ -44,7 +44,7 @@ export function noteApiWrites(api: Api, writes: Writes): Api {
   const tracking = async <T>(what: string, send: () => Promise<ApiResult<T>>) => {
     const retract = writes.note(what);
     const result = await send();
-    if (!result.ok && (result.failure.status ?? 500) < 500) retract();
+    if (!result.ok && (result.failure.swap || (result.failure.status ?? 500) < 500)) retract();
     return result;
   };
   return {
@@ -64,7 +64,7 @@ export function notePodWrites(runInPod: RunInPod, writes: Writes): RunInPod {
     if (command.readOnly) return runInPod(command, signal);
     const takeBack = writes.note(`pods/${command.pod}`);
     const result = await runInPod(command, signal);
-    if (!result.ran && result.isForbidden) takeBack();
+    if (!result.ran && (result.isForbidden || result.swap)) takeBack();
     return result;
   };
 }
@@ -104,7 +104,7 @@ export function noteHelmWrites(
       // helm first writes its record, with the time of this machine.
       const read = await releases.history({ namespace, name });
       const isUntouched = read.ok && !(Date.parse(read.value?.newest.updated ?? '') >= startedAt);
-      if (isUntouched || isLostRace(result.failure)) retract();
+      if (isUntouched || result.failure.neverRan || isLostRace(result.failure)) retract();
       return result;
     };
 
@@ -112,10 +112,12 @@ export function noteHelmWrites(
     ...helm,
     upgradeInstall: tracking(helm.upgradeInstall),
     rollback: tracking(helm.rollback),
-    uninstall: (options) => {
+    uninstall: async (options) => {
+      const retract = writes.note(`release ${options.release}`);
+      const result = await helm.uninstall(options);
       // helm continues after errors, and may leave no record to read.
-      writes.note(`release ${options.release}`);
-      return helm.uninstall(options);
+      if (!result.ok && result.failure.neverRan) retract();
+      return result;
     },
   };
 }

@@ -12,12 +12,17 @@ import { openReleaseStorage } from '../cluster/helm/storage/releases.ts';
 import { Patience } from '../cluster/hiccups/patience.ts';
 import { patientApi } from '../cluster/hiccups/patient-api.ts';
 import { patientRunInPod, retryingRunInPod } from '../cluster/hiccups/pod-commands.ts';
-import { readIdentity } from '../cluster/kubeconfig/identity.ts';
+import { refusingSwaps } from '../cluster/kubeconfig/changes.ts';
+import {
+  type ClusterIdentity,
+  readIdentity,
+  verifyIdentity,
+} from '../cluster/kubeconfig/identity.ts';
 import { resolveAccess } from '../cluster/kubeconfig/kubeconfig.ts';
 import { createExec } from '../cluster/process/exec.ts';
 import { findProgram } from '../cluster/process/find-program.ts';
 import { createRunInPod } from '../cluster/process/run-in-pod.ts';
-import type { HelmResult, HelmVersion } from '../cluster/types.ts';
+import type { ClusterAccess, Exec, HelmResult, HelmVersion } from '../cluster/types.ts';
 import {
   forbiddenWrites,
   noteApiWrites,
@@ -28,6 +33,7 @@ import {
 import type { CommandContext } from '../command-context.ts';
 import type { Target } from '../release/target.ts';
 import type { ReleaseReader, ReleaseWriter } from '../release/types.ts';
+import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { hidingLookups } from './cluster-render/recorded-lookups.ts';
 import { readTargetFlags } from './input/target-flags.ts';
 import { chooseNamespace } from './target/helm-namespace.ts';
@@ -54,19 +60,13 @@ export async function openSession(
   context: CommandContext,
   earlier: readonly Problem[],
 ): Promise<Session> {
-  const { flags, invocation, env, signal, cleanup, showOnStderr, debug } = context;
+  const { flags, invocation, env, signal, cleanup, debug } = context;
   const { targetFlags, helmPath, kubectl, resolved } = await findAccess(context, earlier);
   const { namespace, release, timeoutSeconds, historyMax } = targetFlags;
   const { access } = resolved;
 
-  const exec = createExec(debug);
-  const onStderrLine = (line: string) => showOnStderr(`${line}\n`);
-  const api = openApi(access, { kubectl, exec, env, onStderrLine, debug, quitting: signal });
-  const removeCleanup = cleanup.add(() => void api.close());
-  const close = async () => {
-    removeCleanup();
-    await api.close();
-  };
+  const exec = refusingSwaps(createExec(debug), access);
+  const { api, identify, close } = openCluster(context, { access, namespace, kubectl, exec });
 
   try {
     const helmEnv = { ...env, ...(historyMax && { HELM_MAX_HISTORY: historyMax }) };
@@ -84,7 +84,7 @@ export async function openSession(
         : flagTarget;
     const [version, identity] = await Promise.all([
       helm.version({ signal }),
-      readIdentity(api, { namespace, access, target: printedTarget, signal }),
+      identify(printedTarget),
     ]);
     signal.throwIfAborted();
 
@@ -129,6 +129,44 @@ export async function openSession(
     await close();
     throw error;
   }
+}
+
+interface ClusterOptions {
+  readonly access: ClusterAccess;
+  readonly namespace: string;
+  readonly kubectl: string;
+  readonly exec: Exec;
+}
+
+/** Opens the API. Once `identify` has run, it stays with that cluster. */
+function openCluster(
+  { env, signal, cleanup, showOnStderr, debug }: CommandContext,
+  { access, namespace, kubectl, exec }: ClusterOptions,
+) {
+  let identity: ClusterIdentity | undefined;
+  const api = openApi(access, {
+    kubectl,
+    exec,
+    env,
+    debug,
+    quitting: signal,
+    onStderrLine: (line) => showOnStderr(`${line}\n`),
+    verify: async (renewed, until) =>
+      identity && verifyIdentity(renewed, identity, { namespace, access, signal: until }),
+  });
+  const removeCleanup = cleanup.add(() => void api.close());
+
+  return {
+    api,
+    identify: async (target: CommandTarget): Promise<ClusterIdentity> => {
+      identity = await readIdentity(api, { namespace, access, target, signal });
+      return identity;
+    },
+    close: async (): Promise<void> => {
+      removeCleanup();
+      await api.close();
+    },
+  };
 }
 
 /** The access to the cluster before `guardWrites` wraps it. */

@@ -5,6 +5,7 @@ import { exitCodes } from '../base/exit-codes.ts';
 import { byCause } from '../checks/causes.ts';
 import { releaseRecordCheck } from '../checks/release/release-record.ts';
 import type { Finding } from '../checks/types.ts';
+import { findSwap } from '../cluster/kubeconfig/changes.ts';
 import type { ManifestObject } from '../cluster/objects/manifest.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Reporter } from '../plain/reporter.ts';
@@ -63,6 +64,10 @@ export async function offerRepair(
   const warnings = damage.isLocked ? warnOfRunningHooks(history.newest) : [];
   if (isConfirmed) for (const warning of warnings) report?.(notice(warning, 'warning'));
   else if (!(await confirm([why, ...warnings].join(' '), name))) return false;
+
+  // The repair only prepares a run of helm.
+  const swap = await findSwap(session.access);
+  if (swap) throw new DeployError(exitCodes.notReady, swap);
 
   const deps = session.withConsent(consentGiven);
   const events = withOutageNotices(deps, repairRecord(deps, target, history, damage, signal));

@@ -48,7 +48,7 @@ export async function withFailedHook(
   failure: HelmFailure,
   run: HelmRun,
 ): Promise<HelmFailure> {
-  if (failure.isHiccup || failure.kind === 'cancelled') return failure;
+  if (failure.isHiccup || failure.swap || failure.kind === 'cancelled') return failure;
   const { target } = run;
   const failed = findNamed(failure.detail, run) ?? findUnfinished(failure, run);
   if (!failed) return withUnstartedHook(deps, failure, run);

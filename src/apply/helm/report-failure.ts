@@ -2,6 +2,7 @@
 
 import { advise, ownCommand, typedCommand } from '../../cli/own-command.ts';
 import { type Hook, hooksToRun } from '../../cluster/helm/hooks.ts';
+import { swapReason } from '../../cluster/kubeconfig/changes.ts';
 import type { HelmFailure, ReleaseHistory } from '../../cluster/types.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import { concludeCancelled, concludeFailed, type Outcome } from '../../release/outcome.ts';
@@ -24,7 +25,7 @@ export async function* failInHelm(
   helmFailure: HelmFailure,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   const { deps, change, progress } = attempt;
-  const release = await readReleaseAfterHelm(attempt);
+  const release = await readReleaseAfterHelm(attempt, helmFailure);
   const failure = await withFailedHook(deps, helmFailure, {
     target: change.target,
     hooks: startedHooks(attempt, release),
@@ -48,7 +49,9 @@ export async function* failInHelm(
   const advice = failure.kind === 'transient' && next.length > 0 ? [] : [failure.next];
   if (failure.command) advice.push(onCluster(change.target, failure.command));
   return yield* concludeFailed(deps.writes.any(), {
-    message: `The ${change.action} failed: ${failure.message}`,
+    message: failure.swap
+      ? `The ${change.action} stopped: ${swapReason}.`
+      : `The ${change.action} failed: ${failure.message}`,
     state,
     problems: [{ message: failure.message, why: failure.detail, next: advice.join('\n') }],
     next,
@@ -71,7 +74,11 @@ type ReleaseAfterHelm =
   | { readonly kind: 'unreadable'; readonly why: string };
 
 /** Reads helm's record, because helm's error does not say what helm has changed. */
-async function readReleaseAfterHelm({ deps, change }: Attempt): Promise<ReleaseAfterHelm> {
+async function readReleaseAfterHelm(
+  { deps, change, progress }: Attempt,
+  { neverRan }: HelmFailure,
+): Promise<ReleaseAfterHelm> {
+  if (neverRan && !progress.createdRevision) return { kind: 'untouched' };
   const { namespace, release: name } = change.target;
   const read = await deps.releases.history({ namespace, name });
   if (!read.ok) return { kind: 'unreadable', why: read.failure.message };
@@ -139,7 +146,7 @@ function adviseAfterHelm(
   release: ReleaseAfterHelm,
   failure: HelmFailure,
 ): string[] {
-  if (release.kind === 'untouched') return [];
+  if (release.kind === 'untouched') return failure.swap ? [adviseFinish(attempt)] : [];
   const { action, target, workingRevision, notes } = attempt.change;
   const history = release.kind === 'changed' ? release.history : undefined;
   const status = `See the state: ${ownCommand(target, 'status')}`;
@@ -149,7 +156,10 @@ function adviseAfterHelm(
   if (action === 'rollback') return [status, ...hooks, adviseFinish(attempt)];
 
   const canFinish =
-    failure.isHiccup || failure.kind === 'transient' || hasOwnLock(attempt, history);
+    failure.isHiccup ||
+    failure.swap ||
+    failure.kind === 'transient' ||
+    hasOwnLock(attempt, history);
   return [
     status,
     ...(canFinish ? [...hooks, adviseFinish(attempt, mayBeLocked)] : []),

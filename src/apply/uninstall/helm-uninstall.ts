@@ -2,6 +2,7 @@ import { ownCommand } from '../../cli/own-command.ts';
 import { findAddress } from '../../cluster/api/address.ts';
 import { hooksToRun } from '../../cluster/helm/hooks.ts';
 import { repeatIfTransient } from '../../cluster/helm/repeat-change.ts';
+import { swapReason } from '../../cluster/kubeconfig/changes.ts';
 import { fieldManager } from '../../cluster/objects/field-managers.ts';
 import { nameInSentence } from '../../cluster/objects/identity.ts';
 import type { FailedRun, Recovery } from '../../cluster/types.ts';
@@ -132,12 +133,13 @@ export async function* uninstallWithHelm(
   const record = (read.ok && read.value?.newest) || plan.release;
   const hooks = hooksToRun(record?.hooks, 'delete', deps.hookOptions);
   const failure = await withFailedHook(deps, result.failure, { hooks, target });
+  const extent = failure.neverRan ? 'Nothing was removed.' : 'It may be partly removed.';
   const state = read.ok
     ? describeState(read.value, target)
-    : `Could not read the release's state: ${read.failure.message}. It may be partly removed.`;
+    : `Could not read the release's state: ${read.failure.message.replace(/\.$/, '')}. ${extent}`;
   const next = [
     `See the state: ${ownCommand(target, 'status')}`,
-    ...(read.ok && !failure.isHiccup
+    ...(read.ok && !failure.isHiccup && !failure.swap
       ? recoveryCommands(read.value, target)
       : finishSteps(plan, choices)),
   ];
@@ -149,7 +151,9 @@ export async function* uninstallWithHelm(
       next,
     });
   return yield* concludeFailed(deps.writes.any(), {
-    message: `helm could not remove the release: ${failure.message}`,
+    message: failure.swap
+      ? `The uninstall stopped: ${swapReason}.`
+      : `helm could not remove the release: ${failure.message}`,
     state: `${state} ${describeUndeleted(plan)}`,
     problems: [{ message: failure.message, why: failure.detail, next: failure.next }],
     next,

@@ -18,7 +18,7 @@ import type { ReleaseWriter } from '../../release/types.ts';
 import { confirmKept, type KeptCheck } from '../../release/volumes/confirm-kept.ts';
 import { findNewHolders } from '../../release/volumes/find-holders.ts';
 import { deleteUnusedSecrets } from '../delete-secrets.ts';
-import { concludeConflict, findConflict } from '../find-conflict.ts';
+import { concludeConflict, findConflict, findSwapConflict } from '../find-conflict.ts';
 import { reportOutages } from '../report-outages.ts';
 import { listOurSecrets } from '../secrets.ts';
 import { deleteTrialPods } from '../trial/trial.ts';
@@ -61,7 +61,9 @@ async function* runUninstall(
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   const { target } = plan;
   const reviewed = { target, live: plan.release };
-  const conflict = await findConflict(deps, reviewed, { allowMissing: true });
+  const conflict =
+    (await findConflict(deps, reviewed, { allowMissing: true })) ??
+    (plan.release && (await findSwapConflict(deps)));
   if (conflict)
     return yield* concludeConflict(
       deps,

@@ -3,7 +3,7 @@ import { redact } from '../../values/redact.ts';
 import { SecretMaterial } from '../../values/secret-material.ts';
 import { isProxyFailure } from '../failures/connection-hints.ts';
 import type { ApiFailure } from '../types.ts';
-import type { ApiAnswer } from './transport.ts';
+import type { ApiAnswer, ApiRequest } from './transport.ts';
 
 /** The fields that we read of the API server's Status object. */
 const statusSchema = z.looseObject({
@@ -44,6 +44,13 @@ export function toApiFailure(answer: ApiAnswer): ApiFailure {
     ...(status.reason !== undefined && { reason: status.reason }),
     ...(causes.length > 0 && { causes }),
   };
+}
+
+/** XERV answers 401, too, through the API server's proxy. Only the API server gives a reason. */
+export function refusesLogin({ path }: Pick<ApiRequest, 'path'>, failure: ApiFailure): boolean {
+  const { kind, status, reason } = failure;
+  const isFromPod = status === 401 && !reason && /\/(?:pods|services)\/[^/]+\/proxy\b/.test(path);
+  return kind === 'unauthorized' && !isFromPod;
 }
 
 function parseStatus(body: string): z.infer<typeof statusSchema> | undefined {

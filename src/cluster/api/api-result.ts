@@ -1,4 +1,8 @@
+import type { Problem } from '../../base/errors.ts';
 import type { SecretMaterial } from '../../values/secret-material.ts';
+
+/** Says that the kubeconfig no longer leads to the session's cluster. */
+export type Swap = Required<Omit<Problem, 'where'>>;
 
 /** Why a request failed: the API server refused it, or did not answer. */
 export interface ApiFailure {
@@ -14,6 +18,8 @@ export interface ApiFailure {
     | 'other';
   /** Set if waiting may help: see `hiccups/recognise.ts`. A write may have happened all the same. */
   readonly isHiccup?: true;
+  /** Set if we held the request back, because it could have reached another cluster. */
+  readonly swap?: Swap;
   /** HTTP status; absent without an answer. */
   readonly status?: number;
   /** The server's message, or kubectl's if the server did not answer. */
@@ -38,8 +44,8 @@ export const originalMessage = (failure: {
 }): string => failure.original?.reveal() ?? failure.message;
 
 /** Whether the server may have carried out a failed write. */
-export const mayHaveHappened = ({ kind, status, isHiccup }: ApiFailure): boolean =>
-  status === undefined || isHiccup || kind === 'unreachable' || kind === 'timeout';
+export const mayHaveHappened = ({ kind, status, isHiccup, swap }: ApiFailure): boolean =>
+  (status === undefined && !swap) || isHiccup || kind === 'unreachable' || kind === 'timeout';
 
 export type ApiResult<T> =
   | { readonly ok: true; readonly value: T }

@@ -1,36 +1,22 @@
-import { tmpdir } from 'node:os';
-import type { DebugLog } from '../debug-log.ts';
-import { childEnvironment, type Environment } from '../process/child-environment.ts';
-import type { Api, ApiFailure, ClusterAccess, Exec } from '../types.ts';
+import { findSwap, loginChecksum, swapFailure } from '../kubeconfig/changes.ts';
+import type { Api, ApiFailure, ClusterAccess, ReadApi } from '../types.ts';
 import { createApi } from './api.ts';
-import { connectionFailureKind, toApiFailure } from './api-failure.ts';
-import { createDirectTransport } from './direct-transport.ts';
-import { type KubectlProxy, startProxy } from './proxy.ts';
-import { createProxyTransport } from './proxy-transport.ts';
+import { refusesLogin, toApiFailure } from './api-failure.ts';
+import { type Link, type LinkDependencies, openLink } from './link.ts';
 import { type ApiRequest, noAnswer, type Transport, type TransportResult } from './transport.ts';
 
-export interface ConnectionDependencies {
-  readonly kubectl: string;
-  readonly exec: Exec;
-  /** Our own environment; kubectl gets a filtered copy. */
-  readonly env: Environment;
-  /** Gets lines for the user, such as the code of a device login. */
-  readonly onStderrLine?: (line: string) => void;
-  /** Parent of the socket's private directory; the system's temporary directory by default. */
-  readonly temporaryDirectory?: string;
-  readonly debug?: DebugLog | undefined;
+export interface ConnectionDependencies extends LinkDependencies {
   /** Aborts when the user quits. Requests still work afterwards, for the clean-up. */
   readonly quitting?: AbortSignal;
+  /** Tests whether a new proxy reaches the same cluster as the first. Returns the failure if not. */
+  readonly verify?: (api: ReadApi, signal?: AbortSignal) => Promise<ApiFailure | undefined>;
 }
-
-type Dependencies = ConnectionDependencies & { readonly onStderrLine: (line: string) => void };
 
 /** How often we restart a proxy that someone killed. */
 const maxRestarts = 3;
 
 /**
- * Opens the connection to the API server: one `kubectl proxy` for all requests, or one kubectl per
- * request on machines without unix sockets. Returns before kubectl is ready; requests wait for it.
+ * Opens the connection to the API server. Returns before kubectl is ready; requests wait for it.
  * If kubectl cannot start, each request fails with kubectl's message. The caller must call `close`.
  *
  * @throws never
@@ -54,93 +40,87 @@ function withoutRepeats(show: (line: string) => void = () => {}): (line: string)
   };
 }
 
-function openDirect(access: ClusterAccess, dependencies: Dependencies): Transport {
-  return createDirectTransport({
-    kubectl: dependencies.kubectl,
-    access,
-    environment: childEnvironment(dependencies.env, access, 'short'),
-    exec: dependencies.exec,
-    onStderrLine: dependencies.onStderrLine,
-    pathPrefix: serverPath(access.server),
-  });
-}
-
-type Opened =
-  | { readonly transport: Transport; readonly proxy?: KubectlProxy }
-  | { readonly failure: ApiFailure };
-
-function openTransport(access: ClusterAccess, dependencies: Dependencies): Transport {
+/** Sends requests over the newest link. It opens another if the proxy dies, or if the user has logged in again. */
+function openTransport(access: ClusterAccess, dependencies: ConnectionDependencies): Transport {
   let closed = false;
   let restartsLeft = maxRestarts;
-  let opening = open();
+  let newest = openLink(access, dependencies);
+  const openLinks = new Set([newest]);
 
-  async function open(): Promise<Opened> {
-    const start = await startProxy({
-      kubectl: dependencies.kubectl,
-      access,
-      environment: childEnvironment(dependencies.env, access, 'proxy'),
-      temporaryDirectory: dependencies.temporaryDirectory ?? tmpdir(),
-      onStderrLine: dependencies.onStderrLine,
-      debug: dependencies.debug,
-    });
-    if (start.started) {
-      const transport = createProxyTransport(start.proxy, serverPath(access.server));
-      return { transport, proxy: start.proxy };
-    }
-    if (start.why === 'no-socket') return { transport: openDirect(access, dependencies) };
-    const kind = connectionFailureKind(start.message) ?? 'other';
-    return { failure: { kind, message: start.message } };
+  /** The first request that notices replaces the link. The others wait for its successor. */
+  function replace(old: Promise<Link>): void {
+    if (old !== newest || closed) return;
+    newest = openLink(access, dependencies).then((link) => verifyFirst(link, dependencies));
+    openLinks.add(newest);
+    void old.then((link) => link.drain()).then(() => openLinks.delete(old));
   }
 
   async function send(request: ApiRequest): Promise<TransportResult> {
-    const current = opening;
-    const opened = await current;
+    const current = newest;
+    const link = await current;
     if (closed) return noAnswer('cancelled', 'the connection is closed');
-    if ('failure' in opened) return { answered: false, failure: opened.failure };
-    const logEnd = dependencies.debug?.start([request.method, request.path]);
-    const result = await opened.transport.send(request);
-    logEnd?.(describeResult(result));
-    const lost = !result.answered && result.failure.kind === 'unreachable';
-    if (!lost || closed || !(await hasEnded(opened.proxy))) return result;
-    // The first request that notices restarts the proxy; the others wait for that restart.
-    if (opening === current && restartsLeft > 0) {
+    const result = await link.send(request);
+    if (closed || (result.answered && result.answer.status < 400)) return result;
+
+    const failure = result.answered ? toApiFailure(result.answer) : result.failure;
+    if (link.failure || (link.proxy && refusesLogin(request, failure)))
+      return (await afterRefusal(current, request, failure)) ?? result;
+    if (!result.answered && failure.kind === 'unreachable')
+      return (await afterLoss(current, request)) ?? result;
+    return result;
+  }
+
+  /** Opens a new link if the kubeconfig has a new login, or is restored. @returns undefined if the failure stands */
+  async function afterRefusal(
+    current: Promise<Link>,
+    request: ApiRequest,
+    failure: ApiFailure,
+  ): Promise<TransportResult | undefined> {
+    const swap = await findSwap(access);
+    if (swap) return { answered: false, failure: { ...failure, ...swapFailure(swap) } };
+    const link = await current;
+    if (!link.failure?.swap && loginChecksum(access) === link.login) return undefined;
+
+    replace(current);
+    // The sender repeats a 401 itself. After any other failure here, the request has not left this machine.
+    return failure.status === 401 ? undefined : send(request);
+  }
+
+  /** Restarts a proxy that has died. @returns undefined if the failure stands */
+  async function afterLoss(
+    current: Promise<Link>,
+    request: ApiRequest,
+  ): Promise<TransportResult | undefined> {
+    // The connection breaks shortly before we see the process end.
+    if (!(await (await current).proxy?.endsWithin(500))) return undefined;
+    if (current === newest && restartsLeft > 0) {
       restartsLeft -= 1;
-      opening = opened.transport.close().then(open);
+      replace(current);
     }
     // Never repeat a write: the server may have carried it out before the connection broke.
-    if (opening === current || request.method !== 'GET') return result;
-    return send(request);
+    return current === newest || request.method !== 'GET' ? undefined : send(request);
   }
 
   return {
     send,
     close: async () => {
       closed = true;
-      const opened = await opening;
-      if ('transport' in opened) await opened.transport.close();
+      await Promise.all([...openLinks].map(async (link) => (await link).close()));
     },
   };
 }
 
-/** For the debug log. Without the server's message, which may quote the request's body. */
-function describeResult(result: TransportResult): string {
-  if (!result.answered) return `no answer: ${result.failure.kind}`;
-  const { status } = result.answer;
-  const kind = status < 300 ? 'ok' : toApiFailure(result.answer).kind;
-  return `${status} ${kind === 'other' ? 'failed' : kind}`;
-}
-
-/** Waits a little: the connection breaks shortly before we see the process end. */
-async function hasEnded(proxy: KubectlProxy | undefined): Promise<boolean> {
-  return proxy !== undefined && (await proxy.endsWithin(500));
-}
-
-/** The path in the server's address, without a trailing slash. */
-function serverPath(server: string | undefined): string {
-  if (!server) return '';
-  try {
-    return new URL(server).pathname.replace(/\/+$/, '');
-  } catch {
-    return '';
-  }
+/** Lets no request through until the link has shown which cluster it reaches. */
+function verifyFirst(link: Link, { verify, quitting }: ConnectionDependencies): Link {
+  let isVerified = false;
+  const send: Link['send'] = async (request) => {
+    if (!isVerified) {
+      const api = createApi(link, request.timeoutMilliseconds, quitting);
+      const failure = await verify?.(api, request.signal);
+      if (failure) return { answered: false, failure };
+      isVerified = true;
+    }
+    return link.send(request);
+  };
+  return { ...link, send };
 }

@@ -1,4 +1,5 @@
 import { PassThrough } from 'node:stream';
+import { swapFailure } from '../kubeconfig/changes.ts';
 import { kubectlAccessArguments } from '../process/access-arguments.ts';
 import type { ClusterAccess, Exec } from '../types.ts';
 import { connectionFailureKind } from './api-failure.ts';
@@ -182,6 +183,7 @@ async function runRaw(
   clearInterval(timer);
 
   if (result.exitCode === 0) return withWarnings(answered(200, result.stdout), warnings);
+  if (result.swap) return { answered: false, failure: swapFailure(result.swap) };
   if (late.signal.aborted)
     return noAnswer('timeout', `no answer within ${request.timeoutMilliseconds / 1000} s`);
   if (result.cancelled) return noAnswer('cancelled', 'the request was cancelled');

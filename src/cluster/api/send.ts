@@ -2,7 +2,7 @@ import { clock } from '../../base/clock.ts';
 import { shareSignal } from '../../base/share-signal.ts';
 import { judgeFailure, tellsOfCut } from '../hiccups/recognise.ts';
 import type { ApiFailure } from '../types.ts';
-import { toApiFailure } from './api-failure.ts';
+import { refusesLogin, toApiFailure } from './api-failure.ts';
 import { originalMessage } from './api-result.ts';
 import { paths } from './paths.ts';
 import { isReview } from './permissions.ts';
@@ -100,6 +100,9 @@ export function createSender(
   return async (request) => {
     let sent = await send(request);
     // A denied request has done nothing, so even a write is safe to repeat.
+    // After a 401, kubectl renews the token of a login plugin, but still returns that 401.
+    if (!sent.ok && sent.failure.status === 401 && refusesLogin(request, sent.failure))
+      sent = await send(request);
     while (isDeniedByRoles(sent) && mayBeStarting() && !quitting?.aborted) {
       await clock.sleep(startUpMilliseconds / 10, request.signal);
       sent = request.signal?.aborted ? cancelled : await send(request);

@@ -32,6 +32,7 @@ export async function connectionError(
   context: FailureContext,
   credentials: Credentials,
 ): Promise<ConnectionError> {
+  if (failure.swap) return new ConnectionError(failure, context);
   const entries = await readChosenEntries(credentials);
   const general = describeApiFailure(failure, { ...context, credentials });
   if (isProxyFailure(failure.message))

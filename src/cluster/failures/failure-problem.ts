@@ -48,6 +48,7 @@ function grantAdvice(why: string, about: FailureContext): string {
 
 /** Explains a failed request to the user: what happened, why, what to do next. */
 export function describeApiFailure(failure: ApiFailure, about: FailureContext): Problem {
+  if (failure.swap) return failure.swap;
   const { doing, access, credentials = access } = about;
   const server = access?.server ? ` at ${access.server}` : '';
   const context = access?.context ? ` (context ${access.context})` : '';

@@ -1,7 +1,7 @@
 import { redact } from '../../values/redact.ts';
 import { explainRefusal, readRefusal } from '../failures/refusal.ts';
 import { hasClearCause, tellsOfBusyServer, tellsOfHiccup } from '../hiccups/recognise.ts';
-import type { HelmFailure } from '../types.ts';
+import type { HelmFailure, Swap } from '../types.ts';
 
 /** What a helm command was about; messages to the user name it. */
 export interface HelmContext {
@@ -36,6 +36,14 @@ export const lostServer = (detail: string): HelmFailure => ({
   ...unreachable,
   detail: redact(detail),
   isHiccup: true,
+});
+
+export const refusedStart = (swap: Swap): HelmFailure => ({
+  kind: 'unauthorized',
+  message: swap.message,
+  detail: swap.why,
+  next: swap.next,
+  swap,
 });
 
 /** Tells a request's "unexpected EOF" from that of a broken template or archive. */

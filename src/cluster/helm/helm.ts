@@ -22,7 +22,7 @@ import {
   upgradeArguments,
 } from './arguments.ts';
 import { isChartDirectory, parseChartMetadata, readChartFile } from './chart.ts';
-import { classifyHelmError, type HelmContext } from './failures.ts';
+import { classifyHelmError, type HelmContext, refusedStart } from './failures.ts';
 import { raisedLimit } from './history-limit.ts';
 import { hookSeconds } from './hooks.ts';
 import { repeatChange } from './repeat-change.ts';
@@ -109,7 +109,8 @@ export function createHelm(dependencies: HelmDependencies): Helm {
         { args, lifetime: 'short', limit: limits.render, input, chart: chart.reference },
         options,
       );
-      if (!result.ok) return { ok: false, isHiccup: result.failure.isHiccup === true };
+      if (!result.ok)
+        return { ok: false, isHiccup: result.failure.isHiccup === true, swap: result.failure.swap };
       const value = parseRelease(result.value.replace(downloadLines, ''));
       return value ? { ok: true, value } : { ok: false, isHiccup: false };
     },
@@ -168,6 +169,7 @@ async function run(
   });
   if (result.exitCode === 0) return { ok: true, value: result.stdout };
 
+  if (result.swap) return { ok: false, failure: refusedStart(result.swap) };
   if (result.startFailure)
     return failed(
       `${path} cannot be started.`,

@@ -19,6 +19,8 @@ export async function repeatChange(
     const startedAt = Date.now();
     const ended = await run(attempt);
     if (ended.ok) return ended;
+    if (ended.failure.swap)
+      return attempt === 1 ? { ok: false, failure: { ...ended.failure, neverRan: true } } : ended;
     const endedAt = Date.now();
     const isHiccup = await findHiccup?.({ failure: ended.failure, startedAt, endedAt });
     const failure = isHiccup ? asHiccup(ended.failure) : ended.failure;

@@ -1,4 +1,5 @@
 import type { Command } from '../../shell/command.ts';
+import type { Swap } from '../api/api-result.ts';
 import type { HookOptions } from './hooks.ts';
 import type { StoredRelease } from './storage/types.ts';
 
@@ -43,6 +44,10 @@ export interface HelmFailure {
   readonly hidesCause?: true;
   /** Set if a time limit or another process has ended helm. */
   readonly wasKilled?: true;
+  /** Set if we did not start helm, because it could have reached another cluster. */
+  readonly swap?: Swap;
+  /** Set if no earlier attempt of this change has started helm, either. */
+  readonly neverRan?: true;
   /** What happened, for the user. */
   readonly message: string;
   /** helm's own message without secrets; may have several lines. */
@@ -91,7 +96,7 @@ export interface DryRunOptions
 /** A failure has no message, because helm's may quote what `lookup` has read. */
 type DryRunResult =
   | { readonly ok: true; readonly value: StoredRelease }
-  | { readonly ok: false; readonly isHiccup: boolean };
+  | { readonly ok: false; readonly isHiccup: boolean; readonly swap?: Swap | undefined };
 
 interface ApplyOptions {
   /**

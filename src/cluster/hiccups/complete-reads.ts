@@ -11,20 +11,21 @@ interface Access {
 /**
  * Runs reads on which a safeguard depends. They take a failed request for something that this user
  * cannot know, and continue without the safeguard. After a hiccup, a second try would keep it.
- * @returns their result, and a problem if a hiccup has left a gap in it
+ * @returns their result, and a problem if a hiccup or a swapped kubeconfig has left a gap in it
  */
 export async function noticeGaps<A extends Access, T>(
   access: A,
   read: (access: A) => Promise<T>,
 ): Promise<{ readonly result: T; readonly gap: Problem | undefined }> {
   const { api } = access;
-  let why: string | undefined;
+  let gap: Problem | undefined;
   const note = async <V>(answer: Promise<ApiResult<V>>, isPodList = false) => {
     const result = await answer;
     if (result.ok) return result;
-    const { isHiccup, status = 0, message } = result.failure;
+    const { isHiccup, status = 0, message, swap } = result.failure;
+    gap ??= swap;
     // Pipelines are lost with unlisted pods, so there any failure of the server itself counts.
-    if (isHiccup || (isPodList && status >= 500)) why ??= message;
+    if (isHiccup || (isPodList && status >= 500)) gap ??= describeGap(message);
     return result;
   };
   const watched: Access = {
@@ -37,18 +38,18 @@ export async function noticeGaps<A extends Access, T>(
     },
     runInPod: async (...command) => {
       const result = await access.runInPod(...command);
-      if (!result.ran && result.isHiccup) why ??= result.why;
+      if (!result.ran) gap ??= result.isHiccup ? describeGap(result.why) : result.swap;
       return result;
     },
   };
 
   const result = await read({ ...access, ...watched });
-  return { result, gap: why === undefined ? undefined : describeGap(why) };
+  return { result, gap };
 }
 
 /**
  * Works like {@link noticeGaps}, for a plan.
- * @throws DeployError (3) if a hiccup has left a gap
+ * @throws DeployError (3) if the reads have a gap
  */
 export async function refuseGaps<A extends Access, T>(
   access: A,

@@ -30,7 +30,7 @@ export function retryingRunInPod(runInPod: RunInPod, api: ReadApi): RunInPod {
 const isUnclear = (
   result: PodCommandResult,
 ): result is PodCommandResult & { readonly ran: false } =>
-  !result.ran && !result.isForbidden && result.stoppedBy !== 'signal';
+  !result.ran && !result.isForbidden && !result.swap && result.stoppedBy !== 'signal';
 
 /**
  * Makes commands in pods wait for the server. Nobody can tell whether a cut command has run, so one

@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { paths } from '../api/paths.ts';
-import { connectionError } from '../failures/connection-error.ts';
+import { ConnectionError, connectionError } from '../failures/connection-error.ts';
 import { cannotImpersonate } from '../failures/failure-problem.ts';
 import { configMap, namespaceObject } from '../objects/objects.ts';
 import type { ApiFailure, ClusterAccess, ReadApi } from '../types.ts';
+import { describeSwap, swapFailure } from './changes.ts';
 
 /** A cluster's identity, independent of its context names. */
 export interface ClusterIdentity {
@@ -26,7 +27,7 @@ interface IdentityOptions {
   readonly access: Pick<ClusterAccess, 'server' | 'kubeconfig' | 'context' | 'impersonateUser'>;
   /** What printed commands repeat. */
   readonly target?: CommandTarget;
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** @throws ConnectionError if the cluster does not answer or does not accept the user */
@@ -74,6 +75,36 @@ export function isSameCluster(one: ClusterIdentity, other: ClusterIdentity): boo
     if (mine !== undefined && theirs !== undefined) return mine === theirs;
   }
   return undefined;
+}
+
+/**
+ * Tests whether a new connection reaches the known cluster. The address cannot tell: all clusters behind
+ * Teleport share one, and the login chooses among them.
+ * @returns the failure, unless it does
+ */
+export async function verifyIdentity(
+  api: ReadApi,
+  known: ClusterIdentity,
+  options: IdentityOptions,
+): Promise<ApiFailure | undefined> {
+  // The first login could not identify the cluster, so there is nothing to compare.
+  if (!uidOf(known) && !certificateOf(known)) return undefined;
+  const found = await readIdentity(api, options).catch((error: unknown) => {
+    if (error instanceof ConnectionError) return error;
+    throw error;
+  });
+  if (found instanceof ConnectionError) return found.failure;
+
+  const isSame = isSameCluster(known, found);
+  if (isSame) return undefined;
+  const { context, server } = options.access;
+  const [leads, why] =
+    isSame === false
+      ? ['now leads', 'The address is the same, but the cluster’s identity differs.']
+      : ['may now lead', 'The new login cannot read the cluster’s identity.'];
+  return swapFailure(
+    describeSwap(`Context ${context} ${leads} to another cluster at ${server}.`, why),
+  );
 }
 
 const certificateOf = ({ identity }: ClusterIdentity) =>

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { parseDocument } from 'yaml';
@@ -21,19 +22,14 @@ interface Kubeconfig {
   readonly contexts: ReadonlyMap<string, KubeconfigContext>;
   /** API server addresses by cluster name. */
   readonly servers: ReadonlyMap<string, string>;
-  readonly users: ReadonlySet<string>;
+  /** A checksum of each user's entry, by name. */
+  readonly users: ReadonlyMap<string, string>;
 }
-
-const emptyKubeconfig: Kubeconfig = {
-  currentContext: '',
-  contexts: new Map(),
-  servers: new Map(),
-  users: new Set(),
-};
 
 export interface KubeconfigFile {
   readonly path: string;
   readonly config: Kubeconfig;
+  readonly checksum: string;
 }
 
 type ReadKubeconfig =
@@ -93,7 +89,12 @@ export function readKubeconfigFile(path: string): ReadKubeconfig {
     if (code === 'EISDIR') return broken(path, 'cannot be read', 'it is a directory');
     return broken(path, 'cannot be read', code ?? 'unknown reason');
   }
-  return parseKubeconfig(path, content);
+
+  try {
+    return parseKubeconfig(path, content);
+  } catch {
+    return broken(path, 'is not valid YAML', 'an alias cannot be resolved');
+  }
 }
 
 const notText = 'it holds characters of another encoding';
@@ -109,7 +110,7 @@ export function mergeKubeconfigs(configs: readonly Kubeconfig[]): Kubeconfig {
     currentContext: configs.find(({ currentContext }) => currentContext)?.currentContext ?? '',
     contexts: new Map(lastFirst.flatMap(({ contexts }) => [...contexts])),
     servers: new Map(lastFirst.flatMap(({ servers }) => [...servers])),
-    users: new Set(lastFirst.flatMap(({ users }) => [...users])),
+    users: new Map(lastFirst.flatMap(({ users }) => [...users])),
   };
 }
 
@@ -144,20 +145,21 @@ const fileSchema = z.looseObject({
   clusters: listOf(
     z.object({ name: text, cluster: z._default(z.object({ server: text }), { server: '' }) }),
   ),
-  users: listOf(z.object({ name: text })),
+  users: listOf(z.object({ name: text, user: z.optional(z.unknown()) })),
 });
 
 function parseKubeconfig(path: string, content: string): ReadKubeconfig {
   const { value, problem } = parseKubeconfigYaml(content);
   if (problem) return broken(path, 'is not valid YAML', problem);
-  if (value === null || value === '') return { state: 'read', path, config: emptyKubeconfig };
-  const parsed = z.safeParse(fileSchema, value);
+  const parsed = z.safeParse(fileSchema, value || {});
   if (!parsed.success) {
     const where = parsed.error.issues[0]?.path.join('.') || 'the file';
     return broken(path, 'is not a kubeconfig', `${where} is not what kubectl expects`);
   }
-  return toKubeconfig(path, parsed.data);
+  return toKubeconfig(path, parsed.data, checksumOf(content));
 }
+
+const checksumOf = (content: string): string => createHash('sha256').update(content).digest('hex');
 
 /**
  * Parses the YAML of a kubeconfig; every scalar stays a string.
@@ -179,7 +181,11 @@ export function parseKubeconfigYaml(content: string): {
   return { problem: `line ${line}: ${error.code.toLowerCase().replaceAll('_', ' ')}` };
 }
 
-function toKubeconfig(path: string, file: z.infer<typeof fileSchema>): ReadKubeconfig {
+function toKubeconfig(
+  path: string,
+  file: z.infer<typeof fileSchema>,
+  checksum: string,
+): ReadKubeconfig {
   for (const [kind, list] of [
     ['context', file.contexts],
     ['cluster', file.clusters],
@@ -195,9 +201,11 @@ function toKubeconfig(path: string, file: z.infer<typeof fileSchema>): ReadKubec
     currentContext: file['current-context'],
     contexts: new Map(file.contexts.map(({ name, context }) => [name, context])),
     servers: new Map(file.clusters.map(({ name, cluster }) => [name, cluster.server])),
-    users: new Set(file.users.map(({ name }) => name)),
+    users: new Map(
+      file.users.map(({ name, user = {} }) => [name, checksumOf(JSON.stringify(user))]),
+    ),
   };
-  return { state: 'read', path, config };
+  return { state: 'read', path, config, checksum };
 }
 
 function broken(

@@ -23,3 +23,8 @@ export function helmAccessArguments(access: AccessArguments): string[] {
     ...access.impersonateGroups.map((group) => `--kube-as-group=${group}`),
   ];
 }
+
+/** Whether a helm or kubectl with these arguments would contact the cluster of a context. */
+export function passesContext(args: readonly string[]): boolean {
+  return args.some((argument) => /^--(?:kube-)?context=/.test(argument));
+}

@@ -1,6 +1,7 @@
 import { redact } from '../../values/redact.ts';
 import { tellsOfHiccup } from '../hiccups/recognise.ts';
-import type { ClusterAccess, Exec } from '../types.ts';
+import { swapReason } from '../kubeconfig/changes.ts';
+import type { ClusterAccess, Exec, Swap } from '../types.ts';
 import { kubectlAccessArguments } from './access-arguments.ts';
 import { childEnvironment, type Environment } from './child-environment.ts';
 
@@ -25,6 +26,7 @@ export type PodCommandResult =
       readonly ran: false;
       readonly why: string;
       readonly isForbidden?: true;
+      readonly swap?: Swap;
       readonly isHiccup?: boolean;
       readonly stoppedBy?: 'time limit' | 'signal';
     };
@@ -44,7 +46,7 @@ const refused = /\(Forbidden\)|\bis forbidden\b|admission webhook "[^"]*" denied
 /** Makes the function that runs commands in containers, with `kubectl exec`. It never rejects. */
 export function createRunInPod({ kubectl, exec, env, access }: RunInPodDependencies): RunInPod {
   return async ({ namespace, pod, container, command, input, alwaysPrints }, signal) => {
-    const { exitCode, stdout, stderr, timedOut, cancelled, startFailure } = await exec(
+    const { exitCode, stdout, stderr, timedOut, cancelled, startFailure, swap } = await exec(
       kubectl,
       [
         ...['exec', pod, `--namespace=${namespace}`, `--container=${container}`],
@@ -60,6 +62,7 @@ export function createRunInPod({ kubectl, exec, env, access }: RunInPodDependenc
       },
     );
 
+    if (swap) return { ran: false, why: swapReason, swap };
     if (exitCode === 0 && alwaysPrints && stdout === '')
       return { ran: false, why: 'the connection was cut', isHiccup: true };
     if (exitCode === 0) return { ran: true, exitCode, stdout };

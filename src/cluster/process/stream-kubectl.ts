@@ -1,6 +1,7 @@
 import { DeployError } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import type { DebugLog } from '../debug-log.ts';
+import { findSwap, swapFailure } from '../kubeconfig/changes.ts';
 import type { ApiFailure, ClusterAccess } from '../types.ts';
 import { kubectlAccessArguments } from './access-arguments.ts';
 import { childEnvironment, type Environment } from './child-environment.ts';
@@ -24,6 +25,9 @@ export function createStreamKubectl(
   const kubectl = findProgram('kubectl', env);
   if (!kubectl.found) throw new DeployError(exitCodes.notReady, kubectl.problem);
   return async (args, onLine, signal) => {
+    const swap = await findSwap(access);
+    if (swap) return swapFailure(swap);
+
     const stderr = createStderrFilter(onMessage);
     const succeeded = await streamLines(
       kubectl.path,

@@ -29,7 +29,7 @@ const renders = new WeakMap<Draft, Promise<ClusterRender>>();
 
 /**
  * Renders a draft with helm's dry run, once, if it may use the revision or `lookup`.
- * @throws DeployError (3) if helm loses the API server
+ * @throws DeployError (3) if helm loses the API server, or could reach another one
  */
 export function renderOnCluster(draft: Draft, signal: AbortSignal): Promise<ClusterRender> {
   const result = renders.get(draft) ?? render(draft, signal);
@@ -55,6 +55,7 @@ async function render(draft: Draft, signal: AbortSignal): Promise<ClusterRender>
     helm.dryRun({ ...options, values: helmJson(values), onServer }),
     renderBaseline(helm, values, options),
   ]);
+  if (!result.ok && result.swap) throw new DeployError(exitCodes.notReady, result.swap);
   if (!result.ok && result.isHiccup)
     throw new DeployError(exitCodes.notReady, {
       message: 'helm lost the API server during its dry run.',

@@ -119,7 +119,7 @@ export async function forwardApi(
       port = anyPort;
       continue;
     }
-    if (failure && (!wasOpen || failure.kind === 'forbidden'))
+    if (failure && (!wasOpen || failure.swap || failure.kind === 'forbidden'))
       throw readError(release, `forward a port to ${name}`, failure);
 
     if (isOpen) notify(`Lost the connection to ${name}. Waiting for a ready pod.`);

@@ -1,10 +1,11 @@
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
+import { findSwap, kubeconfigChecksum } from '../../cluster/kubeconfig/changes.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
 import type { Unrecorded } from '../../cluster/objects/owner.ts';
 import { releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
-import type { ReleaseHistory } from '../../cluster/types.ts';
+import type { ReleaseHistory, Swap } from '../../cluster/types.ts';
 import { withLeftRoutes } from '../../facts/access/left-routes.ts';
 import type { RunningChecks } from '../../plan/status/check-running.ts';
 import {
@@ -45,6 +46,9 @@ export interface ReleaseOverview {
   readonly unrecorded: Unrecorded | undefined;
   /** Set if the user may not read helm's record. */
   readonly denied?: Denied | undefined;
+  /** The checksum of the kubeconfig just before the first request. */
+  readonly kubeconfig?: string | undefined;
+  readonly swap?: Swap | undefined;
   /** The address of the API inside the cluster. */
   readonly inside: string | undefined;
   readonly outside: readonly OutsideAddress[];
@@ -74,6 +78,9 @@ export interface CheckAnswer {
 export const isStopped = ({ history, status }: ReleaseOverview): boolean =>
   history !== undefined && wasStopped(history.newest) && !status.managedBy;
 
+/** Whether the cluster has refused the login, even on a repeat. Each further request may open a browser. */
+export const needsLogin = ({ found }: ReleaseOverview): boolean => found.state.cut?.status === 401;
+
 export type ConnectedState = WizardState & { readonly cluster: ConnectedCluster };
 
 /** Without a change of the pods, everything is read again after this time. */
@@ -86,6 +93,7 @@ export async function readOverview(
   const { session } = state.cluster;
   const { target } = session;
   const api = shareReads(session.api);
+  const kubeconfig = kubeconfigChecksum(session.access);
   const found = { target, state: await readTargetState(session, target, signal) };
   const status = await readStatusOf(
     { ...session, api, contextNamespace: undefined },
@@ -118,6 +126,8 @@ export async function readOverview(
     history,
     unrecorded,
     denied,
+    kubeconfig,
+    swap: found.state.cut?.swap ?? (await findSwap(session.access)),
     inside: listAddresses(objects, target, { addresses })[0],
     outside: listOutside(objects, target, { addresses }),
     pipeline,
@@ -135,25 +145,35 @@ export async function readOverview(
 
 /**
  * Reports the overview until the signal aborts. An overview takes many requests, so it is read only
- * when the list of pods has changed or the last overview is old.
+ * when the list of pods has changed or the last overview is old. After a refused login, it sends no
+ * request until the kubeconfig changes.
  */
 export async function watchOverview(
   state: ConnectedState,
+  opening: ReleaseOverview,
   report: (overview: ReleaseOverview) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const { api, target, sleep, now } = state.cluster.session;
+  const { api, access, target, sleep, now } = state.cluster.session;
   const path = paths.pods(target.namespace) + labelQuery({ [releaseLabel]: target.release });
   let seenVersions: string | undefined;
+  let overview = opening;
   let readAt = now();
   for (;;) {
     await sleep(refreshMilliseconds, signal);
     if (signal.aborted) return;
-    const pods = await api.list(path, anyObject, signal);
-    const versions = pods.ok ? pods.value.map(({ metadata }) => metadata.resourceVersion) : [];
-    if (versions.join() === seenVersions && now() - readAt < maxAgeMilliseconds) continue;
-    seenVersions = versions.join();
-    const overview = await readOverview(state, signal);
+    if (needsLogin(overview)) {
+      if (kubeconfigChecksum(access) === overview.kubeconfig) continue;
+    } else {
+      const pods = await api.list(path, anyObject, signal);
+      const versions = pods.ok
+        ? pods.value.map(({ metadata }) => metadata.resourceVersion).join()
+        : pods.failure.kind;
+      if (versions === seenVersions && now() - readAt < maxAgeMilliseconds) continue;
+      seenVersions = versions;
+    }
+
+    overview = await readOverview(state, signal);
     if (signal.aborted) return;
     report(overview);
     readAt = now();

@@ -21,7 +21,7 @@ import { parseQuantity } from '../../values/quantity.ts';
 import { errorLineOf } from '../failure/evidence.ts';
 import type { Note, Panel, PodRow } from '../ui.ts';
 import { hasUnnamedFile } from './merge-files.ts';
-import { isStopped, type ReleaseOverview, skippedByAdvice } from './overview.ts';
+import { isStopped, needsLogin, type ReleaseOverview, skippedByAdvice } from './overview.ts';
 
 export const healthSigns: Readonly<Record<Health, Sign>> = {
   healthy: 'done',
@@ -79,7 +79,9 @@ export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel
     : [];
   const notices = noticesOf(overview).filter((notice) => notice !== undo);
   const notes = [
+    ...swapNotes(overview),
     ...faultsOf(withoutDenial(overview), suspectsOf(overview)),
+    ...(needsLogin(overview) && !overview.swap ? [{ text: 'Log in again, then press r.' }] : []),
     ...news,
     ...outside.flatMap((one) => addressWarning(one, status)),
     ...(status.findings ?? []).map((finding) => noteOf(finding, overview)),
@@ -106,6 +108,11 @@ export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel
     facts: isFound ? facts : [],
     notes: notes.length > 0 ? notes : [lastWord(overview)],
   };
+}
+
+/** The screen still shows the first cluster, but no change can start helm. */
+function swapNotes({ swap }: ReleaseOverview): readonly Note[] {
+  return swap ? [{ text: swap.message, sign: 'failed' }, { text: swap.next }] : [];
 }
 
 /** Lists the API's addresses and protection, the pipeline and the volumes. */

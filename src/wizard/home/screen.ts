@@ -105,7 +105,7 @@ export async function showHome(
       if (opening.isStale) reportOverview(await readOverview(state, signal));
       await Promise.all([
         opening.checkAnswer ?? check(),
-        watchOverview(state, reportOverview, signal),
+        watchOverview(state, shown.overview, reportOverview, signal),
       ]);
     } catch (error) {
       reportError(error);

@@ -5,6 +5,7 @@ import { looksLikeProduction } from '../../checks/shared/production.ts';
 import { defaultNamespace } from '../../cli/flag-table/target.ts';
 import { otherServer } from '../../cli/helm/variables.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
+import { findSwap } from '../../cluster/kubeconfig/changes.ts';
 import { listContexts } from '../../cluster/kubeconfig/kubeconfig.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { ReadApi } from '../../cluster/types.ts';
@@ -62,12 +63,14 @@ export async function connect(
   for (;;) {
     const { choices } = attempt;
     const name = choices.context ?? currentContext(context);
-    const result = await ui.busy(name ? `Connecting to ${name}` : 'Connecting', (showOnStderr) =>
-      connectTo(
-        { ...contextFor(context, choices), showOnStderr },
-        { mayOfferNamespace, mayOnlyView },
-      ).catch((error): Refusal => ({ problems: problemsOf(error) })),
-    );
+    const result =
+      (await refuseSwap(attempt)) ??
+      (await ui.busy(name ? `Connecting to ${name}` : 'Connecting', (showOnStderr) =>
+        connectTo(
+          { ...contextFor(context, choices), showOnStderr },
+          { mayOfferNamespace, mayOnlyView },
+        ).catch((error): Refusal => ({ problems: problemsOf(error) })),
+      ));
     if ('facts' in result) {
       await state.cluster?.session.close();
       ui.setPlace(describeConnection(result));
@@ -99,6 +102,13 @@ export async function connect(
     mayOfferNamespace = !isOffer && namespace === choices.namespace && release === choices.release;
     attempt = next;
   }
+}
+
+/** A user who chooses another release in the same context means the same cluster. */
+async function refuseSwap({ cluster, choices }: WizardState): Promise<Refusal | undefined> {
+  if (!cluster || cluster.session.target.context !== choices.context) return undefined;
+  const swap = await findSwap(cluster.session.access);
+  return swap && { problems: [swap] };
 }
 
 /** A script counts on the refusal, and an uninstall or a begun install has no use for a home screen. */

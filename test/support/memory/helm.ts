@@ -4,10 +4,11 @@ import { parse } from 'yaml';
 import { root } from '../../../scripts/setup.mjs';
 import { bundledChartVersion } from '../../../src/base/bundled-chart.ts';
 import { templateArguments } from '../../../src/cluster/helm/arguments.ts';
-import { classifyHelmError, lostServer } from '../../../src/cluster/helm/failures.ts';
+import { classifyHelmError, lostServer, refusedStart } from '../../../src/cluster/helm/failures.ts';
 import { hookSeconds } from '../../../src/cluster/helm/hooks.ts';
 import { repeatChange } from '../../../src/cluster/helm/repeat-change.ts';
 import { parseRelease } from '../../../src/cluster/helm/storage/record.ts';
+import { findSwap } from '../../../src/cluster/kubeconfig/changes.ts';
 import { idOf } from '../../../src/cluster/objects/identity.ts';
 import {
   hooksOf,
@@ -16,6 +17,7 @@ import {
   parseManifest,
 } from '../../../src/cluster/objects/manifest.ts';
 import type {
+  ClusterAccess,
   Helm,
   HelmResult,
   TemplateOptions,
@@ -67,7 +69,7 @@ export function loseRecord(api: MemoryApi, release = 'xerv'): void {
 }
 
 /** The real helm renders the chart. Its changes go into the store, and count as `helm upgrade xerv`. */
-export function memoryHelm(api: MemoryApi, real: () => Promise<Helm>): Helm {
+export function memoryHelm(api: MemoryApi, access: ClusterAccess, real: () => Promise<Helm>): Helm {
   // The real helm asks the cluster for its version and APIs. This one takes them from the plan's render.
   let capabilities: Pick<TemplateOptions, 'kubeVersion' | 'apiVersions'> = {};
   const template: Helm['template'] = (options) => {
@@ -94,6 +96,8 @@ export function memoryHelm(api: MemoryApi, real: () => Promise<Helm>): Helm {
   /** @param lock does all that this helm gets done if `onRequest` cuts its connection, or answers `unclear with lock` */
   const change = (request: string, options: UninstallOptions, act: () => void, lock = () => {}) =>
     repeatChange(async (): Promise<HelmResult<string>> => {
+      const swap = await findSwap(access);
+      if (swap) return { ok: false, failure: refusedStart(swap) };
       api.helmRuns.push({ request, hookSeconds: options.noHooks ? 0 : hookSeconds(options) });
       const mishap = api.onRequest(request);
       if (mishap === 'unclear' || mishap === 'unclear with lock') {
@@ -121,6 +125,8 @@ export function memoryHelm(api: MemoryApi, real: () => Promise<Helm>): Helm {
     }),
     dryRun: async (options) => {
       const { release: name, namespace, values } = options;
+      const swap = await findSwap(access);
+      if (swap) return { ok: false, isHiccup: false, swap };
       const mishap = api.onRequest(`helm dry-run ${name}`);
       const rendered = await renderNext({ ...options, withHooks: true });
       if (mishap || !rendered.ok) return { ok: false, isHiccup: mishap === 'cut' };

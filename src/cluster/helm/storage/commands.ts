@@ -2,6 +2,7 @@ import * as z from 'zod/mini';
 import { inParallel } from '../../../base/in-parallel.ts';
 import { parseJson } from '../../../base/parse-json.ts';
 import { notePasswords } from '../../../values/redact.ts';
+import { swapFailure } from '../../kubeconfig/changes.ts';
 import { Manifest } from '../../objects/manifest.ts';
 import { helmAccessArguments } from '../../process/access-arguments.ts';
 import { childEnvironment } from '../../process/child-environment.ts';
@@ -122,6 +123,7 @@ async function run(
   });
   if (result.exitCode === 0) return { ok: true, value: result.stdout };
 
+  if (result.swap) return { ok: false, failure: swapFailure(result.swap) };
   if (result.cancelled) return fail('cancelled', 'it was cancelled');
   if (result.timedOut) return fail('timeout', `no answer within ${timeLimit / 1000} s`);
   const { kind, detail } = classifyHelmError(result.stderr, {});

@@ -15,7 +15,7 @@ import { writeFakeKubectl, writeFakeProxy } from '../fake-kubectl.ts';
 const anything = z.looseObject({});
 const limit = 30_000;
 const access: ClusterAccess = {
-  kubeconfig: '/nowhere',
+  kubeconfig: undefined,
   context: 'work',
   server: 'https://office:6443',
   impersonateUser: undefined,

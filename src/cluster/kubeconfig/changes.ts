@@ -1,0 +1,103 @@
+// Our proxy reads the kubeconfig once, but each helm and kubectl reads it anew. After a swap, our context
+// no longer leads to the session's cluster. Its name proves nothing: k3s and kubeadm give every cluster the same one.
+
+import { statSync } from 'node:fs';
+import { delimiter } from 'node:path';
+import { clock } from '../../base/clock.ts';
+import { redact } from '../../values/redact.ts';
+import { passesContext } from '../process/access-arguments.ts';
+import type { ApiFailure, ClusterAccess, Exec, Swap } from '../types.ts';
+import { mergeKubeconfigs, readKubeconfigFile } from './kubeconfig-files.ts';
+
+type Access = Pick<ClusterAccess, 'kubeconfig' | 'context' | 'server'>;
+
+/** A tool that rewrites the kubeconfig leaves it missing or incomplete for a moment. */
+const rereads = { count: 10, pauseMilliseconds: 100 };
+
+/** The address and the advice are in the problem, so a headline needs only these words. */
+export const swapReason = 'the kubeconfig has changed';
+
+/**
+ * Compares the server of our context in the kubeconfig with the session's.
+ * @returns the problem if no helm or kubectl may start
+ * @throws never
+ */
+export async function findSwap(access: Access): Promise<Swap | undefined> {
+  const { context, server, kubeconfig } = access;
+  let current = reread(access);
+  for (let count = 0; current && !current.server && count < rereads.count; count += 1) {
+    await clock.sleep(rereads.pauseMilliseconds);
+    current = reread(access);
+  }
+  if (!current || !server || normalise(current.server) === normalise(server)) return undefined;
+
+  if (current.server)
+    return describeSwap(
+      `Context ${context} now leads to ${current.server}, not to ${server}.`,
+      `The kubeconfig ${kubeconfig} has changed since this program connected.`,
+    );
+  return describeSwap(
+    `Context ${context} no longer leads to ${server}.`,
+    current.problem?.message ?? `The kubeconfig ${kubeconfig} is missing, or lacks that context.`,
+  );
+}
+
+export function describeSwap(message: string, why: string): Swap {
+  return {
+    message: redact(message),
+    why,
+    next: 'Restore the kubeconfig first, or further commands may reach another cluster. If the cluster has moved, start this program again.',
+  };
+}
+
+/** Callers treat it like a refused login: every further request would fail, too, and waiting does not help. */
+export function swapFailure(swap: Swap): ApiFailure {
+  return { kind: 'unauthorized', message: swap.message, swap };
+}
+
+/** Wraps `exec` so that it starts no program with our context after a swap. */
+export function refusingSwaps(exec: Exec, access: Access): Exec {
+  return async (file, args, options) => {
+    const swap = passesContext(args) && (await findSwap(access));
+    return swap
+      ? { exitCode: undefined, stdout: '', stderr: '', timedOut: false, cancelled: false, swap }
+      : exec(file, args, options);
+  };
+}
+
+/** A checksum of the user's entry, which changes with a new login. */
+export const loginChecksum = (access: Access): string | undefined => reread(access)?.login;
+
+/** A checksum of the kubeconfig's files. */
+export const kubeconfigChecksum = (access: Access): string | undefined => reread(access)?.checksum;
+
+/** @returns undefined for a pod's own credentials, and for a pipe, where another read could block for ever */
+function reread({ kubeconfig, context }: Access) {
+  const paths = kubeconfig?.split(delimiter);
+  if (!paths || context === undefined || paths.some(isPipe)) return undefined;
+
+  const reads = paths.map(readKubeconfigFile);
+  const files = reads.filter((read) => read.state === 'read');
+  const problem = reads.find((read) => read.state === 'broken')?.problem;
+  const { contexts, servers, users } = mergeKubeconfigs(files.map(({ config }) => config));
+  const chosen = problem ? undefined : contexts.get(context);
+  return {
+    server: chosen && servers.get(chosen.cluster),
+    login: chosen && users.get(chosen.user),
+    checksum: files.map(({ checksum }) => checksum).join(),
+    problem,
+  };
+}
+
+function isPipe(path: string): boolean {
+  try {
+    return statSync(path).isFIFO();
+  } catch {
+    return false;
+  }
+}
+
+/** A login may write the same address with a default port or a final slash. The path counts: it names Rancher's clusters. */
+function normalise(server = ''): string {
+  return (URL.canParse(server) ? new URL(server).href : server).replace(/\/$/, '');
+}

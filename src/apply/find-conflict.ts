@@ -61,9 +61,13 @@ export async function findConflict(
   };
 }
 
-function describeUnread({ kind, swap }: ApiFailure): string {
+/** Says in a few words why helm's records could not be read. */
+export function describeUnread({ kind, swap, isHiccup }: ApiFailure): string {
   if (swap) return swapReason;
-  return kind === 'unauthorized' ? 'your login does not work' : unanswered;
+  if (kind === 'unauthorized') return 'the cluster does not accept your credentials';
+  return isHiccup || connectionFailures.includes(kind)
+    ? unanswered
+    : 'helm’s records cannot be read';
 }
 
 /** helm would not start after a swap of the kubeconfig, so the steps before it must not run either. */

@@ -1,10 +1,11 @@
 import { ownCommand } from '../cli/own-command.ts';
 import { allWorkloadsOf, type ManifestObject } from '../cluster/objects/manifest.ts';
-import type { ApiFailure, ReleaseHistory } from '../cluster/types.ts';
+import type { ReleaseHistory } from '../cluster/types.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { concludeFailed, type Outcome } from '../release/outcome.ts';
 import { hasManualImage, templateKey } from '../release/rollout/pod-template.ts';
 import type { Snapshot } from '../release/rollout/snapshot.ts';
+import { describeUnread } from './find-conflict.ts';
 import { type Attempt, type CreatedRevision, helmMayHaveChangedRelease } from './steps/step.ts';
 
 /**
@@ -72,11 +73,6 @@ export async function findUndoRisk(attempt: Attempt, goal: number): Promise<stri
   const reviewed = change.live?.revision ?? 0;
   const ran = read.value?.ranRevisions ?? [];
   return ran.some((revision) => revision > goal && revision <= reviewed) ? conflict : undefined;
-}
-
-function describeUnread({ kind, isHiccup }: ApiFailure): string {
-  if (kind === 'unauthorized') return 'the cluster does not accept your credentials';
-  return isHiccup ? 'the cluster does not answer' : 'helm’s records cannot be read';
 }
 
 /** The shortest time between two reads of helm's records. */

@@ -10,6 +10,7 @@ import { uninstallRelease } from '../apply/uninstall/uninstall-release.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
+import { findSwap, swapReason } from '../cluster/kubeconfig/changes.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Reporter } from '../plain/reporter.ts';
 import { findingProblems } from '../plan/findings/finding-problems.ts';
@@ -148,6 +149,7 @@ async function decide(
   const risk = await findUndoRisk(attempt, revision);
   if (risk) return skipped(risk);
   if (progress.failedTrial && restoresCurrent) return { kind: 'still-runs', revision };
+  if (await findSwap(attempt.deps.access)) return skipped(swapReason);
   return { kind: 'undo', action: onFailure };
 }
 

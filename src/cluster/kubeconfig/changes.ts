@@ -1,13 +1,13 @@
 // Our proxy reads the kubeconfig once, but each helm and kubectl reads it anew. After a swap, our context
 // no longer leads to the session's cluster. Its name proves nothing: k3s and kubeadm give every cluster the same one.
 
-import { statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { delimiter } from 'node:path';
 import { clock } from '../../base/clock.ts';
 import { redact } from '../../values/redact.ts';
 import { passesContext } from '../process/access-arguments.ts';
 import type { ApiFailure, ClusterAccess, Exec, Swap } from '../types.ts';
-import { mergeKubeconfigs, readKubeconfigFile } from './kubeconfig-files.ts';
+import { checksumOf, mergeKubeconfigs, readKubeconfigFile } from './kubeconfig-files.ts';
 
 type Access = Pick<ClusterAccess, 'kubeconfig' | 'context' | 'server'>;
 
@@ -68,13 +68,29 @@ export function refusingSwaps(exec: Exec, access: Access): Exec {
 /** A checksum of the user's entry, which changes with a new login. */
 export const loginChecksum = (access: Access): string | undefined => reread(access)?.login;
 
-/** A checksum of the kubeconfig's files. */
-export const kubeconfigChecksum = (access: Access): string | undefined => reread(access)?.checksum;
+/** A checksum of the kubeconfig's files. It parses nothing, so it is cheap enough to poll. */
+export function kubeconfigChecksum(access: Access): string {
+  const contentOf = (path: string): string => {
+    try {
+      return readFileSync(path, 'latin1');
+    } catch {
+      return '';
+    }
+  };
+  return checksumOf(rereadablePaths(access).map(contentOf).join());
+}
 
-/** @returns undefined for a pod's own credentials, and for a pipe, where another read could block for ever */
-function reread({ kubeconfig, context }: Access) {
-  const paths = kubeconfig?.split(delimiter);
-  if (!paths || context === undefined || paths.some(isPipe)) return undefined;
+/** A pod's own credentials have no files, and another read of a pipe could block for ever. */
+function rereadablePaths({ kubeconfig }: Access): readonly string[] {
+  const paths = kubeconfig?.split(delimiter) ?? [];
+  return paths.some(isPipe) ? [] : paths;
+}
+
+/** What kubectl would now find for our context. @returns undefined if there is nothing to read again */
+function reread(access: Access) {
+  const { context } = access;
+  const paths = rereadablePaths(access);
+  if (paths.length === 0 || context === undefined) return undefined;
 
   const reads = paths.map(readKubeconfigFile);
   const files = reads.filter((read) => read.state === 'read');
@@ -84,7 +100,6 @@ function reread({ kubeconfig, context }: Access) {
   return {
     server: chosen && servers.get(chosen.cluster),
     login: chosen && users.get(chosen.user),
-    checksum: files.map(({ checksum }) => checksum).join(),
     problem,
   };
 }

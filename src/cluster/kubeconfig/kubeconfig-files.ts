@@ -29,7 +29,6 @@ interface Kubeconfig {
 export interface KubeconfigFile {
   readonly path: string;
   readonly config: Kubeconfig;
-  readonly checksum: string;
 }
 
 type ReadKubeconfig =
@@ -156,10 +155,11 @@ function parseKubeconfig(path: string, content: string): ReadKubeconfig {
     const where = parsed.error.issues[0]?.path.join('.') || 'the file';
     return broken(path, 'is not a kubeconfig', `${where} is not what kubectl expects`);
   }
-  return toKubeconfig(path, parsed.data, checksumOf(content));
+  return toKubeconfig(path, parsed.data);
 }
 
-const checksumOf = (content: string): string => createHash('sha256').update(content).digest('hex');
+export const checksumOf = (content: string): string =>
+  createHash('sha256').update(content).digest('hex');
 
 /**
  * Parses the YAML of a kubeconfig; every scalar stays a string.
@@ -181,11 +181,7 @@ export function parseKubeconfigYaml(content: string): {
   return { problem: `line ${line}: ${error.code.toLowerCase().replaceAll('_', ' ')}` };
 }
 
-function toKubeconfig(
-  path: string,
-  file: z.infer<typeof fileSchema>,
-  checksum: string,
-): ReadKubeconfig {
+function toKubeconfig(path: string, file: z.infer<typeof fileSchema>): ReadKubeconfig {
   for (const [kind, list] of [
     ['context', file.contexts],
     ['cluster', file.clusters],
@@ -205,7 +201,7 @@ function toKubeconfig(
       file.users.map(({ name, user = {} }) => [name, checksumOf(JSON.stringify(user))]),
     ),
   };
-  return { state: 'read', path, config, checksum };
+  return { state: 'read', path, config };
 }
 
 function broken(

@@ -58,7 +58,7 @@ export async function readTargetState(
   target: CommandTarget,
   signal?: AbortSignal,
 ): Promise<TargetState> {
-  const { api, releases, access } = deps;
+  const { api, releases } = deps;
   const [namespace, record, listed] = await Promise.all([
     api.get(paths.namespace(target.namespace), namespaceObject, signal),
     releases.history({ namespace: target.namespace, name: target.release }, signal),
@@ -70,10 +70,7 @@ export async function readTargetState(
   const workloads: TargetState['workloads'] = phase === 'absent' ? { ok: true, value: [] } : listed;
   const unread = record.ok ? undefined : record.failure;
   const seen = { namespace: phase, history: undefined, workloads, unread };
-  if (cut) {
-    const problem = describeApiFailure(cut, { doing: 'ask the cluster', access, target });
-    return { ...seen, kind: 'unreadable', problems: [problem], cut };
-  }
+  if (cut) return { ...cutState(deps, target, cut), ...seen };
 
   const live = workloads.ok ? workloads.value : [];
   const history = record.ok ? record.value : undefined;
@@ -95,6 +92,22 @@ export async function readTargetState(
   if (phase === 'absent') return { ...state, kind: 'nothing' };
   const keptData = await readReleaseClaims(api, target, undefined, signal);
   return { ...state, kind: 'nothing', keptData };
+}
+
+/** The state of a target whose cluster does not answer, or does not accept the user. */
+export function cutState(
+  { access }: Pick<TargetReader, 'access'>,
+  target: CommandTarget,
+  cut: ApiFailure,
+): TargetState {
+  return {
+    kind: 'unreadable',
+    namespace: 'unknown',
+    history: undefined,
+    workloads: { ok: false, failure: cut },
+    problems: [describeApiFailure(cut, { doing: 'ask the cluster', access, target })],
+    cut,
+  };
 }
 
 /** Whether every later request would fail, too. */

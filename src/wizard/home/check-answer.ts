@@ -1,5 +1,5 @@
 // The home screen keeps reading its overview. The checks cost more, so they run only when the screen opens,
-// after a menu entry, when the release starts to fail, and on request.
+// after a menu entry or a new login, when the release starts to fail, and on request.
 // Their last answer may therefore be older than the overview.
 import { checkRunning } from '../../plan/status/check-running.ts';
 import { addWarningsToStatus } from '../../plan/status/status-findings.ts';

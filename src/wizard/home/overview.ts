@@ -5,7 +5,7 @@ import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
 import type { Unrecorded } from '../../cluster/objects/owner.ts';
 import { releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
-import type { ReleaseHistory, Swap } from '../../cluster/types.ts';
+import type { ApiFailure, ReleaseHistory, Swap } from '../../cluster/types.ts';
 import { withLeftRoutes } from '../../facts/access/left-routes.ts';
 import type { RunningChecks } from '../../plan/status/check-running.ts';
 import {
@@ -24,7 +24,7 @@ import type { LocatedRelease } from '../../release/record/context-namespace.ts';
 import { wasStopped } from '../../release/record/describe-state.ts';
 import { readRunning } from '../../release/record/read-running.ts';
 import { skippedRevisions } from '../../release/record/skipped-revisions.ts';
-import { readTargetState } from '../../release/record/target-state.ts';
+import { cutState, readTargetState } from '../../release/record/target-state.ts';
 import { unfinishedChange } from '../../release/record/unfinished-change.ts';
 import type { ReleaseStatus } from '../../release/status/release-status.ts';
 import { readStatusOf } from '../../release/status/status.ts';
@@ -46,8 +46,6 @@ export interface ReleaseOverview {
   readonly unrecorded: Unrecorded | undefined;
   /** Set if the user may not read helm's record. */
   readonly denied?: Denied | undefined;
-  /** The checksum of the kubeconfig just before the first request. */
-  readonly kubeconfig?: string | undefined;
   readonly swap?: Swap | undefined;
   /** The address of the API inside the cluster. */
   readonly inside: string | undefined;
@@ -78,7 +76,7 @@ export interface CheckAnswer {
 export const isStopped = ({ history, status }: ReleaseOverview): boolean =>
   history !== undefined && wasStopped(history.newest) && !status.managedBy;
 
-/** Whether the cluster has refused the login, even on a repeat. Each further request may open a browser. */
+/** Whether the cluster has refused the login, even on a repeat. */
 export const needsLogin = ({ found }: ReleaseOverview): boolean => found.state.cut?.status === 401;
 
 export type ConnectedState = WizardState & { readonly cluster: ConnectedCluster };
@@ -93,7 +91,6 @@ export async function readOverview(
   const { session } = state.cluster;
   const { target } = session;
   const api = shareReads(session.api);
-  const kubeconfig = kubeconfigChecksum(session.access);
   const found = { target, state: await readTargetState(session, target, signal) };
   const status = await readStatusOf(
     { ...session, api, contextNamespace: undefined },
@@ -126,7 +123,6 @@ export async function readOverview(
     history,
     unrecorded,
     denied,
-    kubeconfig,
     swap: found.state.cut?.swap ?? (await findSwap(session.access)),
     inside: listAddresses(objects, target, { addresses })[0],
     outside: listOutside(objects, target, { addresses }),
@@ -143,6 +139,39 @@ export async function readOverview(
   };
 }
 
+/** Sends no request, because each refused one may make a login plugin open a browser. */
+async function withRefusal(
+  { cluster: { session } }: ConnectedState,
+  last: ReleaseOverview,
+  refusal: ApiFailure,
+): Promise<ReleaseOverview> {
+  const found = { target: session.target, state: cutState(session, session.target, refusal) };
+  return { ...last, found, status: await readStatusOf(session, found), swap: refusal.swap };
+}
+
+/** One request shows whether any pod has changed, and whether the login still works. */
+async function readPodVersions(
+  { cluster: { session } }: ConnectedState,
+  signal: AbortSignal,
+): Promise<{ readonly versions?: string; readonly refusal?: ApiFailure }> {
+  const { api, target } = session;
+  const path = paths.pods(target.namespace) + labelQuery({ [releaseLabel]: target.release });
+  const pods = await api.list(path, anyObject, signal);
+  if (pods.ok)
+    return { versions: pods.value.map(({ metadata }) => metadata.resourceVersion).join() };
+  return pods.failure.status === 401 ? { refusal: pods.failure } : { versions: '' };
+}
+
+/** Reads the overview again. After a refused login, it first tries a single request. */
+export async function refreshOverview(
+  state: ConnectedState,
+  last: ReleaseOverview,
+  signal: AbortSignal,
+): Promise<ReleaseOverview> {
+  const { refusal } = needsLogin(last) ? await readPodVersions(state, signal) : {};
+  return refusal ? withRefusal(state, last, refusal) : readOverview(state, signal);
+}
+
 /**
  * Reports the overview until the signal aborts. An overview takes many requests, so it is read only
  * when the list of pods has changed or the last overview is old. After a refused login, it sends no
@@ -154,26 +183,27 @@ export async function watchOverview(
   report: (overview: ReleaseOverview) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const { api, access, target, sleep, now } = state.cluster.session;
-  const path = paths.pods(target.namespace) + labelQuery({ [releaseLabel]: target.release });
-  let seenVersions: string | undefined;
+  const { access, sleep, now } = state.cluster.session;
   let overview = opening;
+  let triedKubeconfig = kubeconfigChecksum(access);
+  let seenVersions: string | undefined;
   let readAt = now();
   for (;;) {
     await sleep(refreshMilliseconds, signal);
     if (signal.aborted) return;
-    if (needsLogin(overview)) {
-      if (kubeconfigChecksum(access) === overview.kubeconfig) continue;
-    } else {
-      const pods = await api.list(path, anyObject, signal);
-      const versions = pods.ok
-        ? pods.value.map(({ metadata }) => metadata.resourceVersion).join()
-        : pods.failure.kind;
-      if (versions === seenVersions && now() - readAt < maxAgeMilliseconds) continue;
-      seenVersions = versions;
-    }
+    const kubeconfig = kubeconfigChecksum(access);
+    const isSameKubeconfig = kubeconfig === triedKubeconfig;
+    if (needsLogin(overview) && isSameKubeconfig) continue;
+    triedKubeconfig = kubeconfig;
 
-    overview = await readOverview(state, signal);
+    const { versions, refusal } = await readPodVersions(state, signal);
+    const isCurrent = versions === seenVersions && now() - readAt < maxAgeMilliseconds;
+    if (isCurrent && isSameKubeconfig && !refusal) continue;
+    seenVersions = versions;
+
+    overview = await (refusal
+      ? withRefusal(state, overview, refusal)
+      : readOverview(state, signal));
     if (signal.aborted) return;
     report(overview);
     readAt = now();

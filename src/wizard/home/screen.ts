@@ -11,8 +11,9 @@ import { firstChoice, menuOptions } from './entries.ts';
 import {
   type CheckAnswer,
   type ConnectedState,
+  needsLogin,
   type ReleaseOverview,
-  readOverview,
+  refreshOverview,
   watchOverview,
 } from './overview.ts';
 import { describeRelease, hasMovedOn, healthSigns, panelOf } from './panel.ts';
@@ -96,13 +97,14 @@ export async function showHome(
     const reportOverview = (overview: ReleaseOverview) => {
       const startsFailing =
         overview.status.health === 'failing' && shown.overview.status.health !== 'failing';
-      report({ overview, isStale: false });
-      // The cause may be a manual change, which only the checks find.
-      if (startsFailing) check().catch(reportError);
+      const hasLoggedIn = needsLogin(shown.overview) && !needsLogin(overview);
+      report({ overview, isStale: false, ...(hasLoggedIn && { checkAnswer: undefined }) });
+      // The cause of a failure may be a manual change, which only the checks find.
+      if (startsFailing || hasLoggedIn) check().catch(reportError);
     };
 
     try {
-      if (opening.isStale) reportOverview(await readOverview(state, signal));
+      if (opening.isStale) reportOverview(await refreshOverview(state, opening.overview, signal));
       await Promise.all([
         opening.checkAnswer ?? check(),
         watchOverview(state, shown.overview, reportOverview, signal),

@@ -69,7 +69,11 @@ export function loseRecord(api: MemoryApi, release = 'xerv'): void {
 }
 
 /** The real helm renders the chart. Its changes go into the store, and count as `helm upgrade xerv`. */
-export function memoryHelm(api: MemoryApi, access: ClusterAccess, real: () => Promise<Helm>): Helm {
+export function memoryHelm(
+  api: MemoryApi,
+  real: () => Promise<Helm>,
+  access?: ClusterAccess,
+): Helm {
   // The real helm asks the cluster for its version and APIs. This one takes them from the plan's render.
   let capabilities: Pick<TemplateOptions, 'kubeVersion' | 'apiVersions'> = {};
   const template: Helm['template'] = (options) => {
@@ -96,7 +100,7 @@ export function memoryHelm(api: MemoryApi, access: ClusterAccess, real: () => Pr
   /** @param lock does all that this helm gets done if `onRequest` cuts its connection, or answers `unclear with lock` */
   const change = (request: string, options: UninstallOptions, act: () => void, lock = () => {}) =>
     repeatChange(async (): Promise<HelmResult<string>> => {
-      const swap = await findSwap(access);
+      const swap = access && (await findSwap(access));
       if (swap) return { ok: false, failure: refusedStart(swap) };
       api.helmRuns.push({ request, hookSeconds: options.noHooks ? 0 : hookSeconds(options) });
       const mishap = api.onRequest(request);
@@ -125,7 +129,7 @@ export function memoryHelm(api: MemoryApi, access: ClusterAccess, real: () => Pr
     }),
     dryRun: async (options) => {
       const { release: name, namespace, values } = options;
-      const swap = await findSwap(access);
+      const swap = access && (await findSwap(access));
       if (swap) return { ok: false, isHiccup: false, swap };
       const mishap = api.onRequest(`helm dry-run ${name}`);
       const rendered = await renderNext({ ...options, withHooks: true });

@@ -257,8 +257,10 @@ function connectTo(api: MemoryApi, time: { waited: number }): void {
   vi.spyOn(yaml, 'readYaml').mockImplementation(readYamlOnce);
   vi.spyOn(connection, 'openApi').mockReturnValue(createApi(api, 1_000));
   vi.spyOn(helm, 'createHelm').mockImplementation((deps) =>
-    memoryHelm(api, deps.access, async () =>
-      createHelm({ ...deps, path: (await ensureTools()).helm4 }),
+    memoryHelm(
+      api,
+      async () => createHelm({ ...deps, path: (await ensureTools()).helm4 }),
+      deps.access,
     ),
   );
   vi.spyOn(inPod, 'createRunInPod').mockReturnValue(async ({ pod, command, input }) => {

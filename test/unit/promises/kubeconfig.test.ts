@@ -135,23 +135,21 @@ describe('a 401', () => {
 
   test('that stays makes the home screen wait for a changed kubeconfig', async () => {
     const lab = await openLab(raft);
-    const refusedAt: number[] = [];
-    let isLoggedIn = true;
-    lab.api.onRequest = () => !isLoggedIn && refusedAt.push(lab.waited()) && 401;
+    let refusals = 0;
+    let isRenewed = false;
+    lab.api.onRequest = () => lab.waited() > 7 && !isRenewed && ++refusals && 401;
     const logInAfterAMinute = () => {
       if (lab.waited() < 60) return void setImmediate(logInAfterAMinute);
-      isLoggedIn = true;
+      isRenewed = true;
       editKubeconfig(lab, '"user":{}', '"user":{"token":"new"}');
     };
 
     const { last } = await lab.wizard(() => {
-      if (refusedAt.length > 0) return undefined;
-      isLoggedIn = false;
+      if (isRenewed) return undefined;
       logInAfterAMinute();
       return 'wait';
     });
-    console.log('REFUSED', refusedAt);
-    expect(Math.max(...refusedAt)).toBeLessThan(5);
+    expect(refusals).toBe(2);
     expect(last?.title).toMatch(/^xerv runs XERV/);
   });
 });

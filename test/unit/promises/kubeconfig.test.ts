@@ -102,9 +102,10 @@ describe('a kubeconfig that is swapped', () => {
   test('keeps the wizard from opening another release on the other cluster', async () => {
     const lab = await openLab(raft, 'install --release two');
     lab.api.before(/GET/, () => swap(lab));
-    const { last } = await lab.wizard(({ title, options = [] }) => {
-      if (title?.startsWith('two runs')) return undefined;
-      return options.find(({ label }) => /other release|\btwo\b/i.test(label))?.label;
+    const labels = [/^Another release/, /\btwo\b/];
+    const { last } = await lab.wizard(({ options = [] }) => {
+      const wanted = labels.shift();
+      return options.find(({ label }) => wanted?.test(label))?.label;
     });
     expect(last?.text).toContain(bothAddresses);
   });

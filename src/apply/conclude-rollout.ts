@@ -69,7 +69,7 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
     });
 
   for (const { message, next } of objectProblems(terminating, target))
-    yield notice(`${message} ${next}`, 'warning');
+    yield notice(`${message} ${next}`, 'warning', 'until-next-change');
 
   const record = writableRecord(attempt);
   if (record) await deps.releases.noteInputs(record, outdated.digests);
@@ -98,7 +98,11 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
 
   const shortfall = await awaitAutoscaler(attempt);
   if (shortfall)
-    yield notice(shortfall.message, shortfall.state === 'scaling' ? 'info' : 'warning');
+    yield notice(
+      shortfall.message,
+      shortfall.state === 'scaling' ? 'info' : 'warning',
+      'until-next-change',
+    );
 
   const result = deps.writes.any() ? describeResult(change, held) : upToDate;
   return yield* concludeDone({

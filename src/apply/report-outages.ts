@@ -8,7 +8,11 @@ type Waiter = Pick<ReleaseWriter, 'patience'>;
 
 const notices = {
   began: (seconds: number) =>
-    notice(`The cluster is not answering. Waiting for it for up to ${seconds} s.`, 'warning'),
+    notice(
+      `The cluster is not answering. Waiting for it for up to ${seconds} s.`,
+      'warning',
+      'passing',
+    ),
   ended: () => notice('The cluster answers again.'),
 };
 

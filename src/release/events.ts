@@ -103,6 +103,17 @@ interface QuotedCause {
 /** A step that is `unfinished` has ended without doing all that it names. */
 export type StepState = 'started' | 'done' | 'unfinished';
 
+/** How long a notice holds. Unless it says otherwise, a warning is `lasting`, and any other notice is `passing`. */
+export type NoticeLife = 'passing' | 'until-next-change' | 'lasting';
+
+export interface NoticeEvent {
+  readonly type: 'notice';
+  readonly level: 'info' | 'warning';
+  readonly message: string;
+  readonly copy?: FileCopy;
+  readonly brief?: { readonly life: NoticeLife };
+}
+
 /**
  * Events of install, upgrade, rollback and uninstall. Text output, NDJSON and the wizard show them.
  * `brief` is what people read instead, without what they know already. NDJSON leaves it out.
@@ -114,12 +125,7 @@ export type ReleaseEvent =
       readonly type: 'plan';
       readonly plan: Preview;
     }
-  | {
-      readonly type: 'notice';
-      readonly level: 'info' | 'warning';
-      readonly message: string;
-      readonly copy?: FileCopy;
-    }
+  | NoticeEvent
   | {
       readonly type: 'step';
       readonly step: string;

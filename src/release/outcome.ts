@@ -1,6 +1,6 @@
 import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
-import type { Diagnosis, ReleaseEvent, StepState } from './events.ts';
+import type { Diagnosis, NoticeLife, ReleaseEvent, StepState } from './events.ts';
 import type { XervAnswer } from './pods/ask-xerv.ts';
 
 export type OutcomeEvent = Extract<ReleaseEvent, { type: 'outcome' }>;
@@ -86,8 +86,12 @@ export const concludeFailed = (wrote: boolean, parts: OutcomeParts) =>
 export const concludeCancelled = (parts: OutcomeParts) =>
   conclude('cancelled', exitCodes.cancelled, parts);
 
-export function notice(message: string, level: 'info' | 'warning' = 'info'): ReleaseEvent {
-  return { type: 'notice', level, message };
+export function notice(
+  message: string,
+  level: 'info' | 'warning' = 'info',
+  life?: NoticeLife,
+): ReleaseEvent {
+  return { type: 'notice', level, message, ...(life && { brief: { life } }) };
 }
 
 export function step(name: string, state: StepState, brief?: string): ReleaseEvent {

@@ -16,10 +16,11 @@ export function createReporter(
   context: CommandContext,
   format?: (event: ReleaseEvent) => string[],
 ): Reporter {
-  if (wantsJson(context)) return createJsonReporter(context.print);
-  const usesStderr = context.flags.text('values-out') === '-';
+  const usesStderr = !wantsJson(context) && context.flags.text('values-out') === '-';
   const write = usesStderr ? context.showOnStderr : context.show;
-  const reporter = createTextReporter(write, context.palette, format);
+  const reporter = wantsJson(context)
+    ? createJsonReporter(context.print)
+    : createTextReporter(write, context.palette, format);
   return {
     event: (event) => {
       reporter.event(forTour(context, event));

@@ -2,10 +2,12 @@ import { exitCodes } from '../base/exit-codes.ts';
 import { describeForcedExit } from '../commands/report-failure.ts';
 import { deleteSavedAnswers } from '../files/session-files.ts';
 import { createEventFormatter } from '../plain/event-lines.ts';
-import type { ReleaseEvent } from '../release/events.ts';
+import { formatLines } from '../plain/line.ts';
+import type { NoticeEvent, ReleaseEvent } from '../release/events.ts';
 import { describeCopies, withCopies } from '../release/file-copies.ts';
 import type { Outcome } from '../release/outcome.ts';
 import type { Change } from '../release/types.ts';
+import { keepNotices, noticeLines, outcomeWithNotices, withoutOutdated } from './kept-notices.ts';
 import type { Ending, Failure, Quit } from './results.ts';
 import type { WizardState } from './state.ts';
 import { targetOf } from './state.ts';
@@ -27,30 +29,36 @@ export async function follow(
     void ui.close();
     context.showOnStderr(describeForcedExit(targetOf(state)).text);
   });
-  const { outcome, event } = await ui.follow(title, withCopies(events)).finally(withdraw);
-  ended.push({ outcome, event });
+
+  const notices: NoticeEvent[] = [];
+  const { outcome, event } = await ui
+    .follow(title, keepNotices(withCopies(events), notices))
+    .finally(withdraw);
+  const place = [choices.context, choices.namespace, choices.release].join('/');
+  const followed = { outcome, event, notices, place };
+  ended.push(followed);
   context.concluded(outcome.exitCode);
   if (event.outcome === 'done') await deleteSavedAnswers(context, choices);
+
   // After Ctrl+C the wizard asks nothing more.
   if (event.outcome === 'failed' && !context.signal.aborted)
     return {
       kind: 'failed',
       title,
-      outcome,
-      event,
+      ...followed,
       workingRevision: event.untouched ? undefined : change?.workingRevision,
       skippedRevisions: change?.notes.skippedRevisions,
     };
-  return endingOf(context, { outcome, event });
+  return endingOf(context, followed);
 }
 
 /** Returns the exit code of a change, and the lines to print once the screen is gone. */
 export function endingOf(
   context: Pick<WizardState['context'], 'palette'>,
-  { outcome, event }: Followed,
+  change: Followed,
 ): Ending {
-  const lines = createEventFormatter(context.palette)(event);
-  return { kind: 'ended', exitCode: outcome.exitCode, lines };
+  const lines = createEventFormatter(context.palette)(outcomeWithNotices(change));
+  return { kind: 'ended', exitCode: change.outcome.exitCode, lines };
 }
 
 /** Reports the ending of the whole run: after a change, quitting shows that change's result. */
@@ -60,18 +68,24 @@ export function completeEnding({ context, ended }: WizardState, result: Ending |
     if (result.kind === 'ended') return result;
     return { kind: 'ended', exitCode: exitCodes.cancelled, lines: [context.writes.describe()] };
   }
-  const earlier = ended.slice(0, -1).filter(({ event }) => event.outcome === 'done');
+
+  const allEarlier = withoutOutdated(ended).slice(0, -1);
+  const earlier = allEarlier.filter(({ event }) => event.outcome === 'done');
   const { exitCode, lines } =
     result.kind === 'quit' ? endingOf(context, withAddresses(last, earlier)) : result;
   const summaries = earlier.flatMap((change, index) => {
     const event = summarise(change, [...earlier.slice(index + 1), last]);
     return endingOf(context, { ...change, event }).lines.filter((line) => line !== '');
   });
-  // An earlier failure is no longer news, but its copies still exist.
-  const copies = ended
-    .slice(0, -1)
-    .flatMap(({ event }) => (event.outcome === 'done' ? [] : describeCopies(event)));
-  const before = [...summaries, ...copies];
+
+  // An earlier failure is no longer news, but its copies still exist, and its warnings may still hold.
+  const remains = allEarlier
+    .filter(({ event }) => event.outcome !== 'done')
+    .flatMap((change) => [
+      ...describeCopies(change.event),
+      ...formatLines(noticeLines(change), context.palette),
+    ]);
+  const before = [...summaries, ...remains];
   return { kind: 'ended', exitCode, lines: before.length > 0 ? ['', ...before, ...lines] : lines };
 }
 
@@ -80,7 +94,7 @@ function summarise({ event }: Followed, later: readonly Followed[]): Followed['e
   const { next = [], addresses = [] } = event.brief ?? {};
   const repeated = later.flatMap((change) => change.event.brief?.next ?? change.event.next);
   const advice = next.filter((line) => !addresses.includes(line) && !repeated.includes(line));
-  return { ...event, xerv: [], warnings: [], brief: { ...event.brief, state: '', next: advice } };
+  return { ...event, xerv: [], brief: { ...event.brief, state: '', next: advice } };
 }
 
 /** The brief outcome omits addresses that stay. The full one replaces it if an earlier change had new addresses. */

@@ -1,7 +1,7 @@
 import type { Problem } from '../base/errors.ts';
 import type { EditorResult, FilePlace } from '../cluster/process/editor.ts';
 import type { Line, Sign } from '../plain/line.ts';
-import type { ReleaseEvent } from '../release/events.ts';
+import type { NoticeEvent, ReleaseEvent } from '../release/events.ts';
 import type { Outcome } from '../release/outcome.ts';
 import type { Fix } from '../review/finding-on-screen.ts';
 
@@ -285,4 +285,8 @@ export interface Followed {
   readonly outcome: Outcome;
   /** The event with the outcome. */
   readonly event: Extract<ReleaseEvent, { type: 'outcome' }>;
+  /** The notices that still hold after the change. */
+  readonly notices?: readonly NoticeEvent[];
+  /** Tells the releases apart, if the user changes several. */
+  readonly place?: string;
 }

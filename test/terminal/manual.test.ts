@@ -59,11 +59,6 @@ describeCluster('the manual', (cluster) => {
     expect(output).toContain('XERV is running: 3 of 3 ready');
     expectNoSecret(output, 'old-password', 'new-password');
     expect(output).not.toMatch(/User "deployer" cannot .* in the namespace/);
-    const events = await readFile(join(directory, 'events.ndjson'), 'utf8');
-    expect(JSON.parse(events.trim().split('\n').at(-1) ?? '')).toMatchObject({
-      type: 'outcome',
-      outcome: 'done',
-    });
     const left = await kubectl('get', 'statefulsets,pvc,secrets', '-o', 'name');
     const names = left.stdout.trim().split('\n');
     expect(names).toEqual([

@@ -43,7 +43,11 @@ async function* deletePods(
     });
     if (deleted.ok || deleted.failure.kind === 'not-found') continue;
     const why = deleted.failure.message;
-    yield notice(`The new pod may start late. Could not delete pod ${name}: ${why}`, 'warning');
+    yield notice(
+      `The new pod may start late. Could not delete pod ${name}: ${why}`,
+      'warning',
+      'until-next-change',
+    );
     return unfinished;
   }
   return undefined;

@@ -61,8 +61,9 @@ async function* runTrial(attempt: Attempt, trial: Trial): AsyncGenerator<Release
   if (result.kind === 'cut-off') return stepFailure(attempt, result.failure, 'finish the trial');
   if (result.kind === 'unknown')
     yield notice(
-      `The ${change.action} continues without the trial's answer: ${result.why}`,
+      `The ${change.action} went ahead without the trial's answer: ${result.why}`,
       'warning',
+      'until-next-change',
     );
   return unfinished;
 }

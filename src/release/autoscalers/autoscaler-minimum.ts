@@ -51,17 +51,21 @@ export async function findShortfall(
 
   const isKeda = kind === 'ScaledObject';
   const who = isKeda ? 'KEDA' : 'the HorizontalPodAutoscaler';
-  const has = `XERV has ${counted(wanted, 'pod')}`;
+  const pods = counted(wanted, 'pod');
   const isUnseen = isKeda && read.ok && !live.status?.conditions.length;
   const fault = faultOf(live, !isKeda && wanted === 0);
   if (!isUnseen && !fault && now - specificationTime(live) < reactionSeconds * 1000)
-    return { state: 'scaling', minimum, message: `${has} so far: ${who} raises it to ${minimum}.` };
+    return {
+      state: 'scaling',
+      minimum,
+      message: `XERV starts with ${pods}: ${who} raises it to ${minimum}.`,
+    };
 
   const why = isUnseen
     ? 'KEDA has not picked up its ScaledObject: is its operator running?'
     : fault;
   const message = [
-    `${has}, below the minimum of ${minimum}: ${who} has not scaled it.`,
+    `XERV has ${pods}, below the minimum of ${minimum}: ${who} has not scaled it.`,
     ...(why ? [why] : []),
     `See why: ${kubectlCommand(target, 'describe', kind.toLowerCase(), metadata.name)}`,
   ].join('\n');

@@ -49,7 +49,7 @@ export async function* findAwaitedContainers(
 
   const failing = failures.filter(({ hasRecovered }) => !hasRecovered);
   for (const warning of new Set(failing.map(describeFailingProbe)))
-    yield notice(warning, 'warning');
+    yield notice(warning, 'warning', 'until-next-change');
   return undefined;
 }
 

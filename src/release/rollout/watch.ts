@@ -200,7 +200,11 @@ async function* handleFailedRead(
     return watch.signal.aborted ? { kind: 'stopped', state: watching.state } : unwatchable;
   const isOutage = time - watching.answeredAt >= outageGraceMilliseconds;
   if (isOutage && !watching.hasReportedOutage)
-    yield notice(`The cluster is not answering; trying again: ${failure.message}`, 'warning');
+    yield notice(
+      `The cluster is not answering; trying again: ${failure.message}`,
+      'warning',
+      'passing',
+    );
   const next = { ...watching, hasReportedOutage: watching.hasReportedOutage || isOutage };
   if (!watch.timeLimit.isOver(time)) return next;
 

@@ -10,6 +10,7 @@ import {
   withoutRepeatedFiles,
 } from '../../release/rollout/name-values.ts';
 import { unpack } from '../../shell/command.ts';
+import { outcomeWithNotices } from '../kept-notices.ts';
 import type { Failure } from '../results.ts';
 import { countRows, evidenceLines, firstLines } from './evidence.ts';
 import { isChangeable, isOutOfMemory } from './rollout-fixes.ts';
@@ -20,11 +21,12 @@ import { isChangeable, isOutOfMemory } from './rollout-fixes.ts';
  * @param rows the rows that the menu leaves
  */
 export function failureLines(
-  { event }: Failure,
+  failure: Failure,
   editorProblem: string | undefined,
   rows = Infinity,
 ): readonly Line[] {
-  const { message, state, diagnoses, problems } = event;
+  const event = outcomeWithNotices(failure);
+  const { message, state, warnings = [], diagnoses, problems } = event;
   const [mainDiagnosis, ...otherDiagnoses] = diagnoses;
   const isHeadline = (problem: Problem) => message.includes(problem.message);
   const mainProblems = problems.filter(isHeadline);
@@ -45,6 +47,7 @@ export function failureLines(
       failed(message),
       // Whether XERV is still up matters most.
       { text: state, tone: 'strong' },
+      ...warnings.map((text): Line => ({ text, sign: 'warning' })),
       ...describeCopies(event).map((text) => ({ text })),
       ...(mainDiagnosis ? adviceFor(mainDiagnosis) : []),
       ...mainProblems.flatMap(fixFor),

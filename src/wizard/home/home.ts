@@ -3,6 +3,7 @@ import type { Line } from '../../plain/line.ts';
 import { describeCopies } from '../../release/file-copies.ts';
 import { isInstalled } from '../../release/record/release-state.ts';
 import { recover } from '../failure/failure-menu.ts';
+import { noticeLines, withoutOutdated } from '../kept-notices.ts';
 import { type Ending, type Failure, quit, type ReleaseResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { acceptOffer, findOffers, type SessionOffer } from '../sessions/offer.ts';
@@ -48,7 +49,7 @@ interface Home {
   readonly cachedOverview?: ReleaseOverview | undefined;
   /** The last answer of the checks. An entry or the refresh key clears it. */
   readonly checkAnswer?: CheckAnswer | undefined;
-  /** The report of the last change, if it succeeded. */
+  /** The result of the last change if it succeeded, and its notices that still hold. */
   readonly news: readonly Line[];
   /** Shown instead of the news if the last entry found nothing to change. */
   readonly upToDateNews?: readonly Line[] | undefined;
@@ -75,9 +76,11 @@ export async function runHome(start: WizardState): Promise<ReleaseResult> {
 }
 
 /** Shows the home screen once, and does what the user chooses there. */
-async function runRound(home: Home): Promise<Home | ReleaseResult> {
-  const state: ConnectedState = { ...home.draft, cluster: home.cluster };
-  const opening = home.cachedOverview ?? (await lookAtRelease(state));
+async function runRound(before: Home): Promise<Home | ReleaseResult> {
+  const state: ConnectedState = { ...before.draft, cluster: before.cluster };
+  const opening = before.cachedOverview ?? (await lookAtRelease(state));
+  // The overview keeps its own notices current, while a copy in the news would go stale.
+  const home = { ...before, news: withoutKnownNotices(before.news, opening) };
   if (home.ending) {
     if (!isInstalled(opening.history)) return home.ending;
     // The options of the next change depend on what the last change created, such as volumes.
@@ -182,8 +185,10 @@ async function handleEntry(
   const earlierChanges = state.ended.length;
   const result = await runEntry(entry, state, overview);
   // An entry may have run changes whatever its result is: the user can go back after a failure.
-  const change = state.ended.slice(earlierChanges).at(-1)?.event;
-  const home = change ? afterChange(before, change) : before;
+  const changes = state.ended.slice(earlierChanges);
+  const change = changes.at(-1)?.event;
+  const notices = withoutOutdated(changes).flatMap(noticeLines);
+  const home = change ? afterChange(before, change, notices) : before;
   if (!result) return home;
   switch (result.kind) {
     case 'switched':
@@ -226,13 +231,15 @@ async function runEntry(
   return runEntry(entry, { ...recovery.state, cluster }, overview);
 }
 
-function afterChange(home: Home, event: Followed['event']): Home {
+function afterChange(home: Home, event: Followed['event'], notices: readonly Line[]): Home {
   const { outcome, message, brief, problems } = event;
-  if (outcome !== 'done') return { ...home, cachedOverview: undefined, hasFailed: true, news: [] };
+  if (outcome !== 'done')
+    return { ...home, cachedOverview: undefined, hasFailed: true, news: notices };
   const offers = home.offers.filter(({ isOfTarget }) => !isOfTarget);
   const news: readonly Line[] = [
     // The title and the pods' rows say what runs, and they stay current.
     { text: brief?.result || message, sign: 'done', tone: 'strong' },
+    ...notices,
     ...describeCopies(event).map((text) => ({ text })),
     ...problems.map((problem): Line => ({ text: problem.message, sign: 'warning' })),
     ...(offers.length < home.offers.length && !hasDraft(home.draft)
@@ -261,7 +268,7 @@ function withoutNews(home: Home): Home {
   return { ...home, news: [], upToDateNews: undefined };
 }
 
-/** A plan repeats some notices of the home screen, or continues their last sentence. */
+/** A plan or a change repeats some notices of the home screen, or continues their last sentence. */
 function withoutKnownNotices(lines: readonly Line[], overview: ReleaseOverview): readonly Line[] {
   const known = noticesOf(overview).map((notice) => notice.replace(/\.$/, ''));
   return lines.filter(({ text }) => !known.some((notice) => text.startsWith(notice)));

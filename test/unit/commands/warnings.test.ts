@@ -26,7 +26,8 @@ test.each([
   { when: 'the streams are apart', flags: '', errors: 1 },
   { when: 'it is rolled back', flags: '--rollback-on-failure', errors: 1 },
   { when: 'the streams go to one place', flags: '', sharesStderr: true, errors: 0 },
-  { when: 'the output is JSON', flags: '-o json', errors: 0 },
+  { when: 'the output is JSON', flags: '-o json', errors: 1 },
+  { when: 'JSON and errors go to one place', flags: '-o json', sharesStderr: true, errors: 0 },
   { when: 'all text is there already', flags: '--values-out -', errors: 0 },
 ])(
   'a failed change adds $errors errors to standard error if $when',
@@ -36,7 +37,7 @@ test.each([
     const { code, stderr } = await run(`upgrade ${unpullable} --confirm=xerv ${flags}`);
     expect(code).toBe(4);
     expect(stderr.match(/✗ Error:/g) ?? [], stderr).toHaveLength(errors);
-    if (errors > 0) expect(stderr).toContain('unpullable');
+    if (errors > 0) expect(stderr).toMatch(/unpullable.*still at revision 1/s);
   },
 );
 

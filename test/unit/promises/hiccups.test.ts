@@ -165,7 +165,7 @@ describe('after consent, requests wait', () => {
     const { code, text, writes } = await lab.run(`upgrade ${unpullable} --yes`);
     expect({ code, helm: helmRuns(writes) }).toEqual({ code: 4, helm: [] });
     expect(text).toContain(says);
-    expect(text).not.toContain('continues without');
+    expect(text).not.toContain('without the trial');
   });
 
   test('but a trial does not wait for events', async () => {

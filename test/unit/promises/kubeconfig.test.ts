@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { createApi } from '../../../src/cluster/api/api.ts';
 import { editRecord } from '../../support/memory/helm.ts';
 import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
@@ -139,17 +139,15 @@ describe('a 401', () => {
     let refusals = 0;
     let isRenewed = false;
     lab.api.onRequest = () => lab.waited() > 7 && !isRenewed && ++refusals && 401;
-    const logInAfterAMinute = () => {
-      if (lab.waited() < 60) return void setImmediate(logInAfterAMinute);
+    const login = setInterval(() => {
+      if (lab.waited() < 60 || isRenewed) return;
       isRenewed = true;
       editKubeconfig(lab, '"user":{}', '"user":{"token":"new"}');
-    };
-
-    const { last } = await lab.wizard(() => {
-      if (isRenewed) return undefined;
-      logInAfterAMinute();
-      return 'wait';
     });
+    onTestFinished(() => clearInterval(login));
+
+    let waits = 0;
+    const { last } = await lab.wizard(() => (isRenewed || ++waits > 30 ? undefined : 'wait'));
     expect(refusals).toBe(2);
     expect(last?.title).toMatch(/^xerv runs XERV/);
   });

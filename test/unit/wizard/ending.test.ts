@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { createPalette } from '../../../src/plain/palette.ts';
+import { notice } from '../../../src/release/outcome.ts';
 import { completeEnding } from '../../../src/wizard/follow.ts';
 import { quit } from '../../../src/wizard/results.ts';
 import type { WizardState } from '../../../src/wizard/state.ts';
@@ -46,4 +47,14 @@ test('quitting keeps what only an earlier change has said', () => {
 test('quitting prints the current addresses if an earlier change has moved them', () => {
   const lines = linesAfter(change('Exposed.', [], ['old address']), change('Restarted.'));
   expect(lines.filter((line) => line.includes('address'))).toEqual(['  current address']);
+});
+
+test.each([
+  { later: 'the same release', more: {}, isKept: false },
+  { later: 'another release', more: { place: 'lab/xerv/two' }, isKept: true },
+  { later: 'nothing', more: { outcome: { exitCode: 3 } }, isKept: true },
+])('after a change of $later, a warning about the pods is kept: $isKept', ({ more, isKept }) => {
+  const notices = [notice('A probe fails.', 'warning', 'until-next-change')];
+  const lines = linesAfter({ ...change('Scaled.'), notices }, { ...change('Next.'), ...more });
+  expect(lines.includes('! A probe fails.')).toBe(isKept);
 });

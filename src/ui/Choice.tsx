@@ -145,7 +145,7 @@ function useChoice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
   const [ticked, newestTicked, setTicked] = useLiveState(screen.ticked);
   const [{ text, cursor }, newestTyped, setTyped] = useLiveState(fieldWith(''));
   const newestText = () => newestTyped().text;
-  const lastDigit = useRef('');
+  const pendingKeys = useRef('');
   const [matches, setMatches] = useState('');
 
   const options = optionsFor(screen, text);
@@ -167,8 +167,8 @@ function useChoice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
   }, [initialScreen]);
 
   const type = (typed: Field) => {
-    // A digit that begins a text did not mean its row, so the text goes to the first field.
-    const from = lastDigit.current
+    // A key that begins a text did not mean its row, so the text goes to the first field.
+    const from = pendingKeys.current
       ? undefined
       : optionsFor(newestScreen(), newestText())[newestIndex()];
     const isEdited = typed.text !== newestText();
@@ -178,7 +178,7 @@ function useChoice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
     setIndex(rowFor(newestScreen(), typed.text, from));
   };
   const completePath = () => {
-    const typed = lastDigit.current ? fieldWith(lastDigit.current) : newestTyped();
+    const typed = pendingKeys.current ? fieldWith(pendingKeys.current) : newestTyped();
     const completion = completeFilePath(typed.text.slice(0, typed.cursor), folders);
     type(withStart(typed, completion.text));
     setMatches(completion.note);
@@ -206,7 +206,7 @@ function useChoice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
       options: optionsFor(newestScreen(), newestText()),
       cursor: newestIndex(),
       typed: newestTyped(),
-      digit: lastDigit.current,
+      pending: pendingKeys.current,
       ticked: newestTicked(),
       // Fixes belong to the option that is drawn, which the cursor may have left.
       actions: newestIndex() === index ? actions : (screen.actions ?? []),
@@ -216,7 +216,7 @@ function useChoice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
     };
     const effect = effectOfKey(list, input, key);
     if (effect) apply(effect);
-    lastDigit.current = effect?.kind === 'jump' ? input : '';
+    pendingKeys.current = effect?.kind === 'jump' ? list.pending + input : '';
   });
 
   return { screen, options, index, ticked, text, cursor, matches, advice, actions };

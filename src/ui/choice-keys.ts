@@ -8,8 +8,8 @@ interface List {
   readonly options: readonly Option[];
   readonly cursor: number;
   readonly typed: Field;
-  /** The previous key if it was the digit of a row, or else empty. It may yet begin a text, such as `10.0.0.5`. */
-  readonly digit: string;
+  /** The digit, or the run of `j` and `k`, that has just moved the cursor. It may yet begin a text, such as `kong`. */
+  readonly pending: string;
   /** The ticked values, or undefined if the list has nothing to tick. */
   readonly ticked: readonly string[] | undefined;
   readonly actions: readonly KeyAction[];
@@ -47,6 +47,7 @@ export function effectOfKey(list: List, input: string, key: Key): KeyEffect | un
 
   if (isRowNumber(list, character)) return { kind: 'jump', cursor: Number(character) - 1 };
   const cursor = cursorAfter(list, character, key);
+  if (cursor !== undefined && character !== '' && takesName(list)) return { kind: 'jump', cursor };
   // Leaving a secret field clears its text, because any other row would show the password unmasked.
   if (cursor !== undefined) return { kind: 'move', cursor, clearsText: option.isSecret === true };
   return effectOnText(list, input, key);
@@ -77,19 +78,29 @@ function hasAmountField({ options }: List): boolean {
   return options.some(({ isAmount }) => isAmount);
 }
 
-/** Where a name can be typed, only a lone digit outside the fields stands for a row. */
-function isRowNumber(list: List, character: string): boolean {
-  const { options, cursor, typed, digit, takesText } = list;
-  if (!/^[1-9]$/.test(character) || Number(character) > options.length) return false;
-  if (!takesText) return true;
-  return !hasAmountField(list) && !options[cursor]?.isField && typed.text === '' && digit === '';
+function takesName(list: List): boolean {
+  return list.takesText && !hasAmountField(list);
 }
 
-/** Returns the row that a key moves to. `j` and `k` move unless they can begin a name. */
+/** Whether the user has neither begun a text nor moved to a field. */
+function isOutsideText({ options, cursor, typed, pending }: List): boolean {
+  return !options[cursor]?.isField && typed.text === '' && pending === '';
+}
+
+/** Where a name can be typed, only a lone digit outside the fields stands for a row. */
+function isRowNumber(list: List, character: string): boolean {
+  const { options, takesText } = list;
+  if (!/^[1-9]$/.test(character) || Number(character) > options.length) return false;
+  if (!takesText) return true;
+  return takesName(list) && isOutsideText(list);
+}
+
+/** Returns the row that a key moves to. A run of `j` and `k` passes over fields, or it could not reach the rows behind them. */
 function cursorAfter(list: List, character: string, key: Key): number | undefined {
-  const { cursor, options, takesText } = list;
+  const { cursor, options, pending } = list;
   const count = options.length;
-  const shortcut = takesText && !hasAmountField(list) ? '' : character;
+  const lettersMove = !takesName(list) || isOutsideText(list) || /^[jk]/.test(pending);
+  const shortcut = lettersMove ? character : '';
   if (key.downArrow || shortcut === 'j') return (cursor + 1) % count;
   if (key.upArrow || shortcut === 'k') return (cursor + count - 1) % count;
   if (key.home) return 0;
@@ -102,9 +113,9 @@ function effectOnText(list: List, input: string, key: Key): KeyEffect | undefine
   const opensHelp = input === '?' && !isTypingInField(list);
   if (opensHelp) return undefined;
 
-  const edited = typeInto(list.digit ? fieldWith(list.digit) : list.typed, input, key);
-  // Only a further character turns the digit of a row into text. A space or Page Down does not.
-  if (list.digit && edited.text.trim() === list.digit) return undefined;
+  const edited = typeInto(list.pending ? fieldWith(list.pending) : list.typed, input, key);
+  // Only a further character turns the pending keys into text. A space, Backspace or Page Down does not.
+  if (list.pending !== '' && list.pending.startsWith(edited.text.trim())) return undefined;
   const text = edited.text.trimStart();
   const cursor = Math.max(0, edited.cursor - (edited.text.length - text.length));
   return { kind: 'type', typed: { text, cursor } };

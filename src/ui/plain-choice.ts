@@ -22,6 +22,8 @@ export interface Terminal {
   /** Reads a line without the spaces around it. */
   readonly read: (prompt: string) => Promise<string>;
   readonly signal: AbortSignal;
+  /** Whether the answers are piped. A script cannot see a new default, so a filter sets none. */
+  readonly isScripted: boolean;
 }
 
 /** Prints a list of options, and asks until the user gives a valid answer. */
@@ -52,15 +54,31 @@ async function tickOptions({ open, say, read }: Terminal, screen: ChoiceScreen):
 }
 
 async function selectOption(terminal: Terminal, screen: ChoiceScreen): Promise<Reply> {
-  const { options, selected, backLabel = 'go back' } = screen;
+  const { options, backLabel = 'go back' } = screen;
   printScreen(terminal, screen);
   const orName = hasFilter(screen) ? ', part of a name,' : ',';
-  const defaultKey = keysOf(screen)[indexOfValue(options, selected)];
+  const keys = keysOf(screen);
+  let { selected } = screen;
   for (;;) {
+    const defaultKey = keys[indexOfValue(options, selected)];
     const typed = await terminal.read(`Number${orName} or b to ${backLabel} [${defaultKey}]: `);
-    const reply = await replyToLine(terminal, screen, typed);
+    const reply = await replyToLine(terminal, { ...screen, selected }, typed);
     if (reply) return reply;
+
+    const isFilter = typed !== '' && !keys.includes(typed) && !screen.listsNumbers;
+    if (isFilter && !terminal.isScripted)
+      selected = bestMatch(options, typed)?.value ?? screen.selected;
   }
+}
+
+/** Returns the option of that name, or else the first whose label matches, or else the first field. */
+function bestMatch(options: readonly Option[], typed: string): Option | undefined {
+  const part = typed.toLowerCase();
+  return (
+    options.find(({ label }) => [part, `./${part}`].includes(label.toLowerCase())) ??
+    options.find(({ label }) => label.toLowerCase().includes(part)) ??
+    options.find(({ isField }) => isField)
+  );
 }
 
 /** Returns what the user types for each option. A label that is a number is its own key. */

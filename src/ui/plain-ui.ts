@@ -90,7 +90,7 @@ export function openPlainUi(options: PlainUiOptions): Ui {
 /** Returns the functions that print screens and read answers. `?` explains a screen's words. */
 function createTerminal(
   reader: ReturnType<typeof openLineReader>,
-  { say: write, palette, signal }: PlainUiOptions,
+  { stdin, say: write, palette, signal }: PlainUiOptions,
 ): Terminal {
   let isFirst = true;
   let lastStep: number | undefined;
@@ -141,7 +141,7 @@ function createTerminal(
   };
   const read = async (prompt: string) => (await readLine(prompt)).trim();
 
-  return { open, say, print, readLine, read, signal };
+  return { open, say, print, readLine, read, signal, isScripted: !stdin.isTTY };
 }
 
 /** Asks until the text passes the screen's check, or the user goes back. */

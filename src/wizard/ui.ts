@@ -42,7 +42,7 @@ export interface Option {
   readonly stays?: boolean;
   /** Whether the option leads to a text field, and takes what the user types on the list. */
   readonly isField?: boolean;
-  /** Whether the option's field takes a number or a size. Digits are then text, and `j` and `k` move. */
+  /** Whether the option's field takes a number or a size. Digits are then text, and `j` and `k` never are. */
   readonly isAmount?: boolean;
   /** Whether the option's field may hold a password, which the list masks. */
   readonly isSecret?: boolean;

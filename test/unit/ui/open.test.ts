@@ -59,7 +59,20 @@ const servers = [{ value: 'bundled', label: 'Run one' }, field, urlField];
 
 test.each([
   ['fills the field', [...sizes, field], '2Gi', { value: 'other', typed: '2Gi' }],
-  ['takes j and k as text', [...sizes, field], 'jk1', { value: 'other', typed: 'jk1' }],
+  ['of names moves with j', [...sizes, field], 'j', { value: '4Gi' }],
+  ['of names moves past a field with k', [...sizes, field], 'kk', { value: '4Gi' }],
+  ['takes a name that begins with k', servers, 'kong', { value: 'other', typed: 'kong' }],
+  ['takes k after a digit as text', servers, '1k', { value: 'other', typed: '1k' }],
+  ['takes j in a field as text', servers, `${end}j`, { value: 'url', typed: 'j' }],
+  ['takes j after a name as text', [...sizes, field], '4Gij', { value: 'other', typed: '4Gij' }],
+  ['keeps the row of j after Backspace', servers, 'jj\u007f', { value: 'url' }],
+  ['of amounts forgets j before a digit', amounts, 'jj2', { value: 'other', typed: '2' }],
+  [
+    'takes j and k as text if more follows',
+    [...sizes, field],
+    'jk1',
+    { value: 'other', typed: 'jk1' },
+  ],
   ['takes the letter of a key as text', [...sizes, field], 'eu', { value: 'other', typed: 'eu' }],
   ['finds the option of that name', [...sizes, field], '4Gi', { value: '4Gi' }],
   ['chooses by number without a field', sizes, '2', { value: '4Gi' }],

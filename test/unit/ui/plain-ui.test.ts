@@ -5,10 +5,15 @@ import { openPlainUi } from '../../../src/ui/plain-ui.ts';
 import type { ChoiceScreen, Reply, Ui } from '../../../src/wizard/ui.ts';
 import { foldersWith, noFolders } from '../../support/folders.ts';
 
-async function answer(keys: string, ask: (ui: Ui) => Promise<Reply>, folders = noFolders) {
+async function answer(
+  keys: string,
+  ask: (ui: Ui) => Promise<Reply>,
+  folders = noFolders,
+  isTTY = false,
+) {
   let said = '';
   const ui = openPlainUi({
-    stdin: new PassThrough().end(keys) as never,
+    stdin: Object.assign(new PassThrough().end(keys), { isTTY }) as never,
     folders,
     say: (text) => {
       said += text;
@@ -49,6 +54,24 @@ test('y says why a change cannot start yet', async () => {
   );
   expect(reply).toEqual({ kind: 'back' });
   expect(said).toContain(` ✗ ${refusal}\n`);
+});
+
+test.each([
+  ['the exact name', 'FAST\n\n', true, 4],
+  ['the first label that matches', 'fas\n\n', true, 3],
+  ['the match of the last filter', 'fas\nstand\n\n', true, 2],
+  ['the field if no label matches', 'fas\nslow\n\n', true, 5],
+  ['the first default if the answers are piped', 'fast\n\n', false, 1],
+])('Enter after a filter takes %s', async (_, keys, isTTY, number) => {
+  const options = [
+    { value: 'none', label: 'None', stays: true },
+    ...['standard', 'fast-ssd', 'fast'].map((label) => ({ value: label, label })),
+    { value: 'other', label: 'Other…', isField: true },
+  ];
+  const ask = (ui: Ui) => ui.choose({ title: 'Which?', options });
+  const { reply, said } = await answer(keys, ask, noFolders, isTTY);
+  expect(reply).toEqual({ kind: 'chosen', value: options[number - 1]?.value });
+  expect(said.match(/\[\d\]/g)?.at(-1)).toBe(`[${number}]`);
 });
 
 test('a part of a name shortens a long list', async () => {

@@ -205,7 +205,8 @@ storage:
   accessMode: ReadWriteOnce
   # What Kubernetes does with the PVCs (1.27 and newer).
   retentionPolicy:
-    # When the release is removed. Retain keeps the data for the next install.
+    # When the release is removed. Retain keeps the data for the next install. With
+    # create-xerv-deploy, Delete also needs uninstall --delete-data.
     whenDeleted: Retain
     # When replicaCount shrinks. Delete prevents a member from coming back with an old log.
     whenScaled: Retain

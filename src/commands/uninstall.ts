@@ -1,3 +1,4 @@
+import { describeStaying } from '../apply/uninstall/messages.ts';
 import { doomedClaims, ownClaims, type UninstallPlan } from '../apply/uninstall/uninstall-plan.ts';
 import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
@@ -77,12 +78,14 @@ async function chooseData(
   )
     return 'keep';
   const own = ownClaims(plan);
-  const volumes = own.length === 1 ? 'the volume' : `the ${own.length} volumes`;
+  const staying = describeStaying(plan, 'either way');
+  const the = staying.length > 0 ? 'the other' : 'the';
+  const volumes = own.length === 1 ? `${the} volume` : `${the} ${own.length} volumes`;
   const keep =
     doomedClaims(plan).length > 0
       ? 'Keep the data, except that of PVCs which are already being deleted'
       : 'Keep the data (a later install uses it again)';
-  return ask.choose('What should happen to the data?', [
+  return ask.choose([...staying, 'What should happen to the data?'].join(' '), [
     { value: 'keep', name: keep },
     { value: 'delete', name: `Delete ${volumes}; this cannot be undone` },
   ]);

@@ -1,4 +1,4 @@
-import type { KeptValues } from '../apply/uninstall/messages.ts';
+import { type KeptValues, uninstallWarnings } from '../apply/uninstall/messages.ts';
 import { missingDeletePermission } from '../apply/uninstall/protect.ts';
 import {
   nameRemoved,
@@ -96,7 +96,7 @@ async function makeReview(
     deleteData,
     lines: [...uninstallLines(plan, deleteData), ...keptValuesLines(keptValues, copy)],
     warnings: [
-      ...plan.warnings,
+      ...uninstallWarnings(plan, deleteData),
       ...(keptValues.unsaved ? [keptValues.unsaved] : []),
       ...copy.map(noticeText),
     ],

@@ -1,5 +1,7 @@
+import { uninstallWarnings } from '../apply/uninstall/messages.ts';
 import {
   doomedClaims,
+  listsAllClaims,
   nameRemoved,
   ownClaims,
   sortHolders,
@@ -47,7 +49,7 @@ export function reviewLines(plan: Plan): readonly Line[] {
 
 /** The review of an uninstall: what it removes and what it keeps. */
 export function uninstallLines(plan: UninstallPlan, deletesData: boolean): readonly Line[] {
-  const { target, secrets, claims, warnings, ownPipelines, trialPods = [] } = plan;
+  const { target, secrets, claims, ownPipelines, trialPods = [] } = plan;
   const removed = [
     ...nameRemoved(plan, deletesData),
     ...secrets.map((name) => `Secret ${name}`),
@@ -66,13 +68,15 @@ export function uninstallLines(plan: UninstallPlan, deletesData: boolean): reado
   );
   const notErased = claims.filter((claim) => !erased.includes(claim));
   const fates = new Set(notErased.map(fateOf));
+  const erasesAll =
+    deletesData && listsAllClaims(plan) && notErased.every(({ volume }) => volume.kind === 'none');
 
   return [
     ...(erased.length > 0
       ? [
           {
             label: 'Deletes',
-            text: `${deletesData ? 'all data:' : 'the data of'} ${describeVolumes(erased)}`,
+            text: `${erasesAll ? 'all data:' : 'the data of'} ${describeVolumes(erased)}`,
           },
         ]
       : []),
@@ -96,7 +100,7 @@ export function uninstallLines(plan: UninstallPlan, deletesData: boolean): reado
     ),
     ...hookLines(target, [plan]),
     ...labelled('API key', describeApiKey(plan)),
-    ...warnings.map((text): Line => ({ text, sign: 'warning' })),
+    ...uninstallWarnings(plan, deletesData).map((text): Line => ({ text, sign: 'warning' })),
   ];
 }
 

@@ -6,6 +6,7 @@ import { markUndone } from '../apply/follow-rollout.ts';
 import { findUndoRisk } from '../apply/own-revision.ts';
 import { type Attempt, helmMayHaveChangedRelease } from '../apply/steps/step.ts';
 import { isFinalHelm } from '../apply/steps/step-kind.ts';
+import { uninstallWarnings } from '../apply/uninstall/messages.ts';
 import { uninstallRelease } from '../apply/uninstall/uninstall-release.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
@@ -264,7 +265,7 @@ async function prepareUninstall({
         plan: uninstall,
         deleteData: false,
         lines,
-        warnings: uninstall.warnings,
+        warnings: uninstallWarnings(uninstall, false),
       });
       return uninstallRelease(deps, uninstall, choices, signal);
     },

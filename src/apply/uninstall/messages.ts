@@ -7,11 +7,13 @@ import { isRetained } from '../../checks/shared/terminating-claims.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { withNotedChart } from '../../cluster/helm/storage/chart-note.ts';
 import { nameInSentence } from '../../cluster/objects/identity.ts';
+import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import type { PlannedFile } from '../../release/types.ts';
 import { nameClaim, namespaceEnding } from '../../release/volumes/claims.ts';
 import {
   adviseDeletion,
+  type Holder,
   holdsOnly,
   ownsItsClaims,
   whyItStays,
@@ -23,7 +25,13 @@ import { pipelineSecretPath } from '../../values/pipeline.ts';
 import { connectionPaths } from '../../values/secrets.ts';
 import { getNode } from '../../values/tree.ts';
 import type { Deletion } from './delete-claims.ts';
-import { doomedClaims, ownClaims, sortHolders, type UninstallPlan } from './uninstall-plan.ts';
+import {
+  doomedClaims,
+  ownClaims,
+  sortHolders,
+  stayingClaims,
+  type UninstallPlan,
+} from './uninstall-plan.ts';
 
 /** The values that fit the kept data. */
 export interface KeptValues {
@@ -55,6 +63,49 @@ export interface UninstallChoices extends KeptValues {
   readonly timeoutSeconds?: number;
 }
 
+/** Returns the warnings of the review, with those about volumes that stay. */
+export function uninstallWarnings(plan: UninstallPlan, deleteData: boolean): string[] {
+  const { warnings, extraSets = [], target } = plan;
+  const unread = extraSets
+    .filter(({ isUnsure }) => isUnsure)
+    .map(({ object }) => nameInSentence(object, target.namespace));
+  return [
+    ...warnings,
+    ...unread.map(
+      (name) => `Could not list the PVCs of ${name}. They stay even with --delete-data.`,
+    ),
+    ...(deleteData || plan.namespaceEnds ? [] : nameOverruledSets(plan)).map(
+      (name) =>
+        `${name} has whenDeleted: Delete, but its volumes stay. Deleting them needs --delete-data.`,
+    ),
+  ];
+}
+
+/** Names the StatefulSets whose PVCs plain helm would delete. Kubernetes makes them the owners of those PVCs. */
+function nameOverruledSets(plan: UninstallPlan): string[] {
+  if (ownClaims(plan).every(isTerminating)) return [];
+  const byValues = workloadsOf(plan.manifest)
+    .filter(
+      ({ object }) => object.spec.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Delete',
+    )
+    .map(({ kind, name }) => `${kind} ${name}`);
+  const owners = plan.holders
+    .filter(({ object, claims }) => object.kind === 'StatefulSet' && claims.length > 0)
+    .map(({ object }) => nameInSentence(object, plan.target.namespace));
+  return [...new Set([...byValues, ...owners])];
+}
+
+/** Names the PVCs that no choice deletes, in one sentence or none. */
+export function describeStaying(plan: UninstallPlan, when = 'even with --delete-data'): string[] {
+  const names = stayingClaims(plan).map(nameClaim);
+  if (names.length === 0) return [];
+  return [
+    names.length === 1
+      ? `PVC ${names[0]} stays ${when}.`
+      : `PVCs ${names.join(', ')} stay ${when}.`,
+  ];
+}
+
 /** Says what becomes of the PVCs that someone had deleted before the uninstall. */
 export function describeDoomed(plan: UninstallPlan): string[] {
   return doomedClaims(plan).map((claim) => {
@@ -75,7 +126,7 @@ export function describeDeletions(plan: UninstallPlan, deletions: readonly Delet
   if (deletions.length === 0) return describeUndeleted(plan);
   const remaining = deletions.filter(({ fate }) => fate !== 'gone');
   return remaining.length === 0
-    ? 'All of its PVCs are deleted.'
+    ? [`Deleted ${counted(deletions.length, 'PVC')}.`, ...describeStaying(plan)].join(' ')
     : describeRemainingClaims(remaining);
 }
 
@@ -109,7 +160,7 @@ export function finishSteps(plan: UninstallPlan, { deleteData }: UninstallChoice
 
 /** Says how to delete the data that a later uninstall cannot find, because only helm's record led to it. */
 function deletionSteps(plan: UninstallPlan, holders = plan.holders): string[] {
-  const { target } = plan;
+  const { target, extraSets = [], namedClaims = [] } = plan;
   const own = ownClaims(plan).map(({ uid }) => uid);
   const held = plan.claims.flatMap(({ uid, heldBy }) => (heldBy ? uid : []));
   const hidden = holders.filter((holder) =>
@@ -117,7 +168,23 @@ function deletionSteps(plan: UninstallPlan, holders = plan.holders): string[] {
       ? holder.isUnsure || holdsOnly(holder, held, target.namespace)
       : holdsOnly(holder, own, target.namespace),
   );
-  return adviseDeletion(hidden, target);
+
+  // A StatefulSet that helm leaves still uses its PVCs.
+  const staying = stayingClaims(plan).map(({ uid }) => uid);
+  const left = extraSets
+    .filter(({ object }) => plan.removes.includes(object))
+    .map((set) => withClaims(set, (uid) => staying.includes(uid)));
+  return adviseDeletion(
+    [...hidden, ...left].map((holder) => withClaims(holder, (uid) => !namedClaims.includes(uid))),
+    target,
+  );
+}
+
+function withClaims(holder: Holder, isWanted: (uid: string) => boolean): Holder {
+  return {
+    ...holder,
+    claims: holder.claims.filter(({ metadata }) => isWanted(metadata.uid ?? '')),
+  };
 }
 
 /** Describes the data while pods still run. */
@@ -149,7 +216,9 @@ export function finalState(
 ): string {
   if (plan.namespaceEnds) return namespaceEnding(plan.target, []);
   const { withData, empty } = deleteData ? { withData: [], empty: [] } : keptClaims(plan);
-  const volumes = isBrief ? counted(withData.length, 'volume') : withData.map(nameClaim).join(', ');
+  const staying = stayingClaims(plan).filter(({ volume }) => volume.kind !== 'none');
+  const kept = deleteData ? [] : [...withData, ...staying];
+  const volumes = isBrief ? counted(kept.length, 'volume') : kept.map(nameClaim).join(', ');
   const retained = deleteData ? releasedVolumes(plan) : [];
   const deleted = isBrief && deleteData ? ownClaims(plan).length : 0;
   // With the data deleted, the other sentences cover the release's own PVCs.
@@ -160,12 +229,13 @@ export function finalState(
     ...(retained.length > 0
       ? [`The data is still in PersistentVolume ${retained.join(', ')}.`]
       : []),
-    ...(withData.length > 0 ? [`The data is kept in ${volumes}.`] : []),
+    ...(kept.length > 0 ? [`The data is kept in ${volumes}.`] : []),
     ...(empty.length > 0
       ? [
           `${empty.map(nameClaim).join(', ')} never got a volume and ${empty.length === 1 ? 'holds' : 'hold'} no data.`,
         ]
       : []),
+    ...describeStaying(plan),
     `Namespace ${plan.target.namespace} stays.`,
   ].join(' ');
 }

@@ -10,7 +10,7 @@ import type { AtRiskPipelines } from '../../release/preview.ts';
 import type { Target } from '../../release/target.ts';
 import type { ReleaseClaim } from '../../release/volumes/claims.ts';
 import { type Holder, holderKindOf, holdsOnly, isDetached } from '../../release/volumes/holders.ts';
-import { findTerminating } from '../../release/volumes/terminating.ts';
+import { findTerminating, isTerminating } from '../../release/volumes/terminating.ts';
 
 /** What an uninstall will do. The user confirms exactly this. */
 export interface UninstallPlan {
@@ -26,6 +26,10 @@ export interface UninstallPlan {
   readonly leaves: readonly ManifestObject[];
   /** The objects that would take a volume with them. */
   readonly holders: readonly Holder[];
+  /** The user's StatefulSets with the PVCs of their claim templates, whether or not they own them. */
+  readonly extraSets?: readonly Holder[];
+  /** The uids of those PVCs that the values name. No printed command deletes them. */
+  readonly namedClaims?: readonly string[];
   /** Every PVC of the release, and what happens to it. */
   readonly claims: readonly ReleaseClaim[];
   /** Secrets that this program created for the release. The uninstall deletes them. */
@@ -55,6 +59,25 @@ export interface UninstallPlan {
 /** Returns the PVCs that belong to the release, which `--delete-data` deletes. */
 export function ownClaims({ claims }: Pick<UninstallPlan, 'claims'>): ReleaseClaim[] {
   return claims.filter(({ owner }) => owner !== 'user');
+}
+
+/** Returns the PVCs that stay even with `--delete-data`. */
+export function stayingClaims({ claims, namespaceEnds }: UninstallPlan): ReleaseClaim[] {
+  return claims.filter(
+    (claim) =>
+      claim.owner === 'user' && !isTerminating(claim) && (claim.namespace || !namespaceEnds),
+  );
+}
+
+/** Whether `claims` has every PVC that `--delete-data` could leave. Only helm's record leads to all of them. */
+export function listsAllClaims(plan: UninstallPlan): boolean {
+  const { release, leaves, holders, extraSets = [] } = plan;
+  return (
+    release !== undefined &&
+    leaves.length === 0 &&
+    ![...holders, ...extraSets].some(({ isUnsure }) => isUnsure) &&
+    sortHolders(plan, true).staying.every(({ claims }) => claims.length === 0)
+  );
 }
 
 /**

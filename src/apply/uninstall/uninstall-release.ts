@@ -40,7 +40,7 @@ import {
 import { findNewlyDeleted, missingDeletePermission, protectClaims } from './protect.ts';
 import { type SavedFiles, savePipelines } from './save-pipelines.ts';
 import { saveValues } from './save-values.ts';
-import { ownClaims, type UninstallPlan } from './uninstall-plan.ts';
+import { ownClaims, stayingClaims, type UninstallPlan } from './uninstall-plan.ts';
 import { describeStuckPods, waitForPodsToStop } from './wait-for-pods.ts';
 
 /**
@@ -117,9 +117,10 @@ async function* runUninstall(
       state: `Release ${target.release} is gone from namespace ${target.namespace}.`,
       problems: [loss],
     });
-  if (!doubt) yield* reportKept(plan, choices);
+  const ended = await withoutGoneClaims(deps, plan);
+  if (!doubt) yield* reportKept(ended, choices);
 
-  const state = doubt ?? finalState(plan, choices);
+  const state = doubt ?? finalState(ended, choices);
   const left = { ...erasure, lingering: [...lingering, ...erasure.lingering], state };
   const incomplete = yield* checkLeftovers(deps, plan, choices, left);
   if (incomplete) return incomplete;
@@ -127,9 +128,20 @@ async function* runUninstall(
   return yield* concludeDone({
     message: describeRemoval(plan, choices),
     state,
-    brief: { state: doubt ?? finalState(plan, choices, { isBrief: true }) },
-    next: nextSteps(plan, { ...choices, valuesFile }, files[0]),
+    brief: { state: doubt ?? finalState(ended, choices, { isBrief: true }) },
+    next: nextSteps(ended, { ...choices, valuesFile }, files[0]),
   });
+}
+
+/** A hook may clean up PVCs that are not the release's. That is no failure, but they must not be called kept. */
+async function withoutGoneClaims(
+  { api }: ReleaseWriter,
+  plan: UninstallPlan,
+): Promise<UninstallPlan> {
+  const gone = new Set<string>();
+  for (const claim of stayingClaims(plan))
+    if ((await confirmKept(api, plan.target, [claim])).loss) gone.add(claim.uid);
+  return { ...plan, claims: plan.claims.filter(({ uid }) => !gone.has(uid)) };
 }
 
 function readKeptAgain(

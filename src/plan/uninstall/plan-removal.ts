@@ -20,8 +20,12 @@ import {
   isDetached,
   ownsItsClaims,
 } from '../../release/volumes/holders.ts';
+import { findNamedClaims, readTemplateClaims, withTemplateClaims } from './template-claims.ts';
 
-type Removal = Pick<UninstallPlan, 'removes' | 'leaves' | 'holders' | 'claims'>;
+type Removal = Pick<
+  UninstallPlan,
+  'removes' | 'leaves' | 'holders' | 'claims' | 'extraSets' | 'namedClaims'
+>;
 
 /**
  * Sorts the objects of a release into those that helm removes, those that it leaves, and those that hold data.
@@ -52,11 +56,17 @@ export async function planRemoval(
 
   const xerv = xervWorkloadsIn(objects);
   const owners = holders.filter((holder) => ownsItsClaims(holder) && !xerv.includes(holder.object));
-  const claims = await withHeldClaims(api, target, known, owners, signal);
+  const held = await withHeldClaims(api, target, known, owners, signal);
+
+  const extras = objects.filter((object) => !xerv.includes(object));
+  const extraSets = await readTemplateClaims(api, namespace, extras, signal);
+  const claims = await withTemplateClaims(api, namespace, held, extraSets, signal);
   return {
     removes: others.filter((object) => !isKept(object)),
     leaves: others.filter(isKept),
     holders,
+    extraSets,
+    namedClaims: findNamedClaims(release, extraSets),
     claims: withErasedVolumes({ target, holders, claims }),
   };
 }

@@ -28,7 +28,7 @@ export const storage = {
         whenDeleted: value(
           retention,
           'Retain',
-          'When the release is removed. Retain keeps the data for the next install.',
+          'When the release is removed. Retain keeps the data for the next install. With create-xerv-deploy, Delete also needs uninstall --delete-data.',
         ),
         whenScaled: value(
           retention,

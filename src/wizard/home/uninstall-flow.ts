@@ -1,3 +1,4 @@
+import { describeStaying } from '../../apply/uninstall/messages.ts';
 import { ownClaims, type UninstallPlan } from '../../apply/uninstall/uninstall-plan.ts';
 import { counted } from '../../base/text.ts';
 import { defaultRelease } from '../../cli/flag-table/target.ts';
@@ -66,10 +67,13 @@ async function chooseData(
         };
   const reply = await ui.choose({
     title: 'What should happen to the data?',
-    lines: claims.map(({ name, namespace, size, storageClass, phase }) => ({
-      label: name,
-      text: `${inNamespace(`${size} ${storageClass}`, namespace)}${isTerminating({ phase }) ? ', being deleted' : ''}`,
-    })),
+    lines: [
+      ...claims.map(({ name, namespace, size, storageClass, phase }) => ({
+        label: name,
+        text: `${inNamespace(`${size} ${storageClass}`, namespace)}${isTerminating({ phase }) ? ', being deleted' : ''}`,
+      })),
+      ...describeStaying(plan, 'either way').map((text) => ({ text })),
+    ],
     options: [
       { value: 'keep', ...keep },
       { value: 'delete', label: `Delete ${volumes}`, hint: 'This cannot be undone.' },

@@ -84,7 +84,7 @@ export function createHelm(dependencies: HelmDependencies): Helm {
 
     async template(options) {
       const { chart, release, namespace } = options;
-      const result = await run(
+      return run(
         dependencies,
         {
           args: templateArguments(options),
@@ -97,8 +97,6 @@ export function createHelm(dependencies: HelmDependencies): Helm {
         },
         options,
       );
-      if (!result.ok) return result;
-      return { ok: true, value: result.value.replace(downloadLines, '') };
     },
 
     async dryRun(options) {
@@ -111,7 +109,7 @@ export function createHelm(dependencies: HelmDependencies): Helm {
       );
       if (!result.ok)
         return { ok: false, isHiccup: result.failure.isHiccup === true, swap: result.failure.swap };
-      const value = parseRelease(result.value.replace(downloadLines, ''));
+      const value = parseRelease(result.value);
       return value ? { ok: true, value } : { ok: false, isHiccup: false };
     },
 
@@ -167,7 +165,7 @@ async function run(
     }),
     ...(onStderrLine && { onStderrLine: (line: string) => onStderrLine(redact(line)) }),
   });
-  if (result.exitCode === 0) return { ok: true, value: result.stdout };
+  if (result.exitCode === 0) return { ok: true, value: result.stdout.replace(downloadLines, '') };
 
   if (result.swap) return { ok: false, failure: refusedStart(result.swap) };
   if (result.startFailure)
@@ -271,8 +269,11 @@ function stopSignal(cancel: AbortSignal): AbortSignal {
   return stop.signal;
 }
 
-/** helm 4.2 prints these lines on stdout, before the manifests. */
-const downloadLines = /^(?:(?:Pulled|Digest): .*\n)+/;
+/**
+ * Since 4.2, helm may report the download of an OCI chart on stdout, before its real output.
+ * A reference with `+` or `_` adds a note of six lines. Source: helm, pkg/registry/client.go.
+ */
+const downloadLines = /^(?:(?:Pulled|Digest): .*\n)+(?:.* contains an underscore\.\n(?:.*\n){5})?/;
 
 function failed(
   message: string,

@@ -339,14 +339,31 @@ describe('a failure', () => {
   });
 });
 
-test('drops the download messages of helm 4.2', async () => {
-  const { helm } = helmThat({
-    stdout: 'Pulled: registry/xerv:0.2.0\nDigest: sha256:1\n---\na: b\n',
-  });
-  expect(await helm.template({ ...base, values: '{}' })).toEqual({
+const pulled = 'Pulled: registry/xerv:0.2.0_a\nDigest: sha256:1\n';
+const underscoreNote = `registry/xerv:0.2.0_a contains an underscore.
+
+OCI artifact references (e.g. tags) do not support the plus sign (+). To support
+storing semantic versions, Helm adopts the convention of changing plus (+) to
+an underscore (_) in chart version tags when pushing to a registry and back to
+a plus (+) when pulling from a registry.
+`;
+
+test.each([
+  ['a download', pulled],
+  ['a version with a plus sign', pulled + underscoreNote],
+])('drops what helm 4.2 says about %s', async (_, messages) => {
+  const printing = (output: string) => helmThat({ stdout: messages + output }).helm;
+  const yaml = '---\na: b\n';
+  expect(await printing(yaml).template(change)).toEqual({ ok: true, value: yaml });
+  expect(await printing('a: b\n').showValues(chart)).toEqual({ ok: true, value: 'a: b\n' });
+  expect(await printing('name: xerv\nversion: 0.2.0+a\n').showChart(chart)).toMatchObject({
     ok: true,
-    value: '---\na: b\n',
   });
+
+  const metadata = { name: 'xerv', version: '0.2.0+a' };
+  const record = { name: 'xerv', version: 1, info: { status: 'deployed' }, chart: { metadata } };
+  const helm = printing(`${JSON.stringify(record)}\n`);
+  expect(await helm.dryRun({ ...change, onServer: true })).toMatchObject({ ok: true });
 });
 
 describe('a chart directory', () => {

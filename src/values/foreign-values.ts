@@ -1,3 +1,4 @@
+import { serverNames, servers } from '../base/backends.ts';
 import { chartDefaults } from './chart-values.ts';
 import { pullSecretName } from './global.ts';
 import { printPath } from './path.ts';
@@ -104,6 +105,13 @@ const advice: readonly (readonly [names: readonly string[], next: string])[] = [
     ['nats', 'externalNats'],
     'Use --backend nats with --nats-url, --nats-secret or --nats-bundled.',
   ],
+  ...serverNames.map((name): [string[], string] => [
+    ['persistence', 'storage'].flatMap((key) => [
+      `dispatch.${name}.${key}`,
+      `dispatch.${name}.bundled.${key}`,
+    ]),
+    `Remove it: the bundled ${servers[name].product} has no volume. To keep data, turn it off, and name your own server with --${name}-url or --${name}-secret.`,
+  ]),
   [
     ['postgresql', 'mysql', 'mariadb', 'mongodb', 'externalDatabase'],
     'Remove it: XERV uses no database.',

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { serverOf, servers } from '../base/backends.ts';
+import { serverNames, serverOf, servers } from '../base/backends.ts';
 import type { Problem } from '../base/errors.ts';
 import { suggest } from '../base/suggest.ts';
 import { type Command, startedAs } from '../shell/command.ts';
@@ -284,14 +284,21 @@ function adviseRemoval(path: Path): string {
 /**
  * Finds the path that the user probably meant, if a key is in the wrong map or is a dotted path.
  * A key of a list item describes that item, so it belongs nowhere else.
+ * Likewise, a key below Redis or NATS describes that server, and never XERV.
  */
 function findElsewhere(path: Path, key: string): Path | undefined {
   if (isInList(path)) return undefined;
+  const server = serverAt(path);
+  const fits = (known: Path) => server === undefined || serverAt(known) === server;
+
   const dotted = key.split('.');
-  if (dotted.length > 1 && schemaAt(dotted)) return dotted;
-  const found = allPaths().filter((known) => known.at(-1) === key);
+  if (dotted.length > 1 && schemaAt(dotted) && fits(dotted)) return dotted;
+  const found = allPaths().filter((known) => known.at(-1) === key && fits(known));
   return found.length === 1 ? found[0] : undefined;
 }
+
+const serverAt = ([section, key]: Path): string | undefined =>
+  serverNames.find((name) => section === 'dispatch' && key === name);
 
 function describeWrongChoice(
   where: string,

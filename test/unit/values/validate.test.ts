@@ -250,3 +250,17 @@ it('null removes an unknown value of the release, and warns of a misspelt one', 
   expect(userValues(removed.layers)).toEqual({ resources: null });
   expect(removed.warnings).toEqual([{ message: expect.stringContaining('mean resources?') }]);
 });
+
+test.each(['redis', 'nats'])('suggests none of XERV’s own values for %s', (server) => {
+  const explain = (values: Tree) =>
+    JSON.stringify(validateValues({ dispatch: { [server]: values } }));
+  for (const key of ['persistence', 'persistence.size', 'tolerations', 'replicaCount']) {
+    expect(explain({ bundled: { [key]: 1 } })).not.toContain('Did you mean');
+    expect(explain({ [key]: 1 })).not.toContain('Did you mean');
+  }
+  expect(explain({ bundled: { persistence: { enabled: true } } })).toContain('has no volume');
+  expect(explain({ bundled: { resource: {} } })).toContain(
+    `mean dispatch.${server}.bundled.resources?`,
+  );
+  expect(explain({ resources: {} })).toContain(`mean dispatch.${server}.bundled.resources?`);
+});

@@ -83,8 +83,8 @@ describeCluster('the review', (cluster) => {
     expect(changed.disruption).toMatchObject([{ restarts: 3 }]);
 
     const gone = await run(['status']);
-    expect(gone.stdout).toContain('StatefulSet xerv is gone');
-    expect(gone.stdout).toContain('recreate it from the live values: create-xerv-deploy upgrade');
+    expect(gone.stdout).toContain('StatefulSet xerv is missing');
+    expect(gone.stdout).toContain('create it from the live values: create-xerv-deploy upgrade');
     const pods = async () =>
       (await kubectl('get', 'pods', '-o', 'jsonpath={.items[*].metadata.uid}')).stdout;
     const before = await pods();

@@ -7,6 +7,7 @@ import {
   hookSeconds,
 } from '../../cluster/helm/hooks.ts';
 import { namespaceOf } from '../../cluster/objects/identity.ts';
+import { hooksOf } from '../../cluster/objects/manifest.ts';
 import type { HelmFailure } from '../../cluster/types.ts';
 import {
   advisePossibleLog,
@@ -68,6 +69,7 @@ export async function withFailedHook(
     next: [
       adviseLog(failed, remains),
       ...adviseDeletion(failed, remains, target),
+      ...warnOfSkip(failed),
       [...retry, adviseSkip(run)].join(' '),
     ].join('\n'),
   };
@@ -94,9 +96,12 @@ async function withUnstartedHook(
     ...failure,
     message: `${failure.message} The cause is hook ${describeHook(hook, target.namespace)}.`,
     // The failure's own advice may introduce its command, so it stays last.
-    next: [...deletion, ...(run.goal === undefined ? [] : [adviseSkip(run)]), failure.next].join(
-      '\n',
-    ),
+    next: [
+      ...deletion,
+      ...warnOfSkip(failed),
+      ...(run.goal === undefined ? [] : [adviseSkip(run)]),
+      failure.next,
+    ].join('\n'),
   };
 }
 
@@ -151,7 +156,7 @@ async function readHookRemains(
   failed: FailedHook,
   target: CommandTarget,
 ): Promise<Remains> {
-  if (failed.name) return readRemains(api, failed, target);
+  if (failed.name) return readRemains(api, failed, target, failed.hook?.object);
   const list = kubectlCommand(
     { ...target, namespace: failed.namespace },
     'get',
@@ -176,6 +181,19 @@ function adviseDeletion(failed: FailedHook, { live }: Remains, target: CommandTa
   if (!live?.metadata.annotations['helm.sh/hook']) return [];
   return [
     `The ${failed.kind} blocks a retry. Once you no longer need it, delete it: ${taskCommand(target, 'delete', failed)}`,
+  ];
+}
+
+/**
+ * A failed install leaves a revision, so helm upgrades from then on.
+ * The warning prints no uninstall: that would also delete objects that the install was to take over.
+ */
+function warnOfSkip({ hook }: FailedHook): string[] {
+  if (!hook?.events.some((event) => event.endsWith('-install'))) return [];
+  // `events` has only those of this run.
+  if (hooksOf(hook.object).some((event) => /-upgrade$/i.test(event))) return [];
+  return [
+    'The next run is an upgrade, which skips this hook, unless the release is uninstalled first.',
   ];
 }
 

@@ -118,7 +118,7 @@ async function diagnoseJob(
 function explainJob({ state, exists }: JobState, seconds: number): [what: string, advice?: string] {
   if (state === 'running')
     return [`did not finish within ${seconds} s`, 'To give it more time, raise --timeout.'];
-  if (state === 'missing') return ['was deleted', 'To create it again, repeat your command.'];
+  if (state === 'missing') return ['is missing', 'To create it, repeat your command.'];
   if (state === 'unreadable')
     return ['cannot be read', 'Check that the cluster answers, and that you may read Jobs.'];
   return exists ? ['failed'] : ['failed', expiredLog];

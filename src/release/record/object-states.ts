@@ -103,8 +103,8 @@ export function objectProblems(states: readonly ObjectState[], target: CommandTa
       ? [
           {
             message: `Missing in the cluster: ${missing.join(', ')}.`,
-            why: 'They belong to the release, so someone or something deleted them.',
-            next: advise('Create them again', ownCommand(target, 'upgrade')),
+            why: 'They belong to the release.',
+            next: advise('Create them', ownCommand(target, 'upgrade')),
           },
         ]
       : []),

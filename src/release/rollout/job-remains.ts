@@ -1,8 +1,10 @@
 // A Job that has failed or timed out may have no log: it never started, or its pods are gone.
 
 import * as z from 'zod/mini';
+import { joinWithAnd } from '../../base/text.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
+import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import {
   type ContainerStatus,
   event,
@@ -13,6 +15,7 @@ import {
 import type { ReadApi } from '../../cluster/types.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { getNode } from '../../values/tree.ts';
+import { hasEnded } from '../pods/leftovers.ts';
 import { oneLine } from './causes/possible-cause.ts';
 
 /** A Job, or a Pod that runs as a hook. */
@@ -29,9 +32,9 @@ export interface Remains {
   /** Undefined if it is gone or unreadable. */
   readonly live?: LiveTask;
   readonly isGone?: true;
-  /** Set if it cannot start, so that more time would not help. */
+  /** Set if it cannot start or cannot end, so that more time would not help. */
   readonly isStuck?: true;
-  /** Says how to read its log, or why there is none. */
+  /** Says how to read its log, or why there is none. Also says why it is stuck. */
   readonly advice: string;
 }
 
@@ -50,11 +53,15 @@ export function taskCommand(
 export const advisePossibleLog = (task: Task, target: CommandTarget): string =>
   `If it has a log, read it: ${taskCommand(target, 'logs', task, '--all-containers')}`;
 
-/** Reads what is left of a task that has not succeeded. */
+/**
+ * Reads what is left of a task that has not succeeded.
+ * @param rendered its manifest. A Pod needs it, because its live spec includes injected containers.
+ */
 export async function readRemains(
   api: ReadApi,
   task: Task,
   target: CommandTarget,
+  rendered?: ManifestObject,
 ): Promise<Remains> {
   const { kind, name, namespace } = task;
   const collection = kind === 'Job' ? paths.jobs(namespace) : paths.pods(namespace);
@@ -66,6 +73,9 @@ export async function readRemains(
   const pods = await readPods(api, task, live);
   if (!pods) return { live, advice: advisePossibleLog(task, target) };
   const log = findLog(task, pods, target);
+  const injected = findBlockingSidecars(rendered ?? live, pods);
+  if (log && injected.length > 0)
+    return { live, isStuck: true, advice: `${describeSidecars(injected)}\nRead its log: ${log}` };
   if (log) return { live, advice: `Read its log: ${log}` };
 
   const cause = await findStartFailure(api, namespace, live, pods);
@@ -96,6 +106,33 @@ async function readPods(
       !metadata.deletionTimestamp &&
       metadata.ownerReferences.some(({ uid }) => uid === live.metadata.uid),
   );
+}
+
+const declaredPod = z.object({
+  restartPolicy: z.nullish(z.string()),
+  containers: z.array(z.object({ name: z.string() })),
+});
+
+/** Names the injected containers, such as a mesh's proxy, if nothing else keeps the task running. */
+function findBlockingSidecars(task: LiveTask | ManifestObject, pods: readonly Pod[]): string[] {
+  const spec = declaredPod.safeParse(getNode(task, ['spec', 'template', 'spec']) ?? task.spec).data;
+  if (!spec) return [];
+
+  const isOver = (status: ContainerStatus | undefined): boolean => {
+    const end = status?.state.terminated;
+    return Boolean(end && (end.exitCode === 0 || spec.restartPolicy === 'Never'));
+  };
+  const active = pods.filter((one) => !hasEnded(one)).map(({ status }) => status.containerStatuses);
+  const haveOwnEnded = active.every((statuses) =>
+    spec.containers.every((own) => isOver(statuses.find(({ name }) => name === own.name))),
+  );
+  if (!haveOwnEnded) return [];
+  return [...new Set(active.flat().flatMap(({ name, state }) => (state.running ? name : [])))];
+}
+
+function describeSidecars(names: readonly string[]): string {
+  const [noun, verb] = names.length === 1 ? ['container', 'keeps'] : ['containers', 'keep'];
+  return `Only the injected ${noun} ${joinWithAnd(names)} ${verb} it running. Turn off injection for its pod, or use native sidecars.`;
 }
 
 const statusesOf = ({ status }: Pod): ContainerStatus[] => [

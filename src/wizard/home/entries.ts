@@ -128,7 +128,7 @@ const hasOnlyFaults = ({ status }: Situation): boolean =>
 const repairEntries: readonly Entry[] = [
   {
     label: 'Create missing objects',
-    hint: 'that someone has deleted',
+    hint: 'from the release’s values',
     isOffered: (situation) => lacksObjects(situation) && !isStopped(situation),
     blocked: whyNoChange,
     run: (state) => reviewPlan({ ...state, isRetry: true }),

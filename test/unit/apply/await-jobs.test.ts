@@ -73,6 +73,25 @@ test('an endless Job triggers the automatic rollback, which waits for no Job', a
   expect((await run('rollback 2 --dry-run')).text).toContain('Revision 2 failed after');
 });
 
+test('a Job that only an injected container keeps running needs no more time', async () => {
+  const { run, api } = await openLab(`install ${withObjects(job)}`);
+  api.patch('Job', 'seed', { metadata: { uid: 'seed' } });
+  const ownerReferences = [{ apiVersion: 'batch/v1', kind: 'Job', name: 'seed', uid: 'seed' }];
+  const containerStatuses = [
+    { name: 'migrate', state: { terminated: { exitCode: 0 } } },
+    { name: 'istio-proxy', state: { running: {} } },
+  ];
+  api.put({
+    kind: 'Pod',
+    metadata: { name: 'seed-a', labels: { 'job-name': 'seed' }, ownerReferences },
+    spec: {},
+    status: { containerStatuses },
+  });
+  const { text } = await run('upgrade --log-level debug --wait-for-jobs --timeout 40s --yes');
+  expect(text).toMatch(/injected container istio-proxy.*delete job\/seed/s);
+  expect(text).not.toContain('raise --timeout');
+});
+
 test('a saved plan keeps --wait-for-jobs, and a suspended Job needs no log or more time', async () => {
   const { run } = await openLab();
   const suspended = jobManifest({ name: 'seed' }, '1', { suspend: true });

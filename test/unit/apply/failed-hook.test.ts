@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { withFailedHook } from '../../../src/apply/helm/failed-hook.ts';
 import { createApi } from '../../../src/cluster/api/api.ts';
 import { classifyHelmError } from '../../../src/cluster/helm/failures.ts';
-import { type Hook, parseHooks } from '../../../src/cluster/helm/hooks.ts';
+import { type Hook, hooksToRun, parseHooks } from '../../../src/cluster/helm/hooks.ts';
 import type { Tree } from '../../../src/values/tree.ts';
 import { hookJob, jobManifest } from '../../support/hooks.ts';
 import { MemoryApi, type Stored } from '../../support/memory/api.ts';
@@ -36,6 +36,17 @@ const pod = (state: Tree, initContainerStatuses: Tree[] = [], uid = 'job'): Stor
   },
   spec: {},
   status: { containerStatuses: [{ name: 'main', state }], initContainerStatuses },
+});
+const completed = { terminated: { exitCode: 0 } };
+const running = { running: {} };
+const meshedPod = (state: Tree, proxy: Tree = running): Stored => ({
+  ...pod(state),
+  status: {
+    containerStatuses: [
+      { name: 'migrate', state },
+      { name: 'istio-proxy', state: proxy },
+    ],
+  },
 });
 const refusal = {
   kind: 'Event',
@@ -177,4 +188,51 @@ test.each<[string, Situation, says: RegExp, omits: RegExp]>([
   const text = await explain(situation);
   expect(text).toMatch(says);
   expect(text).not.toMatch(omits);
+});
+
+const containers = [{ name: 'migrate' }];
+const restarting = job({ template: { spec: { restartPolicy: 'OnFailure', containers } } });
+const podHook = {
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name: 'migrate-a', annotations: { 'helm.sh/hook': 'pre-upgrade' } },
+  spec: { restartPolicy: 'Never', containers },
+};
+const secondPod = (state: Tree, phase: string): Stored => ({
+  ...pod(state),
+  metadata: { ...(pod(state).metadata as Tree), name: 'migrate-b' },
+  status: { phase, containerStatuses: [{ name: 'migrate', state }] },
+});
+
+test.each<[string, hook: Tree, pods: Stored[], isBlamed: boolean]>([
+  ['has completed', job(), [meshedPod(completed)], true],
+  ['has crashed', job(), [meshedPod(crashed)], true],
+  ['has completed in a bare Pod', podHook, [meshedPod(completed)], true],
+  ['has completed on a retry', job(), [meshedPod(completed), secondPod(crashed, 'Failed')], true],
+  ['still runs', job(), [meshedPod(running)], false],
+  [
+    'still runs in another pod',
+    job(),
+    [meshedPod(completed), secondPod(running, 'Running')],
+    false,
+  ],
+  ['will restart', restarting, [meshedPod(crashed)], false],
+  ['has stopped the proxy', job(), [meshedPod(completed, completed)], false],
+])('the advice for a late hook in a mesh whose container %s', async (_, hook, pods, isBlamed) => {
+  const text = await explain({ words: late, hooks: hooksIn(hook), live: [hook, ...pods] });
+  expect(text.includes('injected container istio-proxy')).toBe(isBlamed);
+  expect(text.includes('--timeout')).toBe(!isBlamed);
+});
+
+test.each([
+  ['pre-install', 'install', true],
+  ['post-install', 'install', true],
+  ['pre-install,pre-upgrade', 'install', false],
+  ['pre-install,pre-delete', 'delete', false],
+] as const)('a retry skips a %s hook that failed to %s: %s', async (events, operation, skips) => {
+  const hooks = hooksToRun(hooksIn(hookJob(events)), operation);
+  for (const words of ['job migrate failed', late, 'failed pre-install: no name']) {
+    const text = await explain({ words, hooks });
+    expect(/next run is an upgrade, which skips.* uninstall/s.test(text), text).toBe(skips);
+  }
 });

@@ -93,7 +93,7 @@ export function findControllerCauses(
   ];
 }
 
-/** helm has applied the workload, so someone deleted it or its namespace. */
+/** The workload may never have existed: after a failed pre-install hook, helm applies nothing. */
 function findGone({ kind, name }: WorkloadSnapshot, { target }: CauseContext): PossibleCause {
   return {
     key: `${kind}/${name}/gone`,
@@ -102,9 +102,9 @@ function findGone({ kind, name }: WorkloadSnapshot, { target }: CauseContext): P
     diagnosis: {
       cause: 'gone',
       object: `${kind} ${name}`,
-      message: `${kind} ${name} is gone: it or its namespace was deleted`,
+      message: `${kind} ${name} is missing`,
       evidence: [`${kind} ${name}: not found in namespace ${target.namespace}`],
-      next: `Check whether the namespace still exists: ${kubectlCommand(target, 'get', 'namespace', target.namespace)}\n${advise('If so, recreate it from the live values', ownCommand(target, 'upgrade'))}`,
+      next: `Check whether the namespace still exists: ${kubectlCommand(target, 'get', 'namespace', target.namespace)}\n${advise('If so, create it from the live values', ownCommand(target, 'upgrade'))}`,
     },
   };
 }

@@ -43,6 +43,7 @@ test('an uninstall reports only deleted objects as removed, and what the rest wa
     target,
   );
   expect(missing?.message).toBe('Missing in the cluster: ConfigMap held.');
+  expect(JSON.stringify(missing)).not.toMatch(/deleted|again/);
 });
 
 test('finds what a namespace waits for from its controller’s message', async () => {

@@ -705,7 +705,7 @@ describe('controllers', () => {
   test('reports a deleted controller once it is certainly gone', () => {
     const found = only(makeSnapshot({ live: undefined, pods: [makePod('xerv-0')] }));
     expect(found).toMatchObject({ settles: 'gone', diagnosis: { cause: 'gone' } });
-    expect(found.diagnosis.message).toContain('or its namespace was deleted');
+    expect(found.diagnosis.message).toMatch(/ is missing$/);
     expect(looksWrong(makeSnapshot({ live: undefined }), now)).toBe(true);
   });
 

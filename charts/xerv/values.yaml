@@ -1050,7 +1050,7 @@ networkPolicy:
       - 5353
   # Redis or NATS servers, in addition to the hosts in their URL. Those are allowed already: an
   # IP address as it is, a Service by its namespace, any other name by its port, to every
-  # address.
+  # address. For a Service of type ExternalName, name the server behind it here.
   backendServers:
     # Namespaces of the backend.
     # Example:

@@ -35,7 +35,10 @@ export const linkerdCanaryChecks: readonly Check[] = [
       return fail('Nothing in this cluster can split traffic.', {
         evidence: kinds.map((kind) => `${kind}: not installed`),
         addOn: 'the Gateway API',
-        remedies: [hasGatewayApi(installed) ? upgradeGatewayApi : installGatewayApi(true), noSplit],
+        remedies: [
+          hasGatewayApi(installed) ? upgradeGatewayApi : installGatewayApi(['Linkerd']),
+          noSplit,
+        ],
       });
     },
   },

@@ -20,7 +20,7 @@ function installLinkerd(served: readonly string[] | undefined): Remedy {
   return {
     text: served ? 'Install Linkerd.' : 'Install Linkerd. It needs the Gateway API.',
     command: inTurn(
-      ...(served && !hasGatewayApi(served) ? [installGatewayApi(true).command] : []),
+      ...(served && !hasGatewayApi(served) ? [installGatewayApi(['Linkerd']).command] : []),
       chain(cmd`linkerd install --crds`, '|', cmd`kubectl apply -f -`),
       chain(cmd`linkerd install`, '|', cmd`kubectl apply -f -`),
       cmd`linkerd check`,

@@ -42,7 +42,7 @@ export const gatewayChecks: readonly Check[] = [
     category: 'network',
     title: 'The HTTPRoute has its Gateway',
     why: 'Without the Gateway API helm stops at the HTTPRoute. Without a Gateway, or with one that no controller handles or that accepts no routes from this namespace, as most do by default, the route leads nowhere. A GKE Gateway also needs a HealthCheckPolicy, and an AWS Gateway a TargetGroupConfiguration.',
-    fix: 'Install the Gateway API, and set --gateway to a Gateway that accepts routes from this namespace. On GKE, turn on httpRoute.gkeHealthCheck.',
+    fix: 'Install the Gateway API version that your Gateway controller names. Set --gateway to a Gateway that accepts routes from this namespace. On GKE, turn on httpRoute.gkeHealthCheck.',
     reads:
       'httpRoute.parentRefs and hostnames; the Gateway API, its Gateways with their listeners and classes; the namespace’s labels; on GKE, its HealthCheckPolicies; on AWS, its TargetGroupConfigurations',
     mayClose: true,
@@ -56,7 +56,12 @@ export const gatewayChecks: readonly Check[] = [
         return fail('The cluster has no Gateway API.', {
           evidence: ['CRDs of gateway.networking.k8s.io: none'],
           addOn: 'the Gateway API',
-          remedies: [installGatewayApi(hasLinkerd), off],
+          remedies: [
+            installGatewayApi(
+              hasLinkerd ? ['Gateway controller', 'Linkerd'] : ['Gateway controller'],
+            ),
+            off,
+          ],
         });
       }
 

@@ -1,10 +1,12 @@
 import * as z from 'zod/mini';
 import { serverOf } from '../../base/backends.ts';
 import { joinWithAnd } from '../../base/text.ts';
-import { localObjects } from '../../cluster/objects/manifest.ts';
+import { localObjects, xervWorkloadsIn } from '../../cluster/objects/manifest.ts';
 import { listOf } from '../../cluster/objects/parts.ts';
+import { textsAt } from '../../cluster/objects/rendered.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
+import { labelSelector, selects } from '../../facts/reads/selectors.ts';
 import { type ClusterReader, ReadError } from '../../facts/reads.ts';
 import { readForCheck } from '../../facts/unreadable.ts';
 import { hostsOf } from '../../values/server-url.ts';
@@ -18,8 +20,12 @@ const portRange = z.object({
   port: z.optional(z.union([z.number(), z.string()])),
   endPort: z.optional(z.number()),
 });
+const peer = z.object({
+  ipBlock: z.optional(z.object({ cidr: z.string(), except: listOf(z.string()) })),
+});
+const egressRule = z.object({ to: listOf(peer), ports: listOf(portRange) });
 const policy = z.object({
-  spec: z.optional(z.object({ egress: listOf(z.object({ ports: listOf(portRange) })) })),
+  spec: z.optional(z.object({ podSelector: labelSelector, egress: listOf(egressRule) })),
 });
 
 /** Finds the ports of the user's Redis or NATS, as far as they are known. */
@@ -60,16 +66,25 @@ async function findTargetPort(
   return typeof target === 'number' ? target : undefined;
 }
 
+/** @returns undefined if no NetworkPolicy of the release selects XERV's pods */
+function readEgressRules(objects: CheckInput['objects']): z.infer<typeof egressRule>[] | undefined {
+  const labels = textsAt(xervWorkloadsIn(objects)[0], 'spec', 'template', 'metadata', 'labels');
+  const specs = localObjects(objects)
+    .filter(
+      ({ apiVersion, kind }) => kind === 'NetworkPolicy' && apiVersion === 'networking.k8s.io/v1',
+    )
+    .map((object) => readForCheck(policy, object).spec)
+    .filter((spec) => !spec?.podSelector || selects(spec.podSelector, labels));
+  return specs.length > 0 ? specs.flatMap((spec) => spec?.egress ?? []) : undefined;
+}
+
 /** Warns if no rendered rule opens one of the server's ports. */
 export function judgeServerPorts(
   needed: readonly number[],
   { objects, values }: CheckInput,
 ): CheckResult | undefined {
-  const policies = localObjects(objects).filter(
-    ({ apiVersion, kind }) => kind === 'NetworkPolicy' && apiVersion === 'networking.k8s.io/v1',
-  );
-  if (needed.length === 0 || policies.length === 0) return undefined;
-  const rules = policies.flatMap((object) => readForCheck(policy, object).spec?.egress ?? []);
+  const rules = needed.length > 0 && readEgressRules(objects);
+  if (!rules) return undefined;
   const closed = needed.filter(
     (port) =>
       !rules.some(
@@ -93,6 +108,35 @@ export function judgeServerPorts(
     [unnumbered]: true,
   });
 }
+
+/** Rules add up, so one rule for every address undoes the limits of the others. */
+export function judgeOpenPorts(
+  needed: readonly number[],
+  { objects }: CheckInput,
+): CheckResult | undefined {
+  const rules = (readEgressRules(objects) ?? []).filter(
+    ({ to }) => to.length === 0 || to.some(isEveryAddress),
+  );
+  const open = needed.filter((port) =>
+    rules.some(
+      ({ ports }) =>
+        ports.length === 0 ||
+        ports.some((range) => typeof range.port !== 'string' && mayInclude(range, port)),
+    ),
+  );
+  if (open.length === 0) return undefined;
+  return warn(`A NetworkPolicy of the release opens ${namePorts(open)} to every address.`, {
+    evidence: ['an egress rule has no “to”, or a range that ends in /0'],
+    remedies: [
+      {
+        text: 'Limit that rule’s addresses, for example in networkPolicy.egress or networkPolicy.backendServers.cidrs.',
+      },
+    ],
+  });
+}
+
+const isEveryAddress = ({ ipBlock }: z.infer<typeof peer>): boolean =>
+  ipBlock?.except.length === 0 && ipBlock.cidr.endsWith('/0');
 
 /** A port's name may stand for any number. */
 function mayInclude(

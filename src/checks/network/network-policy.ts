@@ -11,7 +11,12 @@ import { isIstioInjected, isLinkerdInjected } from '../mesh/selected-mesh.ts';
 import { fail, orPass, pass, skip, unknown, unread, warn } from '../results.ts';
 import type { Check, CheckResult } from '../types.ts';
 import { backendUrlSecret, endpointsOf, externalEndpoints } from './endpoints.ts';
-import { findServerPorts, judgeServerPorts, namePorts } from './network-policy-backend.ts';
+import {
+  findServerPorts,
+  judgeOpenPorts,
+  judgeServerPorts,
+  namePorts,
+} from './network-policy-backend.ts';
 import { admitController, judgeGuessedController } from './network-policy-controller.ts';
 import { judgeLoadBalancers } from './network-policy-load-balancers.ts';
 import { judgeSelectors } from './network-policy-selectors.ts';
@@ -62,9 +67,9 @@ export const networkPolicyChecks: readonly Check[] = [
     category: 'network',
     title: 'The NetworkPolicy limits where XERV may connect',
     why: 'A NetworkPolicy matches addresses and namespaces, not DNS names: for names outside the cluster the chart opens the port to every address. For a URL in a Secret the chart does not even know the port, so the check warns if no rule opens it.',
-    fix: 'Name the servers in networkPolicy.backendServers, by namespaces or cidrs, and list their ports.',
+    fix: 'For a URL in a Secret, name the servers in networkPolicy.backendServers, by namespaces or cidrs, and list their ports. In any other URL, use an IP address or a Service instead of an outside name.',
     reads:
-      'dispatch, monitoring.tracing.endpoint; networkPolicy.backendServers; the ports of the rendered rules, of the backend’s URL, also in a Secret, and of its Service',
+      'dispatch, monitoring.tracing.endpoint; networkPolicy.backendServers; the rendered rules; the ports of the backend’s URL, also in a Secret, and of its Service',
     applies: (input) =>
       isOn(input) &&
       (endpointsOf(input.values).length > 0 || backendUrlSecret(input.values) !== undefined),
@@ -102,7 +107,7 @@ export const networkPolicyChecks: readonly Check[] = [
         });
 
       const names = externalEndpoints(values).filter(({ host }) => !isAddress(host));
-      if (names.length > 0 && !isNamed)
+      if (names.length > 0)
         return warn(
           'The NetworkPolicy opens ports to every address, for names outside the cluster.',
           {
@@ -114,7 +119,7 @@ export const networkPolicyChecks: readonly Check[] = [
             ],
           },
         );
-      return pass('It does.');
+      return judgeOpenPorts(serverPorts, input) ?? pass('It does.');
     },
   },
   {

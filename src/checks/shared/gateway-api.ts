@@ -7,12 +7,16 @@ export const hasGatewayApi = (apis: readonly string[]): boolean =>
 
 /**
  * Only for a cluster without the Gateway API: it silently replaces any other version.
+ * No version suits every controller, so the command is only an example.
  * Linkerd 2.18 and 2.19 support at most 1.2.1. Source: linkerd.io, "Gateway API support".
  */
-export function installGatewayApi(isForLinkerd: boolean): Remedy & { readonly command: Command } {
-  const version = isForLinkerd ? 'v1.2.1' : 'v1.4.0';
+export function installGatewayApi(
+  users: readonly ('Gateway controller' | 'Linkerd')[],
+): Remedy & { readonly command: Command } {
+  const version = users.includes('Linkerd') ? 'v1.2.1' : 'v1.5.1';
+  const verb = users.length === 1 ? 'names' : 'name';
   return {
-    text: 'Install the Gateway API.',
+    text: `Install the Gateway API version that your ${users.join(' and ')} ${verb}, such as ${version}.`,
     command: cmd`kubectl apply --server-side -f https://github.com/kubernetes-sigs/gateway-api/releases/download/${version}/standard-install.yaml`,
   };
 }

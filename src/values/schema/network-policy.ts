@@ -112,7 +112,7 @@ export const networkPolicy = {
         ),
       }),
       backendServers: section(
-        'Redis or NATS servers, in addition to the hosts in their URL. Those are allowed already: an IP address as it is, a Service by its namespace, any other name by its port, to every address.',
+        'Redis or NATS servers, in addition to the hosts in their URL. Those are allowed already: an IP address as it is, a Service by its namespace, any other name by its port, to every address. For a Service of type ExternalName, name the server behind it here.',
         {
           namespaces: value(namespaces, [], 'Namespaces of the backend.', ['data']),
           podLabels,

@@ -96,6 +96,17 @@ judgeTable([
   ],
   [
     'XV-711',
+    'an outside host name, whose port backendServers does not close',
+    {
+      values: policy(
+        { backendServers: { cidrs: ['10.0.0.0/8'] } },
+        redis({ url: 'rediss://a.example.com' }),
+      ),
+    },
+    ['warn'],
+  ],
+  [
+    'XV-711',
     'a URL in a Secret',
     { values: policy({}, redis({ existingSecret: 'redis' })) },
     ['warn'],

@@ -256,6 +256,11 @@ const staysOpen = ['Ingress'];
 
 expectStatuses(table);
 
+test('XV-704 leaves the version of the Gateway API to the controller', async () => {
+  const [result] = await runCheck('XV-704', toGateway([edge], { served: false }));
+  expect(result?.remedies?.[0]?.text).toMatch(/your Gateway controller names, such as v1\.5\.1/);
+});
+
 test('XV-704 suggests only Gateways that accept the route', async () => {
   const offered = async (listener: Partial<Listener>) =>
     (

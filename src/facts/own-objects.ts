@@ -2,7 +2,7 @@ import type * as z from 'zod/mini';
 import { groupOf } from '../cluster/api/resources.ts';
 import type { ManifestObject } from '../cluster/objects/manifest.ts';
 import type { Pod } from '../cluster/objects/objects.ts';
-import { getNode } from '../values/tree.ts';
+import { getNode, isList, isTree } from '../values/tree.ts';
 import type { CheckInput } from './check-input.ts';
 import { readForCheck } from './unreadable.ts';
 
@@ -72,6 +72,21 @@ function textsIn(value: unknown): string[] {
   return typeof value === 'object' && value !== null ? Object.values(value).flatMap(textsIn) : [];
 }
 
+const referenceField = /^(?:(?:secret|configMap)(?:Ref|KeyRef)?|imagePullSecrets)$/;
+
+/** The texts of a Job's spec, without its references to the Secrets and ConfigMaps that it requires. */
+function textsBesideInputs(node: unknown, field = ''): string[] {
+  if (isList(node)) return node.flatMap((item) => textsBesideInputs(item, field));
+  if (!isTree(node)) return textsIn(node);
+  if (referenceField.test(field) && node.optional !== true) return [];
+
+  // A volume and its mount often repeat the name of their source.
+  if (field === 'volumeMounts') return [];
+  return Object.entries(node)
+    .filter(([key]) => field !== 'volumes' || key !== 'name')
+    .flatMap(([key, child]) => textsBesideInputs(child, key));
+}
+
 const issued = ({ metadata }: ManifestObject, certificates: unknown) =>
   issuerAnnotation(metadata.annotations) ? textsIn(certificates) : [];
 
@@ -113,7 +128,7 @@ export function findMaker(input: OwnObjects, wanted: Wanted): ManifestObject | u
     if (one.kind === 'Job')
       return (
         kind !== 'Service' &&
-        textsIn(one.spec).some((text) => text.split(/[^\w.-]+/).includes(name))
+        textsBesideInputs(one.spec).some((text) => text.split(/[^\w.-]+/).includes(name))
       );
     if (one.kind === 'Prometheus') return isNear && name === 'prometheus-operated';
     if (passiveGroups.test(groupOf(one.apiVersion))) return false;

@@ -12,6 +12,19 @@ export function noteCut(data: unknown, field: Path | undefined): void {
   if (field && isTree(data)) cuts.set(data, field);
 }
 
+const endsOfLists = new WeakSet<object>();
+
+/** The last item stands for a `List` that is cut short. Its path lacks `items` and the index. */
+export function noteCutList(list: unknown, lastItem: unknown): void {
+  const cut = cutOf(list);
+  if (!cut || !isTree(lastItem)) return;
+  noteCut(lastItem, cut.slice(2));
+  endsOfLists.add(lastItem);
+}
+
+/** Whether the parser may have lost further objects behind this one. */
+export const endsCutList = (data: object): boolean => endsOfLists.has(data);
+
 export function findCut({ errors, contents }: Document): Path | undefined {
   const error = errors.find(losesText);
   return error && fieldBefore(contents, error.pos[0]);

@@ -1,6 +1,6 @@
 import { joinWithAnd } from '../../base/text.ts';
 import { idOf } from '../../cluster/objects/identity.ts';
-import { isWorkload, type ManifestObject } from '../../cluster/objects/manifest.ts';
+import { asWritten, isWorkload, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { type CheckInput, takesValues } from '../../facts/check-input.ts';
 import { templatePodOf } from '../../facts/reads/change.ts';
 import {
@@ -9,8 +9,10 @@ import {
   nameUnreadable,
   type Unreadable,
 } from '../../facts/unreadable.ts';
+import { endsCutList } from '../../values/cut-short.ts';
 import { locateValue, nameValue } from '../../values/name-value.ts';
-import { fail, unknown } from '../results.ts';
+import { overlap } from '../../values/path.ts';
+import { fail, unknown, warn } from '../results.ts';
 import type { CheckResult } from '../types.ts';
 import type { DryRunResult } from './refusals.ts';
 import { findValue } from './refused-values.ts';
@@ -68,7 +70,15 @@ function describeCut(unreadable: Unreadable, input: CheckInput): CheckResult {
   if (!takesValues(input)) return unknown(message, { evidence });
   const text =
     'Indent each further line of that field deeper than its key, in extraObjects or in the chart’s template.';
-  return fail(message, { evidence, remedies: [{ text }] });
+  const result = losesOnlyConfig(unreadable) ? warn : fail;
+  return result(message, { evidence, remedies: [{ text }] });
+}
+
+/** The safeguards need only the name of a ConfigMap. */
+function losesOnlyConfig({ object, fields }: Unreadable): boolean {
+  const hasName =
+    object.metadata.name !== '' && !fields.some((field) => overlap(field, ['metadata', 'name']));
+  return object.kind === 'ConfigMap' && hasName && !endsCutList(asWritten(object));
 }
 
 function nameSource({ object, fields }: Unreadable, input: CheckInput): string {

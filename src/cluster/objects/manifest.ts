@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { bundledServerOf } from '../../values/bundled-server.ts';
-import { cutOf, noteCut } from '../../values/cut-short.ts';
+import { noteCutList } from '../../values/cut-short.ts';
 import { notePasswords } from '../../values/redact.ts';
 import { isList, isTree, type Tree } from '../../values/tree.ts';
 import { readYaml } from '../../values/yaml.ts';
@@ -65,8 +65,7 @@ export function toObjects(data: unknown): ManifestObject[] {
   if (!isTree(data)) return [];
   const { apiVersion, kind, metadata, items } = data;
   if (String(kind).endsWith('List') && (isList(items) || items === null)) {
-    // The last item stands for a `List` that is cut short. Its path lacks `items` and the index.
-    noteCut(items?.at(-1), cutOf(data)?.slice(2));
+    noteCutList(data, items?.at(-1));
     return (items ?? []).flatMap(toObjects);
   }
 

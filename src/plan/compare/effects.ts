@@ -1,10 +1,12 @@
 import { findSupersededSecrets } from '../../apply/delete-secrets.ts';
 import { workloadId } from '../../cluster/objects/identity.ts';
-import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
+import { type ManifestObject, parseManifest, workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
+import { isCutShort } from '../../facts/unreadable.ts';
 import type { XervAccess } from '../../release/pods/request-xerv.ts';
 import { apiPodsOf } from '../../release/pods/running-pods.ts';
 import type { PlannedObject, Preview } from '../../release/preview.ts';
+import { documentsOf } from '../../release/record/stored-manifest.ts';
 import { unfinishedChange } from '../../release/record/unfinished-change.ts';
 import type { Change, ReleaseReader } from '../../release/types.ts';
 import { templateClaims } from '../../release/volumes/claim-sizes.ts';
@@ -60,6 +62,7 @@ export async function findEffects(
   const runsHelm =
     changesValues ||
     changesHooks ||
+    changesUnreadText(change) ||
     !isSame(change.live, objects) ||
     isUnfinished(change.live, cluster.objects);
   const smallClaims = findSmallClaims(change.manifest.objects, cluster);
@@ -135,4 +138,13 @@ function isUnfinished(
   if (!release || !main) return false;
   const running = parseLiveWorkload(live.get(workloadId(main, namespace)));
   return Object.keys(unfinishedChange(running, release.revision)).length > 0;
+}
+
+/** The comparison of objects cannot see behind a cut, so only the manifest's text shows a change there. */
+function changesUnreadText({ manifest, live }: CompareInput['change']): boolean {
+  if (!manifest.objects.some(isCutShort)) return false;
+  const recorded = documentsOf(live?.manifest.text ?? '').map((text) => text.trim());
+  return documentsOf(manifest.text).some(
+    (text) => !recorded.includes(text.trim()) && parseManifest(text).some(isCutShort),
+  );
 }

@@ -1,8 +1,9 @@
 // An object that the program cannot read never counts as absent.
 
-import { writeFile } from 'node:fs/promises';
+import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { root } from '../../../scripts/setup.mjs';
 import { describeUnreadableObjects } from '../../../src/checks/cluster/unreadable-objects.ts';
 import { keyOf, parseManifest, toObjects } from '../../../src/cluster/objects/manifest.ts';
 import { findUnreadable, nameUnreadable } from '../../../src/facts/unreadable.ts';
@@ -139,4 +140,38 @@ test('an install with an object that is cut short writes nothing', async () => {
 test('a List that is cut short is unreadable', () => {
   const list = 'kind: List\nitems:\n- kind: Service\n  metadata:\n    name: a\n  spec: {\n}\n';
   expect(findUnreadable(parseManifest(list)).map(nameUnreadable)).toEqual(['spec of Service/a']);
+});
+
+const cutData = `data:\n  config.json: '{\n    "a": 1\n  }'\n`;
+
+test('a ConfigMap that is cut short only warns, and a change behind the cut is applied', async () => {
+  const { run, directory } = await openLab();
+  const chart = join(directory, 'fork');
+  await cp(join(root, 'charts/xerv'), chart, { recursive: true });
+  const header = `${annotated('ConfigMap', 'a')}  labels: { app.kubernetes.io/managed-by: Helm }\n`;
+  const deploy = async (colour: string) => {
+    await writeFile(join(chart, 'templates/a.yaml'), `${header}${cutData}  colour: ${colour}\n`);
+    const { code, text, writes } = await run(`install --chart ${chart} --yes`);
+    expect(code, text).toBe(0);
+    return { text, runsHelm: writes.includes('helm upgrade xerv') };
+  };
+  await deploy('red');
+  expect(await deploy('green')).toEqual({
+    text: expect.stringContaining('XV-102'),
+    runsHelm: true,
+  });
+  expect(await deploy('green')).toMatchObject({ runsHelm: false });
+});
+
+test.for([
+  ['its kind', `apiVersion: v1\nmetadata: { name: a }\n${cutData}kind: ConfigMap\n`],
+  ['its name', `apiVersion: v1\nkind: ConfigMap\n${cutData}metadata: { name: a }\n`],
+  ['a part of its name', 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: "abc\\\nd"\n'],
+  [
+    'the rest of a List',
+    `kind: List\nitems:\n- kind: ConfigMap\n  metadata: { name: a }\n  data:\n    a: ${unindented}\n- kind: Service\n`,
+  ],
+] as const)('a ConfigMap fails if the cut hides %s', ([, manifest]) => {
+  const input = checkInput({ objects: parseManifest(manifest) });
+  expect(describeUnreadableObjects([], input)).toMatchObject([{ status: 'fail' }]);
 });

@@ -1,5 +1,12 @@
+import { capitalise } from '../base/text.ts';
 import { deleteNode, setNode, type Tree, type TreeNode } from '../values/tree.ts';
-import type { Finding, ValueChange } from './types.ts';
+import {
+  type CheckResult,
+  type Finding,
+  type Remedy,
+  standaloneText,
+  type ValueChange,
+} from './types.ts';
 
 /** A change of a value, with the finding that it fixes. */
 export interface Fix extends ValueChange {
@@ -30,4 +37,16 @@ export function applyChanges(values: Tree, changes: readonly ValueChange[]): Tre
       value === undefined ? deleteNode(tree, path) : setNode(tree, path, value as TreeNode),
     values,
   );
+}
+
+/** Replaces or drops the fixes of a result. */
+export function mapRemedies<T extends CheckResult>(
+  result: T,
+  change: (remedy: Remedy) => readonly Remedy[],
+): T {
+  if (!result.remedies) return result;
+  const [first, ...others] = result.remedies.flatMap(change);
+  // The first fix may have been an alternative to one that is gone.
+  const opening = first && { ...first, text: capitalise(first[standaloneText] ?? first.text) };
+  return { ...result, remedies: opening ? [opening, ...others] : [] };
 }

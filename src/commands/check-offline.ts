@@ -13,7 +13,7 @@ import type { Request } from '../plan/input/request.ts';
 import { skipFindings } from '../plan/input/skips.ts';
 import { openOfflineHelm, renderValues } from '../plan/render.ts';
 import { warnOfIgnoredChoices } from '../plan/values/ignored-choices.ts';
-import { typedValuesFor } from '../plan/values/values-in-effect.ts';
+import { typedValuesFor, untypedValuesFor } from '../plan/values/values-in-effect.ts';
 import { userValues } from '../values/layers.ts';
 import { coalesce } from '../values/merge.ts';
 import { extractSecrets } from '../values/secrets.ts';
@@ -60,8 +60,7 @@ export async function checkOffline(
       target,
       action: undefined,
       values: typedValuesFor(chart, effective, objects),
-      effective,
-      given,
+      ...untypedValuesFor(effective, given),
       layers: chart.bundled ? layers : undefined,
       live: undefined,
       helm: version.ok ? version.value.version : '',

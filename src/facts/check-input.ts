@@ -48,6 +48,8 @@ export interface CheckInput {
   readonly effective: Tree;
   /** Only what the user set, without the chart's defaults. */
   readonly given: Tree;
+  /** All that the user set for a parent chart. `effective` and `given` then hold only `global`. */
+  readonly parentValues?: Tree;
   /** Where the given values come from. Undefined for another chart, whose values make other fields. */
   readonly layers?: Layers | undefined;
   /** The live release's own values, for another chart with its defaults; undefined for an install. */
@@ -72,7 +74,7 @@ export interface CheckInput {
   /** Set if the context's namespace is not the target's. */
   readonly contextNamespace?: ContextNamespace | undefined;
   /** helm's newest record, also of a release that was uninstalled with --keep-history. */
-  readonly record?: Release | undefined;
+  readonly record?: (Release & Pick<StoredRelease, 'chartNote'>) | undefined;
   /** The release's objects before the change; undefined without a cluster. */
   readonly current?: CurrentObjects;
   /** The Secrets that we create before helm runs. */

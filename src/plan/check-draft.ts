@@ -39,7 +39,7 @@ import { isOwnerPaused } from './target/owned-release.ts';
 import { recordProblems } from './target/record-problems.ts';
 import { findInherited } from './values/inherited-values.ts';
 import { isOverriddenByFlag } from './values/manual-values.ts';
-import { liftXervValues, typedValuesFor } from './values/values-in-effect.ts';
+import { liftXervValues, typedValuesFor, untypedValuesFor } from './values/values-in-effect.ts';
 
 /** The results of the checks for a draft, and the cluster that they have read. */
 export interface CheckReport {
@@ -253,8 +253,7 @@ function toCheckInput(
     action: live ? 'upgrade' : 'install',
     isRollback: action === 'rollback',
     values: typedValuesFor(chart, effective, objects),
-    effective,
-    given: draft.values,
+    ...untypedValuesFor(effective, draft.values),
     layers: chart.bundled ? draft.layers : undefined,
     // Checks assume our defaults for what the live values lack, but a fork has its own.
     live:

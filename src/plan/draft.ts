@@ -1,3 +1,5 @@
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
 import { planSecrets } from '../apply/secrets.ts';
 import { bundledChartVersion, bundledServerVersion } from '../base/bundled-chart.ts';
 import { DeployError } from '../base/errors.ts';
@@ -6,7 +8,9 @@ import { throwIfProblems } from '../base/refuse.ts';
 import { isNewer } from '../base/versions.ts';
 import { notXervChart } from '../cli/helm/operands.ts';
 import { isReuseImplied } from '../cli/helm/values.ts';
+import { typedCommand } from '../cli/own-command.ts';
 import { withoutNamespace } from '../cluster/api/absent-namespace.ts';
+import { toKeepChart, withNotedChart } from '../cluster/helm/storage/chart-note.ts';
 import type { CurrentObjects } from '../cluster/objects/current-objects.ts';
 import { usedSecrets } from '../cluster/objects/secret-references.ts';
 import type {
@@ -132,7 +136,7 @@ export async function makeDraft(
     ...findMaskedValues(userLayers),
     ...findUnusedPipeline(userLayers, chartDefaults),
   ]);
-  if (chart.bundled) refuseInvalidValues(context, layers, live, basis.chartVersion);
+  if (chart.bundled) refuseInvalidValues(context, target, layers, basis);
 
   const values = userValues(layers);
   const effective = coalesce(chartDefaults, values);
@@ -238,12 +242,27 @@ function withoutIgnoredAuth(values: Tree, chartDefaults: Tree): Tree {
 /** @throws DeployError: 2, or 3 if the release has a newer chart, whose values are not the user's mistake */
 function refuseInvalidValues(
   { invocation }: CommandContext,
+  target: Session['target'],
   layers: Layers,
-  live: Release | undefined,
-  chartVersion: string,
+  { live, chartVersion }: Basis,
 ): void {
   const problems = validateLayers(layers, invocation.program, isReuseImplied(invocation));
-  if (problems.length > 0 && live && isNewer(live.chartVersion, chartVersion))
+  if (problems.length === 0) return;
+
+  const hasNewerChart = live && isNewer(live.chartVersion, chartVersion);
+  if (live?.chartNote) {
+    const { reference } = live.chartNote;
+    const otherChart = {
+      message: `Release ${live.name} has the chart ${reference}, but this command uses the bundled chart.`,
+      why: 'The bundled chart refuses some of the values.',
+      next: `${toKeepChart(live.chartNote)}run this instead: ${typedCommand(withNotedChart(target, live.chartNote))}`,
+    };
+    throwIfProblems(hasNewerChart ? exitCodes.notReady : exitCodes.usage, [
+      otherChart,
+      ...problems,
+    ]);
+  }
+  if (hasNewerChart)
     throw new DeployError(exitCodes.notReady, {
       message: `Release ${live.name} has chart ${live.chartVersion}, which is newer than chart ${chartVersion} of this program.`,
       why: `This program cannot use all of its values: ${problems.flatMap(({ where }) => where ?? []).join(', ')}.`,
@@ -317,5 +336,15 @@ export async function describeChart(
   if (!metadata.ok) throw unreadableChart(metadata.failure);
   if (!defaults.ok) throw unreadableChart(defaults.failure);
   const parsed = parseDocument(defaults.value, "the chart's values.yaml");
-  return { ...metadata.value, defaults: parsed.ok ? parsed.document.toTree() : {} };
+  const own = parsed.ok ? parsed.document.toTree() : {};
+
+  // The key `xerv` marks the values of a parent chart. Like helm, we add it if they lack it.
+  const isParent = metadata.value.dependsOnXerv || (await hasXervInFolder(chart));
+  return { ...metadata.value, defaults: isParent ? { ...own, xerv: own.xerv ?? {} } : own };
+}
+
+/** A chart need not declare the subcharts in its folder. */
+async function hasXervInFolder({ reference }: Chart): Promise<boolean> {
+  const names = await readdir(join(reference, 'charts')).catch(() => []);
+  return names.some((name) => /^xerv(?:-\d.*\.tgz)?$/.test(name));
 }

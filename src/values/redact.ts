@@ -21,7 +21,7 @@ const lookedUp = { passwords: new Set<string>(), words: new Set<string>() };
 
 const plainWord = /^(?:[a-z]{4,8}|\d{4,5})$/;
 /** A shorter text may occur anywhere, so only its place, as in a URL, gets it masked. */
-const minLength = 4;
+export const minLength = 4;
 
 /** Tells the filter about the passwords in values or in a Kubernetes object. */
 export function notePasswords(source: object): void {

@@ -92,7 +92,8 @@ export const backendChecks: readonly Check[] = [
     reads:
       'every value you set: URLs with a password, environment variables named like a secret, the data of Secrets in extraObjects, and suspected passwords such as DB_PASS or a connection string',
     applies: () => true,
-    run: ({ given }) => {
+    run: (input) => {
+      const given = input.parentValues ?? input.given;
       const found = findCredentials(given);
       const suspected = nameSuspected(given);
       const count = found.length || suspected.length;

@@ -201,7 +201,7 @@ export const referenceCheck: Check = {
   id: 'XV-202',
   category: 'backend',
   title: 'The Secrets and ConfigMaps that the pods need exist',
-  why: 'A container whose Secret, ConfigMap or key is missing does not start. If an object of the release may create it, such as an ExternalSecret or a Certificate in extraObjects, the check only warns. It also only warns if a pod mounts a Secrets Store volume whose SecretProviderClass names the Secret, or cannot be read.',
+  why: 'A container whose Secret, ConfigMap or key is missing does not start. If an object of the release may create it, such as an ExternalSecret or a Certificate in extraObjects, the check only warns. A Job that only requires it does not count. The check also only warns if a pod mounts a Secrets Store volume whose SecretProviderClass names the Secret, or cannot be read.',
   fix: 'Create the missing object or key in the release’s namespace, or name one that exists.',
   reads:
     'names and keys of the Secrets and ConfigMaps that the rendered pods refer to; if a Secret is missing, the SecretProviderClasses that they mount; in a restart, also their ServiceAccount and PVCs',

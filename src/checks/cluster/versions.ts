@@ -24,7 +24,7 @@ export const chartVersionCheck: Check = {
   category: 'release',
   title: 'You do not downgrade the chart or roll back to an older XERV',
   why: 'An older XERV may not read the data that a newer one has written. A rollback can lead to an older XERV, and so can an upgrade with an older chart. npx keeps the version that it downloaded first, so your copy of this program may be old.',
-  fix: `For an upgrade, use the newest version of this program. Before a rollback, back up the volumes. ${backupGuide}`,
+  fix: `For an upgrade, use the newest version of this program, or name your fork with --chart. Before a rollback, back up the volumes. ${backupGuide}`,
   reads:
     "the chart version in helm's release record; in a rollback, the XERV versions of both revisions",
   needsTypedName: 'always',
@@ -36,8 +36,11 @@ export const chartVersionCheck: Check = {
     if (chartVersion === '') return unknown("helm's release record names no chart version.");
     if (!isNewer(chartVersion, bundledChartVersion))
       return pass(`The release has chart ${chartVersion}.`);
+    const advice = input.record?.chartNote
+      ? 'To keep your chart, name it with --chart.'
+      : 'Use the newest version of this program.';
     return warn(
-      `The release has chart ${chartVersion}; this program would take it back to chart ${bundledChartVersion}. Use the newest version of this program.`,
+      `The release has chart ${chartVersion}; this program would take it back to chart ${bundledChartVersion}. ${advice}`,
     );
   },
 };

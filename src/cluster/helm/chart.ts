@@ -13,7 +13,12 @@ const text = z._default(
   '',
 );
 
-const chartSchema = z.looseObject({ name: z.string(), version: text, appVersion: text });
+const chartSchema = z.looseObject({
+  name: z.string(),
+  version: text,
+  appVersion: text,
+  dependencies: z.catch(z.array(z.looseObject({ name: text })), []),
+});
 
 /**
  * Parses a Chart.yaml, or the output of `helm show chart`.
@@ -29,8 +34,9 @@ export function parseChartMetadata(content: string): ChartMetadata | undefined {
   }
   const parsed = z.safeParse(chartSchema, plain);
   if (!parsed.success) return undefined;
-  const { name, version, appVersion } = parsed.data;
-  return { name, version, appVersion };
+  const { name, version, appVersion, dependencies } = parsed.data;
+  const dependsOnXerv = dependencies.some((one) => one.name === 'xerv');
+  return { name, version, appVersion, ...(dependsOnXerv && { dependsOnXerv }) };
 }
 
 /** We read chart directories ourselves, which saves starting helm. */

@@ -7,6 +7,8 @@ import { hooksOf, type ManifestObject, parseManifest } from '../objects/manifest
 /** A hook that a change may run. Tests are left out, because only `helm test` runs them. */
 export interface Hook {
   readonly object: ManifestObject;
+  /** The path of its template, if it comes from helm's record. */
+  readonly template?: string;
   /** Such as `pre-upgrade`. */
   readonly events: readonly string[];
   /** Set if helm's record shows that it has started, but has not succeeded. */

@@ -16,6 +16,7 @@ export interface ChartMetadata {
   readonly name: string;
   readonly version: string;
   readonly appVersion: string;
+  readonly dependsOnXerv?: true;
 }
 
 export interface HelmVersion {

@@ -1,10 +1,11 @@
 // The fields that differ from an offline render come from helm's revision or from `lookup`.
 
+import { isDeepStrictEqual } from 'node:util';
 import { mentionsLookup } from '../../cluster/helm/cluster-use.ts';
 import { type ManifestObject, parseManifest } from '../../cluster/objects/manifest.ts';
 import type { HelmReader, Release, TemplateOptions } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
-import { noteLookedUp } from '../../values/redact.ts';
+import { minLength, noteLookedUp } from '../../values/redact.ts';
 import { leaves, type Path, type Tree } from '../../values/tree.ts';
 import { helmJson } from '../../values/yaml.ts';
 
@@ -34,12 +35,16 @@ export async function renderBaseline(
   return '';
 }
 
-/** Tells the masks about each field that differs from the baseline by more than the revision's number. */
+/**
+ * Tells the masks about each field that differs from the baseline by more than the revision's number.
+ * @param ofSubcharts objects that differ even without `lookup`, because the baseline lacks their chart
+ */
 export function hideDifferences(
   rendered: Rendered,
   baseline: string,
   chartText: string,
   { context, flags }: CommandTarget,
+  ofSubcharts: readonly ManifestObject[] = [],
 ): void {
   const { revision, values } = rendered;
   const objects = objectsOf(rendered);
@@ -50,17 +55,66 @@ export function hideDifferences(
     '\n',
   );
 
-  for (const { key, text } of objects.flatMap(fieldsOf).filter((field) => !isOffline(field))) {
-    // A log may quote one line of a file, or only the password of a URL.
-    const parts = [text, ...text.split('\n'), ...text.split(/[\s"'=:@,;]+/)];
-    const unknown = [...new Set(parts.map((part) => part.trim()))].filter(
-      (part) => !readable.includes(part),
-    );
-    noteLookedUp(key, text, unknown);
-  }
+  const differing = (some: readonly ManifestObject[]) =>
+    some.flatMap(fieldsOf).filter((field) => !isOffline(field));
+  const lookedUp = differing(
+    objects.filter((object) => !ofSubcharts.some((one) => isDeepStrictEqual(one, object))),
+  );
+  for (const { key, text } of lookedUp) noteLookedUp(key, text, unknownParts(text, readable));
+  if (ofSubcharts.length > 0) hideSubchartFields(differing(ofSubcharts), lookedUp, readable);
 }
 
-const freeTextKeys: Path = ['annotations', 'args', 'binaryData', 'command', 'data', 'value'];
+/** A log may quote one line of a file, or only the password of a URL. */
+function unknownParts(text: string, readable: string): string[] {
+  const parts = [text, ...text.split('\n'), ...text.split(/[\s"'=:@,;]+/)];
+  return [...new Set(parts.map((part) => part.trim()))].filter((part) => !readable.includes(part));
+}
+
+/** A subchart repeats the name and version of its product in many fields, as in `PGUSER=postgres`. */
+const productWord = /^(?:[a-z]{1,15}|v?\d+(?:\.\d+)+)$/;
+
+/** Hides all fields except the images and container names that repeat nothing which `lookup` may have read. */
+function hideSubchartFields(
+  fields: readonly Field[],
+  lookedUp: readonly Field[],
+  readable: string,
+): void {
+  const partsOf = ({ text, path }: Field) => [
+    ...unknownParts(text, readable),
+    ...(path[0] === 'data' ? unknownParts(Buffer.from(text, 'base64').toString(), readable) : []),
+  ];
+  const suspects = [
+    ...lookedUp.flatMap(partsOf),
+    ...fields
+      .filter(isFreeText)
+      .flatMap(partsOf)
+      .filter((part) => !productWord.test(part)),
+  ].filter(({ length }) => length >= minLength);
+  const shown = fields.filter(
+    (field) => namesContainer(field) && !suspects.some((part) => field.text.includes(part)),
+  );
+
+  // The masks match by text, so a label that repeats an image's tag would hide that image.
+  const known = [readable, ...shown.map(({ text }) => text)].join('\n');
+  for (const { key, text } of fields)
+    if (!shown.some((one) => one.key === key && one.text === text))
+      noteLookedUp(key, text, unknownParts(text, known));
+}
+
+const namesContainer = ({ path }: Field): boolean =>
+  /\.(?:containers|initContainers)\.\d+\.(?:image|name)$/.test(path.join('.'));
+
+const freeTextKeys: Path = [
+  'annotations',
+  'args',
+  'binaryData',
+  'command',
+  'data',
+  'stringData',
+  'value',
+];
+
+const isFreeText = ({ path }: Field): boolean => path.some((step) => freeTextKeys.includes(step));
 
 /**
  * Nothing tells whether a recorded subchart has used `lookup`, and all of its fields differ from the baseline.
@@ -69,8 +123,7 @@ const freeTextKeys: Path = ['annotations', 'args', 'binaryData', 'command', 'dat
 export function hideFreeText(rendered: Rendered, baseline: string): void {
   const isOffline = matcherOf(baseline, rendered.revision);
   for (const field of objectsOf(rendered).flatMap(fieldsOf))
-    if (field.path.some((step) => freeTextKeys.includes(step)) && !isOffline(field))
-      noteLookedUp(field.key, field.text, []);
+    if (isFreeText(field) && !isOffline(field)) noteLookedUp(field.key, field.text, []);
 }
 
 const objectsOf = ({ manifest, hooks = [] }: Rendered): ManifestObject[] => [

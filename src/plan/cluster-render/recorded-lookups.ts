@@ -1,10 +1,13 @@
 // What `lookup` read for an earlier revision is in helm's record and in the live objects, so any command may meet it.
 
 import { bundledChart } from '../../base/bundled-chart.ts';
+import { mentionsLookup } from '../../cluster/helm/cluster-use.ts';
 import { writeChart } from '../../cluster/helm/write-chart.ts';
+import { type ManifestObject, parseManifest } from '../../cluster/objects/manifest.ts';
 import { versionInfo } from '../../cluster/objects/objects.ts';
 import type { ReleaseStorage, StoredRelease } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
+import { documentsOf } from '../../release/record/stored-manifest.ts';
 import type { ReleaseReader } from '../../release/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
@@ -74,12 +77,33 @@ async function hideLookups(
   const baseline = `${own}\n${ours}`;
 
   const chartText = Object.values(chart.ok ? chart.value : {}).join('\n');
-  if (record.mayLookUp) hideDifferences(record, baseline, chartText, target);
+  if (record.mayLookUp)
+    hideDifferences(record, baseline, chartText, target, subchartObjects(record));
   else hideFreeText(record, baseline);
 }
 
+/** Finds the objects of the subcharts whose values use no `lookup`. With `tpl`, such a value could fill any field. */
+function subchartObjects({
+  manifest,
+  hooks = [],
+  values,
+  chartValues,
+}: StoredRelease): ManifestObject[] {
+  const isInPlainSubchart = (template = ''): boolean => {
+    const [, folder, name = ''] = template.split('/');
+    const itsValues = [values, chartValues].map((all) => [all[name], all.global]);
+    return folder === 'charts' && !mentionsLookup(JSON.stringify(itsValues));
+  };
+  return [
+    ...documentsOf(manifest.text)
+      .filter((text) => isInPlainSubchart(/^# Source: (.*)/m.exec(text)?.[1]))
+      .flatMap(parseManifest),
+    ...hooks.filter(({ template }) => isInPlainSubchart(template)).map(({ object }) => object),
+  ];
+}
+
 /** Leaves out the values of other charts, which ours would refuse. */
-function valuesForOurChart({ chartValues: { xerv = {} }, values }: StoredRelease): Tree {
-  const all = liftXervValues(mergeTrees({ xerv } as Tree, values as Tree));
+function valuesForOurChart({ chartValues: { xerv }, values }: StoredRelease): Tree {
+  const all = liftXervValues(mergeTrees((xerv ? { xerv } : {}) as Tree, values as Tree));
   return Object.fromEntries(Object.entries(all).filter(([key]) => key in chartDefaults));
 }

@@ -1,8 +1,8 @@
 // A rollback and a restart take no values, so the fixes of their checks cannot be flags.
 
-import { capitalise } from '../../base/text.ts';
 import { setFlagsOf } from '../../checks/describe-remedy.ts';
-import { type Finding, type Remedy, standaloneText } from '../../checks/types.ts';
+import { mapRemedies } from '../../checks/fixes.ts';
+import type { Finding, Remedy } from '../../checks/types.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { type Command, inTurn, unpack } from '../../shell/command.ts';
@@ -43,11 +43,3 @@ function asUpgrade(
 
 const needsValues = (remedy: Remedy): boolean =>
   Boolean(remedy.changes || remedy.flags) && !skipsCheck(remedy);
-
-function mapRemedies(finding: Finding, change: (remedy: Remedy) => readonly Remedy[]): Finding {
-  if (!finding.remedies) return finding;
-  const [first, ...others] = finding.remedies.flatMap(change);
-  // The first fix may have been an alternative to one that is gone.
-  const opening = first && { ...first, text: capitalise(first[standaloneText] ?? first.text) };
-  return { ...finding, remedies: opening ? [opening, ...others] : [] };
-}

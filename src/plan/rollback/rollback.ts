@@ -455,7 +455,7 @@ function describeRevision(goal: StoredRelease, history: Revisions): string[] {
     ...(isNewer(newest.chartVersion, chartVersion)
       ? [`This takes the release back from chart ${newest.chartVersion} to ${chartVersion}.`]
       : []),
-    ...(isNewer(chartVersion, bundledChartVersion)
+    ...(!goal.chartNote && isNewer(chartVersion, bundledChartVersion)
       ? [
           `Revision ${revision} has chart ${chartVersion}, which is newer than chart ${bundledChartVersion} of this program. Make later changes with the newest version of this program.`,
         ]

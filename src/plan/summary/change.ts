@@ -18,6 +18,7 @@ import { isSmaller } from '../../values/quantity.ts';
 import { isAutoscaled } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
+import { isOfParentChart } from '../values/values-in-effect.ts';
 import { describeLeftQueue, describeUnusedLogin, readQueue, withQueue } from './queue.ts';
 import { liveSide, type Rendered, settingsWithRoutes, workloadOf } from './settings.ts';
 
@@ -42,7 +43,9 @@ export async function describeChange(
   const { api, chartVersion, chartDefaults, effective, live } = draft;
   if (!live) return { summary: [], risks: [] };
 
-  const before = liveSide({ chartDefaults }, live);
+  // Only helm's record has the defaults of a subchart, so they would look like a change.
+  const isParent = isOfParentChart(effective);
+  const before = liveSide({ chartDefaults }, isParent ? { ...live, chartValues: {} } : live);
   const after = { effective, objects: manifest.objects };
   const oldSettings = await settingsWithRoutes(draft, before, signal);
   const newSettings = await settingsWithRoutes(draft, after, signal);
@@ -82,6 +85,7 @@ export async function describeChange(
         shorten(moves ? withQueue(newSettings, newQueue) : newSettings, after, sizes.after),
       )
         .filter(({ id }) => id !== 'volumes' || !keepsVolume)
+        .filter((row) => !isParent || isFromWorkload(row))
         .map(withRunning)
         .map((row) => withAmounts(withSwitch(row, oldSettings, newSettings), newCount, sizes)),
     ],
@@ -104,6 +108,12 @@ function describeKeptDigest({ layers, effective, session }: Draft): string[] {
   const step = `The old digest stays and overrides the tag, so the pods may not run ${tag}. Set image.digest to the digest of ${tag}, or drop the digest`;
   return [advise(step, ownCommand(session.target, 'upgrade', questionFlag('xerv-version'), tag))];
 }
+
+const workloadQuestions: readonly QuestionId[] = ['replicas', 'cpu', 'memory'];
+
+/** These rows read the workload instead of the values, so they also hold for a parent chart. */
+const isFromWorkload = ({ ids = [] }: ChangedRow): boolean =>
+  ids.length > 0 && ids.every((id) => workloadQuestions.includes(id));
 
 const differing = (row: ChangedRow): ChangedRow[] => (row.before === row.after ? [] : [row]);
 

@@ -11,6 +11,7 @@ import { defaultImage } from '../../release/rollout/causes/image.ts';
 import type { Change } from '../../release/types.ts';
 import type { Values } from '../../values/schema/index.ts';
 import type { Draft } from '../draft.ts';
+import { isOfParentChart } from '../values/values-in-effect.ts';
 import { readQueue } from './queue.ts';
 import { settingsWithRoutes, workloadOf } from './settings.ts';
 
@@ -27,6 +28,9 @@ export async function describeInstall(
   hasImage = false,
 ): Promise<ReturnType<typeof reviewRows>> {
   const { effective, api, session, secrets: planned } = draft;
+  // helm shows no defaults of a subchart, so the rows would be guesses.
+  if (isOfParentChart(effective)) return [];
+
   const { values, texts } = await settingsWithRoutes(draft, { effective, objects }, signal);
   const usesDefault = data.some(({ fate }) => fate === 'created') && namesNoClass(objects);
   const text = usesDefault && (await describeDefaultClass(cluster));

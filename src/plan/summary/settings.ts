@@ -43,7 +43,7 @@ export function settingsOf(
   const inEffect = valuesInEffect(chart, effective, objects);
   const values = typedValues(inEffect);
   // Turning on an autoscaler takes the number of pods out of helm's record of the revision before.
-  const fixedCount = isAutoscaled(values) ? undefined : getNode(effective, ['replicaCount']);
+  const fixedCount = isAutoscaled(values) ? undefined : getNode(inEffect, ['replicaCount']);
   const { replicas = fixedCount, server } = workloadOf(objects);
   return {
     values,

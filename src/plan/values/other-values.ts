@@ -9,7 +9,7 @@ import type { Values } from '../../values/schema/index.ts';
 import { getNode, isTree, leaves, type Path, type Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import { startsAutoscaler } from './ignored-choices.ts';
-import { typedValuesFor } from './values-in-effect.ts';
+import { isOfParentChart, typedValuesFor } from './values-in-effect.ts';
 
 /**
  * Lists the values that no choice of the review describes, such as `podAntiAffinity.type:
@@ -31,8 +31,9 @@ export function otherValues(
   const values = typedValuesFor(chart, effective, objects);
   const liveValues =
     live && typedValuesFor(chart, before, chart.bundled ? [] : live.manifest.objects);
-  const described = describedPaths(values, liveValues);
-  const isMinimum = startsAutoscaler(layers, values);
+  const isParent = isOfParentChart(effective);
+  const described = isParent ? [] : describedPaths(values, liveValues);
+  const isMinimum = !isParent && startsAutoscaler(layers, values);
   const changes = live
     ? // The program names the Secrets that it creates.
       diffTrees(before, effective).filter(({ path }) => originOf(layers, path)?.kind !== 'secret')
@@ -41,7 +42,8 @@ export function otherValues(
     .filter((change) => !described.some((describedPath) => covers(describedPath, change)))
     .filter(({ path }) => !isMinimum || path[0] !== 'replicaCount')
     .map((change) => {
-      if (!chart.bundled || !hasNoEffect(change, values, liveValues)) return describe(change);
+      if (!chart.bundled || isParent || !hasNoEffect(change, values, liveValues))
+        return describe(change);
       const paths = leavesAfter(change).map(({ path }) => path);
       return markNoEffect(describe(change), findOffSwitch(paths, values));
     });

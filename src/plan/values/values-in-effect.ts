@@ -1,6 +1,7 @@
 import { backendOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { listAt } from '../../cluster/objects/rendered.ts';
 import { hasApiKey } from '../../facts/access/protection.ts';
+import type { CheckInput } from '../../facts/check-input.ts';
 import type { Chart } from '../../release/types.ts';
 import { chartDefaults, typedValues, withoutOtherShapes } from '../../values/chart-values.ts';
 import { coalesce, mergeTrees } from '../../values/merge.ts';
@@ -32,9 +33,26 @@ const effects: Readonly<Record<string, (objects: Objects) => boolean>> = {
   'vpa.enabled': hasKind('VerticalPodAutoscaler'),
 };
 
-/** A parent chart keeps XERV's values under the key `xerv`, without their defaults. This copies both to where our code reads them. */
+/** A parent chart keeps XERV's values under the key `xerv`, and shares only `global` with it. */
+export const isOfParentChart = (values: Tree): values is Tree & { readonly xerv: Tree } =>
+  isTree(values.xerv);
+
+const sharedValues = ({ global }: Tree): Tree => (isTree(global) ? { global } : {});
+
+/** Takes XERV's values out of a parent chart's, and adds the defaults that they lack there. */
 export const liftXervValues = (values: Tree): Tree =>
-  isTree(values.xerv) ? coalesce(chartDefaults, mergeTrees(values, values.xerv)) : values;
+  isOfParentChart(values)
+    ? coalesce(chartDefaults, mergeTrees(values.xerv, sharedValues(values)))
+    : values;
+
+/** Keeps the checks from taking a parent chart's own values for XERV's. */
+export function untypedValuesFor(
+  effective: Tree,
+  given: Tree,
+): Pick<CheckInput, 'effective' | 'given' | 'parentValues'> {
+  if (!isOfParentChart(effective)) return { effective, given };
+  return { effective: sharedValues(effective), given: sharedValues(given), parentValues: given };
+}
 
 /**
  * Returns the values that checks and the review can rely on. Another chart may ignore one of our values,

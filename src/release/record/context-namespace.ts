@@ -1,4 +1,5 @@
 import { checkPermissions } from '../../cluster/api/permissions.ts';
+import { withNotedChart } from '../../cluster/helm/storage/chart-note.ts';
 import { contextNamespaceNotice } from '../pods/read-errors.ts';
 import type { Target } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
@@ -22,6 +23,12 @@ export interface LocatedRelease {
   readonly notice?: string;
 }
 
+/** The commands that are printed for a release must keep its chart. */
+export const locatedAt = (target: Target, state: TargetState): LocatedRelease => ({
+  target: withNotedChart(target, state.history?.newest.chartNote),
+  state,
+});
+
 /** Reads the release where the target says, or else in the namespace of the context, with a notice. */
 export async function locateRelease(
   deps: TargetReader,
@@ -31,8 +38,11 @@ export async function locateRelease(
   const here = { target, state: await readTargetState(deps, target, signal) };
   const there = await readInContextNamespace(deps, here, signal);
   return there
-    ? { ...there, notice: contextNamespaceNotice(target, there.target.namespace) }
-    : here;
+    ? {
+        ...locatedAt(there.target, there.state),
+        notice: contextNamespaceNotice(target, there.target.namespace),
+      }
+    : locatedAt(target, here.state);
 }
 
 /** Reads the release in the namespace of the user's context, if it runs there and not in the default one. */

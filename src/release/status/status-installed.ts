@@ -317,8 +317,9 @@ function describeRecord(target: Target, newest: StoredRelease, state: TargetStat
   };
 }
 
-function describeNewerChart({ chartName, chartVersion }: Release): string[] {
-  if (chartName !== 'xerv' || !isNewer(chartVersion, bundledChartVersion)) return [];
+function describeNewerChart({ chartName, chartVersion, chartNote }: StoredRelease): string[] {
+  // A fork has its own version numbers.
+  if (chartNote || chartName !== 'xerv' || !isNewer(chartVersion, bundledChartVersion)) return [];
   return [
     `The release has chart ${chartVersion}, which is newer than chart ${bundledChartVersion} of this program. Use the newest version of this program.`,
   ];

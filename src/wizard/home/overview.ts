@@ -20,7 +20,7 @@ import {
   readOwnPipeline,
 } from '../../release/pipelines/own.ts';
 import { refreshMilliseconds } from '../../release/pods/find-pods.ts';
-import type { LocatedRelease } from '../../release/record/context-namespace.ts';
+import { type LocatedRelease, locatedAt } from '../../release/record/context-namespace.ts';
 import { wasStopped } from '../../release/record/describe-state.ts';
 import { readRunning } from '../../release/record/read-running.ts';
 import { skippedRevisions } from '../../release/record/skipped-revisions.ts';
@@ -91,7 +91,7 @@ export async function readOverview(
   const { session } = state.cluster;
   const { target } = session;
   const api = shareReads(session.api);
-  const found = { target, state: await readTargetState(session, target, signal) };
+  const found = locatedAt(target, await readTargetState(session, target, signal));
   const status = await readStatusOf(
     { ...session, api, contextNamespace: undefined },
     found,

@@ -27,6 +27,9 @@ async function forkWith(
   return `--chart ${chart} -f fork.yaml`;
 }
 
+const withLoadBalancer = (template: string) =>
+  template.replace('spec:\n  selector:', 'spec:\n  type: LoadBalancer\n  selector:');
+
 describe('a copy of the chart', () => {
   test.each([
     { harm: 'an open API', flags: '--set service.type=LoadBalancer', code: 2, says: 'XV-701' },
@@ -76,13 +79,22 @@ describe('a fork', () => {
       service: { type: 'LoadBalancer', loadBalancerSourceRanges: ['192.0.2.0/24'] },
       serviceMesh: { enabled: true, provider: 'istio', istio },
     };
-    const fork = await forkWith(lab, values, (template) =>
-      template.replace('spec:\n  selector:', 'spec:\n  type: LoadBalancer\n  selector:'),
-    );
+    const fork = await forkWith(lab, values, withLoadBalancer);
     const { code, text, writes } = await lab.run(`install ${fork} --yes`);
     expect({ code, writes }, text).toEqual({ code: 2, writes: [] });
     expect(text).toContain('XV-701');
     expect(flat(text)).not.toMatch(/API key required|192\.0\.2\.0|Istio/);
+  });
+
+  test('is offered no fix that is already set', async () => {
+    const lab = await openLab();
+    const check = `check ${await forkWith(lab, {}, withLoadBalancer)}`;
+    expect((await lab.run(check)).text).toContain('Require an API key.');
+
+    const { text } = await lab.run(`${check} --require-api-key`);
+    expect(text).not.toContain('take updateStrategy out of the values');
+    expect(text).not.toContain('Require an API key.');
+    expect(flat(text)).toContain('auth.enabled is already set, but this chart may ignore it.');
   });
 
   test('has the backend that its pods name', async () => {

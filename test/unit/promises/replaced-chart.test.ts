@@ -85,3 +85,24 @@ test('the deployed revision keeps its note behind a failed one', async () => {
   await run('rollback 1 --yes');
   expect(await review()).toContain(warning);
 });
+
+test.for([
+  ['9.4.0', 3],
+  ['0.0.1', 2],
+] as const)('the advice for a fork with version %s names its chart', async ([version, code]) => {
+  const { api, run, fork, review } = await installFork();
+  editRecord(api, 1, ({ chart }) => Object.assign(chart.metadata, { version }));
+  const reviewed = await review();
+  editRecord(api, 1, (record) => Object.assign(record, { config: { team: 'a' } }));
+  const refused = await run('upgrade --yes');
+  expect(refused.code).toBe(code);
+
+  api.remove('Service', 'xerv');
+  for (const text of [reviewed, refused.text, (await run('status')).text]) {
+    expect(text).toContain(`--chart ${fork}`);
+    expect(text).not.toMatch(/newest\s+version/);
+  }
+
+  await run(`upgrade --chart ${fork} --reset-values --yes`);
+  expect((await run('rollback 1 --dry-run')).text).not.toMatch(/newest\s+version/);
+});

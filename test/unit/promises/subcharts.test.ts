@@ -3,7 +3,10 @@
 import { cp, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { stringify } from 'yaml';
 import { root } from '../../../scripts/setup.mjs';
+import { parseChartMetadata } from '../../../src/cluster/helm/chart.ts';
+import { forgetPasswords, redact } from '../../../src/values/redact.ts';
 import { editRecord } from '../../support/memory/helm.ts';
 import { openLab } from '../../support/memory/lab.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
@@ -30,7 +33,7 @@ async function deployFork(flags: string) {
   return { ...lab, review: text };
 }
 
-test('the review and the status show XERV’s values in a parent chart', async () => {
+test('the checks and the status read XERV’s values in a parent chart', async () => {
   const { run, directory } = await openLab();
   const xerv = {
     image: { repository: 'registry.example/team/xerv' },
@@ -43,7 +46,7 @@ test('the review and the status show XERV’s values in a parent chart', async (
   await writeFile(join(chart, 'values.yaml'), JSON.stringify({ xerv }));
 
   const { text } = await run(`install --chart ${chart} --yes`);
-  expect(text).toMatch(/Autoscaling +HPA.* [1-9]0% CPU/);
+  expect(text).not.toContain('Autoscaling');
   expect(text).not.toContain('XV-422');
   expect((await run('status')).text).toContain('registry.example/team/xerv:0.1.0');
 });
@@ -76,3 +79,97 @@ test('a rollback does not drop the subcharts to keep a manual change', async () 
   expect(text).toContain('helm does not record the subcharts');
   expect(writes).toEqual([]);
 });
+
+test.for([
+  ['sets values of XERV', { xerv: { replicaCount: 1 } }],
+  ['sets none', {}],
+] as const)('a parent chart that %s gets a review of plain values', async ([, values]) => {
+  const { run, api, directory } = await openLab();
+  const chart = join(directory, 'shop');
+  const own = { image: { tag: '2.3.0' }, autoscaling: { enabled: true, maxReplicas: 5 } };
+  const autoscaler = {
+    apiVersion: 'autoscaling/v2',
+    kind: 'HorizontalPodAutoscaler',
+    metadata: { name: 'shop', labels: { 'app.kubernetes.io/managed-by': 'Helm' } },
+    spec: { maxReplicas: 5, scaleTargetRef: { kind: 'Deployment', name: 'shop' } },
+  };
+  await cp(xervChart, join(chart, 'charts/xerv'), { recursive: true });
+  await mkdir(join(chart, 'templates'));
+  await writeFile(join(chart, 'templates/hpa.yaml'), JSON.stringify(autoscaler));
+  await writeFile(join(chart, 'Chart.yaml'), chartNamed('shop'));
+  await writeFile(join(chart, 'values.yaml'), JSON.stringify({ ...own, ...values }));
+  await run(`install --chart ${chart} --yes`);
+  // helm records the defaults of a declared subchart among those of its parent.
+  editRecord(api, 1, ({ chart }) => {
+    Object.assign(chart.metadata, { name: 'shop', version: '1.0.0' });
+    chart.values = { ...own, xerv: { persistence: { enabled: true } } };
+  });
+
+  const extraEnv = [{ name: 'DB_PASSWORD', value: word }];
+  await writeFile(join(directory, 'own.yaml'), JSON.stringify({ extraEnv }));
+  const sets = `-f own.yaml --set image.tag=2.4.0 --set xerv.resources.limits.cpu=3`;
+  const { code, text } = await run(`upgrade --chart ${chart} ${sets} --dry-run`);
+  expect(code, text).toBe(0);
+  expect(text).toMatch(/image\.tag: 2\.3\.0 \S+ 2\.4\.0/);
+  expect(text).toMatch(/Resources +CPU/);
+  expect(text).toContain('XV-207');
+  expect(text).not.toMatch(/Autoscaling|Replicas|10Gi \S+ none|XV-203/);
+});
+
+test('a packaged parent chart is known by its dependencies', () => {
+  const withDependency = (name: string) =>
+    parseChartMetadata(`${chartNamed('shop')}dependencies: [{ name: ${name} }]\n`);
+  expect(withDependency('xerv')?.dependsOnXerv).toBe(true);
+  expect(withDependency('db')).not.toHaveProperty('dependsOnXerv');
+});
+
+const lookup = '{{ (lookup "v1" "Secret" "xerv" "kept").data }}';
+
+/** Returns what `get manifest` prints for a chart that keeps a Secret with `lookup`, and has a database subchart. */
+async function showDatabase(container: object, { kept = 'other-8m3j', values = {} } = {}) {
+  const { run, api } = await openLab('install');
+  const env = [{ name: 'PGUSER', value: 'postgres' }];
+  const database = {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'db', labels: { name: 'postgres', version: '16.3.0' } },
+    spec: { containers: [{ name: 'postgres', image: 'postgres:16.3.0', env, ...container }] },
+  };
+  const secret = { kind: 'Secret', metadata: { name: 'kept' }, data: { word: btoa(kept) } };
+  const hook = {
+    ...database,
+    metadata: { name: 'backup', annotations: { 'helm.sh/hook': 'pre-upgrade' } },
+  };
+  const path = 'xerv/charts/db/templates/db.yaml';
+  editRecord(api, 1, (record) => {
+    record.chart.templates = [{ name: 'templates/kept.yaml', data: btoa(lookup) }];
+    record.config = values;
+    record.hooks = [{ path, manifest: JSON.stringify(hook), events: ['pre-upgrade'] }];
+    record.manifest += `\n---\n# Source: xerv/templates/kept.yaml\n${stringify(secret)}`;
+    record.manifest += `---\n# Source: ${path}\n${stringify(database)}`;
+  });
+  forgetPasswords();
+  const { code, text } = await run('get manifest');
+  expect(code, text).toBe(0);
+  return text;
+}
+
+test('a lookup leaves a subchart’s images and container names readable, and masks its other texts in quotes', async () => {
+  expect(await showDatabase({ args: [word] })).toMatch(
+    /- name: postgres\s+image: postgres:16\.3\.0/,
+  );
+  expect(redact(`postgres:17.0.0 refuses ${word}`)).toBe('postgres:17.0.0 refuses [secret]');
+});
+
+test.for([
+  ['the kept Secret holds', {}, { kept: word }],
+  ['an argument holds', { args: [`--word=${word}`] }, {}],
+  ['its values may have looked up', {}, { values: { db: { tag: lookup } } }],
+  ['a global value may have looked up', {}, { values: { global: { tag: lookup } } }],
+] as const)(
+  'a subchart’s image and container name hide a text that %s',
+  async ([, more, chart]) => {
+    const text = await showDatabase({ name: word, image: `postgres:${word}`, ...more }, chart);
+    expectNoSecret(text + redact(`cannot pull postgres:${word}`), word);
+  },
+);

@@ -26,3 +26,7 @@ export function withNotedChart<T extends CommandTarget>(target: T, note: ChartNo
   const flags = { ...target.flags, chart: [reference], 'chart-version': version ? [version] : [] };
   return { ...target, flags };
 }
+
+/** Opens the advice to name the noted chart. A verb must follow. */
+export const toKeepChart = ({ lacksLogin }: ChartNote): string =>
+  `To keep your chart, ${lacksLogin ? 'add your credentials to its URL, and ' : ''}`;

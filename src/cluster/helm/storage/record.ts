@@ -42,6 +42,7 @@ const text = z._default(
 const map = mapOf(z.unknown());
 
 const storedHook = z.looseObject({
+  path: text,
   manifest: text,
   events: listOf(z.string()),
   last_run: z.nullish(z.looseObject({ phase: text })),
@@ -131,11 +132,15 @@ function mayLookUp({ chart, config }: z.infer<typeof recordSchema>): boolean {
   return [JSON.stringify([config, chart.values]), ...texts].some(mentionsLookup);
 }
 
-function toHooks({ manifest, events, last_run }: z.infer<typeof storedHook>): Hook[] {
+function toHooks({ path, manifest, events, last_run }: z.infer<typeof storedHook>): Hook[] {
   // Every record has the chart's test, which is not worth parsing.
   if (events.every(isTestEvent)) return [];
   const isUnfinished = last_run?.phase === 'Running' || last_run?.phase === 'Failed';
-  return parseHooks(manifest).map((hook) => ({ ...hook, isUnfinished }));
+  return parseHooks(manifest).map((hook) => ({
+    ...hook,
+    ...(path && { template: path }),
+    isUnfinished,
+  }));
 }
 
 /** Of a file within the chart's folder: it will be written to one. */

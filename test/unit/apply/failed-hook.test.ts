@@ -208,7 +208,7 @@ test.each<[string, hook: Tree, pods: Stored[], isBlamed: boolean]>([
   ['has completed', job(), [meshedPod(completed)], true],
   ['has crashed', job(), [meshedPod(crashed)], true],
   ['has completed in a bare Pod', podHook, [meshedPod(completed)], true],
-  ['has completed on a retry', job(), [meshedPod(completed), secondPod(crashed, 'Failed')], true],
+  ['has completed after an eviction', job(), [meshedPod(completed), secondPod({}, 'Failed')], true],
   ['still runs', job(), [meshedPod(running)], false],
   [
     'still runs in another pod',

@@ -145,9 +145,5 @@ export const maskMessage = (text: string): string => maskForms(maskUrl(text));
 export const maskValue = (text: string): string =>
   hasSuspectedForm(text) ? secretMask : maskUrl(text);
 
-/** A replacer for JSON with the results of checks, whose fixes may repeat one of the user's URLs. */
-export const maskFixValues = (key: string, value: unknown): unknown =>
-  key === 'value' && typeof value === 'string' ? maskArgument(value) : value;
-
 /** Masks only URLs, because any other word of a command may merely look like a setting. */
 export const maskArgument = (text: string): string => maskUrl(text).replace(tokenInUrl, maskMatch);

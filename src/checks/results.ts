@@ -2,13 +2,7 @@ import type { Problem } from '../base/errors.ts';
 import { capitalise } from '../base/text.ts';
 import type { ApiResult } from '../cluster/types.ts';
 import { ReadError, toReadError } from '../facts/reads.ts';
-import {
-  type CheckResult,
-  type Finding,
-  type Remedy,
-  type Status,
-  standaloneText,
-} from './types.ts';
+import { type CheckResult, type Remedy, type Status, standaloneText } from './types.ts';
 
 type Details = Omit<CheckResult, 'status' | 'message'>;
 
@@ -51,9 +45,6 @@ export function unanswered(words: string, answers: readonly ApiResult<unknown>[]
   const failed = answers.find((answer) => !answer.ok);
   return failed ? [unread(toReadError(failed.failure, words))] : [];
 }
-
-/** A finding as JSON shows it, without the text that is only for screens. */
-export const findingForJson = ({ shortEvidence: _, ...finding }: Finding): Finding => finding;
 
 /** Passes if there is nothing else to say. */
 export function orPass(results: readonly CheckResult[], message: string): readonly CheckResult[] {

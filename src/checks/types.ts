@@ -26,7 +26,6 @@ export interface ValueChange {
   readonly value: unknown;
 }
 
-// These fields are only for the program. As symbols they stay out of JSON and facts files.
 export const standaloneText = Symbol('standaloneText');
 export const subjects = Symbol('subjects');
 export const withoutTypedName = Symbol('withoutTypedName');

@@ -65,7 +65,7 @@ export function commandTarget(
     program,
     typed: () => ({ command, operands, chart, flags: typed }),
     retype: typedCommand,
-    ...(flags.isOn('no-hooks') && { skipsHooks: () => true }),
+    ...(flags.isOn('no-hooks') && { skipsHooks: true }),
     // `npm start` sets the playground's kubeconfig.
     ...(unpack(program ?? '').calls[0]?.program === 'npm' && {
       implies: (name, value) =>

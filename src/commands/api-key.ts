@@ -10,6 +10,7 @@ import { type Pod, secret } from '../cluster/objects/objects.ts';
 import { type ApiKeySource, apiKeySourceOf } from '../cluster/objects/xerv-workloads.ts';
 import type { InputDigests } from '../cluster/types.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
+import { toJson } from '../plain/json.ts';
 import { openSession, type Session } from '../plan/session.ts';
 import { notFoundError, readError } from '../release/pods/read-errors.ts';
 import { adviceFor } from '../release/record/advice-under-tool.ts';
@@ -39,7 +40,7 @@ export async function apiKey(context: CommandContext): Promise<ExitCode> {
     ]);
     signal.throwIfAborted();
     for (const text of warnings) context.showOnStderr(`Warning: ${text}\n`);
-    context.print(`${wantsJson(context) ? JSON.stringify({ apiKey: key }) : key}\n`);
+    context.print(wantsJson(context) ? toJson({ apiKey: key }) : `${key}\n`);
     return exitCodes.done;
   } finally {
     await session.close();

@@ -4,6 +4,7 @@ import { throwIfProblems } from '../base/refuse.ts';
 import { catalogue } from '../checks/catalogue.ts';
 import { referenceOf } from '../checks/reference.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
+import { toJson } from '../plain/json.ts';
 import { formatCheck, formatChecks } from '../plain/reference-lines.ts';
 import { toCheckId, unknownCheck } from '../plan/input/skips.ts';
 
@@ -17,8 +18,7 @@ export async function explain(context: CommandContext): Promise<ExitCode> {
     throw new DeployError(exitCodes.usage, unknownCheck(id ?? '', context.invocation));
   const references = wanted.map(referenceOf);
   const [first] = references;
-  if (wantsJson(context))
-    context.print(`${JSON.stringify(id === undefined ? references : first)}\n`);
+  if (wantsJson(context)) context.print(toJson(id !== undefined && first ? first : references));
   else if (id === undefined || !first) context.show(formatChecks(references, context.palette));
   else context.show(formatCheck(first, context.palette));
   return exitCodes.done;

@@ -74,6 +74,7 @@ export async function get(context: CommandContext): Promise<ExitCode> {
     signal.throwIfAborted();
     if (isMasked)
       showOnStderr(`Warning: passwords show as ${secretMask}, so do not deploy this as it is.\n`);
+    // Every key here is the user's, so `toJson` must not drop any.
     if (wantsJson(context)) context.print(`${JSON.stringify(json())}\n`);
     else context.printYaml(yaml);
     return exitCodes.done;

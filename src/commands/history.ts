@@ -1,6 +1,7 @@
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import { formatHistory } from '../plain/history-lines.ts';
+import { toJson } from '../plain/json.ts';
 import { findHistory, readHistory } from '../plan/rollback/history.ts';
 import { openSession } from '../plan/session.ts';
 
@@ -14,7 +15,7 @@ export async function history(context: CommandContext): Promise<ExitCode> {
     signal.throwIfAborted();
     print(
       wantsJson(context)
-        ? `${JSON.stringify({ target, revisions })}\n`
+        ? toJson({ target, revisions })
         : formatHistory(revisions, context.palette),
     );
     return exitCodes.done;

@@ -2,6 +2,7 @@ import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import type { ListedRelease } from '../cluster/helm/list-releases.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
+import { toJson } from '../plain/json.ts';
 import { formatTable } from '../plain/table.ts';
 import { openSession } from '../plan/session.ts';
 import { findReleases } from '../plan/target/find-releases.ts';
@@ -24,7 +25,7 @@ export async function list(context: CommandContext): Promise<ExitCode> {
     const keptData = found.keptData.filter(isMeant);
 
     if (wantsJson(context)) {
-      print(`${JSON.stringify({ context: target.context, releases, keptData, notices })}\n`);
+      print(toJson({ context: target.context, releases, keptData, notices }));
       return exitCodes.done;
     }
 

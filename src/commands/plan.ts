@@ -1,12 +1,11 @@
 import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
-import { maskFixValues } from '../base/suspected-passwords.ts';
 import { describeTakenSettings } from '../checks/release/take-over.ts';
-import { findingForJson } from '../checks/results.ts';
 import type { Finding } from '../checks/types.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import { formatFindings } from '../plain/finding-lines.ts';
 import { formatHeading } from '../plain/heading.ts';
+import { toJson } from '../plain/json.ts';
 import { formatLines } from '../plain/line.ts';
 import { formatPreview } from '../plain/preview-lines.ts';
 import { describeFindings } from '../plan/findings/finding-problems.ts';
@@ -81,15 +80,7 @@ function formatJson(plan: DraftPlan): string {
   const { findings, preview, draft, noEffect } = plan;
   const values = maskValues(draft.values);
   const warnings = [...warningsOf(plan).map(noticeText), ...describeFindings(shownWarnings(plan))];
-  const output = {
-    version: 1,
-    ...preview,
-    values,
-    noEffect,
-    warnings,
-    findings: findings.map(findingForJson),
-  };
-  return `${JSON.stringify(output, maskFixValues)}\n`;
+  return toJson({ version: 1, ...preview, values, noEffect, warnings, findings });
 }
 
 const isOnStderr = ({ kind }: Warning): boolean => kind === 'input' || kind === 'values';

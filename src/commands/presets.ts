@@ -2,6 +2,7 @@ import { DeployError } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
+import { toJson } from '../plain/json.ts';
 import { formatPresets } from '../plain/reference-lines.ts';
 import { readPreset, readPresets, unknownPreset } from '../plan/input/preset-files.ts';
 
@@ -14,7 +15,15 @@ export async function presets(context: CommandContext): Promise<ExitCode> {
   if (name === undefined) {
     if (wantsJson(context))
       context.print(
-        `${JSON.stringify(all.map(({ name, title, summary, needs, warnings }) => ({ name, title, summary, needs, warnings })))}\n`,
+        toJson(
+          all.map(({ name, title, summary, needs, warnings }) => ({
+            name,
+            title,
+            summary,
+            needs,
+            warnings,
+          })),
+        ),
       );
     else context.show(formatPresets(all, context.palette));
     return exitCodes.done;
@@ -32,7 +41,7 @@ export async function presets(context: CommandContext): Promise<ExitCode> {
 
   if (wantsJson(context)) {
     const { title, summary, needs, warnings, values } = preset;
-    context.print(`${JSON.stringify({ name, title, summary, needs, warnings, values })}\n`);
+    context.print(toJson({ name, title, summary, needs, warnings, values }));
   } else context.printYaml(preset.text);
   return exitCodes.done;
 }

@@ -7,6 +7,7 @@ import { commandTarget, ownCommand } from '../cli/own-command.ts';
 import type { Invocation } from '../cli/parse.ts';
 import type { Writes } from '../cluster/writes.ts';
 import { AskCancelled } from '../plain/ask.ts';
+import { toJson } from '../plain/json.ts';
 import type { Palette } from '../plain/palette.ts';
 import { formatProblems } from '../plain/problems.ts';
 import type { ReleaseEvent } from '../release/events.ts';
@@ -120,5 +121,5 @@ function outcomeLine(parts: Omit<Outcome, 'type' | 'diagnoses'>): string {
     problems,
     next,
   };
-  return `${JSON.stringify(event)}\n`;
+  return toJson(event);
 }

@@ -1,9 +1,9 @@
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
-import { findingForJson } from '../checks/results.ts';
 import type { Finding } from '../checks/types.ts';
 import type { CommandContext } from '../command-context.ts';
 import { formatFindings } from '../plain/finding-lines.ts';
 import { formatHeading } from '../plain/heading.ts';
+import { toJson } from '../plain/json.ts';
 import { formatJunit } from '../plain/junit.ts';
 
 type About = Parameters<typeof formatHeading>[1];
@@ -28,7 +28,7 @@ function format(
   const { target, takenAt } = about;
   switch (flags.text('output')) {
     case 'json':
-      return `${JSON.stringify({ version: 1, target, ...(takenAt && { takenAt }), findings: findings.map(findingForJson) })}\n`;
+      return toJson({ version: 1, target, ...(takenAt && { takenAt }), findings });
     case 'junit':
       return formatJunit(findings, target);
     default: {

@@ -1,6 +1,6 @@
-import { maskFixValues } from '../base/suspected-passwords.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { createEventFormatter } from './event-lines.ts';
+import { toJson } from './json.ts';
 import type { Palette } from './palette.ts';
 
 /** Where the events of an invocation go. */
@@ -26,6 +26,6 @@ export function createTextReporter(
 /** One JSON document a line; the last one is the outcome. */
 export function createJsonReporter(write: Write): Reporter {
   return {
-    event: (event) => write(`${JSON.stringify({ ...event, brief: undefined }, maskFixValues)}\n`),
+    event: (event) => write(toJson(event)),
   };
 }

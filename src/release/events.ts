@@ -19,7 +19,6 @@ export interface ClaimState {
   readonly storageClass: string;
 }
 
-/** Symbols, so that they stay out of JSON. */
 export const nodeArchitecture = Symbol('nodeArchitecture');
 export const hasWrongArchitecture = Symbol('hasWrongArchitecture');
 export const nodeName = Symbol('nodeName');

@@ -10,6 +10,7 @@ import { uninstallRelease } from '../apply/uninstall/uninstall-release.ts';
 import type { Problem } from '../base/errors.ts';
 import { nameInSentence } from '../cluster/objects/identity.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
+import { toJson } from '../plain/json.ts';
 import type { Line } from '../plain/line.ts';
 import type { Reporter } from '../plain/reporter.ts';
 import type { Consent, Session } from '../plan/session.ts';
@@ -132,5 +133,5 @@ export function showUninstall(
     hooks,
     ledger: claims,
   };
-  context.print(`${JSON.stringify(event)}\n`);
+  context.print(toJson(event));
 }

@@ -15,7 +15,7 @@ export interface CommandTarget {
   /** What the user typed. A function, because JSON output has the target and must not have this. */
   readonly typed?: (() => TypedCommand) | undefined;
   /** Set by `--no-hooks`, from a flag, a variable or a saved plan. */
-  readonly skipsHooks?: () => true;
+  readonly skipsHooks?: boolean;
   /** The merged values, once they are read. They show which `--set` holds a password. */
   readonly values?: () => object;
   /** The typed command on another target, for code that does not know the flags. */

@@ -3,7 +3,6 @@ import type { ContainerStatus, PersistentVolumeClaim, Pod } from '../../cluster/
 import { endReason, hasEnded } from '../pods/leftovers.ts';
 import { isPodReady } from './snapshot.ts';
 
-/** A symbol, so that it stays out of JSON. */
 export const isOutdated = Symbol('isOutdated');
 
 /** A pod's row on the rollout screen and in `status`. `plain/rollout-lines.ts` formats it. */

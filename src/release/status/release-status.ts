@@ -14,7 +14,6 @@ import type { OutsideAccess } from './outside-access.ts';
 import type { WorkloadStatus } from './status-pods.ts';
 import type { RevisionStatus } from './status-revision.ts';
 
-/** As symbols, these fields stay out of JSON. */
 export const otherWorkload = Symbol('otherWorkload');
 export const faults = Symbol('faults');
 export const isInDoubt = Symbol('isInDoubt');

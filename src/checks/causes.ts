@@ -1,3 +1,4 @@
+import { emptyClaimsSubject } from './shared/empty-claims.ts';
 import { type CheckId, type Finding, subjects } from './types.ts';
 
 /** The checks that this file mentions, named after what they look at. */
@@ -67,8 +68,8 @@ const explanations: readonly Explanation[] = [
     symptoms: [{ check: checks.dryRun, quotes: /serviceaccount "[^"]+" not found/ }],
   },
   {
-    cause: { check: checks.storageClass, about: ['emptyClaims'] },
-    symptoms: [{ check: checks.immutableFields, about: ['emptyClaims'] }],
+    cause: { check: checks.storageClass, about: [emptyClaimsSubject] },
+    symptoms: [{ check: checks.immutableFields, about: [emptyClaimsSubject] }],
   },
   {
     cause: { check: checks.volumeGrowth },

@@ -83,7 +83,7 @@ export const onAmbient = (
   facts: Partial<Istio>,
   labels: Record<string, string> = {},
 ): CheckSituation => ({ values, facts: { istio: istio(facts), namespace: namespace(labels) } });
-export const works = { ambient: true, cni: true };
+export const ambientInstalled = { ambient: true, cni: true };
 export const outside = (
   entry: Tree,
   outboundPolicy: string,

@@ -2,6 +2,7 @@ import type { Problem } from '../../base/errors.ts';
 import { describeObject, inNamespace, otherNamespaceOf } from '../../cluster/objects/identity.ts';
 import type { PersistentVolumeClaim } from '../../cluster/objects/objects.ts';
 import type { ApiResult } from '../../cluster/types.ts';
+import type { Change } from '../../release/types.ts';
 import { claimsInUse } from '../../release/volumes/claim-sizes.ts';
 import { isFoundWithoutRecord } from '../../release/volumes/claims.ts';
 import { confirmKept } from '../../release/volumes/confirm-kept.ts';
@@ -55,17 +56,18 @@ function protectingStep(
 /** Reads the kept PVCs again. Returns their loss, or else the outcome's lines on what stays and how to delete it. */
 export async function reportHolders({
   deps,
-  change: { target, manifest, holders = [] },
+  change,
 }: Attempt): Promise<{ readonly loss?: Problem; readonly lines: readonly string[] }> {
-  const { namespace, release } = target;
-  const claimsOf = (some: readonly Holder[]) => some.flatMap(({ claims }) => claims);
+  const { target, holders = [] } = change;
   const readAgain = (claims: readonly PersistentVolumeClaim[]) =>
     confirmKept(
       deps.api,
       target,
       claims.map(({ metadata }) => metadata),
     );
-  const owned = claimsOf(holders.filter(ownsItsClaims));
+
+  const owners = holders.filter(ownsItsClaims);
+  const owned = claimsOf(owners);
   const { loss, doubt } = await readAgain(owned);
   if (loss) return { loss, lines: [] };
   if (doubt) return { lines: [doubt] };
@@ -73,26 +75,50 @@ export async function reportHolders({
   // Others may delete their own PVCs in a Namespace at any time, so that fails no change.
   const others = await readAgain(claimsOf(holders).filter((claim) => !owned.includes(claim)));
   const caveat = others.loss?.message ?? others.doubt;
-  const kept = caveat ? holders.filter(ownsItsClaims) : holders;
-
-  const isLocal = ({ metadata }: PersistentVolumeClaim) => metadata.namespace === namespace;
-  const isFoundLater = ({ object, claims }: Holder) =>
-    holderKindOf(object) === 'claim' &&
-    claims.some((claim) => isLocal(claim) && isFoundWithoutRecord(claim, release));
-  const strays = kept.filter((holder) => !isFoundLater(holder));
-
-  const used = claimsInUse(manifest.objects);
-  const unused = owned
-    .filter((claim) => !isLocal(claim) || !used.has(claim.metadata.name))
-    .map(({ metadata }) => metadata.uid);
-  const deletable = strays.filter(
-    (holder) => holdsOnly(holder, unused, namespace) || (holder.isUnsure && ownsItsClaims(holder)),
-  );
   return {
-    lines: [
-      ...(caveat ? [caveat] : []),
-      ...strays.map((holder) => `Kept ${describeHolder(holder, namespace)}.`),
-      ...adviseDeletion(deletable, target),
-    ],
+    lines: caveat ? [caveat, ...describeKept(owners, change)] : describeKept(holders, change),
   };
+}
+
+const claimsOf = (holders: readonly Holder[]): PersistentVolumeClaim[] =>
+  holders.flatMap(({ claims }) => claims);
+
+/** Names the holders that no later command will find, and says how to delete those that nothing uses. */
+function describeKept(kept: readonly Holder[], change: Change): string[] {
+  const { target } = change;
+  const { namespace } = target;
+  const untracked = kept.filter((holder) => !isFoundLater(holder, target));
+
+  const unused = findUnusedClaims(kept, change).map(({ metadata }) => metadata.uid);
+  const isDeletable = (holder: Holder) =>
+    holdsOnly(holder, unused, namespace) || (holder.isUnsure && ownsItsClaims(holder));
+
+  return [
+    ...untracked.map((holder) => `Kept ${describeHolder(holder, namespace)}.`),
+    ...adviseDeletion(untracked.filter(isDeletable), target),
+  ];
+}
+
+/** Whether the holder is a PVC that later commands find without helm's record. */
+function isFoundLater(
+  { object, claims }: Holder,
+  { namespace, release }: Change['target'],
+): boolean {
+  return (
+    holderKindOf(object) === 'claim' &&
+    claims.some(
+      (claim) => claim.metadata.namespace === namespace && isFoundWithoutRecord(claim, release),
+    )
+  );
+}
+
+/** Finds the PVCs that these holders own, and that the new manifest does not use. */
+function findUnusedClaims(
+  holders: readonly Holder[],
+  { target, manifest }: Change,
+): PersistentVolumeClaim[] {
+  const used = claimsInUse(manifest.objects);
+  return claimsOf(holders.filter(ownsItsClaims)).filter(
+    ({ metadata }) => metadata.namespace !== target.namespace || !used.has(metadata.name),
+  );
 }

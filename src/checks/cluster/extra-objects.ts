@@ -26,32 +26,50 @@ function itemsOf({ effective: { extraObjects } }: CheckInput): readonly TreeNode
 export const isForeign = ({ kind, metadata }: ManifestObject): boolean =>
   kind === 'Job' || !isOfXervChart(metadata);
 
+/** An item of `extraObjects`, before helm has filled in its templates. */
+interface Item {
+  readonly index: number;
+  readonly node: TreeNode;
+}
+
+type Match = (
+  object: ManifestObject,
+  items: readonly Item[],
+  input: CheckInput,
+) => Item | undefined;
+
 /** Finds the index of the map in `extraObjects` that makes an object. */
 export function findExtraIndex(object: ManifestObject, input: CheckInput): number | undefined {
-  const items = [...itemsOf(input).entries()].filter(
-    ([, item]) => getNode(item, ['kind']) === object.kind,
-  );
-  const { namespace } = input.target;
-  const named = items.filter(
-    ([, item]) => getNode(item, ['metadata', 'name']) === object.metadata.name,
-  );
-  const same = named.find(([, item]) =>
-    findById(toObjects(item), idOf(object, namespace), namespace),
-  );
-  // An item's namespace may be a template. Then its name decides, unless another object has it, too.
-  const hasNamesake = input.objects.some(
-    (one) => keyOf(one) === keyOf(object) && idOf(one, namespace) !== idOf(object, namespace),
-  );
-  const found = same ?? (hasNamesake ? undefined : named[0]);
-  if (found) return found[0];
-
-  // A name may be a template. helm keeps the order within a kind, except that it puts hooks last.
-  // An item that is a text may add any number of objects.
-  const rendered = input.objects.filter((one) => one.kind === object.kind && isForeign(one));
-  const hasHook = !rendered.every(isPartOfRelease);
-  const isInOrder = rendered.length === items.length && (!hasHook || items.length === 1);
-  return isInOrder ? items[rendered.indexOf(object)]?.[0] : undefined;
+  const ofKind = itemsOf(input)
+    .map((node, index) => ({ node, index }))
+    .filter(({ node }) => getNode(node, ['kind']) === object.kind);
+  return (matchByName(object, ofKind, input) ?? matchByPosition(object, ofKind, input))?.index;
 }
+
+const matchByName: Match = (object, items, { objects, target: { namespace } }) => {
+  const id = idOf(object, namespace);
+  const named = items.filter(
+    ({ node }) => getNode(node, ['metadata', 'name']) === object.metadata.name,
+  );
+  const exact = named.find(({ node }) => findById(toObjects(node), id, namespace));
+  if (exact) return exact;
+
+  // The item's namespace may be a template. The name alone is enough if no other object has it.
+  const isAmbiguous = objects.some(
+    (other) => keyOf(other) === keyOf(object) && idOf(other, namespace) !== id,
+  );
+  return isAmbiguous ? undefined : named[0];
+};
+
+/** Finds an item whose name is a template. helm keeps the order of the objects within a kind. */
+const matchByPosition: Match = (object, items, { objects }) => {
+  const rendered = objects.filter((other) => other.kind === object.kind && isForeign(other));
+  // An item that is a text may add any number of objects.
+  if (rendered.length !== items.length) return undefined;
+  // helm puts hooks last.
+  if (items.length > 1 && !rendered.every(isPartOfRelease)) return undefined;
+  return items[rendered.indexOf(object)];
+};
 
 /** Finds a rendered object, if it comes from `extraObjects`. */
 export function findExtraObject(id: ObjectId, input: CheckInput): ManifestObject | undefined {

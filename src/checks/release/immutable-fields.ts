@@ -26,6 +26,7 @@ import { orPass, report, unanswered } from '../results.ts';
 import {
   adviseDeleting,
   type EmptyClaims,
+  emptyClaimsSubject,
   findEmptyStatefulSet,
   isUnbound,
 } from '../shared/empty-claims.ts';
@@ -51,8 +52,8 @@ interface Comparison {
 /** A change that the API server would refuse. */
 interface Refusal {
   readonly difference: ImmutableDifference;
-  /** Every volume of the release that is larger than in the manifest. */
-  readonly grown: readonly ImmutableDifference[];
+  /** Every volume that this change would shrink. The advice for a rollback must cover them all. */
+  readonly shrinking: readonly ImmutableDifference[];
   /** What the existing PVCs keep in that field, even if their StatefulSet is replaced. */
   readonly keptSetting: KeptSetting | undefined;
 }
@@ -66,22 +67,21 @@ async function findProblems(
   api: ReadApi,
   cluster: ClusterReader,
 ): Promise<CheckResult[]> {
-  const { objects, isRollback } = input;
   const [workloads, pvcs, keptSettings] = await Promise.all([
     compareWorkloads(input, api),
     compareClaims(input, api),
-    findKeptSettings(objects, cluster),
+    findKeptSettings(input.objects, cluster),
   ]);
   const comparisons = [...workloads, ...pvcs];
 
   const changes = comparisons.flatMap(({ differences }) => differences);
-  const grown = changes.filter(shrinks);
+  const shrinking = changes.filter(wouldShrink);
   const refusals = changes
-    .filter((difference) => !isReplaceable(difference) || (shrinks(difference) && !isRollback))
+    .filter((difference) => isRefused(difference, input))
     .map(
       (difference): Refusal => ({
         difference,
-        grown,
+        shrinking,
         keptSetting: keptSettings.find(
           ({ statefulSet, field }) => statefulSet === difference.name && field === difference.field,
         ),
@@ -98,6 +98,11 @@ async function findProblems(
 
   const answers = comparisons.map(({ live }) => live);
   return [...failures, ...warnings, ...unanswered('the live workload and PVCs', answers)];
+}
+
+/** A guided step can replace a StatefulSet. Only a rollback may give it a smaller claim template, and its PVCs keep their size. */
+function isRefused(difference: ImmutableDifference, { isRollback }: CheckInput): boolean {
+  return !isReplaceable(difference) || (wouldShrink(difference) && !isRollback);
 }
 
 function compareWorkloads({ target, objects }: CheckInput, api: ReadApi): Promise<Comparison[]> {
@@ -128,7 +133,7 @@ function compareClaims(
       const path = `${paths.claims(elsewhere ?? target.namespace)}/${name}`;
       const live = await optional(api.get(path, persistentVolumeClaim));
       const differences = live.ok && live.value ? claimDifferences(live.value, claim) : [];
-      return { name, live, differences: elsewhere ? differences.filter(shrinks) : differences };
+      return { name, live, differences: elsewhere ? differences.filter(wouldShrink) : differences };
     }),
   );
 }
@@ -148,19 +153,19 @@ function judgeKeptSetting(
 
 /** Reports a refusal as a failure, with a way out: undo the change, or delete empty PVCs. */
 async function reportRefusal(
-  { difference, grown, keptSetting }: Refusal,
+  { difference, shrinking, keptSetting }: Refusal,
   input: CheckInput,
   api: ReadApi,
   cluster: ClusterReader,
 ): Promise<CheckResult> {
   const { kind, name, field, live, wanted } = difference;
-  const object = `${kind}/${name}`;
+  const objectSubject = `${kind}/${name}`;
   const problem: Problem = {
     message: `${kind} ${name}: ${field} cannot be changed from ${live} to ${wanted}.`,
     why: 'This field of an existing object is immutable.',
     next:
-      input.goal && shrinks(difference)
-        ? adviseUpgradeBack(input.goal, grown, input)
+      input.goal && wouldShrink(difference)
+        ? adviseUpgradeBack(input.goal, shrinking, input)
         : advise(difference, input, keptSetting),
   };
 
@@ -168,7 +173,10 @@ async function reportRefusal(
   const emptyClaims = await findEmptyClaims(difference, input, api);
   if (emptyClaims) {
     const next = `No volume exists yet. Make room for new PVCs, then run this again.\n${adviseDeleting(input.target, emptyClaims)}`;
-    return { ...report('fail', { ...problem, next }), [subjects]: [object, 'emptyClaims'] };
+    return {
+      ...report('fail', { ...problem, next }),
+      [subjects]: [objectSubject, emptyClaimsSubject],
+    };
   }
 
   // The chart's values for volumes do not reach an extra object.
@@ -178,7 +186,7 @@ async function reportRefusal(
       ? coreId(kind, name, namespace)
       : workloadId(difference, namespace);
   const fixes = findExtraObject(id, input) ? [] : await offerLiveValue(difference, input, cluster);
-  return { ...report('fail', problem, fixes), [subjects]: [object] };
+  return { ...report('fail', problem, fixes), [subjects]: [objectSubject] };
 }
 
 /** Finds the PVCs whose class would change, if none of them has a volume yet. */
@@ -199,7 +207,7 @@ async function findEmptyClaims(
   return live.ok && isUnbound(live.value) ? { names: [name] } : undefined;
 }
 
-function shrinks({ field, live, wanted }: ImmutableDifference): boolean {
+function wouldShrink({ field, live, wanted }: ImmutableDifference): boolean {
   return `.${field}`.endsWith(sizeField) && isSmaller(wanted, live);
 }
 

@@ -17,6 +17,9 @@ export interface EmptyClaims {
   readonly statefulSet?: string | undefined;
 }
 
+/** Marks a result about such PVCs, so that `causes.ts` reports their StorageClass as the one cause. */
+export const emptyClaimsSubject = 'emptyClaims';
+
 /** Whether the PVC has no volume, and so no data. */
 export const isUnbound = (
   claim: PersistentVolumeClaim | undefined,

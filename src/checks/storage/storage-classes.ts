@@ -21,7 +21,12 @@ import { isDefaultClass } from '../../facts/reads/storage-classes.ts';
 import { awaitAll, toReadError, unwrap } from '../../facts/reads.ts';
 import { orIf, orPass, report, unanswered, unread } from '../results.ts';
 import { skipIfLater } from '../shared/coming-later.ts';
-import { adviseDeleting, findEmptyStatefulSet, isUnbound } from '../shared/empty-claims.ts';
+import {
+  adviseDeleting,
+  emptyClaimsSubject,
+  findEmptyStatefulSet,
+  isUnbound,
+} from '../shared/empty-claims.ts';
 import {
   isStatic,
   releasedProblems,
@@ -226,7 +231,7 @@ async function stuckProblems(
     why: [...new Set(stuck.map(({ why }) => why))].join('; '),
     next: `Make room for new PVCs, then run this again with a class that works.\n${adviseDeleting(input.target, empty)}`,
   });
-  return [{ ...failure, [subjects]: ['emptyClaims'] }];
+  return [{ ...failure, [subjects]: [emptyClaimsSubject] }];
 }
 
 /** Nothing, if a provisioner makes its volume. */

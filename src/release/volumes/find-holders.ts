@@ -42,6 +42,16 @@ interface Fate {
   readonly isUnsure?: boolean;
 }
 
+type ClaimFate = Fate & { readonly claim: PersistentVolumeClaim };
+
+/** The PVCs that an object could hold. */
+interface NearbyClaims {
+  /** Their namespace, or `allNamespaces`. It is absent if not even that could be read. */
+  readonly scope?: string;
+  readonly claims: readonly PersistentVolumeClaim[];
+  readonly isUnreadable: boolean;
+}
+
 /**
  * Finds the objects that would take a volume with them. From each PVC, it follows the live cluster to all that
  * the PVC depends on: its Namespace, its PersistentVolume, its owners, and their owners and CRDs.
@@ -64,24 +74,36 @@ export async function findHolders(
     deleted: new Map(candidates.map(({ id, object }) => [id, object])),
     isClusterWide: candidates.some(({ scope }) => scope === allNamespaces),
   };
-  const listed = candidates.flatMap(({ claims = [] }) => claims).filter(holdsData);
+  const listed = candidates.flatMap(({ claims }) => claims).filter(holdsData);
   const claims = [...new Map(listed.map((claim) => [claim.metadata.uid, claim])).values()];
   const fates = await inParallel(claims, parallelReads, async (claim) => ({
     claim,
     ...(await fateOfClaim(search, claim)),
   }));
 
-  return candidates.flatMap(({ object, scope, claims: near }): Holder[] => {
-    const held = fates.flatMap(({ claim, holders }) => (holders.includes(object) ? claim : []));
-    const hasUnreadOwner = fates.some(
-      ({ claim, isUnsure }) => isUnsure && (!scope || claim.metadata.namespace === scope),
+  return candidates
+    .map(({ object, ...nearby }) => judgeObject(object, nearby, fates))
+    .filter(
+      ({ object, claims, isUnsure }) =>
+        claims.length > 0 || isUnsure || isOwnNamespace(object, releaseNamespace),
     );
-    const isUnsure = near
-      ? hasUnreadOwner && held.length === 0 && mayOwnClaims(object)
-      : mayHoldClaims(object);
-    const holds = held.length > 0 || isUnsure || isOwnNamespace(object, releaseNamespace);
-    return holds ? [{ object, claims: held, isUnsure }] : [];
-  });
+}
+
+/** Says which PVCs an object holds, and whether a failed read may hide some. */
+function judgeObject(
+  object: ManifestObject,
+  { scope, isUnreadable }: NearbyClaims,
+  fates: readonly ClaimFate[],
+): Holder {
+  const claims = fates.filter(({ holders }) => holders.includes(object)).map(({ claim }) => claim);
+  if (isUnreadable) return { object, claims, isUnsure: mayHoldClaims(object) };
+  if (claims.length > 0) return { object, claims, isUnsure: false };
+
+  // An owner that could not be read may itself belong to this object.
+  const hasUnreadOwner = fates
+    .filter(({ claim }) => scope === allNamespaces || claim.metadata.namespace === scope)
+    .some(({ isUnsure }) => isUnsure);
+  return { object, claims, isUnsure: hasUnreadOwner && mayOwnClaims(object) };
 }
 
 /** Stops a change if one of the objects that helm deletes has begun to hold data since the review. */
@@ -115,16 +137,15 @@ async function locate(
   return { address, isNamespaced, id: idOf({ ...object, metadata }, releaseNamespace) };
 }
 
-/** Lists the PVCs that an object could hold. `claims` is absent if they cannot be read. */
 async function listClaimsNear(
   { api, releaseNamespace, signal }: Pick<Search, 'api' | 'releaseNamespace' | 'signal'>,
   object: ManifestObject,
   isNamespaced: boolean,
-): Promise<{ readonly scope?: string; readonly claims?: readonly PersistentVolumeClaim[] }> {
+): Promise<NearbyClaims> {
   const list = async (scope: string) => {
     const path = scope === allNamespaces ? paths.allClaims : paths.claims(scope);
     const read = await api.list(path, persistentVolumeClaim, signal);
-    return { scope, ...(read.ok && { claims: read.value }) };
+    return { scope, claims: read.ok ? read.value : [], isUnreadable: !read.ok };
   };
   const kind = holderKindOf(object);
   const { name } = object.metadata;
@@ -132,7 +153,8 @@ async function listClaimsNear(
   if (kind === 'namespace') return list(name);
   if (kind === 'volume') {
     const read = await optional(api.get(paths.volume(name), persistentVolume, signal));
-    return read.ok ? list(read.value?.spec.claimRef?.namespace || releaseNamespace) : {};
+    if (!read.ok) return { claims: [], isUnreadable: true };
+    return list(read.value?.spec.claimRef?.namespace || releaseNamespace);
   }
   if (isNamespaced) return list(namespaceOf(object, releaseNamespace));
   return list(mayHoldClaims(object) ? allNamespaces : releaseNamespace);

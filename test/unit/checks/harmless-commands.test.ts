@@ -7,6 +7,7 @@ import type { Tree } from '../../../src/values/tree.ts';
 import { hpaValues, kedaValues, operatorWith } from '../../support/check-facts.ts';
 import { type CheckSituation, type KnownFacts, runCheck } from '../../support/check-input.ts';
 import {
+  ambientInstalled,
   ambientValues,
   controller,
   injection,
@@ -18,7 +19,6 @@ import {
   object,
   onAmbient,
   revision,
-  works,
 } from '../../support/mesh-situations.ts';
 import type { FactName } from '../../support/reads.ts';
 import { readRecording } from '../../support/recordings.ts';
@@ -216,7 +216,7 @@ test('Linkerd gets the Gateway API that it supports, and only if none is install
 });
 
 test('the waypoint covers XERV’s Service, not the whole namespace', async () => {
-  const [result] = await runCheck('XV-503', onAmbient(ambientValues(), works));
+  const [result] = await runCheck('XV-503', onAmbient(ambientValues(), ambientInstalled));
   expect(result?.remedies?.[0]).toMatchObject({
     command: 'istioctl waypoint apply -n xerv --name xerv-waypoint',
     changes: [{ path: ['service', 'labels', 'istio.io/use-waypoint'], value: 'xerv-waypoint' }],

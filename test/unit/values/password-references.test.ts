@@ -8,6 +8,7 @@ import {
 import { maskExpression, maskNode, recognised } from '../../../src/values/mask.ts';
 import { maskManifest, maskValues } from '../../../src/values/masked-manifest.ts';
 import type { Tree } from '../../../src/values/tree.ts';
+import { openLab } from '../../support/memory/lab.ts';
 
 const braces = (name: string) => `\${${name}}`;
 const url = (password: string) => `postgres://orders:${password}@127.0.0.1:5432/orders`;
@@ -176,4 +177,12 @@ test.each([
 ])('$name=$value holds $count passwords', ({ name, value, count }) => {
   expect(findCredentials(variable(name, value))).toHaveLength(count);
   expect(mayHoldPassword(variable(name, value))).toBe(count > 0);
+});
+
+test('a reference in extraEnv does not excuse one in the backend’s URL', async () => {
+  const { run } = await openLab();
+  const variable = 'extraEnv[0].name=CACHE,extraEnv[0].value=redis://:$(A)@cache';
+  expect(await run(`install --yes --set ${variable}`)).toMatchObject({ code: 0 });
+  const both = await run(`upgrade --yes --set ${variable},dispatch.redis.url=redis://:$(A)@cache`);
+  expect(both).toMatchObject({ code: 2, text: expect.stringContaining('password') });
 });

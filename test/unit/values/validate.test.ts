@@ -11,6 +11,7 @@ import {
   validateLayers,
   validateValues,
 } from '../../../src/values/validate.ts';
+import { openLab } from '../../support/memory/lab.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 
 const messages = (values: Tree) => validateValues(values).map(({ message }) => message);
@@ -263,4 +264,13 @@ test.each(['redis', 'nats'])('suggests none of XERV’s own values for %s', (ser
     `mean dispatch.${server}.bundled.resources?`,
   );
   expect(explain({ resources: {} })).toContain(`mean dispatch.${server}.bundled.resources?`);
+});
+
+test('the refusal of a schedule with zero replicas explains its window', async () => {
+  const cron = [{ timezone: 'UTC', start: '@daily', end: '@weekly', desiredReplicas: 0 }];
+  const { run } = await openLab();
+  const { text } = await run(
+    `install --set-json keda.triggers.cron=${JSON.stringify(cron)} --dry-run`,
+  );
+  expect(text).toContain('A window is when XERV runs.');
 });

@@ -1,6 +1,7 @@
 import type { CheckSituation } from '../../../support/check-input.ts';
 import { judgeTable, type Row } from '../../../support/check-table.ts';
 import {
+  ambientInstalled,
   ambientValues,
   down,
   injection,
@@ -12,7 +13,6 @@ import {
   outside,
   revision,
   strict,
-  works,
 } from '../../../support/mesh-situations.ts';
 
 const noIstio = istio({ served: false, revisions: [] });
@@ -142,7 +142,7 @@ const table: readonly Row[] = [
   [
     'XV-503',
     'sidecars in an ambient namespace',
-    onAmbient(strict, works, {
+    onAmbient(strict, ambientInstalled, {
       'istio.io/dataplane-mode': 'ambient',
       'istio.io/use-waypoint': 'waypoint',
     }),
@@ -156,11 +156,11 @@ const table: readonly Row[] = [
   ],
   ['XV-503', 'no ztunnel', onAmbient(ambientValues(), { cni: true }), ['fail']],
   ['XV-503', 'no CNI', onAmbient(ambientValues(), { ambient: true }), ['fail']],
-  ['XV-503', 'no waypoint', onAmbient(ambientValues(), works), ['warn']],
+  ['XV-503', 'no waypoint', onAmbient(ambientValues(), ambientInstalled), ['warn']],
   [
     'XV-503',
     'waypoint',
-    onAmbient(ambientValues(), works, { 'istio.io/use-waypoint': 'waypoint' }),
+    onAmbient(ambientValues(), ambientInstalled, { 'istio.io/use-waypoint': 'waypoint' }),
     ['pass'],
   ],
   ['XV-503', 'no Istio', onAmbient(ambientValues(), { revisions: [] }), ['skip']],

@@ -2,6 +2,7 @@ import type { Tree } from '../../../../src/values/tree.ts';
 import type { CheckSituation } from '../../../support/check-input.ts';
 import { judgeTable, type Row } from '../../../support/check-table.ts';
 import {
+  ambientInstalled,
   istio,
   linkerd,
   mesh,
@@ -9,7 +10,6 @@ import {
   noLinkerd,
   onAmbient,
   strict,
-  works,
 } from '../../../support/mesh-situations.ts';
 
 const besideAnother = (
@@ -92,7 +92,7 @@ const table: readonly Row[] = [
     {
       values: mesh('linkerd'),
       facts: {
-        istio: istio(works),
+        istio: istio(ambientInstalled),
         namespace: namespace({ 'istio.io/dataplane-mode': 'ambient' }),
       },
     },

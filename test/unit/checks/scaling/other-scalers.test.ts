@@ -1,7 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { ManifestObject } from '../../../../src/cluster/objects/manifest.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
+import { openCrd } from '../../../support/add-ons.ts';
 import { fix, runCheck, statusesOf } from '../../../support/check-input.ts';
+import { openLabWithAddOns } from '../../../support/memory/add-on-lab.ts';
+import { openLab, raft } from '../../../support/memory/lab.ts';
 
 const deployment: ManifestObject = {
   apiVersion: 'apps/v1',
@@ -154,5 +157,47 @@ describe('XV-423', () => {
     expect(await statusesOf('XV-423', { values: hpa, live: {}, unknown: ['workload'] })).toEqual([
       'unknown',
     ]);
+  });
+});
+
+describe('another autoscaler', () => {
+  const redis = 'install --backend redis --redis-bundled';
+
+  test.each([
+    ['Off', 0],
+    ['Recreate', 3],
+  ])('that is a VPA in mode %s lets --vpa exit with %i', async (updateMode, exitCode) => {
+    const { api, run } = await openLabWithAddOns();
+    api.put(openCrd('autoscaling.k8s.io', 'VerticalPodAutoscaler'));
+    api.put({
+      kind: 'VerticalPodAutoscaler',
+      metadata: { name: 'sizing', namespace: 'xerv' },
+      spec: { targetRef: { kind: 'Deployment', name: 'xerv' }, updatePolicy: { updateMode } },
+    });
+    const { code, text } = await run(
+      `${redis} --vpa initial --skip-check XV-416=unneeded --dry-run`,
+    );
+    expect([code, text.includes('XV-422')], text).toEqual([exitCode, exitCode !== 0]);
+  });
+
+  test.each([
+    [raft, 'StatefulSet', ['extra scales StatefulSet/xerv, whose raft members are fixed.']],
+    [`${redis} --autoscaling hpa`, 'Deployment', ['extra scales Deployment/xerv already']],
+    [`${redis} --autoscaling hpa`, 'StatefulSet', []],
+  ])('in extraObjects at most warns: %s, on a %s', async (install, kind, warnings) => {
+    const extra = {
+      apiVersion: 'autoscaling/v2',
+      kind: 'HorizontalPodAutoscaler',
+      metadata: { name: 'extra', labels: { 'helm.sh/chart': 'xerv-1.0.0' } },
+      spec: { scaleTargetRef: { kind, name: 'xerv' }, maxReplicas: 5 },
+    };
+    const { run } = install === raft ? await openLab() : await openLabWithAddOns();
+    const { code, text } = await run(
+      `${install} --dry-run --set-json extraObjects=${JSON.stringify([extra])}`,
+    );
+    expect(code, text).toBe(0);
+    expect(text.split('\n').filter((line) => line.includes('XV-422'))).toEqual(
+      warnings.map((warning) => expect.stringContaining(warning)),
+    );
   });
 });

@@ -1,0 +1,33 @@
+import { expect, test } from 'vitest';
+import { serviceObject } from '../../../support/add-ons.ts';
+import { openLab } from '../../../support/memory/lab.ts';
+
+const withSentinel = {
+  ...serviceObject('xerv', 'cache', 6379),
+  spec: { ports: [{ port: 6379 }, { port: 26379 }] },
+};
+
+test.each([
+  ['--redis-url redis+sentinel://cache:26379/main', true],
+  ['--set dispatch.redis.url=redis+sentinel://cache:26379/main', true],
+  ['--redis-url redis://10.0.0.9:26379', true],
+  ['--redis-url redis://cache', true],
+  ['--redis-url redis://primary', false],
+])('for %s, the program says that XERV needs the primary: %s', async (flag, saysSo) => {
+  const { api, run } = await openLab();
+  api.put(serviceObject('xerv', 'primary', 6379));
+  api.put(withSentinel);
+  const { text } = await run(`install --backend redis ${flag} --dry-run`);
+  expect(text.includes('always leads to the primary'), text).toBe(saysSo);
+});
+
+test.each([
+  ['', false],
+  ['--plain', true],
+])('the wizard "%s" offers a Service with Sentinel: %s', async (flag, isOffered) => {
+  const { api, wizard } = await openLab();
+  api.put(withSentinel);
+  const { last } = await wizard(['Custom', 'Redis'], `--context lab -n xerv ${flag}`);
+  expect(last?.title).toBe('Where is Redis?');
+  expect(JSON.stringify(last?.options).includes('cache.xerv.svc')).toBe(isOffered);
+});

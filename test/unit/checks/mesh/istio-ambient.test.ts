@@ -1,0 +1,42 @@
+import { describe, expect, test } from 'vitest';
+import type { Tree } from '../../../../src/values/tree.ts';
+import { runCheck } from '../../../support/check-input.ts';
+import {
+  ambientInstalled,
+  ambientValues,
+  object,
+  onAmbient,
+} from '../../../support/mesh-situations.ts';
+
+describe('in ambient mode', () => {
+  const withoutWaypoint = (values: Tree) => onAmbient(values, ambientInstalled);
+  const behindWaypoint = (values: Tree) =>
+    onAmbient(values, ambientInstalled, { 'istio.io/use-waypoint': 'shared' });
+
+  test.each<[string, Tree]>([
+    ['NetworkPolicy', { ...ambientValues(), networkPolicy: { enabled: true } }],
+    ['AuthorizationPolicy', ambientValues({ authorizationPolicy: { enabled: true } })],
+  ])('a waypoint is a risk beside the %s, and no fix', async (policy, values) => {
+    expect(await runCheck('XV-503', behindWaypoint(values))).toMatchObject([
+      {
+        status: 'warn',
+        message: `Behind waypoint shared, the ${policy} cannot tell callers apart.`,
+      },
+    ]);
+    const [without] = await runCheck('XV-503', withoutWaypoint(values));
+    expect(JSON.stringify(without?.remedies)).not.toMatch(/use-waypoint|istioctl/);
+  });
+
+  const withoutToken = { from: [{ source: { notRequestPrincipals: ['*'] } }] };
+  test.each([
+    ['warn', { action: 'DENY', rules: [withoutToken] }],
+    ['warn', { rules: [{ to: [{ operation: { methods: ['GET'] } }] }] }],
+    ['warn', { rules: [{ when: [{ key: 'request.headers[team]', values: ['a'] }] }] }],
+    ['pass', { rules: [{ from: [{ source: { ipBlocks: ['10.0.0.1'] } }] }] }],
+    ['pass', { targetRefs: [{ kind: 'Service', name: 'xerv' }], rules: [withoutToken] }],
+  ])('XV-503 says %s of the policy %j', async (status, spec) => {
+    const objects = [object('AuthorizationPolicy', spec, 'security.istio.io/v1')];
+    const situation = { ...behindWaypoint(ambientValues()), objects };
+    expect(await runCheck('XV-503', situation)).toMatchObject([{ status }]);
+  });
+});

@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { version } from '../package.json';
@@ -11,17 +10,12 @@ import { opensWizard, withoutWizard, withWizard } from './cli/opens-wizard.ts';
 import { type Invocation, parseInvocation } from './cli/parse.ts';
 import { type Cancellation, finalExitCode, listenForSignals } from './cli/signals.ts';
 import { detectTerminal } from './cli/terminal.ts';
-import { createWrites } from './cluster/writes.ts';
 import type { CommandContext } from './command-context.ts';
+import { createContext } from './commands/create-context.ts';
 import { hideContentInArguments, hideContentInVariables } from './commands/hide-content.ts';
-import { openDebugFile, openDebugLog } from './commands/open-debug-log.ts';
 import { reportFailure, reportForcedExit } from './commands/report-failure.ts';
-import { createCleanup } from './files/cleanup.ts';
 import { describeFileProblem, errorCode } from './files/file-problem.ts';
-import { goToSamePlace } from './files/same-place.ts';
-import { createAsk } from './plain/ask.ts';
-import { createLineAsk } from './plain/line-ask.ts';
-import { drainOf, printOn, printYamlOn, sayOn } from './plain/output.ts';
+import { sayOn } from './plain/output.ts';
 import { createPalette } from './plain/palette.ts';
 import { formatProblems } from './plain/problems.ts';
 import { findOwnProgram } from './shell/own-program.ts';
@@ -34,8 +28,37 @@ const packageRoot = fileURLToPath(new URL('..', import.meta.url));
 // unfinished module with an exit code of its own.
 export const finished: Promise<void> = main(process);
 
-/** Parses the invocation, runs its command and sets the exit code. Nothing else sets it. */
+type Command = (context: CommandContext, openUi: () => Promise<Ui>) => Promise<ExitCode>;
+
+/** Parses the invocation, runs its command and sets the exit code. No other file sets it. */
 async function main(proc: NodeJS.Process): Promise<void> {
+  const { args, parsed, warnings } = parse(proc);
+  const output = openOutput(proc, parsed);
+
+  const answer = versionOrHelp(args, proc.stdout);
+  // The exit code of a change describes the cluster, even if its output is lost.
+  const changes =
+    answer === undefined && changesCluster(parsed.command) && !parsed.flags.isOn('dry-run');
+  watchOutput(proc, output, changes ? undefined : exitCodes.failure);
+  if (answer !== undefined) {
+    proc.stdout.write(answer);
+    return;
+  }
+
+  const usesWizard = opensWizard(parsed, output.terminal);
+  const invocation: Invocation = usesWizard ? withWizard(parsed) : withoutWizard(parsed);
+  // This comes before the signal handlers, so that Ctrl+C during the start ends the process at once.
+  const command = await loadCommand(invocation, usesWizard);
+  const cancellation = listenForSignals(proc);
+  for (const notice of [...warnings, ...invocation.notices]) output.showOnStderr(`${notice}\n`);
+
+  const { signal } = cancellation;
+  const context = createContext(proc, { ...output, invocation, packageRoot, signal, usesWizard });
+  await runCommand(proc, command, context, { cancellation, usesWizard });
+}
+
+/** Turns the arguments and variables into an invocation. The `warnings` are about the variables. */
+function parse(proc: NodeJS.Process) {
   const args = hideContentInArguments(proc.argv.slice(2));
   trimVariables(proc.env);
   const warnings = hideContentInVariables(proc.env);
@@ -46,62 +69,36 @@ async function main(proc: NodeJS.Process): Promise<void> {
     (folder) => existsSync(join(folder, 'Chart.yaml')),
     (name) => existsSync(join(packageRoot, 'presets', `${name}.yaml`)),
   );
+  return { args, parsed, warnings };
+}
 
-  const terminal = detectTerminal(proc, parsed.flags);
-  const palette = createPalette(terminal);
-  const showOnStderr = sayOn(proc.stderr, terminal);
+function openOutput(
+  proc: NodeJS.Process,
+  { flags }: Invocation,
+): Pick<CommandContext, 'terminal' | 'palette' | 'showOnStderr'> {
+  const terminal = detectTerminal(proc, flags);
+  // If stderr fails, there is nowhere left to report it.
   proc.stderr.on('error', () => {});
-  const answer = ['--version', '-V', 'version'].includes(args[0] ?? '')
-    ? `${version}\n`
-    : helpFor(args, proc.stdout.columns || undefined, proc.stdout.isTTY);
-  // The exit code of a change describes the cluster, even if its output is lost.
-  const changes =
-    answer === undefined && changesCluster(parsed.command) && !parsed.flags.isOn('dry-run');
-  watchOutput(proc, { showOnStderr, palette }, changes ? undefined : exitCodes.failure);
-  if (answer !== undefined) {
-    proc.stdout.write(answer);
-    return;
-  }
+  return { terminal, palette: createPalette(terminal), showOnStderr: sayOn(proc.stderr, terminal) };
+}
 
-  const usesWizard = opensWizard(parsed, terminal);
-  const invocation: Invocation = usesWizard ? withWizard(parsed) : withoutWizard(parsed);
-  // This comes before the signal handlers, so that Ctrl+C during the start ends the process at once.
-  const command = await loadCommand(invocation, usesWizard);
-  const cancellation = listenForSignals(proc);
-  const cleanup = createCleanup();
-  proc.on('exit', () => cleanup.run());
-  for (const notice of [...warnings, ...invocation.notices]) showOnStderr(`${notice}\n`);
+/** Returns the text to print if the arguments only ask for the version or for help. */
+function versionOrHelp(args: readonly string[], stdout: NodeJS.WriteStream): string | undefined {
+  if (['--version', '-V', 'version'].includes(args[0] ?? '')) return `${version}\n`;
+  return helpFor(args, stdout.columns || undefined, stdout.isTTY);
+}
 
-  const { signal } = cancellation;
-  const show = sayOn(proc.stdout, terminal);
-  const output = new AbortController();
-  proc.stdout.once('error', () => output.abort());
+/** Runs the command and sets the exit code, even if the process ends before the command does. */
+async function runCommand(
+  proc: NodeJS.Process,
+  command: Command,
+  baseContext: Omit<CommandContext, 'concluded'>,
+  { cancellation, usesWizard }: { cancellation: Cancellation; usesWizard: boolean },
+): Promise<void> {
+  const { invocation } = baseContext;
   let concluded: ExitCode | undefined;
-  const outside = { env: proc.env, homeDirectory: homedir(), palette, showOnStderr, cleanup };
-  const openLog = () => (usesWizard ? openDebugFile(outside) : openDebugLog(proc.stderr));
   const context: CommandContext = {
-    ...outside,
-    invocation,
-    flags: invocation.flags,
-    terminal,
-    workingDirectory: proc.cwd(),
-    packageRoot,
-    stdin: proc.stdin,
-    stdout: {
-      isTerminal: proc.stdout.isTTY === true,
-      sharesStderr: goToSamePlace(proc.stdout, proc.stderr),
-      closed: output.signal,
-      drained: drainOf(proc.stdout, AbortSignal.any([signal, output.signal])),
-    },
-    print: printOn(proc.stdout),
-    printYaml: printYamlOn(proc.stdout),
-    show,
-    ask: terminal.draws
-      ? createAsk(signal, terminal.shell)
-      : createLineAsk({ stdin: proc.stdin, write: show, signal }),
-    signal,
-    writes: createWrites(),
-    debug: parsed.flags.isOn('debug') ? openLog() : undefined,
+    ...baseContext,
     concluded: (code) => {
       concluded = code;
     },
@@ -120,6 +117,7 @@ async function main(proc: NodeJS.Process): Promise<void> {
     proc.exitCode = ending(signalled);
   };
   proc.once('exit', reportEarlyExit);
+
   let code: ExitCode;
   try {
     code = ending(await command(context, () => openUi(proc, context, cancellation)));
@@ -130,6 +128,7 @@ async function main(proc: NodeJS.Process): Promise<void> {
     cancellation.end();
   }
   proc.exitCode = context.writes.any() ? afterWrites(code) : code;
+
   if (concluded === undefined) return;
   // Exit at once: Node drops its signal handlers shortly before it ends, and a late signal would
   // kill a process that has already reported success.
@@ -171,10 +170,7 @@ async function openUi(
 }
 
 /** Loads on demand, so that help, `--version` and completion start without the commands and the wizard. */
-async function loadCommand(
-  { command }: Invocation,
-  usesWizard: boolean,
-): Promise<(context: CommandContext, openUi: () => Promise<Ui>) => Promise<ExitCode>> {
+async function loadCommand({ command }: Invocation, usesWizard: boolean): Promise<Command> {
   if (usesWizard) return (await import('./wizard/wizard.ts')).wizard;
   if (command === 'completion') return (await import('./commands/completion.ts')).completion;
   // Scripts run `check` often, and it starts faster without the other commands.

@@ -1,5 +1,5 @@
 import type { SteppedChange } from '../apply/steps/step.ts';
-import { changesSecretsVolumesOrPods, isFinalHelm } from '../apply/steps/step-kind.ts';
+import { isFinalHelm } from '../apply/steps/step-kind.ts';
 import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
@@ -9,13 +9,8 @@ import type { ObjectId } from '../cluster/objects/identity.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Preview } from '../release/preview.ts';
 import { describeOtherInstalls } from '../release/record/find-other-releases.ts';
-import { skippedByUndo } from '../release/record/skipped-revisions.ts';
 import { noRecordProblem } from '../release/record/unrecorded.ts';
-import {
-  hasYetToRun,
-  lastWorkingRevision,
-  readRevisions,
-} from '../release/record/working-revisions.ts';
+import { hasYetToRun, readRevisions } from '../release/record/working-revisions.ts';
 import type { InstallChange } from '../release/types.ts';
 import { diffTrees } from '../values/diff.ts';
 import { withoutLookedUp } from '../values/looked-up.ts';
@@ -23,7 +18,7 @@ import type { Tree } from '../values/tree.ts';
 import { checkDraft } from './check-draft.ts';
 import { renderOnCluster } from './cluster-render/cluster-render.ts';
 import { chartChangesHooks } from './compare/changed-hooks.ts';
-import { compareWithLive } from './compare/compare.ts';
+import { type Comparison, compareWithLive } from './compare/compare.ts';
 import type { LiveObject } from './compare/objects.ts';
 import type { Draft } from './draft.ts';
 import type { PlanRequest } from './input/request.ts';
@@ -31,13 +26,13 @@ import { skipFindings } from './input/skips.ts';
 import { isTargetTyped } from './input/target-flags.ts';
 import { toInstallChange } from './install-change.ts';
 import { pinChart } from './pin-chart.ts';
-import { findBlockingClaim } from './rollback/larger-claims.ts';
 import { chooseOnFailure, type OnFailure } from './rollback/on-failure.ts';
 import type { Session } from './session.ts';
 import { withTerminatingFindings } from './steps/terminating-claims.ts';
 import type { Notice } from './summary/notice.ts';
-import { completePreview } from './summary/preview.ts';
-import { type Review, writeReview } from './summary/review.ts';
+import type { Planned } from './summary/planned.ts';
+import type { Review } from './summary/review.ts';
+import { summarise } from './summary/summarise.ts';
 import { ownedProblems } from './target/owned-release.ts';
 import { makeDraftWithManualChanges } from './values/manual-changes.ts';
 import { findNoEffect } from './values/no-effect.ts';
@@ -84,12 +79,57 @@ export async function makePlan(
   session: Session,
   request: PlanRequest,
 ): Promise<DraftPlan> {
-  const { signal, flags } = context;
+  const draft = await lookAndMerge(context, session, request);
 
-  // Look at the target, stack the choices and merge the values.
+  const [report, files, otherInstalls] = await Promise.all([
+    checkDraft(context, draft, actionOf(request, draft)),
+    planFiles(context, draft, request),
+    lookElsewhere(context, draft),
+  ]);
+  throwIfProblems(exitCodes.usage, [...report.problems, ...files.problems]);
+  const checked = { request, draft, report, files };
+
+  const { compared, valueChanges, noEffect, revisions } = await compare(context, session, checked);
+  const findings = await checkAgain(context, checked, compared);
+
+  // helm's record names every skipped check, also the one that needed the steps.
+  const withoutSteps = toChange(context, checked, findings);
+  const planned = { ...checked, findings, withoutSteps, compared, revisions };
+  const { change, preview, review } = await summarise(
+    context,
+    planned,
+    valueChanges,
+    otherInstalls,
+  );
+
+  return {
+    session,
+    change,
+    findings,
+    ...withoutLookedUp({ preview, review }),
+    ...(context.flags.isOn('rollback-on-failure') && {
+      onFailure: chooseOnFailure(change, compared, revisions, draft.manualValues),
+    }),
+    draft,
+    liveObjects: compared.liveObjects,
+    noEffect,
+  };
+}
+
+/** What is known after the stages "render and check" and "plan the files". */
+type CheckedDraft = Pick<Planned, 'request' | 'draft' | 'report' | 'files'>;
+
+/** Looks at the target, stacks the choices and merges the values. */
+async function lookAndMerge(
+  context: CommandContext,
+  session: Session,
+  request: PlanRequest,
+): Promise<Draft> {
+  const { signal } = context;
   const chart = await pinChart(session.helm, request.chart, signal);
   const draft = await makeDraftWithManualChanges(context, session, { ...request, chart });
-  const { api, live, state } = draft;
+
+  const { state } = draft;
   const { target } = draft.session;
   // The checks would judge an install, which is not what the user asked for.
   if (request.requestedAction === 'upgrade' && state.unrecorded)
@@ -97,88 +137,77 @@ export async function makePlan(
       ...noRecordProblem(state, target),
       where: releaseRecordCheck.id,
     });
+  return draft;
+}
 
-  // Render and check, and plan the files.
-  const mayBeElsewhere = state.kind === 'nothing' && !isTargetTyped(context.invocation);
-  const action = request.requestedAction ?? (live ? 'upgrade' : 'install');
-  const [report, files, otherInstalls] = await Promise.all([
-    checkDraft(context, draft, action),
-    planFiles(context, draft, request),
-    mayBeElsewhere ? describeOtherInstalls(api, target, signal) : [],
-  ]);
-  throwIfProblems(exitCodes.usage, [...report.problems, ...files.problems]);
-  const { hooks } = report;
+/** Names the installs in other places, in case the user forgot to say which one they mean. */
+async function lookElsewhere(
+  { invocation, signal }: CommandContext,
+  { api, session, state }: Draft,
+): Promise<string[]> {
+  const mayBeElsewhere = state.kind === 'nothing' && !isTargetTyped(invocation);
+  return mayBeElsewhere ? describeOtherInstalls(api, session.target, signal) : [];
+}
 
-  // Compare with the live objects, and choose the steps.
-  const toChange = (findings: readonly Finding[]) =>
-    toInstallChange(context, draft, { ...report, findings }, files, hooks);
+/**
+ * Compares the draft with the live release, and chooses the steps.
+ * @throws DeployError (3) if another tool manages the release, and could undo the steps halfway
+ */
+async function compare(context: CommandContext, session: Session, checked: CheckedDraft) {
+  const { signal } = context;
+  const { request, draft, report } = checked;
+  const { api, live, state } = draft;
+  const { hooks, dryRuns, serverSide } = report;
+
   const clusterRender = await renderOnCluster(draft, signal);
-  const drafted = toChange(skipFindings(report.findings, request.skips));
+  const change = toChange(context, checked, skipFindings(report.findings, request.skips));
   const valueChanges = diffTrees(((live ?? draft.copy)?.values ?? {}) as Tree, draft.values);
+  const input = {
+    change,
+    dryRuns,
+    serverSide,
+    changesValues: valueChanges.length > 0,
+    changesHooks: await chartChangesHooks(draft, hooks, signal, clusterRender),
+    isRetry: request.isRetry || hasYetToRun(state.history),
+  };
+
   const [compared, noEffect, revisions] = await Promise.all([
-    compareWithLive(
-      { ...session, api },
-      {
-        change: drafted,
-        dryRuns: report.dryRuns,
-        serverSide: report.serverSide,
-        changesValues: valueChanges.length > 0,
-        changesHooks: await chartChangesHooks(draft, hooks, signal, clusterRender),
-        isRetry: request.isRetry || hasYetToRun(state.history),
-      },
-      signal,
-    ),
-    request.findsNoEffect ? findNoEffect(context, draft, drafted.manifest.objects, hooks) : [],
+    compareWithLive({ ...session, api }, input, signal),
+    request.findsNoEffect ? findNoEffect(context, draft, change.manifest.objects, hooks) : [],
     live && state.history && readRevisions(session, state.history, signal),
   ]);
   signal.throwIfAborted();
-  const { steps } = compared;
-  throwIfProblems(exitCodes.notReady, ownedProblems(draft, steps));
-  // Without a run of helm, no hook creates what the checks have counted on.
-  const lacksHooks = report.input.hookObjects?.length && !steps.some(isFinalHelm);
-  const final = lacksHooks ? await checkDraft(context, draft, action, { dueHooks: [] }) : report;
-  const checked = skipFindings(final.findings, request.skips);
-  const findings = withTerminatingFindings(checked, skipFindings(compared.findings, request.skips));
+  throwIfProblems(exitCodes.notReady, ownedProblems(draft, compared.steps));
+  return { compared, valueChanges, noEffect, revisions };
+}
 
-  // Summarise. helm's record names every skipped check, also the one that needed the steps.
-  const withoutSteps = toChange(findings);
-  const planned = { request, draft, report, findings, files, withoutSteps, compared, revisions };
-  const workingRevision = revisions && lastWorkingRevision(revisions);
-  const { objects } = withoutSteps.manifest;
-  const blockingClaim = await findBlockingClaim(draft, objects, workingRevision, signal);
-  const preview = completePreview(planned, blockingClaim ? undefined : workingRevision);
-  const review = await writeReview(context, { ...planned, valueChanges, otherInstalls, hooks });
-  const change = {
-    ...withoutSteps,
-    steps,
-    workingRevision,
-    holders: compared.holders,
-    atRisk: preview.forgotten,
-    notes: {
-      ...withoutSteps.notes,
-      blockingClaim,
-      editedPipeline: compared.pipelines.edited,
-      summary: review.summary ?? [],
-      skippedRevisions: skippedByUndo(revisions, steps.some(isFinalHelm)),
-      isImageUnstarted: review.isImageUnstarted ?? false,
-      onlyStoresValues:
-        valueChanges.length > 0 &&
-        live?.status === 'deployed' &&
-        preview.objects.every(({ action }) => action === 'unchanged') &&
-        !withoutSteps.hooks?.length &&
-        !steps.some(changesSecretsVolumesOrPods),
-    },
-  };
-  return {
-    session,
-    change,
-    findings,
-    ...withoutLookedUp({ preview, review }),
-    ...(flags.isOn('rollback-on-failure') && {
-      onFailure: chooseOnFailure(change, compared, revisions, draft.manualValues),
-    }),
-    draft,
-    liveObjects: compared.liveObjects,
-    noEffect,
-  };
+/**
+ * Returns the findings that hold for the chosen steps. If helm will not run, no hook creates the
+ * objects that the checks have counted on, so the checks run a second time, without the hooks.
+ */
+async function checkAgain(
+  context: CommandContext,
+  { request, draft, report }: CheckedDraft,
+  compared: Comparison,
+): Promise<readonly Finding[]> {
+  const lacksHooks = report.input.hookObjects?.length && !compared.steps.some(isFinalHelm);
+  const { findings } = lacksHooks
+    ? await checkDraft(context, draft, actionOf(request, draft), { dueHooks: [] })
+    : report;
+  return withTerminatingFindings(
+    skipFindings(findings, request.skips),
+    skipFindings(compared.findings, request.skips),
+  );
+}
+
+function actionOf({ requestedAction }: PlanRequest, { live }: Draft): InstallChange['action'] {
+  return requestedAction ?? (live ? 'upgrade' : 'install');
+}
+
+function toChange(
+  context: CommandContext,
+  { draft, report, files }: CheckedDraft,
+  findings: readonly Finding[],
+): InstallChange {
+  return toInstallChange(context, draft, { ...report, findings }, files, report.hooks);
 }

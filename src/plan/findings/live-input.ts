@@ -60,7 +60,7 @@ export function liveInputOf(
 }
 
 /** The workloads that a restart would replace. */
-export interface LiveWorkloads {
+interface LiveWorkloads {
   readonly target: CommandTarget;
   readonly record: Release | undefined;
   readonly workloads: readonly RunningWorkload[];

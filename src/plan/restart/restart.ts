@@ -2,15 +2,11 @@ import { deleteLeftovers, isStalledByLeftovers } from '../../apply/steps/delete-
 import { pipelineSteps } from '../../apply/steps/keep-pipelines.ts';
 import { brokenMembers, replaceBrokenPods } from '../../apply/steps/replace-broken-pods.ts';
 import { rollsByItself } from '../../apply/steps/restart-pods.ts';
-import { shownSteps } from '../../apply/steps/step.ts';
+import { type Step, shownSteps } from '../../apply/steps/step.ts';
 import { deleteEndedTrials } from '../../apply/trial/trial.ts';
-import { DeployError, type Problem } from '../../base/errors.ts';
-import { exitCodes } from '../../base/exit-codes.ts';
-import { throwIfProblems } from '../../base/refuse.ts';
 import type { Finding } from '../../checks/types.ts';
-import { ownCommand, typedCommand } from '../../cli/own-command.ts';
+import { typedCommand } from '../../cli/own-command.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
-import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { refuseGaps } from '../../cluster/hiccups/complete-reads.ts';
 import { describeObject } from '../../cluster/objects/identity.ts';
 import { isWorkload, localObjects, workloadsElsewhere } from '../../cluster/objects/manifest.ts';
@@ -19,21 +15,17 @@ import type { CommandContext } from '../../command-context.ts';
 import { describeUnreadableRecord } from '../../facts/unreadable.ts';
 import { apiPodsOf } from '../../release/pods/running-pods.ts';
 import { listEndedTrialPods } from '../../release/pods/trial-pods.ts';
-import { isInstalled, releaseStateProblems } from '../../release/record/release-state.ts';
+import type { Preview } from '../../release/preview.ts';
 import { expectedSeconds } from '../../release/rollout/expected-seconds.ts';
-import { readSnapshot, releaseShape } from '../../release/rollout/read-snapshot.ts';
 import {
   isBelowPartition,
   isCurrentPod,
   type WorkloadSnapshot,
 } from '../../release/rollout/snapshot.ts';
-import { findOutdated } from '../../release/start-inputs/outdated.ts';
-import type { Target } from '../../release/target.ts';
+import type { RestartChange } from '../../release/types.ts';
 import { readReleaseClaims } from '../../release/volumes/claims.ts';
-import { kubectlCommand } from '../../shell/cluster-commands.ts';
-import type { Tree } from '../../values/tree.ts';
-import { planPipelines } from '../compare/pipelines.ts';
-import { type LiveWorkloads, openLiveWorkloads, readAsTheyRun } from '../findings/live-input.ts';
+import { type PipelinePlan, planPipelines } from '../compare/pipelines.ts';
+import { openLiveWorkloads, readAsTheyRun } from '../findings/live-input.ts';
 import { checkNextPods } from '../findings/next-pod.ts';
 import { withUpgradeFixes } from '../findings/without-values.ts';
 import { type Skips, skipFindings } from '../input/skips.ts';
@@ -43,9 +35,9 @@ import { watchStep } from '../steps/choose-rollout-steps.ts';
 import { secretSteps } from '../steps/choose-steps.ts';
 import { findLostMajority } from '../steps/majority.ts';
 import { planTerminatingClaims } from '../steps/terminating-claims.ts';
-import { readLiveState } from '../target/live-state.ts';
-import { notInstalledProblem } from '../target/record-problems.ts';
-import { describeRegenerated, planGeneratedSecrets } from '../values/generated-secrets.ts';
+import type { Review } from '../summary/review.ts';
+import { describeRegenerated } from '../values/generated-secrets.ts';
+import { lookAtWorkloads, type RestartState } from './restart-state.ts';
 import { describeRestart, restartStep } from './restart-step.ts';
 
 /**
@@ -58,72 +50,25 @@ export async function makeRestartPlan(
   session: Session,
   skips: Skips,
 ): Promise<Plan> {
-  const { api, target } = session;
-  const { live, workloads } = await readRelease(session, signal);
+  const release = await lookAtWorkloads(session, signal);
+  const { target, live, secrets } = release;
   const { manifest } = live;
-  const outdated = await findOutdated(api, target, live, signal, workloads);
-  const secrets = await planGeneratedSecrets(api, target, live.values as Tree, signal);
+  const change = {
+    action: 'restart',
+    target,
+    manifest,
+    running: manifest.objects,
+    secrets,
+  } as const;
+  const timeoutSeconds = session.timeoutSeconds ?? expectedSeconds(manifest.objects, true);
 
-  // A bundled server loses its data, so it restarts only for a new password.
-  const restarting = workloads.filter(
-    (workload) =>
-      workload.replicas > 0 && (!workload.server || outdated.affected.includes(workload)),
-  );
-  throwIfProblems(exitCodes.notReady, [
-    ...(restarting.length === 0
-      ? [{ message: 'XERV is scaled to zero: there is no pod to restart.' }]
-      : []),
-    ...restarting.flatMap((workload) => workloadProblems(workload, target)),
-  ]);
-
-  const pods = restarting.flatMap((workload) => workload.pods);
-  const action = 'restart';
-  const running = apiPodsOf(restarting);
-  const change = { action, target, manifest, running: manifest.objects, secrets } as const;
-  const pipelines = await refuseGaps(session, (access) =>
-    planPipelines(access, change, { stopping: pods, running }, signal),
-  );
-
-  const judged = { target, record: live, workloads: restarting, secrets };
-  const findings = skipFindings(await checkRestart(shareReads(api), judged, signal), skips);
+  const pipelines = await comparePipelines(session, release, change, signal);
+  const findings = await checkRestart(shareReads(session.api), release, signal);
   signal.throwIfAborted();
 
-  const { atRisk } = pipelines;
-  const { before, after } = pipelineSteps(target, pipelines);
-  const timeoutSeconds = session.timeoutSeconds ?? expectedSeconds(manifest.objects, true);
-  const restarts = restarting
-    .toReversed()
-    .map((workload) => restartStep(workload, pipelines.precondition));
-  const steps = [
-    ...before,
-    ...deleteLeftovers(
-      restarting.flatMap(({ live, leftovers = [] }) =>
-        isStalledByLeftovers(live) ? leftovers : [],
-      ),
-    ),
-    ...deleteEndedTrials(await listEndedTrialPods(api, target, signal)),
-    ...secretSteps(secrets),
-    ...restarts,
-    ...replaceBrokenPods(
-      brokenMembers(restarting.filter(rollsByItself).flatMap(({ pods }) => pods)),
-    ),
-    watchStep(timeoutSeconds),
-    ...after,
-  ];
+  const steps = await chooseRestartSteps(session, release, pipelines, timeoutSeconds, signal);
+  const terminating = await checkTerminatingClaims(session, release, steps, signal);
 
-  const terminating = planTerminatingClaims({
-    target,
-    running: manifest.objects,
-    claims: await refuseGaps(session, (access) =>
-      readReleaseClaims(access.api, target, manifest.objects, signal),
-    ),
-    pods: workloads.flatMap(({ pods, leftovers = [] }) => [...pods, ...leftovers]),
-    steps,
-    data: [],
-  });
-
-  const raft = restarting.find(({ kind, isExtra }) => kind === 'StatefulSet' && !isExtra);
-  const lostMajority = raft && findLostMajority(target, raft, steps);
   return {
     session,
     change: {
@@ -133,43 +78,38 @@ export async function makeRestartPlan(
       recorded: manifest.objects,
       releaseNamespace: target.namespace,
       steps: terminating.steps,
-      atRisk,
+      atRisk: pipelines.atRisk,
       timeoutSeconds,
       notes: { editedPipeline: pipelines.edited },
     },
-    findings: [...findings, ...skipFindings(terminating.findings, skips)],
-    review: {
-      choices: [{ label: 'Revision', text: `${live.revision} stays as it is` }],
-      notices: [
-        ...secrets.map(describeRegenerated),
-        ...restarting.flatMap(describeUnfinished),
-        ...describeUnreadableRecord(manifest.objects),
-        ...workloadsElsewhere(manifest.objects).map(
-          (one) => `${describeObject(one, target.namespace)} does not restart.`,
-        ),
-        ...pipelines.notices,
-      ],
-    },
-    preview: {
-      action,
-      target,
-      objects: [],
-      data: terminating.data,
-      ...(atRisk && { forgotten: atRisk }),
-      ...(lostMajority && { lostMajority }),
-      disruption: restarting.map(describeRestart),
-      steps: shownSteps(steps),
-    },
+    findings: [...skipFindings(findings, skips), ...skipFindings(terminating.findings, skips)],
+    review: writeRestartReview(release, pipelines),
+    preview: previewRestart(release, pipelines, steps, terminating.data),
   };
 }
 
+/** Finds the pipelines that the restarting pods would forget, and plans how to keep them. */
+function comparePipelines(
+  session: Session,
+  { restarting }: RestartState,
+  change: Pick<RestartChange, 'action' | 'target' | 'manifest' | 'running' | 'secrets'>,
+  signal: AbortSignal,
+): Promise<PipelinePlan> {
+  const stopping = restarting.flatMap(({ pods }) => pods);
+  const running = apiPodsOf(restarting);
+  return refuseGaps(session, (access) =>
+    planPipelines(access, change, { stopping, running }, signal),
+  );
+}
+
+/** Checks whether new pods can start. */
 async function checkRestart(
   api: ReadApi,
-  judged: Omit<LiveWorkloads, 'live'>,
+  { target, live: record, restarting, secrets }: RestartState,
   signal: AbortSignal,
 ): Promise<Finding[]> {
-  const { target, record } = judged;
-  const recorded = localObjects(record?.manifest.objects ?? []).filter(isWorkload);
+  const judged = { target, record, workloads: restarting, secrets };
+  const recorded = localObjects(record.manifest.objects).filter(isWorkload);
   const live = await readAsTheyRun(api, target.namespace, recorded, signal);
   const { input, cluster } = openLiveWorkloads(api, { ...judged, live }, signal);
   const findings = await checkNextPods(input, cluster);
@@ -177,49 +117,84 @@ async function checkRestart(
   return findings.map((finding) => withUpgradeFixes(finding, target, restart));
 }
 
-async function readRelease(session: Session, signal: AbortSignal) {
-  const { api, access, target } = session;
-  const { state } = await readLiveState(session, signal);
-  const { history, problems } = state;
-  throwIfProblems(exitCodes.notReady, problems);
-  if (!isInstalled(history)) {
-    const problem = await notInstalledProblem(session, target, state, 'restart', signal);
-    throw new DeployError(exitCodes.notReady, problem);
-  }
-  const now = session.now();
-  throwIfProblems(
-    exitCodes.notReady,
-    releaseStateProblems({ target, action: 'restart', chartName: 'xerv', history, now }),
+async function chooseRestartSteps(
+  { api }: Session,
+  { target, restarting, secrets }: RestartState,
+  pipelines: PipelinePlan,
+  timeoutSeconds: number,
+  signal: AbortSignal,
+): Promise<Step[]> {
+  const { before, after } = pipelineSteps(target, pipelines);
+  const stallingPods = restarting.flatMap(({ live, leftovers = [] }) =>
+    isStalledByLeftovers(live) ? leftovers : [],
   );
+  const endedTrials = await listEndedTrialPods(api, target, signal);
+  const rollingPods = restarting.filter(rollsByItself).flatMap(({ pods }) => pods);
 
-  const live = history.newest;
-  const read = await readSnapshot(
-    api,
-    target.namespace,
-    releaseShape(live.manifest.objects),
-    signal,
-  );
-  if (!read.ok)
-    throw new DeployError(
-      exitCodes.notReady,
-      describeApiFailure(read.failure, { doing: 'read the pods', access }),
-    );
-  return { live, workloads: read.value.workloads };
+  return [
+    ...before,
+    ...deleteLeftovers(stallingPods),
+    ...deleteEndedTrials(endedTrials),
+    ...secretSteps(secrets),
+    ...restarting.toReversed().map((workload) => restartStep(workload, pipelines.precondition)),
+    ...replaceBrokenPods(brokenMembers(rollingPods)),
+    watchStep(timeoutSeconds),
+    ...after,
+  ];
 }
 
-function workloadProblems({ kind, name, live }: WorkloadSnapshot, target: Target): Problem[] {
-  if (!live)
-    return [
-      {
-        message: `${kind} ${name} is missing.`,
-        next: `Create it again: ${ownCommand(target, 'upgrade')}`,
-      },
-    ];
-  if (!live.spec.paused) return [];
-  const resume = kubectlCommand(target, 'rollout', 'resume', `deployment/${name}`);
-  return [
-    { message: `${kind} ${name} is paused, so it replaces no pod.`, next: `Resume it: ${resume}` },
-  ];
+/** Finds the terminating PVCs that would go once the steps stop their pods. */
+async function checkTerminatingClaims(
+  session: Session,
+  { target, live, workloads }: RestartState,
+  steps: readonly Step[],
+  signal: AbortSignal,
+) {
+  const running = live.manifest.objects;
+  const claims = await refuseGaps(session, ({ api }) =>
+    readReleaseClaims(api, target, running, signal),
+  );
+  const pods = workloads.flatMap(({ pods, leftovers = [] }) => [...pods, ...leftovers]);
+  return planTerminatingClaims({ target, running, claims, pods, steps, data: [] });
+}
+
+function writeRestartReview(
+  { target, live, restarting, secrets }: RestartState,
+  pipelines: PipelinePlan,
+): Review {
+  const { manifest } = live;
+  return {
+    choices: [{ label: 'Revision', text: `${live.revision} stays as it is` }],
+    notices: [
+      ...secrets.map(describeRegenerated),
+      ...restarting.flatMap(describeUnfinished),
+      ...describeUnreadableRecord(manifest.objects),
+      ...workloadsElsewhere(manifest.objects).map(
+        (one) => `${describeObject(one, target.namespace)} does not restart.`,
+      ),
+      ...pipelines.notices,
+    ],
+  };
+}
+
+function previewRestart(
+  { target, restarting }: RestartState,
+  { atRisk }: PipelinePlan,
+  steps: readonly Step[],
+  data: Preview['data'],
+): Preview {
+  const raft = restarting.find(({ kind, isExtra }) => kind === 'StatefulSet' && !isExtra);
+  const lostMajority = raft && findLostMajority(target, raft, steps);
+  return {
+    action: 'restart',
+    target,
+    objects: [],
+    data,
+    ...(atRisk && { forgotten: atRisk }),
+    ...(lostMajority && { lostMajority }),
+    disruption: restarting.map(describeRestart),
+    steps: shownSteps(steps),
+  };
 }
 
 function describeUnfinished(workload: WorkloadSnapshot): string[] {

@@ -1,53 +1,23 @@
-import { bundledChartVersion } from '../../base/bundled-chart.ts';
-import { isNewer } from '../../base/versions.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
-import { stayingBehind } from '../../cluster/objects/current-objects.ts';
 import { describeName, idOf, objectName } from '../../cluster/objects/identity.ts';
-import { backendOf } from '../../cluster/objects/manifest.ts';
-import { describeOwner } from '../../cluster/objects/owner.ts';
-import type { ApiFailure, Release, StoredRelease } from '../../cluster/types.ts';
-import { describeLeftRoute, findLeftRoutes } from '../../facts/access/left-routes.ts';
-import { describeUnreadableRecord } from '../../facts/unreadable.ts';
-import type { Tree } from '../../values/tree.ts';
+import type { ApiFailure } from '../../cluster/types.ts';
+import { describeLeftRoute } from '../../facts/access/left-routes.ts';
 import { callersOf, liveObjectsOf, readSurroundings } from '../addresses/callers.ts';
-import { readAddresses } from '../addresses/read-addresses.ts';
-import { describeAutoscalerFault } from '../autoscalers/autoscaler-faults.ts';
-import { findShortfall } from '../autoscalers/autoscaler-minimum.ts';
-import { readOutsideAutoscalers } from '../autoscalers/outside-autoscalers.ts';
-import { describeEditedFile, pipelineSourceOf, readOwnPipeline } from '../pipelines/own.ts';
-import { describeWaitingPipelines } from '../pipelines/stash.ts';
-import { askXerv, hasPipelines } from '../pods/ask-xerv.ts';
+import { hasPipelines } from '../pods/ask-xerv.ts';
 import { describeState, recoveryCommands } from '../record/describe-state.ts';
-import { type ObjectState, readObjectStates } from '../record/object-states.ts';
-import { readRunning } from '../record/read-running.ts';
+import type { ObjectState } from '../record/object-states.ts';
 import { releaseStateProblems } from '../record/release-state.ts';
-import { meshOf, meshProviderOf } from '../record/selected-mesh.ts';
+import { meshProviderOf } from '../record/selected-mesh.ts';
 import type { TargetState } from '../record/target-state.ts';
-import {
-  lastWorkingRevision,
-  type Revisions,
-  readRevision,
-  readRevisions,
-  stateOf,
-} from '../record/working-revisions.ts';
-import { findPossibleCauses } from '../rollout/diagnose.ts';
-import { withoutPause } from '../rollout/pauses.ts';
-import { addDetails, looksWrong, readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
-import type { RolloutState } from '../rollout/rollout-state.ts';
-import { rolloutState } from '../rollout/rollout-state.ts';
-import type { Snapshot } from '../rollout/snapshot.ts';
-import { compareInputs } from '../start-inputs/compare.ts';
-import { describeInput, findOutdated, missingInputs } from '../start-inputs/outdated.ts';
+import type { Revisions } from '../record/working-revisions.ts';
 import type { Target } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
 import { sizeNotices } from '../volumes/claim-sizes.ts';
-import { namespaceEnding, readReleaseClaims } from '../volumes/claims.ts';
-import { versionIn } from '../xerv-version.ts';
+import { namespaceEnding } from '../volumes/claims.ts';
 import { findDataFaults } from './data-faults.ts';
 import { sortFaults } from './fault.ts';
-import { judgeHealth } from './health.ts';
-import { judgeRelease } from './judge-release.ts';
-import { findOtherWorkload } from './other-workload.ts';
+import { type Judgement, judgeInstalled } from './judge-installed.ts';
+import { type Installed, readDetails, readObjects } from './read-installed.ts';
 import { describeRecentEnds } from './recent-ends.ts';
 import {
   faults,
@@ -57,10 +27,8 @@ import {
   type ReleaseStatus,
   reported,
 } from './release-status.ts';
-import { findScaledDown } from './scaled-down.ts';
-import { podsOf, readLeftWorkloads, runningSpecs } from './status-pods.ts';
+import { runningSpecs } from './status-pods.ts';
 import { describeRunning } from './status-running.ts';
-import { autoscalerOf } from './status-setup.ts';
 
 /**
  * Reads the status of a release that is installed. Without helm's record, the live objects stand in
@@ -72,58 +40,33 @@ export async function readInstalledRelease(
   state: TargetState,
   signal: AbortSignal | undefined,
 ): Promise<ReleaseStatus> {
-  const { target } = empty;
-  const { history } = state;
-  const newest = history?.newest;
-  const { known, read, objects, states, current } = await readObjects(deps, empty, state, signal);
-  if (!read.ok) return describeUnreadPods(deps, known, state, read.failure);
+  const objects = await readObjects(deps, empty, state, signal);
+  const { known, read: pods } = objects;
+  if (!pods.ok) return describeUnreadPods(deps, known, state, pods.failure);
 
-  const leftRoutes = findLeftRoutes(current, objects);
-  const routes = leftRoutes.map(({ object }) => object);
+  const installed = await readDetails(deps, state, objects, pods.value, signal);
+  const judged = await judgeInstalled(deps, installed, signal);
+  const running = await describePodsAndAccess(deps, installed, judged, signal);
+  return summarise(installed, judged, running);
+}
 
-  const now = deps.now();
-  const [snapshot, xerv, revisions, addresses, outdated, waiting, left] = await Promise.all([
-    looksWrong(read.value, now)
-      ? addDetails(deps.api, target.namespace, read.value, signal)
-      : read.value,
-    askXerv(deps, target.namespace, podsOf(read.value), signal),
-    history && readRevisions(deps, history, signal, read.value),
-    readAddresses(deps.api, target.namespace, [...objects, ...routes], signal),
-    readOutdated(deps, target, newest, read.value, signal),
-    newest ? describeWaitingPipelines(deps.api, target, signal) : [],
-    readLeftWorkloads(deps, target, stayingBehind(current, objects), signal),
-  ]);
+type Running = ReturnType<typeof describeRunning>;
 
-  // Once a revision has run, a pod that comes back or is added has nothing left to prove.
-  const hasRun = revisions && stateOf(revisions, revisions.newest.revision) === 'ran';
-  const progress = hasRun ? withoutPause(snapshot) : snapshot;
-  const rollout = rolloutState(progress, now);
-  const scaling = await judgeScaling(deps, target, state, { snapshot, rollout, now }, signal);
-  const other = await findOtherWorkload(deps.api, target.namespace, current, snapshot, signal);
-
-  const hasFault = looksWrong(snapshot, now);
-  const ran =
-    newest && revisions && hasFault
-      ? await readRevision(deps, newest, lastWorkingRevision(revisions), signal)
-      : newest;
-  const failure = newest && { failing: { values: newest.values as Tree, ran } };
-  const possibleCauses = findPossibleCauses(snapshot, { target, now, ...failure });
-  const podHealth = judgeHealth(
-    newest ?? { status: 'deployed', updated: '' },
-    progress,
-    possibleCauses,
-    now,
-  );
-  const seen = { podHealth, snapshot, rollout, current, states, revisions, ledger: known.ledger };
-  const judged = judgeRelease(target, state, { ...seen, scaledDown: scaling.faults, other });
-
+/** Describes what runs, and who can reach it. */
+async function describePodsAndAccess(
+  deps: ReleaseReader,
+  { target, newest, objects, routes, states, current, snapshot, left, addresses, xerv }: Installed,
+  { rollout, possibleCauses }: Judgement,
+  signal: AbortSignal | undefined,
+): Promise<Running> {
   const surroundings = await readSurroundings(deps.api, [...objects, ...routes], current, signal);
   const callers = callersOf(
     newest ? [...liveObjectsOf(states), ...routes] : objects,
     [...runningSpecs(snapshot), ...left.specs],
     { ...surroundings, lacksRecord: !newest },
   );
-  const running = describeRunning(target, {
+
+  return describeRunning(target, {
     objects: [...objects, ...routes],
     snapshot,
     rollout,
@@ -134,7 +77,10 @@ export async function readInstalledRelease(
     possibleCauses,
     meshProvider: newest && meshProviderOf(newest),
   });
+}
 
+function summarise(installed: Installed, judged: Judgement, running: Running): ReleaseStatus {
+  const { target, newest, known, states, left, outdated, xerv } = installed;
   return {
     ...known,
     ...running,
@@ -152,82 +98,31 @@ export async function readInstalledRelease(
     ]),
     [faults]: judged.faults,
     [isInDoubt]: !newest && judged.health === 'healthy' && judged.notices.length > 0,
-    [otherWorkload]: other,
+    [otherWorkload]: judged.other,
     xerv,
     problems: judged.problems,
-    notices: [
-      ...known.notices,
-      ...judged.notices,
-      ...(revisions ? recoveryNotices(revisions, target, now) : []),
-      ...(judged.latest?.notices ?? []),
-      ...describeRecentEnds(snapshot, target, now),
-      ...left.notices,
-      ...leftRoutes.map(describeLeftRoute),
-      ...scaling.notices,
-      ...waiting,
-      ...outdated.notices,
-      ...outdated.movingTags,
-      ...(newest ? sizeNotices(target, objects, rollout.claims) : []),
-      ...running.notices,
-    ],
+    notices: listNotices(installed, judged, running),
   };
 }
 
-/** Reads the release's objects and pods. `known` is the part of the status that needs no pods. */
-async function readObjects(
-  deps: ReleaseReader,
-  empty: ReleaseStatus,
-  state: TargetState,
-  signal: AbortSignal | undefined,
-) {
-  const { target } = empty;
-  const { history, workloads } = state;
-  const newest = history?.newest;
-  const recorded = newest?.manifest.objects;
-  const shape = releaseShape(recorded ?? (workloads.ok ? workloads.value : []));
-  const [read, states, allClaims, current, outside] = await Promise.all([
-    readSnapshot(deps.api, target.namespace, shape, signal),
-    readObjectStates(deps.api, target, recorded ?? [], signal),
-    readReleaseClaims(deps.api, target, recorded, signal),
-    readRunning(deps.api, target, state, signal),
-    readOutsideAutoscalers(deps.api, target, recorded ?? [], signal),
-  ]);
-
-  const objects = recorded ?? current.running;
-  const known: ReleaseStatus = {
-    ...empty,
-    version: versionIn(objects),
-    backend: backendOf(objects),
-    ledger: allClaims.ok ? allClaims.value : [],
-    ...(newest && describeRecord(target, newest, state)),
-    ...(recorded && { autoscaler: autoscalerOf(recorded, outside) }),
-  };
-  return { known, read, objects, states, current };
-}
-
-/** Finds what has changed or gone since the pods read it. */
-async function readOutdated(
-  { api }: ReleaseReader,
-  target: Target,
-  newest: Release | undefined,
-  { workloads }: Snapshot,
-  signal: AbortSignal | undefined,
-) {
-  if (newest) {
-    const [outdated, own] = await Promise.all([
-      findOutdated(api, target, newest, signal, workloads),
-      readOwnPipeline(api, target.namespace, pipelineSourceOf(newest.manifest.objects), signal),
-    ]);
-    const edited = await describeEditedFile(target, own);
-    return { ...outdated, notices: [...outdated.notices, ...edited] };
-  }
-
-  const pods = workloads.flatMap((workload) => workload.pods);
-  const inputs = await compareInputs(api, target.namespace, pods, undefined, signal);
-  // A viewer can never read Secrets, so a note about that would always be there.
-  const readable = inputs.filter(({ state }) => state !== 'unreadable');
-  const notices = [...new Set(readable.flatMap(describeInput))];
-  return { notices, missing: missingInputs(inputs), movingTags: [] };
+/** Lists the notices in the order in which the user reads them. */
+function listNotices(installed: Installed, judged: Judgement, running: Running): string[] {
+  const { target, newest, known, objects, snapshot, revisions, outdated, now } = installed;
+  return [
+    ...known.notices,
+    ...judged.notices,
+    ...(revisions ? recoveryNotices(revisions, target, now) : []),
+    ...(judged.latest?.notices ?? []),
+    ...describeRecentEnds(snapshot, target, now),
+    ...installed.left.notices,
+    ...installed.leftRoutes.map(describeLeftRoute),
+    ...judged.scalingNotices,
+    ...installed.waiting,
+    ...outdated.notices,
+    ...outdated.movingTags,
+    ...(newest ? sizeNotices(target, objects, judged.rollout.claims) : []),
+    ...running.notices,
+  ];
 }
 
 function describeUnreadPods(
@@ -263,28 +158,6 @@ function describeUnreadPods(
   };
 }
 
-/** Says the worst that is wrong with the number of pods. The lesser findings would only repeat it. */
-async function judgeScaling(
-  { api }: ReleaseReader,
-  target: Target,
-  { history, owner }: TargetState,
-  { snapshot, rollout, now }: { snapshot: Snapshot; rollout: RolloutState; now: number },
-  signal: AbortSignal | undefined,
-) {
-  const newest = history?.newest;
-  const scaledDown = await findScaledDown(api, target, { snapshot, record: newest, owner }, signal);
-  if (scaledDown.length > 0) return { faults: scaledDown, notices: [] };
-
-  const objects = newest?.manifest.objects;
-  const shortfall =
-    objects && (await findShortfall(api, target, objects, { ...rollout, now }, signal));
-  const notices =
-    shortfall && shortfall.state !== 'scaling'
-      ? [shortfall.message]
-      : await describeAutoscalerFault(api, target, snapshot, now, signal);
-  return { faults: [], notices };
-}
-
 /** @param covered what other parts of the status have reported */
 function describeMissing(
   states: readonly ObjectState[],
@@ -300,29 +173,6 @@ function describeMissing(
     ...(names.some((name) => name.namespace || name.group) && { missingObjects: names }),
     [reported]: [...covered, ...names.map(describeName)],
   };
-}
-
-/** The part of the status that only helm's record tells. */
-function describeRecord(target: Target, newest: StoredRelease, state: TargetState) {
-  const objects = newest.manifest.objects;
-  const { revision, status, chartName, chartVersion, appVersion, updated } = newest;
-  return {
-    release: { revision, status, chartName, chartVersion, appVersion, updated },
-    mesh: meshOf(newest),
-    notices: [
-      ...(state.owner ? [Object.values(describeOwner(state.owner, target)).join('\n')] : []),
-      ...describeNewerChart(newest),
-      ...describeUnreadableRecord(objects),
-    ],
-  };
-}
-
-function describeNewerChart({ chartName, chartVersion, chartNote }: StoredRelease): string[] {
-  // A fork has its own version numbers.
-  if (chartNote || chartName !== 'xerv' || !isNewer(chartVersion, bundledChartVersion)) return [];
-  return [
-    `The release has chart ${chartVersion}, which is newer than chart ${bundledChartVersion} of this program. Use the newest version of this program.`,
-  ];
 }
 
 /** What to do about a change that failed or is still running. */

@@ -1,0 +1,160 @@
+import { bundledChartVersion } from '../../base/bundled-chart.ts';
+import { isNewer } from '../../base/versions.ts';
+import { stayingBehind } from '../../cluster/objects/current-objects.ts';
+import { backendOf } from '../../cluster/objects/manifest.ts';
+import { describeOwner } from '../../cluster/objects/owner.ts';
+import type { Release, StoredRelease } from '../../cluster/types.ts';
+import { findLeftRoutes } from '../../facts/access/left-routes.ts';
+import { describeUnreadableRecord } from '../../facts/unreadable.ts';
+import { readAddresses } from '../addresses/read-addresses.ts';
+import { readOutsideAutoscalers } from '../autoscalers/outside-autoscalers.ts';
+import { describeEditedFile, pipelineSourceOf, readOwnPipeline } from '../pipelines/own.ts';
+import { describeWaitingPipelines } from '../pipelines/stash.ts';
+import { askXerv } from '../pods/ask-xerv.ts';
+import { readObjectStates } from '../record/object-states.ts';
+import { readRunning } from '../record/read-running.ts';
+import { meshOf } from '../record/selected-mesh.ts';
+import type { TargetState } from '../record/target-state.ts';
+import { readRevisions } from '../record/working-revisions.ts';
+import { addDetails, looksWrong, readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
+import type { Snapshot } from '../rollout/snapshot.ts';
+import { compareInputs } from '../start-inputs/compare.ts';
+import { describeInput, findOutdated, missingInputs } from '../start-inputs/outdated.ts';
+import type { Target } from '../target.ts';
+import type { ReleaseReader } from '../types.ts';
+import { readReleaseClaims } from '../volumes/claims.ts';
+import { versionIn } from '../xerv-version.ts';
+import type { ReleaseStatus } from './release-status.ts';
+import { podsOf, readLeftWorkloads } from './status-pods.ts';
+import { autoscalerOf } from './status-setup.ts';
+
+type InstalledObjects = Awaited<ReturnType<typeof readObjects>>;
+
+/** Everything that was read of an installed release. */
+export type Installed = Awaited<ReturnType<typeof readDetails>>;
+
+/** Reads the release's objects and pods. `known` is the part of the status that needs no pods. */
+export async function readObjects(
+  deps: ReleaseReader,
+  empty: ReleaseStatus,
+  state: TargetState,
+  signal: AbortSignal | undefined,
+) {
+  const { target } = empty;
+  const { history, workloads } = state;
+  const newest = history?.newest;
+  const recorded = newest?.manifest.objects;
+  const shape = releaseShape(recorded ?? (workloads.ok ? workloads.value : []));
+  const [read, states, allClaims, current, outside] = await Promise.all([
+    readSnapshot(deps.api, target.namespace, shape, signal),
+    readObjectStates(deps.api, target, recorded ?? [], signal),
+    readReleaseClaims(deps.api, target, recorded, signal),
+    readRunning(deps.api, target, state, signal),
+    readOutsideAutoscalers(deps.api, target, recorded ?? [], signal),
+  ]);
+
+  const objects = recorded ?? current.running;
+  const known: ReleaseStatus = {
+    ...empty,
+    version: versionIn(objects),
+    backend: backendOf(objects),
+    ledger: allClaims.ok ? allClaims.value : [],
+    ...(newest && describeRecord(target, newest, state)),
+    ...(recorded && { autoscaler: autoscalerOf(recorded, outside) }),
+  };
+  return { known, read, objects, states, current };
+}
+
+/** Adds what XERV, helm's history and the objects around the pods say. */
+export async function readDetails(
+  deps: ReleaseReader,
+  state: TargetState,
+  { known, objects, states, current }: InstalledObjects,
+  pods: Snapshot,
+  signal: AbortSignal | undefined,
+) {
+  const { target } = known;
+  const { history } = state;
+  const newest = history?.newest;
+  const leftRoutes = findLeftRoutes(current, objects);
+  const routes = leftRoutes.map(({ object }) => object);
+
+  const now = deps.now();
+  const [snapshot, xerv, revisions, addresses, outdated, waiting, left] = await Promise.all([
+    looksWrong(pods, now) ? addDetails(deps.api, target.namespace, pods, signal) : pods,
+    askXerv(deps, target.namespace, podsOf(pods), signal),
+    history && readRevisions(deps, history, signal, pods),
+    readAddresses(deps.api, target.namespace, [...objects, ...routes], signal),
+    readOutdated(deps, target, newest, pods, signal),
+    newest ? describeWaitingPipelines(deps.api, target, signal) : [],
+    readLeftWorkloads(deps, target, stayingBehind(current, objects), signal),
+  ]);
+
+  return {
+    target,
+    state,
+    newest,
+    known,
+    objects,
+    states,
+    current,
+    leftRoutes,
+    routes,
+    now,
+    snapshot,
+    xerv,
+    revisions,
+    addresses,
+    outdated,
+    waiting,
+    left,
+  };
+}
+
+/** Finds what has changed or gone since the pods read it. */
+async function readOutdated(
+  { api }: ReleaseReader,
+  target: Target,
+  newest: Release | undefined,
+  { workloads }: Snapshot,
+  signal: AbortSignal | undefined,
+) {
+  if (newest) {
+    const [outdated, own] = await Promise.all([
+      findOutdated(api, target, newest, signal, workloads),
+      readOwnPipeline(api, target.namespace, pipelineSourceOf(newest.manifest.objects), signal),
+    ]);
+    const edited = await describeEditedFile(target, own);
+    return { ...outdated, notices: [...outdated.notices, ...edited] };
+  }
+
+  const pods = workloads.flatMap((workload) => workload.pods);
+  const inputs = await compareInputs(api, target.namespace, pods, undefined, signal);
+  // A viewer can never read Secrets, so a note about that would always be there.
+  const readable = inputs.filter(({ state }) => state !== 'unreadable');
+  const notices = [...new Set(readable.flatMap(describeInput))];
+  return { notices, missing: missingInputs(inputs), movingTags: [] };
+}
+
+/** The part of the status that only helm's record tells. */
+function describeRecord(target: Target, newest: StoredRelease, state: TargetState) {
+  const objects = newest.manifest.objects;
+  const { revision, status, chartName, chartVersion, appVersion, updated } = newest;
+  return {
+    release: { revision, status, chartName, chartVersion, appVersion, updated },
+    mesh: meshOf(newest),
+    notices: [
+      ...(state.owner ? [Object.values(describeOwner(state.owner, target)).join('\n')] : []),
+      ...describeNewerChart(newest),
+      ...describeUnreadableRecord(objects),
+    ],
+  };
+}
+
+function describeNewerChart({ chartName, chartVersion, chartNote }: StoredRelease): string[] {
+  // A fork has its own version numbers.
+  if (chartNote || chartName !== 'xerv' || !isNewer(chartVersion, bundledChartVersion)) return [];
+  return [
+    `The release has chart ${chartVersion}, which is newer than chart ${bundledChartVersion} of this program. Use the newest version of this program.`,
+  ];
+}

@@ -9,6 +9,7 @@ import type { ReleaseWriter } from '../../../src/release/types.ts';
 /** A namespace without a release, where nothing can be written. */
 const deps = {
   releases: { history: async () => ({ ok: true, value: undefined }) },
+  access: {},
 } as unknown as ReleaseWriter;
 
 const problem = { message: 'The disk is on fire.' };
@@ -37,6 +38,7 @@ async function apply(steps: readonly Step[], signal = new AbortController().sign
     steps,
     secrets: [],
     notes: {},
+    chart: {},
   } as unknown as SteppedChange;
   const events: ReleaseEvent[] = [];
   const run = applyRelease({ ...deps, writes: createWrites() }, change, signal);

@@ -47,6 +47,7 @@ async function restart(stepsFor: (markAgain: Step) => readonly Step[]) {
         isUntouched = false;
       },
     },
+    access: {},
   } as unknown as ReleaseWriter;
   const markAgain = deleting('', {
     run: async () => {

@@ -77,6 +77,7 @@ async function watchReadyPods({ probe = exit(0), afterProbe = live, laterStep }:
       mark: (_: unknown, mark: string) => call(mark),
       noteInputs: async () => {},
     },
+    access: {},
   } as unknown as ReleaseWriter;
   const later: Step = {
     kind: 'supporting',
@@ -95,6 +96,7 @@ async function watchReadyPods({ probe = exit(0), afterProbe = live, laterStep }:
     secrets: [],
     steps: [watchStep(60), ...(laterStep ? [later] : [])],
     notes: {},
+    chart: {},
   } as unknown as SteppedChange;
   const { result } = await run(applyRelease(deps, change, new AbortController().signal));
   // The first wait is the check for a conflict.

@@ -87,6 +87,7 @@ async function upgrade(
     sleep: async (milliseconds: number) => {
       time += milliseconds;
     },
+    access: {},
   } as unknown as ReleaseWriter;
   const change = {
     action: 'upgrade',
@@ -97,6 +98,7 @@ async function upgrade(
     manifest: new Manifest(''),
     steps: [trialStep(trial), { name: 'next', run: concludeUpgrade }],
     notes: {},
+    chart: {},
   } as unknown as SteppedChange;
   const { events, result } = await run(applyRelease(deps, change, cancel.signal));
   const count = (wanted: string) =>

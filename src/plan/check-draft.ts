@@ -260,6 +260,7 @@ function toCheckInput(
       live &&
       liftXervValues(
         coalesce(chart.bundled ? {} : (live.chartValues as Tree), live.values as Tree),
+        live.chartValues as Tree,
       ),
     helm: session.helmVersion.version,
     manualChanges: draft.manualChanges,

@@ -18,7 +18,15 @@ export async function pinChart(
 
   const shown = await helm.showChart(chart, { signal });
   if (!shown.ok) throw unreadableChart(shown.failure);
-  return { ...chart, pinned: { version: shown.value.version } };
+  const pinned = { ...chart, pinned: { version: shown.value.version } };
+  return (await lacksTag(helm, pinned, signal)) ? chart : pinned;
+}
+
+/** A chart that was copied to another tag keeps the version in its Chart.yaml, and `helm show` does not name the tag. */
+async function lacksTag(helm: HelmReader, chart: Chart, signal: AbortSignal): Promise<boolean> {
+  if (!chart.reference.startsWith('oci://')) return false;
+  const shown = await helm.showChart(chart, { signal });
+  return !shown.ok && shown.failure.detail.includes('not found');
 }
 
 /** A URL, a tag or a digest leaves helm no choice, and a tag may differ from the version in Chart.yaml. */

@@ -42,8 +42,10 @@ async function listOwnFiles(folder: string): Promise<string[]> {
   await stat(join(folder, 'Chart.yaml'));
 
   const helmignore = (await readChartFile({ reference: folder }, '.helmignore')) ?? '';
+  // Unlike git, helm trims each line, and `[!a]` is no negation.
+  const patterns = helmignore.split('\n').map((line) => line.trim().replaceAll('[!', '[\\!'));
   // helm always skips the hidden files in templates/.
-  const names = await listFiles(folder, matcher(['.git', '/templates/.*']).add(helmignore));
+  const names = await listFiles(folder, matcher(['.git', '/templates/.*', ...patterns]));
 
   const templates = names.filter((name) => name.startsWith('templates/'));
   const texts = await Promise.all(templates.map((name) => readFile(join(folder, name), 'utf8')));

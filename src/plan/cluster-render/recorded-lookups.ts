@@ -103,7 +103,9 @@ function subchartObjects({
 }
 
 /** Leaves out the values of other charts, which ours would refuse. */
-function valuesForOurChart({ chartValues: { xerv }, values }: StoredRelease): Tree {
-  const all = liftXervValues(mergeTrees((xerv ? { xerv } : {}) as Tree, values as Tree));
+function valuesForOurChart({ chartValues, values }: StoredRelease): Tree {
+  const { xerv } = chartValues;
+  const given = mergeTrees((xerv ? { xerv } : {}) as Tree, values as Tree);
+  const all = liftXervValues(given, chartValues as Tree);
   return Object.fromEntries(Object.entries(all).filter(([key]) => key in chartDefaults));
 }

@@ -101,9 +101,9 @@ export async function chartDigest(
     helm.showChart(chart, { signal }),
     helm.showValues(chart, { signal }),
   ]);
-  return digestOf(
-    JSON.stringify([metadata.ok ? metadata.value : null, values.ok ? values.value : null]),
-  );
+  const shown = [metadata.ok ? metadata.value : null, values.ok ? values.value : null];
+  // A further field would make the saved plans of earlier releases invalid.
+  return digestOf(JSON.stringify(shown, ['name', 'version', 'appVersion']));
 }
 
 /** The digest of a chart's folder in the plans of 0.16.0 and earlier. */

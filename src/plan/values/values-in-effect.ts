@@ -6,7 +6,7 @@ import type { Chart } from '../../release/types.ts';
 import { chartDefaults, typedValues, withoutOtherShapes } from '../../values/chart-values.ts';
 import { coalesce, mergeTrees } from '../../values/merge.ts';
 import type { Values } from '../../values/schema/index.ts';
-import { deleteNode, isTree, type Tree } from '../../values/tree.ts';
+import { deleteNode, getNode, isTree, type Tree } from '../../values/tree.ts';
 
 type Objects = readonly ManifestObject[];
 
@@ -33,17 +33,29 @@ const effects: Readonly<Record<string, (objects: Objects) => boolean>> = {
   'vpa.enabled': hasKind('VerticalPodAutoscaler'),
 };
 
-/** A parent chart keeps XERV's values under the key `xerv`, and shares only `global` with it. */
-export const isOfParentChart = (values: Tree): values is Tree & { readonly xerv: Tree } =>
-  isTree(values.xerv);
+/**
+ * A parent chart keeps XERV's values under the key `xerv`, and shares only `global` with it.
+ * A fork may have that key, too, but its own values name a backend.
+ */
+export const isOfParentChart = (effective: Tree): boolean =>
+  isTree(effective.xerv) && !namesBackend(effective);
+
+const namesBackend = (values: Tree): boolean =>
+  getNode(values, ['dispatch', 'backend']) !== undefined;
 
 const sharedValues = ({ global }: Tree): Tree => (isTree(global) ? { global } : {});
 
-/** Takes XERV's values out of a parent chart's, and adds the defaults that they lack there. */
-export const liftXervValues = (values: Tree): Tree =>
-  isOfParentChart(values)
-    ? coalesce(chartDefaults, mergeTrees(values.xerv, sharedValues(values)))
-    : values;
+/**
+ * Moves the values under `xerv` to where our code reads them, and adds the defaults that they lack there.
+ * @param ownDefaults those of the values' chart, unless the values include them
+ */
+export function liftXervValues(values: Tree, ownDefaults: Tree = values): Tree {
+  if (!isTree(values.xerv)) return values;
+  const lifted = namesBackend(ownDefaults)
+    ? mergeTrees(values, values.xerv)
+    : mergeTrees(values.xerv, sharedValues(values));
+  return coalesce(chartDefaults, lifted);
+}
 
 /** Keeps the checks from taking a parent chart's own values for XERV's. */
 export function untypedValuesFor(

@@ -1,6 +1,7 @@
 import { symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { classifyHelmError } from '../../../src/cluster/helm/failures.ts';
 import type { HelmReader } from '../../../src/cluster/types.ts';
 import { pinChart } from '../../../src/plan/pin-chart.ts';
 import { folderWith } from '../../support/folders.ts';
@@ -58,4 +59,33 @@ test('the files behind a link count', async () => {
   const folder = await folderWith(chart);
   await symlink(await folderWith({ 'a.yaml': 'new' }), join(folder, 'crds'), 'junction');
   expect(await pin(folder)).toEqual(await pinWith({ 'crds/a.yaml': 'new' }));
+});
+
+test.each([
+  ['[!x].yaml', true],
+  ['  b.yaml', false],
+])('.helmignore’s pattern "%s" means what it means to helm', async (pattern, counts) => {
+  const before = await pinWith({ '.helmignore': pattern });
+  const after = await pinWith({ '.helmignore': pattern, 'templates/b.yaml': 'new' });
+  expect(after?.digest !== before?.digest).toBe(counts);
+});
+
+/** Pins a registry's newest chart. helm prints this error when it is asked for the version in Chart.yaml. */
+function pinDespite(error: string) {
+  const chart = { reference: 'oci://registry.test/xerv', bundled: false };
+  const failure = classifyHelmError(error, { chart: chart.reference });
+  const helm: Pick<HelmReader, 'showChart'> = {
+    showChart: async (source) => (source.pinned ? { ok: false, failure } : showChart(source)),
+  };
+  return pinChart(helm as HelmReader, chart, new AbortController().signal);
+}
+
+test('a chart that was copied to another tag is not pinned to a tag that its registry lacks', async () => {
+  const error =
+    'Error: failed to perform "FetchReference" on source: registry.test/xerv:1.2.3: not found';
+  expect((await pinDespite(error)).pinned?.version).toBeUndefined();
+});
+
+test('another failure of the registry keeps the pin', async () => {
+  expect((await pinDespite('Error: unexpected EOF')).pinned?.version).toBe('1.2.3');
 });

@@ -6,6 +6,10 @@ import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { root } from '../../../scripts/setup.mjs';
 import { parseChartMetadata } from '../../../src/cluster/helm/chart.ts';
+import type { HelmReader } from '../../../src/cluster/types.ts';
+import { chartDigest, digestOf } from '../../../src/plan/plan-file/fingerprint.ts';
+import { liftXervValues } from '../../../src/plan/values/values-in-effect.ts';
+import { chartDefaults } from '../../../src/values/chart-values.ts';
 import { forgetPasswords, redact } from '../../../src/values/redact.ts';
 import { editRecord } from '../../support/memory/helm.ts';
 import { openLab } from '../../support/memory/lab.ts';
@@ -121,6 +125,32 @@ test('a packaged parent chart is known by its dependencies', () => {
     parseChartMetadata(`${chartNamed('shop')}dependencies: [{ name: ${name} }]\n`);
   expect(withDependency('xerv')?.dependsOnXerv).toBe(true);
   expect(withDependency('db')).not.toHaveProperty('dependsOnXerv');
+});
+
+test('a downloaded parent chart keeps the digest that older plans have saved', async () => {
+  const metadata = { name: 'shop', version: '1.0.0', appVersion: '' };
+  const helm: Partial<HelmReader> = {
+    showChart: async () => ({ ok: true, value: { ...metadata, dependsOnXerv: true } }),
+    showValues: async () => ({ ok: true, value: '' }),
+  };
+  const chart = { reference: 'team/shop', bundled: false };
+  expect(await chartDigest(helm as HelmReader, chart, new AbortController().signal)).toBe(
+    digestOf(JSON.stringify([metadata, ''])),
+  );
+});
+
+test('a fork with values under the key xerv is no parent chart', async () => {
+  const { run, review } = await deployFork('--set xerv.team=a --persistence-size 20Gi');
+  expect(review).toMatch(/Volumes .*10Gi.*20Gi/);
+
+  const { text } = await run('upgrade --reset-values --dry-run');
+  expect(text).toMatch(/Volumes .*20Gi \S+ none/);
+});
+
+test('a chart’s defaults tell whether the values beside xerv are XERV’s', () => {
+  const given = { replicaCount: 7, xerv: {} };
+  expect(liftXervValues(given, chartDefaults).replicaCount).toBe(7);
+  expect(liftXervValues(given, {}).replicaCount).toBe(chartDefaults.replicaCount);
 });
 
 const lookup = '{{ (lookup "v1" "Secret" "xerv" "kept").data }}';

@@ -20,7 +20,7 @@ import {
 const newExamples: Flags = { '--set-literal': 'podAnnotations.owners=ann,bob' };
 
 /** The operands of each command that needs one, and that the previous release did not have. */
-const newOperands: Readonly<Record<string, readonly string[]>> = {};
+const newOperands: Readonly<Record<string, readonly string[]>> = { show: ['values'] };
 
 /** These do not fit into one line with all other flags. They have tests of their own. */
 const testedApart = ['help', 'version', 'kubeconfig', 'plan', 'facts', 'resume', 'fresh'];

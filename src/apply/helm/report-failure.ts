@@ -11,6 +11,7 @@ import {
   finishRollback,
   isUntouched,
   recoveryCommands,
+  wasStopped,
 } from '../../release/record/describe-state.ts';
 import { isPending } from '../../release/record/release-state.ts';
 import { repairCommand } from '../../release/record/repair-command.ts';
@@ -155,6 +156,8 @@ function adviseAfterHelm(
   const hooks = mayBeLocked && hasHooks ? [repeatsHooks] : [];
   if (action === 'rollback') return [status, ...hooks, adviseFinish(attempt)];
 
+  // For a helm that was stopped, the recovery commands already say how to finish.
+  const isHeldBack = failure.swap && !(history && wasStopped(history.newest));
   const canFinish =
     failure.isHiccup ||
     failure.swap ||

@@ -1,14 +1,22 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { paths } from '../../cluster/api/paths.ts';
-import { isUnclear, lostServer } from '../../cluster/helm/failures.ts';
+import { isUnclear, lostServer, stoppedBySwap } from '../../cluster/helm/failures.ts';
 import { type HookOptions, hookSeconds } from '../../cluster/helm/hooks.ts';
 import { patienceSeconds } from '../../cluster/hiccups/patience.ts';
 import { isServerAway } from '../../cluster/hiccups/recognise.ts';
-import type { FailedRun, HelmResult, UninstallOptions } from '../../cluster/types.ts';
+import { findSwap } from '../../cluster/kubeconfig/changes.ts';
+import type {
+  ClusterAccess,
+  FailedRun,
+  HelmFailure,
+  HelmResult,
+  ReadApi,
+  UninstallOptions,
+} from '../../cluster/types.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 
-/** Most runs of helm end before the first request. */
-const pauseMilliseconds = 5000;
+/** Most runs of helm end before the first request to the server. */
+const pauseMilliseconds = { server: 5000, kubeconfig: 250 };
 
 interface HelmWatch {
   readonly signal: AbortSignal;
@@ -26,14 +34,16 @@ export type Watched = Required<Pick<UninstallOptions, 'signal' | 'recover'>> &
 /**
  * Runs helm, and asks the API server now and then whether it is still there. helm's own requests have
  * no time limit, so this stops helm once the wait for the server has run out.
+ * After a hook, helm reads the kubeconfig again, so a swap stops a helm with hooks, too.
  */
 export async function whileServerAnswers(
   {
+    access,
     api,
     watchApi = api,
     patience,
     hookOptions,
-  }: Pick<ReleaseWriter, 'api' | 'watchApi' | 'patience' | 'hookOptions'>,
+  }: Pick<ReleaseWriter, 'access' | 'api' | 'watchApi' | 'patience' | 'hookOptions'>,
   { signal, hasHooks, leftLock, recover }: HelmWatch,
   run: (options: Watched) => Promise<HelmResult<string>>,
 ): Promise<HelmResult<string>> {
@@ -58,24 +68,36 @@ export async function whileServerAnswers(
   };
 
   const end = new AbortController();
-  const findLoss = async () => {
-    while (await sleep(pauseMilliseconds, true, { signal: end.signal }).catch(() => false)) {
-      const answer = await api.text(paths.version, end.signal);
-      if (answer.ok || !answer.failure.isHiccup) continue;
+  const stopFor = async (pause: number, find: () => Promise<HelmFailure | undefined>) => {
+    while (await sleep(pause, true, { signal: end.signal }).catch(() => false)) {
+      const failure = await find();
+      if (!failure) continue;
       end.abort();
-      return answer.failure.message;
+      return failure;
     }
     return undefined;
   };
 
   const stop = AbortSignal.any([signal, end.signal]);
-  const [loss, result] = await Promise.all([
-    findLoss(),
+  const [loss, swap, result] = await Promise.all([
+    stopFor(pauseMilliseconds.server, () => askServer(api, end.signal)),
+    hasHooks && stopFor(pauseMilliseconds.kubeconfig, () => askKubeconfig(access)),
     run({ ...hookOptions, signal: stop, findHiccup, recover: prepareRepeat }).finally(() =>
       end.abort(),
     ),
   ]);
   patience.seconds = patienceSeconds;
-  const wasStopped = loss !== undefined && !result.ok && result.failure.kind === 'cancelled';
-  return wasStopped ? { ok: false, failure: lostServer(loss) } : result;
+  const failure = swap || loss;
+  const wasStopped = failure && !result.ok && result.failure.kind === 'cancelled';
+  return wasStopped ? { ok: false, failure } : result;
+}
+
+async function askServer(api: ReadApi, signal: AbortSignal): Promise<HelmFailure | undefined> {
+  const answer = await api.text(paths.version, signal);
+  return !answer.ok && answer.failure.isHiccup ? lostServer(answer.failure.message) : undefined;
+}
+
+async function askKubeconfig(access: ClusterAccess): Promise<HelmFailure | undefined> {
+  const swap = await findSwap(access);
+  return swap && stoppedBySwap(swap);
 }

@@ -38,7 +38,7 @@ export const lostServer = (detail: string): HelmFailure => ({
   isHiccup: true,
 });
 
-export const refusedStart = (swap: Swap): HelmFailure => ({
+export const stoppedBySwap = (swap: Swap): HelmFailure => ({
   kind: 'unauthorized',
   message: swap.message,
   detail: swap.why,

@@ -22,7 +22,7 @@ import {
   upgradeArguments,
 } from './arguments.ts';
 import { isChartDirectory, parseChartMetadata, readChartFile } from './chart.ts';
-import { classifyHelmError, type HelmContext, refusedStart } from './failures.ts';
+import { classifyHelmError, type HelmContext, stoppedBySwap } from './failures.ts';
 import { raisedLimit } from './history-limit.ts';
 import { hookSeconds } from './hooks.ts';
 import { repeatChange } from './repeat-change.ts';
@@ -167,7 +167,7 @@ async function run(
   });
   if (result.exitCode === 0) return { ok: true, value: result.stdout.replace(downloadLines, '') };
 
-  if (result.swap) return { ok: false, failure: refusedStart(result.swap) };
+  if (result.swap) return { ok: false, failure: stoppedBySwap(result.swap) };
   if (result.startFailure)
     return failed(
       `${path} cannot be started.`,

@@ -45,9 +45,9 @@ export interface HelmFailure {
   readonly hidesCause?: true;
   /** Set if a time limit or another process has ended helm. */
   readonly wasKilled?: true;
-  /** Set if we did not start helm, because it could have reached another cluster. */
+  /** Set if we stopped helm or did not start it, because it could have reached another cluster. */
   readonly swap?: Swap;
-  /** Set if no earlier attempt of this change has started helm, either. */
+  /** Set if a swap has kept even the first attempt from starting. */
   readonly neverRan?: true;
   /** What happened, for the user. */
   readonly message: string;

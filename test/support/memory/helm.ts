@@ -4,7 +4,11 @@ import { parse } from 'yaml';
 import { root } from '../../../scripts/setup.mjs';
 import { bundledChartVersion } from '../../../src/base/bundled-chart.ts';
 import { templateArguments } from '../../../src/cluster/helm/arguments.ts';
-import { classifyHelmError, lostServer, refusedStart } from '../../../src/cluster/helm/failures.ts';
+import {
+  classifyHelmError,
+  lostServer,
+  stoppedBySwap,
+} from '../../../src/cluster/helm/failures.ts';
 import { hookSeconds } from '../../../src/cluster/helm/hooks.ts';
 import { repeatChange } from '../../../src/cluster/helm/repeat-change.ts';
 import { parseRelease } from '../../../src/cluster/helm/storage/record.ts';
@@ -101,7 +105,7 @@ export function memoryHelm(
   const change = (request: string, options: UninstallOptions, act: () => void, lock = () => {}) =>
     repeatChange(async (): Promise<HelmResult<string>> => {
       const swap = access && (await findSwap(access));
-      if (swap) return { ok: false, failure: refusedStart(swap) };
+      if (swap) return { ok: false, failure: stoppedBySwap(swap) };
       api.helmRuns.push({ request, hookSeconds: options.noHooks ? 0 : hookSeconds(options) });
       const mishap = api.onRequest(request);
       if (mishap === 'unclear' || mishap === 'unclear with lock') {

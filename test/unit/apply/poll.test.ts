@@ -68,11 +68,15 @@ test.each([
     const watch = { signal: new AbortController().signal, hasHooks, recover };
     const failed = { failure: lostServer(''), startedAt: 0, endedAt: 0, isLast: false };
     let isAway: boolean | undefined;
-    await whileServerAnswers({ api: undefined as never, patience }, watch, async (options) => {
-      if (isRepeat) await options.findHiccup?.(failed).then(() => options.recover(failed));
-      isAway = await waitForServer(75);
-      return { ok: true, value: '' };
-    });
+    await whileServerAnswers(
+      { access: {} as never, api: undefined as never, patience },
+      watch,
+      async (options) => {
+        if (isRepeat) await options.findHiccup?.(failed).then(() => options.recover(failed));
+        isAway = await waitForServer(75);
+        return { ok: true, value: '' };
+      },
+    );
     expect(isAway).toBe(isOver);
     expect(patience.seconds).toBe(60);
   },
@@ -80,7 +84,12 @@ test.each([
 
 test('a longer --timeout reaches helm, and lengthens its wait in an outage', async () => {
   const { patience, waitForServer } = openClock();
-  const deps = { api: undefined as never, patience, hookOptions: { timeoutSeconds: 600 } };
+  const deps = {
+    access: {} as never,
+    api: undefined as never,
+    patience,
+    hookOptions: { timeoutSeconds: 600 },
+  };
   const recover = async () => 'stop' as const;
   const watch = { signal: new AbortController().signal, hasHooks: true, recover };
   const seen: unknown[] = [];

@@ -159,10 +159,7 @@ function adviseAfterHelm(
   // For a helm that was stopped, the recovery commands already say how to finish.
   const isHeldBack = failure.swap && !(history && wasStopped(history.newest));
   const canFinish =
-    failure.isHiccup ||
-    failure.swap ||
-    failure.kind === 'transient' ||
-    hasOwnLock(attempt, history);
+    failure.isHiccup || isHeldBack || failure.kind === 'transient' || hasOwnLock(attempt, history);
   return [
     status,
     ...(canFinish ? [...hooks, adviseFinish(attempt, mayBeLocked)] : []),

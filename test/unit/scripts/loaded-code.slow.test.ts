@@ -25,7 +25,7 @@ async function loadedBy(line: string, input = ''): Promise<string[]> {
 
 const ofWizard = /^(src\/(wizard|ui)|node_modules\/(ink|react))\//;
 const ofCommands = /^src\/(checks|facts|release|apply|plan|review|commands)\//;
-const ofEveryStart = ['hide-content', 'open-debug-log', 'report-failure'].map(
+const ofEveryStart = ['create-context', 'hide-content', 'open-debug-log', 'report-failure'].map(
   (name) => `src/commands/${name}.ts`,
 );
 const ofCompletion = ['src/commands/completion.ts', 'src/plan/input/preset-files.ts'];

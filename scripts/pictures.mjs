@@ -30,8 +30,8 @@ const install = [
 /** @type {readonly Scene[]} */
 const upgrade = [
   [/xerv runs XERV[\s\S]*❯ Upgrade/, 4, enter],
-  [/Type a tag/, 2, '0.2.0'],
-  [/0\.2\.0/, 1, enter],
+  [/Type a tag/, 2, '0.1.1'],
+  [/0\.1\.1/, 1, enter],
   [/\by upgrade/, 5, 'y'],
 ];
 
@@ -47,7 +47,7 @@ const pictures = [
     file: 'docs/pictures/upgrade.svg',
     title: 'The wizard upgrades XERV: the running release, the version, the review and the rollout',
     scenes: upgrade,
-    end: /Upgraded to 0\.2\.0[\s\S]*esc quit/,
+    end: /Upgraded to 0\.1\.1[\s\S]*esc quit/,
   },
 ];
 

@@ -23,7 +23,6 @@ const fixed = [
     helm: 'helm4',
     way: 'refused',
     at: 'helm DELETE statefulsets/xerv #1',
-    isInGate: true,
   },
   { name: 'rollback', helm: 'helm3', way: 'outage', at: createsRecord },
   { name: 'version', helm: 'helm4', way: 'gateway 500', at: 'helm PATCH deployments/xerv #1' },

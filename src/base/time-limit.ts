@@ -7,3 +7,9 @@ export function withTimeLimit(seconds: number, signal?: AbortSignal): AbortSigna
   setTimeout(() => limit.abort(), seconds * 1000).unref();
   return signal ? AbortSignal.any([limit.signal, signal]) : limit.signal;
 }
+
+/**
+ * How long a slow cluster gets, unless the user has typed `--timeout`. A cloud can take minutes
+ * to assign an address, attach a disk or delete a load balancer. helm waits as long by default.
+ */
+export const slowClusterSeconds = 300;

@@ -100,6 +100,7 @@ export async function openSession(
       api,
       helm,
       hookOptions: { noHooks: flags.isOn('no-hooks'), timeoutSeconds },
+      typedTimeoutSeconds: timeoutSeconds,
       access,
       runInPod: retryingRunInPod(createRunInPod({ kubectl, exec, env, access }), api),
       cleanup,

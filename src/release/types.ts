@@ -42,6 +42,8 @@ export interface ReleaseReader {
   readonly api: ReadApi;
   readonly helm: HelmReader;
   readonly hookOptions?: HookOptions;
+  /** The user's own `--timeout`. A slow cluster gets that long, or else `slowClusterSeconds`. */
+  readonly typedTimeoutSeconds?: number | undefined;
   readonly access: ClusterAccess;
   /** helm's records, read through the API. */
   readonly releases: Pick<

@@ -3,7 +3,7 @@ name: xerv
 description: XERV, a workflow orchestration platform
 type: application
 # From src/base/bundled-chart.ts, by `npm run generate`; 0.1.0 is the chart that XERV itself has.
-version: 0.18.0
+version: 0.19.0
 # Version of the XERV server: the image tag where image.tag is empty.
 appVersion: "0.1.0"
 kubeVersion: ">=1.25.0-0"
@@ -32,4 +32,4 @@ annotations:
       url: https://www.npmjs.com/package/create-xerv-deploy
   artifacthub.io/changes: |
     - kind: changed
-      description: "Chart 0.18.0 has the same templates as chart 0.17.0, so an upgrade from that version restarts no pods."
+      description: "Chart 0.19.0 has the same templates as chart 0.18.0, so an upgrade from that version restarts no pods."

@@ -4,7 +4,7 @@ import type { ReleaseWriter } from '../release/types.ts';
 export type Poller = Pick<ReleaseWriter, 'now' | 'asleep' | 'sleep' | 'patience'>;
 
 interface PollOptions {
-  readonly pauseMilliseconds: number;
+  readonly pauseMilliseconds: number | (() => number);
   /** In seconds, or as a test of the time. The first round that ends after the limit is the last. */
   readonly limit: number | ((time: number) => boolean);
   readonly signal?: AbortSignal | undefined;
@@ -24,6 +24,7 @@ export async function* poll(
   do {
     yield timeWithoutOutages(deps);
     if (isOver(timeWithoutOutages(deps)) || deps.patience?.isOver || signal?.aborted) return;
-    await deps.sleep(pauseMilliseconds, signal);
+    const pause = typeof pauseMilliseconds === 'number' ? pauseMilliseconds : pauseMilliseconds();
+    await deps.sleep(pause, signal);
   } while (!signal?.aborted);
 }

@@ -20,6 +20,7 @@ import { renderOnCluster } from './cluster-render/cluster-render.ts';
 import { chartChangesHooks } from './compare/changed-hooks.ts';
 import { type Comparison, compareWithLive } from './compare/compare.ts';
 import type { LiveObject } from './compare/objects.ts';
+import { findStillDeleting } from './compare/still-deleting.ts';
 import type { Draft } from './draft.ts';
 import type { PlanRequest } from './input/request.ts';
 import { skipFindings } from './input/skips.ts';
@@ -151,7 +152,8 @@ async function lookElsewhere(
 
 /**
  * Compares the draft with the live release, and chooses the steps.
- * @throws DeployError (3) if another tool manages the release, and could undo the steps halfway
+ * @throws DeployError (3) if another tool manages the release, and could undo the steps halfway,
+ *   or if the cluster is still deleting an object that is new to the release
  */
 async function compare(context: CommandContext, session: Session, checked: CheckedDraft) {
   const { signal } = context;
@@ -178,6 +180,9 @@ async function compare(context: CommandContext, session: Session, checked: Check
   ]);
   signal.throwIfAborted();
   throwIfProblems(exitCodes.notReady, ownedProblems(draft, compared.steps));
+  // If the whole namespace is being deleted, its check names the cause.
+  if (state.namespace !== 'terminating')
+    throwIfProblems(exitCodes.notReady, findStillDeleting(change, compared.liveObjects));
   return { compared, valueChanges, noEffect, revisions };
 }
 

@@ -34,7 +34,7 @@ describeCluster('objects that are missing or cannot be deleted', (cluster) => {
     expect(outcomeOf(repaired), repaired.stderr).toMatchObject({ outcome: 'done' });
     expect((await run(['status'])).code).toBe(0);
 
-    const removed = await run(['uninstall', '--keep-data', '--yes']);
+    const removed = await run(['uninstall', '--keep-data', '--yes', '--timeout', '15s']);
     expect(removed.code).toBe(4);
     const output = (removed.stdout + removed.stderr).replace(/\s+/g, ' ');
     expect(output).toContain('removed ConfigMap plain');

@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
@@ -68,7 +69,7 @@ describeCluster('a release in a namespace that is being deleted', (cluster) => {
 });
 
 describeCluster('a release with an object that a finalizer holds', (cluster) => {
-  it('is not reported as fully removed', async () => {
+  async function installHeld() {
     const { run, kubectl } = await openWorkplace(cluster, await makeNamespace(cluster));
     expect((await run(['install', '--yes'])).code).toBe(0);
     const hold = (finalizers: readonly string[]) =>
@@ -82,10 +83,35 @@ describeCluster('a release with an object that a finalizer holds', (cluster) => 
       );
     await hold(['example.com/hold']);
     onTestFinished(async () => void (await hold([])));
+    return { run, kubectl, letGo: () => hold([]) };
+  }
 
-    const { stdout } = await run(['uninstall', '--yes']);
+  it('is not reported as fully removed', async () => {
+    const { run } = await installHeld();
+
+    const { stdout } = await run(['uninstall', '--yes', '--timeout', '10s']);
 
     expect(stdout).toContain('not all of its objects');
     expect(stdout).not.toContain('objects removed by helm');
+  });
+
+  it('is removed if the finalizer goes after a minute, and not installed again before', {
+    tags: 'extended',
+  }, async () => {
+    const { run, kubectl, letGo } = await installHeld();
+
+    const removing = run(['uninstall', '--yes']);
+    await kubectl('wait', 'deployment/xerv', '--for=delete', '--timeout=60s');
+    await setTimeout(60_000);
+    const early = await run(['install', '--yes']);
+    await letGo();
+    const { code, stdout, stderr } = await removing;
+
+    expect(early.code).toBe(3);
+    expect(early.stderr).toContain('Service xerv is still being deleted.');
+    expect(code, stdout + stderr).toBe(0);
+    expect(stdout + stderr).toContain('The cluster is still deleting Service xerv.');
+    expect(stdout + stderr).not.toContain('finalizer');
+    expect((await run(['install', '--yes'])).code).toBe(0);
   });
 });

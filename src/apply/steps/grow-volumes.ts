@@ -51,8 +51,8 @@ export async function growVolumes(attempt: Attempt): Promise<StepEnd | undefined
  * only every 60 to 90 s (`workerResyncIntervalJitterFactor` in pkg/kubelet).
  */
 const pendingMilliseconds = 120_000;
-/** A PVC counts as stuck if its status has not changed for this long. */
-const stuckMilliseconds = 180_000;
+/** A PVC counts as stuck if its status has not changed for this long, or for a longer `--timeout`. */
+const stuckSeconds = 180;
 const pauseMilliseconds = 1000;
 
 /** The facts about each PVC, by name, that the wait remembers from one read to the next. */
@@ -102,6 +102,7 @@ async function* handleStalledClaims(
   history: ClaimHistory,
   time: number,
 ): AsyncGenerator<ReleaseEvent, StepEnd | undefined> {
+  const stuckMilliseconds = Math.max(stuckSeconds, attempt.deps.typedTimeoutSeconds ?? 0) * 1000;
   for (const { claim, requestedSize } of claims) {
     const { name } = claim.metadata;
     const stalledFor = trackStall(history, claim, time);

@@ -5,6 +5,7 @@ import { coreId, type ObjectId } from '../../cluster/objects/identity.ts';
 import { allWorkloadsOf } from '../../cluster/objects/manifest.ts';
 import { workload } from '../../cluster/objects/objects.ts';
 import { claimNames, ordinalOf } from '../../cluster/objects/stateful-set-claims.ts';
+import type { ReleaseEvent } from '../../release/events.ts';
 import type { Target } from '../../release/target.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 import { type ReleaseClaim, readReleaseClaims } from '../../release/volumes/claims.ts';
@@ -23,19 +24,19 @@ const claimId = ({ name, namespace }: Deletion['claim'], target: Target): Object
  * StatefulSet controller may still create PVCs for a StatefulSet that was just deleted. It deletes
  * each name only once: a PVC that comes back may hold someone's data, so it stays and is reported.
  */
-export async function eraseClaims(
+export async function* eraseClaims(
   deps: Pick<ReleaseWriter, 'api' | 'now' | 'sleep'>,
   plan: UninstallPlan,
   timeoutSeconds: number | undefined,
   signal: AbortSignal,
-): Promise<Deletion[]> {
+): AsyncGenerator<ReleaseEvent, Deletion[]> {
   const deletions = new Map<ObjectId, Deletion>();
   const add = (results: readonly Deletion[]) => {
     for (const deletion of results) deletions.set(claimId(deletion.claim, plan.target), deletion);
   };
   let claims: readonly ReleaseClaim[] = ownClaims(plan);
   do {
-    add(await deleteClaims(deps, plan.target, claims, timeoutSeconds, signal));
+    add(yield* deleteClaims(deps, plan.target, claims, timeoutSeconds, signal));
     await deps.sleep(settleMilliseconds, signal);
     const { late, kept } = await findNewClaims(deps, plan, deletions);
     add(kept);

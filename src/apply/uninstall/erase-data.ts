@@ -9,7 +9,7 @@ import type { Target } from '../../release/target.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 import { findHolders } from '../../release/volumes/find-holders.ts';
 import { ownsItsClaims, whyItStays } from '../../release/volumes/holders.ts';
-import { checkStillRemoved, type Deletion, erasureSeconds } from './delete-claims.ts';
+import { areAllGone, checkStillRemoved, type Deletion, erasureLimits } from './delete-claims.ts';
 import { eraseClaims } from './erase-claims.ts';
 import { waitForRemoval } from './helm-uninstall.ts';
 import { reportDeletions } from './messages.ts';
@@ -48,7 +48,7 @@ export async function* eraseData(
   };
 
   for (const object of owners) await erase(object);
-  const deletions = await eraseClaims(deps, plan, timeoutSeconds, signal);
+  const deletions = yield* eraseClaims(deps, plan, timeoutSeconds, signal);
   yield* reportDeletions(deletions);
   if (signal.aborted) return { deletions, lingering: [], problems };
 
@@ -57,8 +57,11 @@ export async function* eraseData(
     const holder = stillHolding.find((one) => one.object === object);
     await erase(object, holder && `It stays, because ${whyItStays(holder, target.namespace)}.`);
   }
-  const limit = timeoutSeconds ?? erasureSeconds;
-  const lingering = yield* waitForRemoval(deps, { target, removes: deleted }, signal, limit);
+
+  // A PVC that is left fails the uninstall anyway, so the holders then get no extra time.
+  const full = erasureLimits(timeoutSeconds);
+  const limits = areAllGone(deletions) ? full : { seconds: full.seconds };
+  const lingering = yield* waitForRemoval(deps, { target, removes: deleted }, signal, limits);
   return { deletions, lingering, problems };
 }
 

@@ -10,20 +10,22 @@ import type { ReleaseEvent, StepState } from '../../release/events.ts';
 import { concludeCancelled, concludeFailed, type Outcome, step } from '../../release/outcome.ts';
 import { findNewPipeline } from '../../release/pipelines/forgotten.ts';
 import { describeState, recoveryCommands } from '../../release/record/describe-state.ts';
-import { type ObjectState, readObjectStates } from '../../release/record/object-states.ts';
+import {
+  nameDeleting,
+  type ObjectState,
+  readObjectStates,
+} from '../../release/record/object-states.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 import { findNewHolders } from '../../release/volumes/find-holders.ts';
 import { checkPrecondition, concludeConflict, findConflict } from '../find-conflict.ts';
 import { withFailedHook } from '../helm/failed-hook.ts';
 import { mayRunHooksOf } from '../helm/runs-hooks.ts';
 import { whileServerAnswers } from '../helm/watch-server.ts';
-import { type Poller, poll } from '../poll.ts';
+import type { Poller } from '../poll.ts';
 import type { Conflict } from '../steps/step.ts';
+import { type DeletionLimits, promptSeconds, startDeletionWait } from './deletion-wait.ts';
 import { describeUndeleted, finishSteps, type UninstallChoices } from './messages.ts';
 import { doomedClaims, type UninstallPlan } from './uninstall-plan.ts';
-
-/** How long Kubernetes may take to delete the objects. */
-const deletionSeconds = 10;
 
 /**
  * Waits until the objects are gone, because helm only requests their deletion.
@@ -33,11 +35,12 @@ export async function* waitForRemoval(
   deps: Poller & Pick<ReleaseWriter, 'api'>,
   { target, removes }: Pick<UninstallPlan, 'target' | 'removes'>,
   signal: AbortSignal,
-  limit = deletionSeconds,
+  limits: DeletionLimits = { seconds: promptSeconds },
 ): AsyncGenerator<ReleaseEvent, readonly ObjectState[]> {
   let awaited = removes;
   let remaining: readonly ObjectState[] = [];
-  for await (const _ of poll(deps, { pauseMilliseconds: 500, limit, signal })) {
+  const wait = startDeletionWait(deps, limits, signal);
+  for await (const _ of wait.rounds) {
     const states = await readObjectStates(deps.api, target, awaited);
     const gone = states.filter(({ state }) => state === 'missing' || state === 'not-served');
     for (const state of gone)
@@ -45,6 +48,7 @@ export async function* waitForRemoval(
     remaining = states.filter((state) => !gone.includes(state));
     awaited = remaining.map(({ object }) => object);
     if (awaited.length === 0) break;
+    yield* wait.extendFor(nameDeleting(remaining, target));
   }
   return remaining;
 }

@@ -1,3 +1,5 @@
+import { slowClusterSeconds } from '../../base/time-limit.ts';
+import { timeWithoutOutages } from '../../cluster/hiccups/patience.ts';
 import { nameInSentence } from '../../cluster/objects/identity.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import {
@@ -11,6 +13,7 @@ import { findNewPipeline } from '../../release/pipelines/forgotten.ts';
 import { describeState } from '../../release/record/describe-state.ts';
 import {
   leftProblems,
+  nameDeleting,
   type ObjectState,
   readObjectStates,
 } from '../../release/record/object-states.ts';
@@ -22,7 +25,8 @@ import { concludeConflict, findConflict, findSwapConflict } from '../find-confli
 import { reportOutages } from '../report-outages.ts';
 import { listOurSecrets } from '../secrets.ts';
 import { deleteTrialPods } from '../trial/trial.ts';
-import type { Deletion } from './delete-claims.ts';
+import { areAllGone, type Deletion } from './delete-claims.ts';
+import { describeOngoing } from './deletion-wait.ts';
 import { type Erasure, eraseData } from './erase-data.ts';
 import { removalStep, uninstallWithHelm, waitForRemoval } from './helm-uninstall.ts';
 import {
@@ -83,13 +87,14 @@ async function* runUninstall(
   const valuesFile = yield* saveValues(deps, choices);
   yield* deleteTrialPods(deps, target.namespace, plan.trialPods ?? []);
 
-  let lingering: readonly ObjectState[] = [];
+  let removal: Removal = { lingering: [], since: 0 };
   if (plan.release && !signal.aborted) {
     yield removalStep(plan, 'started');
     const helmFailure = yield* uninstallWithHelm(deps, plan, choices, signal);
     if (helmFailure) return helmFailure;
-    lingering = yield* waitForRemoval(deps, plan, signal);
-    yield removalStep(plan, lingering.length === 0 ? 'done' : 'unfinished');
+    const since = timeWithoutOutages(deps);
+    removal = { since, lingering: yield* waitForRemoval(deps, plan, signal) };
+    if (removal.lingering.length === 0) yield removalStep(plan, 'done');
   }
   if (signal.aborted) return yield* concludeCancelledUninstall(deps, plan, choices);
 
@@ -109,6 +114,7 @@ async function* runUninstall(
   if (signal.aborted)
     return yield* concludeCancelledUninstall(deps, plan, choices, erasure.deletions);
   yield* removeSecrets(deps, plan, choices);
+  const lingering = yield* waitForLingering(deps, plan, removal, erasure, signal);
 
   const { loss, doubt } = await readKeptAgain(deps, plan, choices);
   if (loss)
@@ -121,6 +127,16 @@ async function* runUninstall(
   if (!doubt) yield* reportKept(ended, choices);
 
   const state = doubt ?? finalState(ended, choices);
+  const next = nextSteps(ended, { ...choices, valuesFile }, files[0]);
+  const deleting = nameDeleting(lingering, target);
+  if (signal.aborted && deleting.length > 0 && areAllGone(erasure.deletions))
+    return yield* concludeCancelled({
+      message: `Stopped waiting. ${describeOngoing(deleting)}`,
+      state: `Release ${target.release} is removed. ${state}`,
+      problems: erasure.problems,
+      next,
+    });
+
   const left = { ...erasure, lingering: [...lingering, ...erasure.lingering], state };
   const incomplete = yield* checkLeftovers(deps, plan, choices, left);
   if (incomplete) return incomplete;
@@ -129,8 +145,36 @@ async function* runUninstall(
     message: describeRemoval(plan, choices),
     state,
     brief: { state: doubt ?? finalState(ended, choices, { isBrief: true }) },
-    next: nextSteps(ended, { ...choices, valuesFile }, files[0]),
+    next,
   });
+}
+
+/** The objects that still existed shortly after helm had deleted them. */
+interface Removal {
+  readonly lingering: readonly ObjectState[];
+  /** When helm ended. */
+  readonly since: number;
+}
+
+/**
+ * Gives the cluster its time for the objects that it is still deleting. This wait comes after every
+ * write, so Ctrl+C leaves nothing undone, and no PVC is deleted minutes after its release.
+ * @returns the objects that still exist, or whose state is unknown
+ */
+async function* waitForLingering(
+  deps: ReleaseWriter,
+  plan: UninstallPlan,
+  { lingering, since }: Removal,
+  { deletions }: Erasure,
+  signal: AbortSignal,
+): AsyncGenerator<ReleaseEvent, readonly ObjectState[]> {
+  if (lingering.length === 0) return [];
+  // A PVC that is left fails the uninstall anyway.
+  const slowSeconds = areAllGone(deletions) ? (deps.typedTimeoutSeconds ?? slowClusterSeconds) : 0;
+  const awaited = { target: plan.target, removes: lingering.map(({ object }) => object) };
+  const left = yield* waitForRemoval(deps, awaited, signal, { seconds: 0, slowSeconds, since });
+  yield removalStep(plan, left.length === 0 ? 'done' : 'unfinished');
+  return left;
 }
 
 /** A hook may clean up PVCs that are not the release's. That is no failure, but they must not be called kept. */
@@ -155,7 +199,7 @@ function readKeptAgain(
 
 /**
  * Checks that the PVCs and objects are really gone.
- * @param left what still existed shortly after its deletion, and the state to report
+ * @param left what still existed at the end of its wait, and the state to report
  * @returns the failed outcome if any are left
  */
 async function* checkLeftovers(
@@ -216,19 +260,23 @@ async function* prepare(
 }
 
 async function* concludeCancelledUninstall(
-  { releases }: ReleaseWriter,
+  { api, releases }: ReleaseWriter,
   plan: UninstallPlan,
   choices: UninstallChoices,
   deletions: readonly Deletion[] = [],
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   const { namespace, release: name } = plan.target;
   const read = await releases.history({ namespace, name });
+  const states =
+    read.ok && !read.value ? await readObjectStates(api, plan.target, plan.removes) : [];
+  const deleting = nameDeleting(states, plan.target);
   return yield* concludeCancelled({
     message: 'Cancelled.',
     state: [
       read.ok
         ? describeState(read.value, plan.target)
         : `Could not read the release's state: ${read.failure.message}`,
+      ...(deleting.length > 0 ? [describeOngoing(deleting)] : []),
       ...(ownClaims(plan).length > 0 ? [describeDeletions(plan, deletions)] : []),
     ].join(' '),
     problems: deletions.flatMap(({ problem }) => problem ?? []),

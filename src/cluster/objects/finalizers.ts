@@ -34,6 +34,13 @@ const isClaim = /^persistentvolumeclaim/;
 /** Finalizers of Kubernetes itself, which need no add-on. */
 const isBuiltIn = /^(?:foregroundDeletion|orphan|kubernetes(?:\.io\/.*)?)$/;
 
+/** Says which controller an object's deletion waits for. */
+export function describeFinalizers(finalizers: readonly string[]): string {
+  if (finalizers.length === 0) return 'It waits for Kubernetes.';
+  const known = finalizerOwners.find(([pattern]) => finalizers.some((one) => pattern.test(one)));
+  return `It waits for ${known?.[1] ?? 'whoever set it'} (finalizer ${finalizers.join(', ')}).`;
+}
+
 /** Explains which controller blocks the deletion of an object, and what to do. */
 export function describeHeld(held: HeldObject, target: CommandTarget): Problem {
   const { resource, name, namespace, finalizers } = held;
@@ -46,9 +53,6 @@ export function describeHeld(held: HeldObject, target: CommandTarget): Problem {
       next: `To see what it waits for: ${kubectlCommand({ ...target, namespace: '' }, 'describe', resource, name)}`,
     };
 
-  const list = finalizers.join(', ');
-  const known = finalizerOwners.find(([pattern]) => finalizers.some((one) => pattern.test(one)));
-  const owner = known?.[1] ?? 'whoever set it';
   const patch = 'metadata: {finalizers: null}';
   const command = kubectlCommand(
     { ...target, namespace },
@@ -60,7 +64,7 @@ export function describeHeld(held: HeldObject, target: CommandTarget): Problem {
     : 'Wait until it is gone.';
   return {
     message,
-    why: `It waits for ${owner} (finalizer ${list}).`,
+    why: describeFinalizers(finalizers),
     next: mayForce
       ? `If it no longer runs in this cluster, remove the finalizer. Anything it would have cleaned up stays:\n${command}`
       : otherwise,

@@ -16,6 +16,7 @@ import { withoutLookedUp } from '../../values/looked-up.ts';
 import { areEqual, type Tree } from '../../values/tree.ts';
 import type { CheckReport } from '../check-draft.ts';
 import { type Comparison, compareWithLive } from '../compare/compare.ts';
+import { findStillDeleting } from '../compare/still-deleting.ts';
 import { readJobsSeconds } from '../input/target-flags.ts';
 import type { Plan } from '../plan.ts';
 import type { Session } from '../session.ts';
@@ -115,7 +116,7 @@ function toRollbackChange(
 
 /** Compares the revision with the live objects, and chooses the steps. */
 async function compare(
-  { session, release, restored, report }: CheckedRollback,
+  { session, request, release, restored, report }: CheckedRollback,
   rollback: RollbackChange,
   signal: AbortSignal,
 ): Promise<Comparison> {
@@ -137,6 +138,9 @@ async function compare(
   );
   signal.throwIfAborted();
   throwIfProblems(exitCodes.notReady, ownedProblems(draft, compared.steps));
+  // An automatic rollback may end an outage, and nobody is there to try it again.
+  if (!request.failed)
+    throwIfProblems(exitCodes.notReady, findStillDeleting(rollback, compared.liveObjects));
   return compared;
 }
 

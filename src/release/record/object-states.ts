@@ -61,6 +61,13 @@ export const isOneOfClaims = (
   namespace === target.namespace &&
   claims.some(({ name }) => name === metadata.name);
 
+/** Names the objects that are being deleted. */
+export function nameDeleting(states: readonly ObjectState[], target: CommandTarget): string[] {
+  return states
+    .filter(({ state }) => state === 'deleting')
+    .map(({ object }) => nameInSentence(object, target.namespace));
+}
+
 /** Explains what blocks the deletion of an object. */
 function describeDeleting(state: ObjectState, target: CommandTarget): Problem {
   const { object, namespace, finalizers } = state;

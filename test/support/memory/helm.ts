@@ -199,12 +199,14 @@ function removeObjects(api: MemoryApi, release: string, staying?: readonly strin
   const manifest = newest ? decode(newest).manifest : '';
   const kept = keptByUninstall(manifest, 'xerv');
   for (const object of parseManifest(manifest)) {
-    const { annotations } = api.find(object.kind, object.metadata.name)?.metadata ?? {};
+    const { annotations, finalizers } = api.find(object.kind, object.metadata.name)?.metadata ?? {};
     const stays = staying
       ? staying.includes(keyOf(object)) || annotations?.['helm.sh/resource-policy'] === 'keep'
       : kept.has(idOf(object, 'xerv'));
     if (stays) continue;
-    api.remove(object.kind, object.metadata.name);
+    const metadata = { deletionTimestamp: new Date().toISOString() };
+    if (finalizers?.length) api.patch(object.kind, object.metadata.name, { metadata });
+    else api.remove(object.kind, object.metadata.name);
     removePods(api, object);
   }
 }

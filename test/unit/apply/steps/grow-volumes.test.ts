@@ -19,7 +19,11 @@ spec:
 const pending = { type: 'FileSystemResizePending', status: 'True', message: 'Waiting for user' };
 
 /** @param growsAfter when the volume grows while its pod runs, in seconds; never by default */
-async function wait(conditions: readonly object[], growsAfter = Infinity) {
+async function wait(
+  conditions: readonly object[],
+  growsAfter = Infinity,
+  typedTimeoutSeconds?: number,
+) {
   const started = Date.parse('2026-01-31T10:00:00Z');
   let time = started;
   let uid = 'old';
@@ -52,6 +56,7 @@ async function wait(conditions: readonly object[], growsAfter = Infinity) {
   };
   const deps = {
     api,
+    typedTimeoutSeconds,
     now: () => time,
     sleep: async (milliseconds: number) => {
       time += milliseconds;
@@ -99,4 +104,11 @@ test('the wait for a stalled PVC ends after three minutes, with its condition', 
       why: 'The PVC says: Resizing: volume is in use.',
     },
   });
+});
+
+test.each([
+  { typed: 600, seconds: 600 },
+  { typed: 30, seconds: 180 },
+])('with --timeout $typed, a volume gets $seconds s to grow', async ({ typed, seconds }) => {
+  expect(await wait([], Infinity, typed)).toMatchObject({ seconds });
 });

@@ -4,6 +4,10 @@ import { createApi } from '../../../../src/cluster/api/api.ts';
 import type { Api, ApiFailure } from '../../../../src/cluster/types.ts';
 import type { ReleaseClaim } from '../../../../src/release/volumes/claims.ts';
 import { MemoryApi } from '../../../support/memory/api.ts';
+import { run } from '../../../support/release.ts';
+
+const deleteAll = async (...input: Parameters<typeof deleteClaims>) =>
+  (await run(deleteClaims(...input))).result;
 
 test('a claim that can no longer be read is not reported as mounted', async () => {
   const unreachable = { kind: 'unreachable', message: 'connection refused' } as const;
@@ -26,7 +30,7 @@ test('a claim that can no longer be read is not reported as mounted', async () =
   };
   const entry = { name: 'data-xerv-0', uid: 'u' } as ReleaseClaim;
 
-  const [deletion] = await deleteClaims(deps, target, [entry], 3);
+  const [deletion] = await deleteAll(deps, target, [entry], 3);
 
   expect(deletion).toMatchObject({
     fate: 'unknown',
@@ -59,7 +63,7 @@ test.each<[string, ApiFailure, string]>([
   };
   const entry = { name: 'data-xerv-0', uid: 'u' } as ReleaseClaim;
 
-  expect(await deleteClaims(deps, target, [entry], 3)).toMatchObject([{ fate }]);
+  expect(await deleteAll(deps, target, [entry], 3)).toMatchObject([{ fate }]);
 });
 
 test.each([
@@ -70,7 +74,7 @@ test.each([
   server.put({ kind: 'PersistentVolumeClaim', metadata: { name: 'data-xerv-0', uid } });
   const deps = { api: createApi(server, 1_000), now: () => 0, sleep: async () => {} };
   const claim = { name: 'data-xerv-0', uid: 'reviewed' } as ReleaseClaim;
-  expect(await deleteClaims(deps, { namespace: 'xerv' } as never, [claim])).toMatchObject([
+  expect(await deleteAll(deps, { namespace: 'xerv' } as never, [claim])).toMatchObject([
     { fate: 'gone' },
   ]);
   expect(server.names('PersistentVolumeClaim')).toEqual(left);
@@ -86,11 +90,6 @@ test('a PVC that goes within the time limit counts as gone', async () => {
     if (time === 5_000) server.remove('PersistentVolumeClaim', metadata.name);
   };
   const deps = { api: createApi(server, 1_000), now: () => time, sleep };
-  const deletions = await deleteClaims(
-    deps,
-    { namespace: 'xerv' } as never,
-    [metadata as never],
-    10,
-  );
+  const deletions = await deleteAll(deps, { namespace: 'xerv' } as never, [metadata as never], 10);
   expect(deletions).toMatchObject([{ fate: 'gone' }]);
 });

@@ -26,7 +26,7 @@ import {
   type StepResult,
   unfinished,
 } from './steps/step.ts';
-import { mustStayUp, readAdviceContext } from './watched-pods.ts';
+import { mustStayUp, readAdviceContext, troubleRuleOf } from './watched-pods.ts';
 
 interface WaitOptions extends Pick<WatchOptions, 'act'> {
   /**
@@ -58,6 +58,7 @@ export async function* awaitReadyPods(
       ...adviceContext,
       shape: releaseShape(isLast ? deployedObjects(attempt) : change.manifest.objects),
       timeoutSeconds: change.timeoutSeconds,
+      troubleRule: troubleRuleOf(attempt, adviceContext),
       announcedWaits: progress.announcedWaits,
       act,
       mustStayUp: (pod, status) => isLast && mustStayUp(attempt, pod, status),

@@ -1,12 +1,14 @@
 // What a watch must know about the change whose pods it judges.
 
 import { counted, joinWithAnd } from '../base/text.ts';
+import { slowClusterSeconds } from '../base/time-limit.ts';
 import { labelQuery, paths } from '../cluster/api/paths.ts';
 import { type ContainerStatus, type Pod, pod } from '../cluster/objects/objects.ts';
 import { releaseLabel, xervContainer } from '../cluster/objects/xerv-workloads.ts';
 import { readRevision } from '../release/record/working-revisions.ts';
 import type { AdviceContext, FailingValues } from '../release/rollout/causes/possible-cause.ts';
 import { containersOf } from '../release/rollout/pod-state.ts';
+import type { TroubleRule } from '../release/rollout/slow-cluster.ts';
 import { isPodReady } from '../release/rollout/snapshot.ts';
 import { isBetweenCrashes } from '../release/rollout/staying-up.ts';
 import type { Change, ReleaseReader } from '../release/types.ts';
@@ -45,6 +47,22 @@ export async function readAdviceContext(attempt: Attempt): Promise<AdviceContext
       .some(({ spec }) => spec.containers.some(({ name }) => name === xervContainer)),
     failing: await readValues(attempt),
     isNewPod: (pod) => isNewPod(attempt, pod),
+  };
+}
+
+/** Returns what decides how long this change waits for a trouble of the cluster. */
+export function troubleRuleOf(
+  { deps, change }: Attempt,
+  { failing, wasUp = false }: AdviceContext,
+): TroubleRule {
+  const ran = change.action === 'upgrade' ? failing?.ran?.manifest : undefined;
+  const { slowCluster = slowClusterSeconds } = deps.gracePeriods ?? {};
+  return {
+    // A shorter --timeout acts through the time limit, from which an automatic rollback is exempt.
+    seconds: Math.max(slowCluster, deps.typedTimeoutSeconds ?? 0),
+    failing,
+    wasUp,
+    upgrade: ran && { before: ran.objects, after: change.manifest.objects },
   };
 }
 

@@ -35,6 +35,10 @@ export function describeDuration(milliseconds: number): string {
   return counted(Math.floor(seconds / 86_400), 'day');
 }
 
+/** A time limit without rounding, such as `5 minutes` or `90 s`. */
+export const describeLimit = (seconds: number): string =>
+  seconds > 60 && seconds % 60 === 0 ? `${seconds / 60} minutes` : `${seconds} s`;
+
 /** The beginning of a list, how many entries follow, and where to see them. */
 export function cut(items: readonly string[], max = Infinity, where = ''): readonly string[] {
   // A single leftover entry is shown: it takes no more room than the count.

@@ -105,12 +105,24 @@ export type StepState = 'started' | 'done' | 'unfinished';
 /** How long a notice holds. Unless it says otherwise, a warning is `lasting`, and any other notice is `passing`. */
 export type NoticeLife = 'passing' | 'until-next-change' | 'lasting';
 
+/** A problem of the cluster that a change waits out. */
+export interface Trouble {
+  readonly diagnosis: Diagnosis;
+  /** Says how long the change waits. */
+  readonly wait: string;
+}
+
 export interface NoticeEvent {
   readonly type: 'notice';
   readonly level: 'info' | 'warning';
   readonly message: string;
   readonly copy?: FileCopy;
-  readonly brief?: { readonly life: NoticeLife };
+  readonly brief?: {
+    readonly life: NoticeLife;
+    /** The parts of the message. A screen shows them until the step or the trouble ends. */
+    readonly trouble?: Trouble;
+    readonly endsTrouble?: true;
+  };
 }
 
 /**

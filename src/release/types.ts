@@ -76,7 +76,7 @@ export interface ReleaseWriter extends ReleaseReader {
   /** The API for a watch, which has its own patience. The default is `api`. */
   readonly watchApi?: ReadApi;
   /** Shorter ones let a test see a failure sooner. */
-  readonly gracePeriods?: GracePeriods;
+  readonly gracePeriods?: GracePeriods & { readonly slowCluster?: number };
 }
 
 /** What an install, upgrade, rollback or restart will do. The user confirms exactly this. */

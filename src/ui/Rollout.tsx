@@ -1,13 +1,16 @@
-import { Box } from 'ink';
+import { Box, useWindowSize } from 'ink';
 import { useEffect, useState } from 'react';
+import { adviceForKeys } from '../cli/own-command.ts';
+import { briefEvidence } from '../plain/brief-evidence.ts';
 import type { Line } from '../plain/line.ts';
 import { podSigns } from '../plain/rollout-lines.ts';
-import type { ReleaseEvent } from '../release/events.ts';
+import type { ReleaseEvent, Trouble } from '../release/events.ts';
 import { countRestarts, describeReason } from '../release/rollout/pod-state.ts';
 import { countPods } from '../release/rollout/rollout-state.ts';
+import { countRows } from '../wizard/failure/evidence.ts';
 import { Spinner } from './Busy.tsx';
 import { Lines } from './Lines.tsx';
-import { Screen } from './Screen.tsx';
+import { frameRows, Screen } from './Screen.tsx';
 import { Text } from './Text.tsx';
 
 /** The progress of a change: its steps, and every pod as it comes up. */
@@ -21,29 +24,32 @@ export function Rollout({
   const rollout = events.findLast((event) => event.type === 'rollout');
   const pods = rollout?.pods ?? [];
   const width = Math.max(0, ...pods.map(({ name }) => name.length));
+  const podLines = pods.map((pod) => ({
+    sign: podSigns[pod.state],
+    text: [
+      pod.name.padEnd(width),
+      pod.state.padEnd(11),
+      pod.node,
+      describeReason(pod),
+      pod.restarts > 0 && countRestarts(pod.restarts),
+    ]
+      .filter(Boolean)
+      .join('  '),
+  }));
+
+  const steps = stepLines(events);
+  const trouble = currentTrouble(events);
+  const freeRows = useWindowSize().rows - frameRows - rowsAroundPods - countRows(podLines);
 
   return (
     <Screen title={title} keys={['ctrl+c stop']}>
-      <Lines lines={stepLines(events)} />
+      <Lines lines={trouble ? withTrouble(steps, trouble, freeRows) : steps} />
       {rollout && (
         <Box marginTop={1}>
           <Text bold>{describeReady(rollout)}</Text>
         </Box>
       )}
-      <Lines
-        lines={pods.map((pod) => ({
-          sign: podSigns[pod.state],
-          text: [
-            pod.name.padEnd(width),
-            pod.state.padEnd(11),
-            pod.node,
-            describeReason(pod),
-            pod.restarts > 0 && countRestarts(pod.restarts),
-          ]
-            .filter(Boolean)
-            .join('  '),
-        }))}
-      />
+      <Lines lines={podLines} />
       <Box marginTop={1}>
         <Spinner />
         <Text> </Text>
@@ -76,13 +82,54 @@ function stepLines(events: readonly ReleaseEvent[]): readonly Line[] {
       });
     if (event.type === 'removed')
       steps.set(event.object, { text: `removed ${event.object}`, sign: 'done' });
-    if (event.type === 'notice')
+    if (event.type === 'notice' && !event.brief?.trouble)
       steps.set(event.message, {
         text: event.message,
         sign: event.level === 'warning' ? 'warning' : 'waiting',
       });
   }
   return [...steps.values()];
+}
+
+/** The count of the pods and the clock, each with its margin. */
+const rowsAroundPods = 4;
+/** Two rows of a node's message. Its reason stands at the end. */
+const quoteLength = 130;
+
+/** The trouble for which the running step still waits. */
+function currentTrouble(events: readonly ReleaseEvent[]): Trouble | undefined {
+  const last = events.findLast((event) =>
+    event.type === 'notice'
+      ? event.brief?.trouble || event.brief?.endsTrouble
+      : event.type === 'step' || event.type === 'failure',
+  );
+  return last?.type === 'notice' ? last.brief?.trouble : undefined;
+}
+
+/** Fits a trouble above the pods. The oldest steps give way first, then the quote, and then long advice. */
+function withTrouble(steps: readonly Line[], { diagnosis, wait }: Trouble, rows: number): Line[] {
+  const said = briefEvidence(diagnosis).toSorted((a, b) => b.length - a.length)[0] ?? '';
+  const quote = said.length > quoteLength ? `…${said.slice(-quoteLength)}` : said;
+  const advice = adviceForKeys(diagnosis.next)
+    .split('\n')
+    .filter(Boolean)
+    .map((text) => ({ text }));
+  const linesWith = (...details: readonly Line[]): Line[] => [
+    { text: diagnosis.message, sign: 'warning' },
+    ...details,
+    { text: wait, tone: 'strong' },
+  ];
+  const lines =
+    [linesWith({ text: quote, tone: 'faint' }, ...advice), linesWith(...advice)].find(
+      (form) => countRows(form) <= rows,
+    ) ?? linesWith(...advice.slice(0, 1));
+
+  // The trouble says more than the notices of earlier waits.
+  const others = steps.filter(({ sign }) => sign !== 'waiting');
+  const fitting = others.filter(
+    (_, index) => countRows([...others.slice(index), ...lines]) <= rows,
+  );
+  return [...fitting, ...lines];
 }
 
 function Elapsed() {

@@ -1,3 +1,6 @@
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { it } from 'vitest';
 import { describeCluster } from '../support/cluster.ts';
 import { outcomeOf } from '../support/on-cluster.ts';
@@ -29,7 +32,7 @@ const failures: [what: string, args: readonly string[], cause: string, said: str
   ],
   [
     'a volume that cannot be mounted',
-    [...oneMember, 'missing'],
+    [...oneMember, 'missing', '--timeout', '35s'],
     'unmounted-volume',
     'path "/nonexistent" does not exist',
   ],
@@ -47,6 +50,30 @@ describeCluster('an install with real containers', (cluster) => {
       expect(failed).toMatchObject({ diagnoses: [{ cause, evidence }] });
     },
   );
+
+  it.concurrent('waits for a mount that fails for a minute', { tags: 'extended' }, async ({
+    expect,
+    onTestFinished,
+  }) => {
+    const { run, kubectl, directory } = await openPlace(cluster, { onTestFinished });
+    const path = join(directory, 'share');
+    const installing = run([
+      'install',
+      `--set-json=extraVolumes=${JSON.stringify([{ name: 'share', hostPath: { path, type: 'Directory' } }])}`,
+      '--set-json=extraVolumeMounts=[{"name":"share","mountPath":"/share"}]',
+      '--rollback-on-failure',
+      '--yes',
+    ]);
+    const events = async () => (await kubectl('get', 'events')).stdout;
+    await expect.poll(events, { timeout: 90_000, interval: 1000 }).toContain('FailedMount');
+    await setTimeout(60_000);
+    await mkdir(path);
+
+    const { code, stdout, stderr } = await installing;
+
+    expect(code, stdout + stderr).toBe(0);
+    expect(stdout + stderr).toMatch(/Warning: .*cannot be mounted.*Waiting up to 5 minutes/s);
+  });
 
   it.concurrent('fails on its image, and runs from the home’s first row after a push', async ({
     expect,

@@ -37,7 +37,6 @@ import { readRunning } from '../../src/release/record/read-running.ts';
 import { isInstalled } from '../../src/release/record/release-state.ts';
 import { readTargetState } from '../../src/release/record/target-state.ts';
 import { lastWorkingRevision } from '../../src/release/record/working-revisions.ts';
-import type { GracePeriods } from '../../src/release/rollout/causes/possible-cause.ts';
 import { expectedSeconds } from '../../src/release/rollout/expected-seconds.ts';
 import type { Target } from '../../src/release/target.ts';
 import type { InstallChange, ReleaseWriter } from '../../src/release/types.ts';
@@ -112,7 +111,8 @@ export interface PlanOptions {
 }
 
 /** Shorter ones, for tests that need not wait as long as a real run. */
-export const shortGraces: GracePeriods = {
+export const shortGraces: NonNullable<ReleaseWriter['gracePeriods']> = {
+  slowCluster: 0,
   image: 2,
   crash: 2,
   config: 2,

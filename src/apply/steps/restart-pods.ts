@@ -9,13 +9,13 @@ import type { Diagnosis, ReleaseEvent } from '../../release/events.ts';
 import { askXerv } from '../../release/pods/ask-xerv.ts';
 import { ordinalOfPod } from '../../release/pods/running-pods.ts';
 import {
-  type AdviceContext,
+  type CauseContext,
   defaultGracePeriods,
   type PossibleCause,
 } from '../../release/rollout/causes/possible-cause.ts';
-import { findPossibleCauses, toDiagnoses } from '../../release/rollout/diagnose.ts';
+import { findBareCauses, findPossibleCauses, toDiagnoses } from '../../release/rollout/diagnose.ts';
 import { createGraceWait } from '../../release/rollout/grace-wait.ts';
-import { createNodeWait, type NodeWait } from '../../release/rollout/node-wait.ts';
+import { createNodeWait } from '../../release/rollout/node-wait.ts';
 import {
   createTimeLimit,
   pauseSecondsOf,
@@ -24,11 +24,13 @@ import {
 } from '../../release/rollout/pauses.ts';
 import { restartedAt } from '../../release/rollout/pod-template.ts';
 import { addDetails, readSnapshot, releaseShape } from '../../release/rollout/read-snapshot.ts';
-import { isPodReady, type RunningWorkload, type Snapshot } from '../../release/rollout/snapshot.ts';
+import { extendWaits } from '../../release/rollout/slow-cluster.ts';
+import { isPodReady, type RunningWorkload } from '../../release/rollout/snapshot.ts';
+import { findUnproven } from '../../release/rollout/staying-up.ts';
 import { ownFields } from '../field-manager.ts';
 import { loseSight } from '../lose-sight.ts';
 import { poll } from '../poll.ts';
-import { readAdviceContext } from '../watched-pods.ts';
+import { readAdviceContext, troubleRuleOf } from '../watched-pods.ts';
 import { stepFailure } from './prepare.ts';
 import { type Attempt, type StepEnd, type StepResult, stepFailed, unfinished } from './step.ts';
 
@@ -125,7 +127,8 @@ async function* awaitReplacement(
   const waitForNodes = createNodeWait(api, change.timeoutSeconds);
   const hasStayedReady = timeReadiness();
   const advice = await readAdviceContext(attempt);
-  let causes: readonly PossibleCause[] = [];
+  const troubleRule = troubleRuleOf(attempt, advice);
+  let context: CauseContext | undefined;
   let wasReady = false;
   let failure: ApiFailure | undefined;
 
@@ -146,8 +149,14 @@ async function* awaitReplacement(
       wasReady ||= pod !== undefined;
       yield* timeLimit.allowFor(pod ? [{ pod, seconds: pauseSecondsOf(owner) }] : [], time);
 
-      causes = yield* findCauses(attempt, read.value, advice, name, waitForNodes);
-      const [diagnosis] = toDiagnoses(yield* confirmCauses(causes, read.value, time, gracePeriods));
+      const snapshot = await addDetails(api, namespace, read.value, signal);
+      const now = deps.now();
+      context = { ...advice, snapshot, now, unproven: findUnproven(snapshot, now) };
+      const found = extendWaits(aboutPod(name, findBareCauses(context)), snapshot, troubleRule);
+      const causes = yield* waitForNodes(found, snapshot.events);
+      const [diagnosis] = toDiagnoses(
+        yield* confirmCauses(causes, { context, time, gracePeriods }),
+      );
       if (diagnosis) return diagnosedFailure(`Pod ${name} did not come back`, diagnosis);
     }
   }
@@ -158,8 +167,24 @@ async function* awaitReplacement(
   const problem = wasReady
     ? 'does not stay ready'
     : `is not ready after ${change.timeoutSeconds} s`;
+  return explainTimeout(attempt, name, problem, context);
+}
+
+/** Leaves out the causes of other pods, which may be broken until their turn. */
+const aboutPod = (name: string, causes: readonly PossibleCause[]): PossibleCause[] =>
+  causes.filter(
+    ({ diagnosis: { object } }) => object === `Pod ${name}` || !object.startsWith('Pod '),
+  );
+
+function explainTimeout(
+  attempt: Attempt,
+  name: string,
+  problem: string,
+  context: CauseContext | undefined,
+): StepEnd {
   const message = `Pod ${name} restarted, but ${problem}`;
-  const [diagnosis] = toDiagnoses(causes);
+  const causes = context ? findPossibleCauses(context.snapshot, context) : [];
+  const [diagnosis] = toDiagnoses(aboutPod(name, causes));
   return diagnosis ? diagnosedFailure(message, diagnosis) : unexplainedFailure(attempt, message);
 }
 
@@ -179,18 +204,3 @@ const unexplainedFailure = ({ change }: Attempt, summary: string): StepEnd =>
 
 const diagnosedFailure = (summary: string, { message, evidence, next }: Diagnosis): StepEnd =>
   stepFailed({ message: `${summary}: ${message}`, why: evidence.join('\n'), next });
-
-/** Finds what may keep this pod from running. It ignores other pods, which may be broken until their turn. */
-async function* findCauses(
-  { deps, change, signal }: Attempt,
-  snapshot: Snapshot,
-  advice: AdviceContext,
-  name: string,
-  waitForNodes: NodeWait,
-) {
-  const details = await addDetails(deps.api, change.target.namespace, snapshot, signal);
-  const causes = findPossibleCauses(details, { ...advice, now: deps.now() }).filter(
-    ({ diagnosis: { object } }) => object === `Pod ${name}` || !object.startsWith('Pod '),
-  );
-  return yield* waitForNodes(causes, details.events);
-}

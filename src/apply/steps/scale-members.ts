@@ -1,4 +1,3 @@
-import { majorityOf } from '../../base/backends.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
@@ -13,9 +12,11 @@ import type { ReleaseEvent } from '../../release/events.ts';
 import { changeNote } from '../../release/record/unfinished-change.ts';
 import { releaseShape } from '../../release/rollout/read-snapshot.ts';
 import type { RolloutState } from '../../release/rollout/rollout-state.ts';
+import { hasMajority } from '../../release/rollout/slow-cluster.ts';
 import { watchRollout } from '../../release/rollout/watch.ts';
 import { disownFields, freeReplicas, ownFields } from '../field-manager.ts';
 import { loseSight } from '../lose-sight.ts';
+import { readAdviceContext, troubleRuleOf } from '../watched-pods.ts';
 import { stepFailure } from './prepare.ts';
 import { type Attempt, type StepEnd, type StepResult, stepFailed, unfinished } from './step.ts';
 
@@ -147,6 +148,7 @@ async function* awaitMembers(
         xervWorkloadsIn(change.running).filter(({ kind }) => kind === 'StatefulSet'),
       ),
       timeoutSeconds,
+      troubleRule: { ...troubleRuleOf(attempt, await readAdviceContext(attempt)), staying },
       announcedWaits: progress.announcedWaits,
       ...(staying.length > 0 && { isEnough }),
     },
@@ -163,9 +165,8 @@ async function* awaitMembers(
     return stepFailed({ ...problem, next: `${problem.next}\n${retryAdvice}` });
   }
 
-  const ready = result.state.pods.filter(({ state }) => state === 'ready');
-  if (ready.filter(({ name }) => staying.includes(name)).length >= majorityOf(staying.length))
-    return undefined;
+  const ready = result.state.pods.filter(({ state }) => state === 'ready').map(({ name }) => name);
+  if (hasMajority(staying, ready)) return undefined;
 
   const [diagnosis] = result.diagnoses;
   return stepFailed({

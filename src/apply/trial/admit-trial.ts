@@ -19,10 +19,11 @@ export async function admitTrial(
   release: string,
   trial: Trial,
   send: (pod: TrialPod) => Promise<ApiResult<unknown>>,
+  pullSeconds?: number,
 ): Promise<Admission> {
   const [first, ...others] = trialForms;
   const offer = async (form: TrialForm): Promise<Admission> => {
-    const pod = makeTrialPod(release, trial, form);
+    const pod = makeTrialPod(release, trial, form, pullSeconds);
     const sent = await send(pod);
     return sent.ok ? { pod } : { pod, failure: sent.failure };
   };

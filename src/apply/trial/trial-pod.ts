@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { slowClusterSeconds } from '../../base/time-limit.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import { isAuthContainer, xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import { trialLabels } from '../../release/pods/trial-pods.ts';
@@ -43,7 +44,7 @@ export const trialForms = [
   { hasOwnResources: true, isFaithful: true },
 ] as const satisfies readonly TrialForm[];
 
-/** How long a command waits for the trial's answer, in seconds. */
+/** How long a command waits for the trial's answer while no pull fails, in seconds. */
 export const trialSeconds = 60;
 
 const pipelineFile = '/etc/xerv-pipeline.yaml';
@@ -91,8 +92,16 @@ export function harmlessStartOf({ template }: Trial, name: string): object | und
   return { command: spec.containers[0]?.command ? ['xerv'] : undefined, args: ['--version'] };
 }
 
-/** The pod copies only what decides whether it is admitted, and whether a node can pull its images. */
-export function makeTrialPod(release: string, trial: Trial, form: TrialForm) {
+/**
+ * The pod copies only what decides whether it is admitted, and whether a node can pull its images.
+ * @param pullSeconds how long the trial waits for a pull that fails
+ */
+export function makeTrialPod(
+  release: string,
+  trial: Trial,
+  form: TrialForm,
+  pullSeconds = slowClusterSeconds,
+) {
   const { metadata, spec } = trial.template;
   const nodeName = form.isFaithful ? undefined : trial.nodeName;
 
@@ -123,7 +132,7 @@ export function makeTrialPod(release: string, trial: Trial, form: TrialForm) {
       readinessGates: [{ conditionType: 'create-xerv-deploy/never-ready' }],
       restartPolicy: 'Never',
       // The deadline ends the pod if the command is killed.
-      activeDeadlineSeconds: 2 * trialSeconds,
+      activeDeadlineSeconds: 2 * (trialSeconds + pullSeconds),
       terminationGracePeriodSeconds: 1,
       serviceAccountName: spec.serviceAccountName,
       automountServiceAccountToken: false,

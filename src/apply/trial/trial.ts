@@ -37,7 +37,7 @@ export function trialStep(trial: Trial): Step {
     kind: 'trial',
     name: `try ${describeTrial(trial)} in a short-lived pod`,
     why: 'before a pod stops, so that a mistake takes nothing down',
-    meanwhile: `XERV keeps running; this takes at most ${trialSeconds} s`,
+    meanwhile: `XERV keeps running; up to ${trialSeconds} s, or longer if a pull fails`,
     doneText: 'the trial found no problem',
     writes: true,
     run: (attempt) => runTrial(attempt, trial),
@@ -77,7 +77,7 @@ async function* runPod(
   const { name } = pod.metadata;
   const result = failure
     ? withoutAnswer(failure)
-    : await watchTrial(attempt, trial, name, deadline);
+    : yield* watchTrial(attempt, trial, name, deadline);
   // If the answer was lost, the pod may exist.
   if (!failure || mayHaveHappened(failure))
     yield* deleteTrialPods(attempt.deps, attempt.change.target.namespace, [name]);
@@ -93,7 +93,7 @@ async function createPod({ deps, change, signal }: Attempt, trial: Trial): Promi
   const rounds = poll(deps, { pauseMilliseconds: 1000, limit: quotaSeconds, signal });
   await rounds.next();
   let admission: Admission;
-  do admission = await admitTrial(release, trial, create);
+  do admission = await admitTrial(release, trial, create, deps.typedTimeoutSeconds);
   while (mayFindRoom(admission) && !(await rounds.next()).done);
   return admission;
 }

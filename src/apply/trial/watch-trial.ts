@@ -1,9 +1,10 @@
 import { withoutColours } from '../../base/printable.ts';
+import { slowClusterSeconds } from '../../base/time-limit.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { type ContainerStatus, type Pod, pod as podSchema } from '../../cluster/objects/objects.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { ApiFailure } from '../../cluster/types.ts';
-import { type Diagnosis, rejectedPipeline } from '../../release/events.ts';
+import { type Diagnosis, type ReleaseEvent, rejectedPipeline } from '../../release/events.ts';
 import { endReason, hasEnded } from '../../release/pods/leftovers.ts';
 import { findContainerCauses } from '../../release/rollout/causes/container.ts';
 import { findImageCauses, isAboutImage } from '../../release/rollout/causes/image.ts';
@@ -15,7 +16,9 @@ import {
   type PossibleCause,
 } from '../../release/rollout/causes/possible-cause.ts';
 import { toDiagnoses } from '../../release/rollout/diagnose.ts';
+import { createGraceWait } from '../../release/rollout/grace-wait.ts';
 import { nameValues } from '../../release/rollout/name-values.ts';
+import { createTimeLimit } from '../../release/rollout/pauses.ts';
 import { allContainersOf, containersOf, describePod } from '../../release/rollout/pod-state.ts';
 import { readArchitectures } from '../../release/rollout/read-nodes.ts';
 import { isTransient, readEvents } from '../../release/rollout/read-snapshot.ts';
@@ -37,40 +40,83 @@ export type TrialResult =
 export const withoutAnswer = (failure: ApiFailure): TrialResult =>
   failure.isHiccup ? { kind: 'cut-off', failure } : { kind: 'unknown', why: failure.message };
 
-/** The time between two reads of the pod. */
+/** The time between two reads of the pod, and what a failed pull adds to it. */
 const pauseMilliseconds = 250;
+const restMilliseconds = 750;
 
 /**
- * Waits for the answer of a trial pod.
+ * Waits for the answer of a trial pod. A pull that fails for a trouble of the cluster extends the wait.
+ * From then on, the upgrade continues only if that image gets pulled.
  * @param deadline a time of `timeWithoutOutages`
  */
-export async function watchTrial(
+export async function* watchTrial(
   attempt: Attempt,
   trial: Trial,
   name: string,
   deadline: number,
-): Promise<TrialResult> {
+): AsyncGenerator<ReleaseEvent, TrialResult> {
   const { deps, change, signal } = attempt;
   const { api, now, gracePeriods = defaultGracePeriods } = deps;
   const path = `${paths.pods(change.target.namespace)}/${name}`;
   const sightings = new Map<string, Sighting>();
+  const waitForPulls = createGraceWait(createTimeLimit(0, Infinity, new Set()), new Set());
   const { failing } = await readAdviceContext(attempt);
+  let failedPulls: readonly PossibleCause[] = [];
+  let pullFailure: TrialResult | undefined;
   let lastSeen = 'the cluster did not answer';
-  const limit = (time: number) => time >= deadline;
-  for await (const time of poll(deps, { pauseMilliseconds, limit, signal })) {
+  let end = deadline;
+
+  for await (const time of poll(deps, { pauseMilliseconds, limit: (at) => at >= end, signal })) {
     const read = await api.get(path, podSchema, signal);
     if (signal.aborted) return { kind: 'cancelled' };
-    if (!read.ok && isTransient(read.failure) && !read.failure.isHiccup) continue;
-    if (!read.ok) return withoutAnswer(read.failure);
+    if (!read.ok && read.failure.isHiccup) return withoutAnswer(read.failure);
+    if (!read.ok && isTransient(read.failure)) continue;
+    if (!read.ok) return pullFailure ?? withoutAnswer(read.failure);
+
     const pod = read.value;
     const context = { ...(await readContext(attempt, pod)), failing };
-    const causes = confirmedCauses(findCauses(pod, trial, context), sightings, time, gracePeriods);
-    const result = judgeTrial(pod, trial, toDiagnoses(causes), context);
-    if (result) return result;
+    const diagnose = (causes: readonly PossibleCause[]) =>
+      toDiagnoses(causes.map((cause) => nameValues(cause, context)));
+    const found = findCauses(pod, trial, context);
+    failedPulls = trackFailedPulls(failedPulls, found, pod, deps.typedTimeoutSeconds);
+    pullFailure =
+      failedPulls.length > 0 ? { kind: 'failed', diagnoses: diagnose(failedPulls) } : undefined;
+
+    const faults = found.filter(({ isTrouble }) => !isTrouble);
+    const confirmed = confirmedCauses(faults, sightings, time, gracePeriods);
+    const result = judgeTrial(pod, trial, diagnose(confirmed), context);
+    if (result && (result.kind !== 'unknown' || !pullFailure)) return result;
     lastSeen = describePod(withoutPulled(pod, trial), true, now()).reason;
+
+    const overdue = yield* waitForPulls(failedPulls, { context, time, gracePeriods });
+    if (!pullFailure) continue;
+    if (overdue.length > 0 || hasEnded(pod)) return pullFailure;
+    // Once the image is there, the rest of the trial needs its usual time.
+    end = time + trialSeconds * 1000;
+    await deps.sleep(restMilliseconds, signal);
   }
+
   if (signal.aborted) return { kind: 'cancelled' };
-  return { kind: 'unknown', why: `it had no answer after ${trialSeconds} s (${lastSeen})` };
+  const why = `it had no answer after ${trialSeconds} s (${lastSeen})`;
+  return pullFailure ?? { kind: 'unknown', why };
+}
+
+/** Keeps each failed pull until its image is there, because the pod may not show it during a retry. */
+function trackFailedPulls(
+  earlier: readonly PossibleCause[],
+  found: readonly PossibleCause[],
+  pod: Pod,
+  seconds = slowClusterSeconds,
+): PossibleCause[] {
+  const failing = found.filter(({ isTrouble }) => isTrouble);
+  const retried = earlier
+    .filter(({ key }) => !failing.some((one) => one.key === key))
+    .filter(({ unpulledContainer = '' }) => !isPulled(statusOf(pod, unpulledContainer)));
+  return [
+    ...failing.map((cause) => ({ ...cause, extendedSeconds: seconds })),
+    // A retry may be merely slow, so a short --timeout does not cut it short.
+    ...retried.map((cause) => ({ ...cause, extendedSeconds: Math.max(seconds, trialSeconds) })),
+  ];
 }
 
 async function readContext({ deps, change, signal }: Attempt, pod: Pod): Promise<CauseContext> {
@@ -105,7 +151,7 @@ function findCauses(pod: Pod, trial: Trial, context: CauseContext): PossibleCaus
   return [
     ...findImageCauses(upgradedWith(pulled), context),
     ...findContainerCauses(upgradedWith(started), context),
-  ].map((found) => nameValues(found, context));
+  ];
 }
 
 /** @returns undefined while the pod may still answer */

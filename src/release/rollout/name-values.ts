@@ -12,7 +12,7 @@ import type { Layers } from '../../values/layers.ts';
 import { locateValue, type NamedValue, nameValue } from '../../values/name-value.ts';
 import { overlap, parsePath, printPath, summarisePaths } from '../../values/path.ts';
 import { getNode, hasNode, leaves, type Path, type Tree } from '../../values/tree.ts';
-import { changesFirst, type Diagnosis, scriptedPaths, uncordon } from '../events.ts';
+import { changesFirst, type Diagnosis, scriptedPaths } from '../events.ts';
 import {
   hasXervImage,
   upgradeWithImage,
@@ -25,13 +25,11 @@ import { templateOf, valueOfField } from './pod-fields.ts';
 /** Adds the values to a diagnosis: as data, and as the first lines of its advice. */
 export function nameValues(found: PossibleCause, context: CauseContext): PossibleCause {
   if (!found.suspect) return found;
-  const { pod, container, fields, isSymptom } = found.suspect;
+  const { pod, container, fields, isSymptom, isBlameless } = found.suspect;
   const { failing, target } = context;
   const fieldPaths = fields.flatMap((field) => valuesOfField(pod, field, context));
   const scripted = { [scriptedPaths]: listForScripts(fieldPaths, failing, isSymptom) };
-  // No value is to blame for a cordon.
-  if (found.diagnosis[uncordon])
-    return { ...found, diagnosis: { ...found.diagnosis, ...scripted } };
+  if (isBlameless) return { ...found, diagnosis: { ...found.diagnosis, ...scripted } };
 
   // The chart's own probes work, so one that fails only shows a fault elsewhere.
   const paths = fieldPaths.filter(
@@ -60,11 +58,20 @@ export function nameValues(found: PossibleCause, context: CauseContext): Possibl
   return { ...found, diagnosis: { ...diagnosis, next: advice.filter(Boolean).join('\n') } };
 }
 
+type ValuesContext = Pick<CauseContext, 'snapshot' | 'failing'>;
+
+/** Whether a value behind the fields that have failed differs from the last revision that ran. */
+export function namesChangedValue({ suspect }: PossibleCause, context: ValuesContext): boolean {
+  if (!suspect || suspect.isBlameless) return false;
+  const paths = suspect.fields.flatMap((field) => valuesOfField(suspect.pod, field, context));
+  return paths.length > 0 && paths.some(compareWithLastRun(context.failing).has);
+}
+
 /** Leaves out an empty value, for which the chart fills the field itself, as with the command of Raft's members. */
 function valuesOfField(
   pod: Pod,
   field: Path | undefined,
-  { snapshot, failing }: CauseContext,
+  { snapshot, failing }: ValuesContext,
 ): Path[] {
   const path = valueOfField(pod, field, snapshot, failing?.values);
   if (!field || !path || getNode(templateOf(pod, snapshot), field) === undefined) return [];

@@ -1,3 +1,4 @@
+import { describeLimit } from '../../base/text.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { findNodeSource } from '../../facts/reads/node-source.ts';
 import type { ReleaseEvent } from '../events.ts';
@@ -30,16 +31,16 @@ export function createNodeWait(api: ReadApi, timeoutSeconds: number): NodeWait {
       if (!source && !isScalingUp) return causes;
       isWaiting = true;
       yield notice(
-        `${pending.diagnosis.object} fits on no node yet, but ${source ?? 'an autoscaler'} may add one. ${describeWait(timeoutSeconds)}`,
+        `${pending.diagnosis.object} fits on no node yet, but ${source ?? 'an autoscaler'} may add one. ${describeWait(pending, timeoutSeconds)}`,
       );
     }
     return causes.map((cause) => (cause.mayGetNode ? { ...cause, settles: 'newNode' } : cause));
   };
 }
 
-function describeWait(timeoutSeconds: number): string {
-  const { newNode } = defaultGracePeriods;
-  return timeoutSeconds < newNode
+function describeWait({ extendedSeconds = 0 }: PossibleCause, timeoutSeconds: number): string {
+  const seconds = Math.max(defaultGracePeriods.newNode, extendedSeconds);
+  return timeoutSeconds < seconds
     ? `Waiting for it until the time limit of ${timeoutSeconds} s.`
-    : `Waiting for it up to ${newNode / 60} minutes.`;
+    : `Waiting for it up to ${describeLimit(seconds)}.`;
 }

@@ -13,7 +13,9 @@ import {
 } from './snapshot.ts';
 
 /** The waits that a change has announced. It announces each once, however many steps wait. */
-export type AnnouncedWaits = Set<'pause' | 'stay-up' | 'liveness' | keyof GracePeriods>;
+export type AnnouncedWaits = Set<
+  'pause' | 'stay-up' | 'liveness' | keyof GracePeriods | `trouble ${string}`
+>;
 
 /** A ready pod for which the rollout may be pausing. */
 interface Pause {
@@ -78,6 +80,7 @@ export function timeReadiness(): (
 
 /** A time limit against which pauses do not count. Times are in milliseconds. */
 export interface TimeLimit {
+  readonly seconds: number;
   /** Takes the pauses of each round of a wait, and announces the first one that lasts. */
   readonly allowFor: (pauses: readonly Pause[], now: number) => Generator<ReleaseEvent, void>;
   readonly isOver: (now: number) => boolean;
@@ -103,6 +106,7 @@ export function createTimeLimit(
   }
 
   return {
+    seconds: timeoutSeconds,
     isOver: (now) => now >= deadline,
     spentSeconds: (now) => timeoutSeconds - (deadline - now) / 1000,
     *allowFor(pauses, now) {

@@ -8,7 +8,7 @@ export interface Sighting {
 }
 
 /** A cause can disappear for this long during a retry that fails again. */
-const sightingExpiryMilliseconds = 10_000;
+export const sightingExpiryMilliseconds = 10_000;
 
 /**
  * One wait can pass through stages, as when a volume is slow to attach and then fails to mount. An
@@ -16,6 +16,9 @@ const sightingExpiryMilliseconds = 10_000;
  */
 const stageOf = ({ settles, diagnosis, missing }: PossibleCause): string =>
   JSON.stringify([settles, diagnosis.cause, missing]);
+
+export const graceSeconds = ({ settles }: PossibleCause, gracePeriods: GracePeriods): number =>
+  ({ ...gracePeriods, now: 0, never: Infinity })[settles];
 
 /** When the grace period of a cause began, if `confirmedCauses` has seen that cause. */
 export const graceStart = (
@@ -36,14 +39,13 @@ export function confirmedCauses(
   for (const [key, { last }] of sightings)
     if (now - last > sightingExpiryMilliseconds) sightings.delete(key);
 
-  const seconds = { ...gracePeriods, now: 0, never: Infinity };
   const groups = new Set<string>();
   for (const cause of possibleCauses) {
     const stage = stageOf(cause);
     const starts = sightings.get(cause.key)?.starts;
     const start = starts?.[stage] ?? now;
     sightings.set(cause.key, { starts: { ...starts, [stage]: start }, last: now });
-    if (now - start >= seconds[cause.settles] * 1000) groups.add(cause.group);
+    if (now - start >= graceSeconds(cause, gracePeriods) * 1000) groups.add(cause.group);
   }
   return possibleCauses.filter(({ group }) => groups.has(group));
 }

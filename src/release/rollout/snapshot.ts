@@ -71,6 +71,9 @@ export function xervWorkloads({ workloads }: Snapshot): WorkloadSnapshot[] {
   return workloads.filter(({ server, isExtra }) => !server && !isExtra);
 }
 
+export const readyXervPods = (snapshot: Snapshot): Pod[] =>
+  xervWorkloads(snapshot).flatMap(({ pods }) => pods.filter(isPodReady));
+
 export function logKey(pod: string, container: string): string {
   return `${pod}/${container}`;
 }

@@ -21,7 +21,6 @@ import {
 } from './diagnose.ts';
 import { createGraceWait, type GraceWait } from './grace-wait.ts';
 import { createLivenessCheck } from './liveness.ts';
-import { nameValues } from './name-values.ts';
 import { createNodeWait, type NodeWait } from './node-wait.ts';
 import { type AnnouncedWaits, createTimeLimit, findPauses } from './pauses.ts';
 import type { PodState } from './pod-state.ts';
@@ -34,6 +33,7 @@ import {
   readSnapshot,
 } from './read-snapshot.ts';
 import { type RolloutState, rolloutState } from './rollout-state.ts';
+import { extendWaits, type TroubleRule } from './slow-cluster.ts';
 import { isPodReady, type Snapshot, xervWorkloads } from './snapshot.ts';
 import { timeContainers, type Unproven } from './staying-up.ts';
 
@@ -50,6 +50,8 @@ const detailPause = 1000;
 export interface WatchOptions extends AdviceContext {
   readonly shape: ReleaseShape;
   readonly timeoutSeconds: number;
+  /** Without it, a trouble of the cluster gets only its grace period. */
+  readonly troubleRule?: TroubleRule;
   readonly announcedWaits?: AnnouncedWaits;
   /** Whether a container must show that it stays up before the rollout counts as complete. */
   readonly mustStayUp?: ((pod: Pod, status: ContainerStatus) => boolean) | undefined;
@@ -78,7 +80,7 @@ export type WatchResult =
       readonly spentSeconds: number;
       readonly xervPods: readonly Pod[];
     }
-  /** It fails for a reason that waiting will not fix. */
+  /** It fails for a reason that has outlasted its wait. */
   | {
       readonly kind: 'failing';
       readonly state: RolloutState;
@@ -286,9 +288,9 @@ const isTroubled = ({ state, restarts }: PodState): boolean => state === 'failin
 
 const podsOf = ({ workloads }: Snapshot): Pod[] => workloads.flatMap(({ pods }) => pods);
 
-/** Reads the events and logs of a rollout that looks wrong, and finds what waiting will not fix. */
+/** Reads the events and logs of a rollout that looks wrong, and finds the causes whose wait is over. */
 async function* findConfirmedCauses(
-  { deps, options, signal, confirmCauses, waitForNodes }: Watch,
+  { deps, options, signal, timeLimit, confirmCauses, waitForNodes }: Watch,
   watching: Watching,
   snapshot: Snapshot,
   unproven: readonly Unproven[],
@@ -296,11 +298,15 @@ async function* findConfirmedCauses(
 ): AsyncGenerator<ReleaseEvent, { watching: Watching; causes: readonly PossibleCause[] }> {
   const { api, gracePeriods = defaultGracePeriods } = deps;
   const hasEnded = unproven.some(({ hasEndedEarly }) => hasEndedEarly);
-  if (!(hasEnded || looksWrong(snapshot, now)) || time - watching.detailsReadAt < detailPause)
+  const round = { context: { ...options, snapshot, unproven, now }, time, gracePeriods };
+  if (!hasEnded && !looksWrong(snapshot, now))
+    return { watching, causes: yield* confirmCauses([], round) };
+  if (time - watching.detailsReadAt < detailPause && !timeLimit.isOver(time))
     return { watching, causes: [] };
+
   const details = await addDetails(api, options.target.namespace, snapshot, signal);
-  const context = { ...options, snapshot: details, unproven, now };
-  const possibleCauses = findBareCauses(context);
+  const context = { ...round.context, snapshot: details };
+  const possibleCauses = extendWaits(findBareCauses(context), details, options.troubleRule);
   // A cluster's first node takes minutes. It will come: the checks refuse an empty cluster that
   // has no autoscaler.
   const hasAwaitedFirstNode = watching.hasAwaitedFirstNode || possibleCauses.some(awaitsFirstNode);
@@ -310,10 +316,9 @@ async function* findConfirmedCauses(
   const causes = hasAwaitedFirstNode
     ? possibleCauses
     : yield* waitForNodes(possibleCauses, details.events);
-  const confirmed = yield* confirmCauses(causes, snapshot, time, grace);
   return {
     watching: { ...watching, detailsReadAt: time, events: details.events, hasAwaitedFirstNode },
-    causes: confirmed.map((cause) => nameValues(cause, context)),
+    causes: yield* confirmCauses(causes, { context, time, gracePeriods: grace }),
   };
 }
 

@@ -2,10 +2,14 @@ import { PassThrough } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { withoutColours } from '../../../src/base/printable.ts';
+import type { Diagnosis, ReleaseEvent } from '../../../src/release/events.ts';
+import { concludeDone, type Outcome, step } from '../../../src/release/outcome.ts';
+import { describePod } from '../../../src/release/rollout/pod-state.ts';
 import { openInkUi } from '../../../src/ui/open.tsx';
 import { keepingInput } from '../../../src/wizard/questions/keep-input.ts';
 import type { Ui } from '../../../src/wizard/ui.ts';
 import { foldersWith, noFolders } from '../../support/folders.ts';
+import { makePod } from '../../support/snapshots.ts';
 
 function openScreens(folders = noFolders) {
   const nothing = () => {};
@@ -186,6 +190,34 @@ test.each([
     for (const text of ['row 29', 'warning 29']) await untilDrawn(text);
   },
 );
+
+test('a trouble fits beside five pods, and leaves the screen when it ends', async () => {
+  const { ui, untilDrawn, rowsDrawn } = openScreens();
+  const pods = [0, 1, 2, 3, 4].map((n) => describePod(makePod(`xerv-${n}`), true, 0));
+  const diagnosis: Diagnosis = {
+    cause: 'no-sandbox',
+    object: 'Pod xerv-4',
+    message: 'xerv-4 cannot start',
+    evidence: [`${'rpc error: '.repeat(40)}no-address`],
+    next: 'Add nodes.',
+  };
+  const notice = { type: 'notice', level: 'info', message: 'It is over.' } as const;
+
+  async function* change(): AsyncGenerator<ReleaseEvent, Outcome> {
+    for (let n = 0; n < 12; n += 1) yield step(`step ${n}`, 'done');
+    yield { type: 'rollout', ready: 0, wanted: 5, pods, claims: [], elapsedSeconds: 30 };
+    yield { ...notice, brief: { life: 'passing', trouble: { diagnosis, wait: 'Five minutes.' } } };
+    await untilDrawn('Five minutes.');
+    expect(rowsDrawn(/step 11|xerv-\d|no-address|Add nodes/)).toHaveLength(9);
+
+    yield { ...notice, brief: { life: 'passing', endsTrouble: true } };
+    await untilDrawn('It is over.');
+    expect(rowsDrawn(/cannot start/)).toEqual([]);
+    return yield* concludeDone({ message: '', state: '' });
+  }
+
+  await ui.follow('Upgrading', change());
+});
 
 test('the row below a cut review says how much follows', async () => {
   const { ui, untilDrawn } = openScreens();

@@ -26,6 +26,7 @@ export function findClaimCauses(
       key: `${uid}/claim`,
       group: `claim ${claim.spec.storageClassName ?? ''} ${found.group ?? found.message}`,
       settles: found.settles,
+      isTrouble: found.isTrouble,
       diagnosis: {
         cause: 'unbound-claim',
         object: `PersistentVolumeClaim ${name}`,
@@ -37,8 +38,7 @@ export function findClaimCauses(
   ];
 }
 
-interface ClaimFailure {
-  readonly settles: PossibleCause['settles'];
+interface ClaimFailure extends Pick<PossibleCause, 'settles' | 'isTrouble'> {
   readonly message: string;
   /** Set if PVCs with different messages have the same fix. */
   readonly group?: string;
@@ -92,7 +92,12 @@ function unbound(claim: PersistentVolumeClaim, context: CauseContext): ClaimFail
       evidence: [quoteEvent(newest)],
       next: `Create a PersistentVolume of that class, or free one that is Released; the PVC then binds by itself. See them all: ${kubectlCommand({ ...context.target, namespace: '' }, 'get', 'pv')}`,
     };
-  return { settles: 'claim', message: `the provisioner failed`, evidence: [quoteEvent(newest)] };
+  return {
+    settles: 'claim',
+    isTrouble: newest.reason === 'ProvisioningFailed',
+    message: 'the provisioner failed',
+    evidence: [quoteEvent(newest)],
+  };
 }
 
 /** @param all those of the other PVCs, too: one command frees them all */

@@ -27,12 +27,6 @@ import {
 /** Refusals that no other pod or controller resolves. */
 const permanentReasons: readonly RefusalReason[] = ['pod-security', 'limit-range'];
 
-/** Whether the same pod may be admitted later. A quota also refuses pods that lack resources. */
-const isTemporary = (reason: RefusalReason | undefined, said: string): boolean =>
-  reason === 'webhook-down' ||
-  reason === 'busy' ||
-  (reason === 'quota' && said.includes('exceeded quota'));
-
 /** A controller doubles its wait after each refusal, up to 1,000 seconds. */
 const backOffNote =
   'This refusal may be out of date, because Kubernetes waits up to 17 minutes before it tries again.';
@@ -69,7 +63,9 @@ export function findControllerCauses(
         next: 'See what the server reports:',
         command: cmd`kubectl -n ${context.target.namespace} describe ${kind.toLowerCase()} ${name}`,
       };
-  const mayPass = isTemporary(refusal?.reason, said);
+  const isTrouble = refusal?.reason === 'webhook-down' || refusal?.reason === 'busy';
+  // A full quota may admit the same pod later, but a quota also refuses pods that lack resources.
+  const mayPass = isTrouble || (refusal?.reason === 'quota' && said.includes('exceeded quota'));
   const advice = [
     ...(mayPass && readyNewPods(workload).length > 0 ? [backOffNote] : []),
     next,
@@ -81,6 +77,7 @@ export function findControllerCauses(
       key: `${live.metadata.uid}/refused`,
       group: `refused ${name}`,
       settles: refusal && permanentReasons.includes(refusal.reason) ? 'now' : 'refused',
+      isTrouble,
       queuesIn: mayPass ? workload : undefined,
       diagnosis: {
         cause: 'pods-refused',

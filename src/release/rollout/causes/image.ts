@@ -79,9 +79,12 @@ const unsigned = /SignatureValidationFailed/;
 const unreachable =
   /dial tcp|no such host|i\/o timeout|connection (?:refused|reset)|proxyconnect|Proxy Authentication Required|TLS handshake timeout|server misbehaving/;
 const rateLimit = /rate limit|toomanyrequests|429 Too Many/i;
+const serverError = / 5\d\d(?: |$)|RegistryUnavailable/m;
 const certificateNotYetValid = /x509: .*current time \S+ is before/;
 const badCertificate = /x509: |failed to verify certificate/;
 const plainHttp = /server gave HTTP response to HTTPS client/;
+/** The registry's name does not resolve, or its TLS is wrong. Someone has to correct that. */
+const wrongSetups = [/no such host/, /\btls: /, badCertificate, plainHttp];
 
 export const defaultImage = `${defaultRepository}:${bundledServerVersion}`;
 
@@ -166,16 +169,22 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
     const [longest] = [...own, ...events.map(quoteEvent)].sort((a, b) => b.length - a.length);
 
     const values = valuesOfContainer(pod, status.name, context);
-    const failure = classify({ said: said.join('\n'), pod, container: status.name, image, values });
+    const pull = { said: said.join('\n'), pod, container: status.name, image, values };
+    // The events of a busy registry stay, and must not hide the final answer that it gives later.
+    const failure =
+      [pull.said, ...said]
+        .map((one) => classify({ ...pull, said: one }))
+        .find(({ final }) => final) ?? classify(pull);
+    const fields = [containerField(pod, status.name, context.snapshot, 'image')];
     return [
       {
         key: `${pod.metadata.uid}/${status.name}/image`,
         group: `image ${image} ${values?.image.path}`,
         settles: failure.final ? 'now' : 'image',
+        isTrouble: !failure.final && mayPass(pull),
+        unpulledContainer: status.name,
         // The user has not chosen the default image, so no value of theirs is wrong.
-        ...(!(image === defaultImage && hasXervImage(values)) && {
-          suspect: { pod, fields: [containerField(pod, status.name, context.snapshot, 'image')] },
-        }),
+        ...(!isDefaultImage(pull) && { suspect: { pod, fields, isBlameless: failure.isBusy } }),
         diagnosis: {
           cause: 'image-pull',
           object: `Pod ${pod.metadata.name}`,
@@ -188,7 +197,10 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
             `image ${image}${pod.spec.nodeName ? `, on node ${pod.spec.nodeName}` : ''}`,
             ...(longest ? [longest] : []),
           ],
-          next: [...(values ? adviseOnRegistry(context) : []), failure.next(context)].join('\n'),
+          next: [
+            ...(values && !failure.isBusy ? adviseOnRegistry(context) : []),
+            failure.next(context),
+          ].join('\n'),
         },
       },
     ];
@@ -197,6 +209,8 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
 
 interface ImageFailure {
   readonly final: boolean;
+  /** Set if the registry answers, but cannot serve the image at the moment. */
+  readonly isBusy?: true;
   readonly message: (image: string) => string;
   readonly next: (context: CauseContext) => string;
 }
@@ -214,6 +228,13 @@ interface FailedPull {
 const isDefaultImage = ({ image, values }: FailedPull): boolean =>
   image === defaultImage && hasXervImage(values);
 
+/** No registry has this name, so nothing that Docker Hub answers is the cause. */
+const isLocalImage = ({ image, values }: FailedPull): boolean =>
+  image === localImage && hasXervImage(values);
+
+const mayPass = (pull: FailedPull): boolean =>
+  !isLocalImage(pull) && !wrongSetups.some((words) => words.test(pull.said));
+
 const isAbsent = (said: string): boolean =>
   [refused, missing, neverPulled].some((answer) => answer.test(said));
 
@@ -221,10 +242,8 @@ const registryName = ({ image }: FailedPull): string => registryOf(image) ?? 'do
 
 /** What blocks the pull: the node, its network, or the registry. */
 function classify(pull: FailedPull): ImageFailure {
-  const { said, pod, container, values } = pull;
-  // No registry has this name, so nothing that Docker Hub answers is the cause.
-  if (pull.image === localImage && hasXervImage(values) && !wrongPlatform.test(said))
-    return explainLocalImage(pull);
+  const { said, pod, container } = pull;
+  if (isLocalImage(pull) && !wrongPlatform.test(said)) return explainLocalImage(pull);
 
   const connectionFailure = explainRegistryConnection(pull);
   if (connectionFailure) return connectionFailure;
@@ -269,7 +288,7 @@ function explainLocalImage(pull: FailedPull): ImageFailure {
   };
 }
 
-/** Explains a failure that is not about the image: a rate limit, TLS, or the network. */
+/** Explains a failure that is not about the image: a busy registry, TLS, or the network. */
 function explainRegistryConnection(pull: FailedPull): ImageFailure | undefined {
   const { said, pod, container } = pull;
   const registry = registryName(pull);
@@ -281,6 +300,7 @@ function explainRegistryConnection(pull: FailedPull): ImageFailure | undefined {
   if (rateLimit.test(said))
     return {
       final: false,
+      isBusy: true,
       message: (image) => `${registry} limits how often ${image} may be pulled from this address`,
       next: (context) =>
         advise(
@@ -312,6 +332,13 @@ function explainRegistryConnection(pull: FailedPull): ImageFailure | undefined {
       message: () => `its node cannot reach the registry ${registry}`,
       next: (context) =>
         `Check the DNS, firewall and proxy of the nodes, not of this machine.${otherRegistry(context)}`,
+    };
+  if (serverError.test(said) && !isAbsent(said))
+    return {
+      final: false,
+      isBusy: true,
+      message: (image) => `its image ${image} cannot be pulled`,
+      next: () => `The registry ${registry} is busy or down. Try again once it has recovered.`,
     };
   return undefined;
 }

@@ -14,7 +14,7 @@ import type { Unproven } from '../staying-up.ts';
 
 /**
  * How long a cause must last before it counts as final, in seconds. Each period covers the first
- * retry of the kubelet or the controller.
+ * retry of the kubelet or the controller. A trouble of the cluster usually gets longer: see `slow-cluster.ts`.
  */
 export const defaultGracePeriods = {
   /** A temporary image problem, such as a rate limit. The kubelet pulls again after 10 to 15 s. */
@@ -87,6 +87,12 @@ export interface PossibleCause {
    * still resolve itself.
    */
   readonly settles: 'now' | keyof GracePeriods | 'never';
+  /** Whether it is a trouble of the cluster, which may pass by itself within minutes. */
+  readonly isTrouble?: boolean | undefined;
+  /** How long the change waits for that trouble. The end of the grace period then only brings a warning. */
+  readonly extendedSeconds?: number;
+  /** The container whose image cannot be pulled. */
+  readonly unpulledContainer?: string;
   /** The workload in which the pod may only be waiting for its turn: see `movement.ts`. */
   readonly queuesIn?: WorkloadSnapshot | undefined;
   /** Whether a new node may help a pod, and no autoscaler is adding one or has ruled it out. */
@@ -110,6 +116,8 @@ interface Suspect {
   readonly fields: readonly (Path | undefined)[];
   /** Set if the fields may be right, as a probe is that finds a broken server. */
   readonly isSymptom?: boolean | undefined;
+  /** Set if no value is to blame, as for a cordon or a busy registry. */
+  readonly isBlameless?: boolean | undefined;
 }
 
 /** What a node's words mean. */
@@ -129,7 +137,9 @@ export interface FailingValues {
   /** Where the values come from, if this command has merged them. */
   readonly layers?: Layers | undefined;
   /** The last revision that ran. Without one, the chart's defaults count. */
-  readonly ran?: Pick<Release, 'revision' | 'values'> | undefined;
+  readonly ran?:
+    | (Pick<Release, 'revision' | 'values'> & Partial<Pick<Release, 'manifest'>>)
+    | undefined;
 }
 
 /** What decides which command repairs a failed change. */

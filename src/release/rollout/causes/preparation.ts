@@ -61,6 +61,7 @@ export function findPreparationCauses(pod: Pod, context: CauseContext): Possible
       key: `${uid}/preparation`,
       group: missing ? `preparation ${why}` : cause,
       settles: isFinal ? 'now' : settles,
+      isTrouble: !isFinal && !missing,
       suspect: { pod, fields },
       missing,
       diagnosis: {

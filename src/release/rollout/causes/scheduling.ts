@@ -13,7 +13,7 @@ import { templateOf } from '../pod-fields.ts';
 import { claimsOfPod } from '../pod-state.ts';
 import { wereCordoned } from '../read-cordons.ts';
 import { hadTaints } from '../read-nodes.ts';
-import { isPodReady, type WorkloadSnapshot, xervWorkloads } from '../snapshot.ts';
+import { readyXervPods, type WorkloadSnapshot } from '../snapshot.ts';
 import {
   type CauseContext,
   eventsOf,
@@ -45,7 +45,7 @@ const lacksRoom = /Insufficient (?:cpu|memory)|pods? anti-affinity/;
 
 /** A new node may remove other obstacles, too. But they may be mistakes, so no outage waits for it. */
 function mayFitNewNode(said: string, { wasUp, snapshot }: CauseContext): boolean {
-  const isDown = wasUp && !xervWorkloads(snapshot).some(({ pods }) => pods.some(isPodReady));
+  const isDown = wasUp && readyXervPods(snapshot).length === 0;
   const others = isDown ? [] : [/Too many pods|topology spread/, lacksLabels, hadTaints];
   return [lacksRoom, ...others].some((words) => words.test(said));
 }
@@ -97,9 +97,14 @@ export function findSchedulingCauses(
       key: `${uid}/${gracePeriod}`,
       group: `unschedulable ${said.replace(/\d+/g, '#')}${cordonAdvice ? why : ''}`,
       settles: isScalingUp ? 'never' : gracePeriod,
+      isTrouble: !lost && !noFreeVolume.test(said),
       queuesIn: lost || suitsNoNode(said) ? undefined : workload,
       ...(fields.length > 0 && {
-        suspect: { pod, fields: fields.flatMap((field) => expand(field, pod, context)) },
+        suspect: {
+          pod,
+          fields: fields.flatMap((field) => expand(field, pod, context)),
+          isBlameless: cordonAdvice !== undefined,
+        },
       }),
       hasNoNodes: noNodes.test(said),
       mayGetNode: hasTried

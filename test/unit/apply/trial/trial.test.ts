@@ -55,11 +55,11 @@ async function* concludeUpgrade() {
 
 /**
  * Runs an upgrade whose trial pod has this status. The step after the trial ends the upgrade.
- * @param status it may depend on whether the pod names its node
+ * @param status it may depend on whether the pod names its node, and on the time
  * @param meanwhile what happens while the trial runs
  */
 async function upgrade(
-  status: object | ((isPinned: boolean) => object),
+  status: object | ((isPinned: boolean, seconds: number) => object),
   meanwhile?: 'another revision' | 'Ctrl+C',
 ) {
   const cancel = new AbortController();
@@ -72,7 +72,8 @@ async function upgrade(
     if (method === 'POST') pod = JSON.parse(String(body));
     if (meanwhile === 'another revision') newest = { ...live, revision: 2 };
     if (meanwhile === 'Ctrl+C') cancel.abort();
-    const seen = typeof status === 'function' ? status(pod.spec?.nodeName !== undefined) : status;
+    const seen =
+      typeof status === 'function' ? status(pod.spec?.nodeName !== undefined, time / 1000) : status;
     return { json: path.includes('/events') ? { items: [] } : { ...pod, status: seen } };
   });
   const writes = createWrites();
@@ -200,6 +201,30 @@ test.each([
   const { code, notices, hasTick, seconds } = await upgrade(status);
   expect([code, notices, hasTick]).toEqual([0, [expect.stringContaining(note)], false]);
   expect(seconds).toBeLessThanOrEqual(60);
+});
+
+const busy = statusOf('Pending', { xerv: waiting('ErrImagePull', '503 Service Unavailable') });
+const pulling = statusOf('Pending', { xerv: waiting('ContainerCreating') });
+
+test.each([
+  { when: 'the image arrives', later: statusOf('Succeeded'), code: 0, seconds: 120 },
+  { when: 'the registry stays down', later: busy, code: 4, seconds: 300 },
+  { when: 'a retry hangs', later: pulling, code: 4, seconds: 300 },
+  { when: 'the pod ends', later: { phase: 'Failed', reason: 'Evicted' }, code: 4, seconds: 120 },
+])(
+  'a failed pull extends the trial, which exits with $code if $when',
+  async ({ later, code, seconds }) => {
+    const result = await upgrade((_, time) => (time < 120 ? busy : later));
+
+    expect(result).toMatchObject({ code, seconds, hasTick: code === 0 });
+    expect(result.notices[1]).toMatch(/503 Service Unavailable.*5 minutes.*cancels the upgrade/s);
+  },
+);
+
+test('a pull that fails just before the trial’s end still stops the upgrade', async () => {
+  const result = await upgrade((_, time) => (time < 55 ? pulling : busy));
+
+  expect(result).toMatchObject({ code: 4, seconds: 355 });
 });
 
 test('a revision that someone made during the trial stops the upgrade, and is protected', async () => {

@@ -208,7 +208,7 @@ test('the pod has what a node needs for the pull, and nothing else of the releas
   expect(spec).toMatchObject({
     ...copied,
     serviceAccountName: 'xerv',
-    activeDeadlineSeconds: 120,
+    activeDeadlineSeconds: 720,
     containers: [
       { ...xerv('2'), ...own, args: ['--version'] },
       { name: 'validate', image: 'xerv:2', ...own },

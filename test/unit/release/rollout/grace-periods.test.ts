@@ -282,3 +282,83 @@ describe('the notice of a grace period', () => {
     expect(await watchTimeline(timeline)).toMatchObject({ kind: 'ready', notices: [] });
   });
 });
+
+describe('a trouble of the cluster', () => {
+  const patient = { troubleRule: { seconds: 300 } };
+  const pull = (answer: string) => waiting('ErrImagePull', answer);
+
+  test.each<[string, Moment]>([
+    ['a sandbox', sandboxFails],
+    ['a mount', mountFails],
+    ['a provisioner', provisioning('ProvisioningFailed')],
+    ['a taint', { ...unscheduled('had untolerated taint(s)'), lacksAutoscaler: true }],
+    ['a silent webhook', refuses('failed calling webhook "mesh"')],
+    ['a busy server', refuses('etcdserver: request timed out')],
+    ['a rate limit', pullFails('xerv')],
+    ['a registry that is down', pull('503 Service Unavailable')],
+    ['a slow handshake', pull('net/http: TLS handshake timeout')],
+    ['an unknown failure of a pull', pull('pull QPS exceeded')],
+  ])('with %s is explained after its grace period, and gets five minutes', async (_, trouble) => {
+    const { seconds, diagnoses } = await watchTimeline({ 0: trouble });
+
+    const passed = await watchTimeline({ 0: trouble, 120: ready }, patient);
+    const stayed = await watchTimeline({ 0: trouble }, patient);
+
+    expect(passed).toMatchObject({ kind: 'ready', seconds: 120, warnedAt: [seconds] });
+    expect(stayed).toMatchObject({ kind: 'failing', seconds: 300, warnedAt: [seconds], diagnoses });
+    const [early, warning] = stayed.notices;
+    expect(early).toContain('after 300 s');
+    for (const part of [diagnoses[0]?.message, diagnoses[0]?.next, '5 minutes', 'Ctrl+C'])
+      expect(warning).toContain(part);
+  });
+
+  test.each<[string, Moment, number]>([
+    ['a crash', crashes('xerv', 1), 30],
+    ['the mount of a missing Secret', preparing('FailedMount', 'secret "db" not found'), 20],
+    ['a quota', quotaIsFull([]), 10],
+    ['a policy', refuses('admission webhook "policy" denied the request'), 10],
+    ['a PVC without a provisioner', provisioning('FailedBinding'), 30],
+    ['a lack of volumes', unscheduled("didn't find available persistent volumes to bind"), 20],
+    ['a missing image', pull('not found'), 0],
+    ['a name that does not resolve', pull('dial tcp: lookup registry: no such host'), 20],
+    ['a wrong certificate', pull('x509: certificate signed by unknown authority'), 20],
+    ['a registry without TLS', pull('server gave HTTP response to HTTPS client'), 20],
+  ])('is not %s', async (_, fault, seconds) => {
+    expect(await watchTimeline({ 0: fault }, patient)).toMatchObject({ seconds, warnedAt: [] });
+  });
+
+  test('ends once a busy registry gives a final answer', async () => {
+    const busy: Moment = {
+      ...pullFails('xerv'),
+      event: ['xerv-0', 'Failed', 'pull: 429 Too Many'],
+    };
+
+    const { seconds, diagnoses } = await watchTimeline({ 0: busy, 50: pull('not found') }, patient);
+
+    expect([seconds, diagnoses[0]?.message]).toEqual([50, expect.stringContaining('has no image')]);
+  });
+
+  test('keeps its diagnosis at the time limit, also between a provisioner’s retries', async () => {
+    const timeline = {
+      0: provisioning('ProvisioningFailed'),
+      40: provisioning('ExternalProvisioning'),
+    };
+
+    const result = await watchTimeline(timeline, { ...patient, timeoutSeconds: 70 });
+
+    expect(result).toMatchObject({
+      seconds: 70,
+      diagnoses: (await watchTimeline(timeline)).diagnoses,
+    });
+    expect(result.notices[1]).toContain('until the time limit of 70 s');
+  });
+
+  test('gets one warning, and a short notice when it ends or returns', async () => {
+    const timeline = { 0: pullFails('xerv'), 25: starting, 45: pullFails('xerv'), 70: ready };
+
+    const { notices, warnedAt } = await watchTimeline(timeline, patient);
+
+    expect(warnedAt).toEqual([20]);
+    expect(notices.slice(2).join()).toMatch(/^The cluster no longer reports.*xerv-0 cannot start/);
+  });
+});

@@ -8,6 +8,7 @@ import {
   type GracePeriods,
 } from '../../../../src/release/rollout/causes/possible-cause.ts';
 import { releaseShape } from '../../../../src/release/rollout/read-snapshot.ts';
+import type { TroubleRule } from '../../../../src/release/rollout/slow-cluster.ts';
 import { isPodReady } from '../../../../src/release/rollout/snapshot.ts';
 import { watchRollout } from '../../../../src/release/rollout/watch.ts';
 import { makeClaim, makeEvent, makePod, makeSet } from '../../../support/snapshots.ts';
@@ -87,9 +88,11 @@ export async function watchTimeline(
     gracePeriods = defaultGracePeriods as GracePeriods,
     timeoutSeconds = 900,
     secondsAhead = 0,
+    troubleRule = { seconds: 0 } as TroubleRule,
   } = {},
 ) {
   const notices: string[] = [];
+  const warnedAt: number[] = [];
   const pauses: number[] = [];
   let seconds = 0;
   const stages = Object.entries(timeline).map(([second], index, moments) => ({
@@ -113,7 +116,7 @@ export async function watchTimeline(
       sleep,
       gracePeriods,
     },
-    { target, shape, timeoutSeconds },
+    { target, shape, timeoutSeconds, troubleRule },
     new AbortController().signal,
   );
   for (;;) {
@@ -122,9 +125,10 @@ export async function watchTimeline(
       const diagnoses = 'diagnoses' in value ? value.diagnoses : [];
       const causes = diagnoses.map(({ cause }) => cause);
       const advice = diagnoses.map(({ next }) => next).join('\n');
-      return { kind: value.kind, seconds, notices, pauses, causes, advice };
+      return { kind: value.kind, seconds, notices, warnedAt, pauses, causes, advice, diagnoses };
     }
     if (value.type === 'notice') notices.push(value.message);
+    if (value.type === 'notice' && value.level === 'warning') warnedAt.push(seconds);
   }
 }
 

@@ -68,9 +68,18 @@ async function watchSlip(name: string, options: Partial<WatchOptions> = {}) {
     layers: [{ origin: { kind: 'preset', name: 'mine' }, values }] as const,
     ran: { revision: 1, values: {} },
   };
+  const troubleRule = { seconds: 300, failing, upgrade: { before: [], after: [] } };
   const watch = watchRollout(
     { api, now: () => start + elapsed, sleep },
-    { target, shape, timeoutSeconds: 100, failing, mustStayUp: () => true, ...options },
+    {
+      target,
+      shape,
+      timeoutSeconds: 100,
+      failing,
+      troubleRule,
+      mustStayUp: () => true,
+      ...options,
+    },
     new AbortController().signal,
   );
   for (;;) {
@@ -241,3 +250,12 @@ test.each([
   expect(diagnosis?.next).toMatch(/^Check the value extraContainers/);
   expect(diagnosis?.changes).toEqual(changes);
 });
+
+test.each(['host-path-missing', 'runtime-handler-missing', 'tiny-memory'])(
+  '%s is a mistake in the change, and does not get the time of a slow cluster',
+  async (name) => {
+    const { seconds } = await watchSlip(name, { troubleRule: { seconds: 0 } });
+
+    expect(await resultOf(name)).toMatchObject({ kind: 'failing', seconds });
+  },
+);

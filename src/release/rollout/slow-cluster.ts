@@ -1,0 +1,93 @@
+// A cloud's troubles pass, but that takes minutes. So a change explains them early, and gives up late.
+
+import { isDeepStrictEqual } from 'node:util';
+import { majorityOf } from '../../base/backends.ts';
+import {
+  allWorkloadsOf,
+  type ManifestObject,
+  workloadsOf,
+} from '../../cluster/objects/manifest.ts';
+import { getNode } from '../../values/tree.ts';
+import type { AdviceContext, PossibleCause } from './causes/possible-cause.ts';
+import { namesChangedValue } from './name-values.ts';
+import { allContainersOf } from './pod-state.ts';
+import { readyXervPods, type Snapshot } from './snapshot.ts';
+
+type Objects = readonly ManifestObject[];
+
+/** What decides how long a change waits for a trouble of the cluster. */
+export interface TroubleRule extends Pick<AdviceContext, 'failing' | 'wasUp'> {
+  readonly seconds: number;
+  /** The manifests of the last revision that ran and of this change, if it is an upgrade. */
+  readonly upgrade?: { readonly before: Objects; readonly after: Objects } | undefined;
+  /** The Raft members that stay while others leave. */
+  readonly staying?: readonly string[];
+}
+
+/** Gives each trouble of the cluster its longer wait. */
+export function extendWaits(
+  causes: readonly PossibleCause[],
+  snapshot: Snapshot,
+  rule: TroubleRule | undefined,
+): PossibleCause[] {
+  return causes.map((cause) =>
+    rule && cause.isTrouble && !givesUpEarly(cause, snapshot, rule)
+      ? { ...cause, extendedSeconds: rule.seconds }
+      : cause,
+  );
+}
+
+/** Whether a trouble gets only its grace period, because a longer wait would do more harm than good. */
+function givesUpEarly(
+  cause: PossibleCause,
+  snapshot: Snapshot,
+  { upgrade, failing, wasUp, staying = [] }: TroubleRule,
+): boolean {
+  const ready = readyXervPods(snapshot).map(({ metadata }) => metadata.name);
+  // Here, giving up lets the change continue: see `scale-members.ts`.
+  if (hasMajority(staying, ready)) return true;
+  if (!upgrade) return false;
+
+  // The change is the likely cause. But a new image is not the reason why its registry fails.
+  const { unpulledContainer } = cause;
+  if (!unpulledContainer && namesChangedValue(cause, { snapshot, failing })) return true;
+
+  // Each second prolongs an outage that a rollback may end.
+  const differs = (read: (objects: Objects) => unknown) =>
+    !isDeepStrictEqual(read(upgrade.before), read(upgrade.after));
+  const isDown = Boolean(wasUp) && ready.length === 0;
+  return isDown && (differs(demandsOf) || differs((all) => imagesOf(all, unpulledContainer)));
+}
+
+export const hasMajority = (members: readonly string[], ready: readonly string[]): boolean =>
+  members.filter((name) => ready.includes(name)).length >= majorityOf(members.length);
+
+const placementFields = [
+  'nodeSelector',
+  'affinity',
+  'tolerations',
+  'topologySpreadConstraints',
+  'priorityClassName',
+  'runtimeClassName',
+  'schedulerName',
+];
+
+/** What XERV's pods demand of a node and of the storage. */
+function demandsOf(objects: Objects): unknown {
+  return workloadsOf(objects).map(({ object: { spec } }) => {
+    const pod = spec.template?.spec;
+    return {
+      placement: placementFields.map((field) => getNode(pod, [field])),
+      resources: pod && allContainersOf(pod).map(({ resources }) => resources),
+      volumes: [pod?.volumes, spec.volumeClaimTemplates?.map((claim) => claim.spec)],
+    };
+  });
+}
+
+/** Reads the manifest instead of the pod, because webhooks rewrite images and add containers. */
+function imagesOf(objects: Objects, container: string | undefined): unknown {
+  return allWorkloadsOf(objects)
+    .flatMap(({ object: { spec } }) => (spec.template ? allContainersOf(spec.template.spec) : []))
+    .filter(({ name }) => name === container)
+    .map(({ image, imagePullPolicy }) => [image, imagePullPolicy]);
+}

@@ -102,6 +102,21 @@ describe('an uninstall', () => {
     expectWaited(lab, 70);
   });
 
+  test('waits for a Namespace that goes with the data', async () => {
+    const jobs = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'jobs' } };
+    const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+    const metadata = { name: 'cache', namespace: 'jobs' };
+    const objects = [jobs, { apiVersion: 'v1', kind: claim.kind, metadata, spec }];
+    const lab = await openLab(`install --set-json extraObjects=${JSON.stringify(objects)}`);
+    lab.api.before(/^DELETE persistentvolumeclaims\/cache/, () => {
+      lab.api.patch('Namespace', 'jobs', deleted);
+      onceWaited(lab, 120, () => lab.api.remove('Namespace', 'jobs'));
+    });
+    const text = expect.stringContaining('still deleting Namespace jobs');
+    const writes = expect.arrayContaining(['DELETE namespaces/jobs']);
+    expect(await lab.run(erase)).toMatchObject({ code: 0, text, writes });
+  });
+
   test('waits after a failed install, too', async () => {
     const lab = await openLab();
     lab.api.before(/^helm uninstall/, () => {

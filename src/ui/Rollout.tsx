@@ -93,8 +93,10 @@ function stepLines(events: readonly ReleaseEvent[]): readonly Line[] {
 
 /** The count of the pods and the clock, each with its margin. */
 const rowsAroundPods = 4;
-/** Two rows of a node's message. Its reason stands at the end. */
-const quoteLength = 130;
+
+/** Cuts a message to two rows. The scheduler gives its reason first, and a node gives it last. */
+const withoutMiddle = (text: string): string =>
+  text.length > 140 ? text.replace(/^(.{0,65}) .*? (.{0,65})$/, '$1 … $2') : text;
 
 /** The trouble for which the running step still waits. */
 function currentTrouble(events: readonly ReleaseEvent[]): Trouble | undefined {
@@ -109,7 +111,6 @@ function currentTrouble(events: readonly ReleaseEvent[]): Trouble | undefined {
 /** Fits a trouble above the pods. The oldest steps give way first, then the quote, and then long advice. */
 function withTrouble(steps: readonly Line[], { diagnosis, wait }: Trouble, rows: number): Line[] {
   const said = briefEvidence(diagnosis).toSorted((a, b) => b.length - a.length)[0] ?? '';
-  const quote = said.length > quoteLength ? `…${said.slice(-quoteLength)}` : said;
   const advice = adviceForKeys(diagnosis.next)
     .split('\n')
     .filter(Boolean)
@@ -120,7 +121,7 @@ function withTrouble(steps: readonly Line[], { diagnosis, wait }: Trouble, rows:
     { text: wait, tone: 'strong' },
   ];
   const lines =
-    [linesWith({ text: quote, tone: 'faint' }, ...advice), linesWith(...advice)].find(
+    [linesWith({ text: withoutMiddle(said), tone: 'faint' }, ...advice), linesWith(...advice)].find(
       (form) => countRows(form) <= rows,
     ) ?? linesWith(...advice.slice(0, 1));
 

@@ -60,8 +60,3 @@ export function firstShown(one: string, other: string, longest: number): number 
 /** Joins words as a sentence does: `a, b and c`. */
 export const joinWithAnd = (words: Iterable<string>): string =>
   new Intl.ListFormat('en-GB').format(words);
-
-/** Describes a time limit, such as `90 s` or `5 minutes`. */
-export function describeSeconds(seconds: number): string {
-  return seconds < 120 ? `${seconds} s` : `${Math.ceil(seconds / 60)} minutes`;
-}

@@ -40,10 +40,6 @@ export type TrialResult =
 export const withoutAnswer = (failure: ApiFailure): TrialResult =>
   failure.isHiccup ? { kind: 'cut-off', failure } : { kind: 'unknown', why: failure.message };
 
-/** The time between two reads of the pod, and what a failed pull adds to it. */
-const pauseMilliseconds = 250;
-const restMilliseconds = 750;
-
 /**
  * Waits for the answer of a trial pod. A pull that fails for a trouble of the cluster extends the wait.
  * From then on, the upgrade continues only if that image gets pulled.
@@ -65,6 +61,8 @@ export async function* watchTrial(
   let pullFailure: TrialResult | undefined;
   let lastSeen = 'the cluster did not answer';
   let end = deadline;
+  // A wait of minutes reads the pod less often.
+  const pauseMilliseconds = () => (pullFailure ? 1000 : 250);
 
   for await (const time of poll(deps, { pauseMilliseconds, limit: (at) => at >= end, signal })) {
     const read = await api.get(path, podSchema, signal);
@@ -93,7 +91,6 @@ export async function* watchTrial(
     if (overdue.length > 0 || hasEnded(pod)) return pullFailure;
     // Once the image is there, the rest of the trial needs its usual time.
     end = time + trialSeconds * 1000;
-    await deps.sleep(restMilliseconds, signal);
   }
 
   if (signal.aborted) return { kind: 'cancelled' };

@@ -1,4 +1,4 @@
-import { describeSeconds, joinWithAnd } from '../../base/text.ts';
+import { describeLimit, joinWithAnd } from '../../base/text.ts';
 import { timeWithoutOutages } from '../../cluster/hiccups/patience.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import { notice } from '../../release/outcome.ts';
@@ -53,7 +53,7 @@ export function startDeletionWait(
       if (isAnnounced || !isLate() || elapsed() >= slowSeconds) return;
       isAnnounced = true;
       yield notice(
-        `${describeOngoing(names)} Waiting up to ${describeSeconds(slowSeconds)}. Ctrl+C stops waiting, and the deletion continues.`,
+        `${describeOngoing(names)} Waiting up to ${describeLimit(slowSeconds)}. Ctrl+C stops waiting, and the deletion continues.`,
         'warning',
         'passing',
       );

@@ -18,7 +18,7 @@ import { replaceStatefulSets } from '../../apply/steps/replace-stateful-set.ts';
 import { runHelm } from '../../apply/steps/run-helm.ts';
 import { findMemberChange, memberCounts, scaleMembers } from '../../apply/steps/scale-members.ts';
 import type { MemberEffect, Step } from '../../apply/steps/step.ts';
-import { counted, describeSeconds } from '../../base/text.ts';
+import { counted } from '../../base/text.ts';
 import { hookFlags } from '../../cli/own-command.ts';
 import { describeHook } from '../../cluster/helm/describe-hook.ts';
 import type { Pod, Workload } from '../../cluster/objects/objects.ts';
@@ -311,4 +311,8 @@ function startsFromZero({ change, live }: StepsInput): boolean {
   return takenFromKeda(change.recorded, change.manifest.objects).some(
     (workload) => live(workload)?.spec.replicas === 0,
   );
+}
+
+function describeSeconds(seconds: number): string {
+  return seconds < 120 ? `${seconds} s` : `${Math.ceil(seconds / 60)} minutes`;
 }

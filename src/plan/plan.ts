@@ -52,6 +52,8 @@ export interface Plan {
   readonly review: Review;
   /** The reaction to a failure. Only `--rollback-on-failure` sets it. */
   readonly onFailure?: OnFailure;
+  /** Plans the same request for the cluster as it is now, without the values file. It asks nothing. */
+  readonly planAgain: (session: Session) => Promise<Plan>;
 }
 
 /** The plan of an install or upgrade, which can also be saved. */
@@ -111,6 +113,8 @@ export async function makePlan(
     ...(context.flags.isOn('rollback-on-failure') && {
       onFailure: chooseOnFailure(change, compared, revisions, draft.manualValues),
     }),
+    planAgain: (current) =>
+      makePlan(context, current, { ...request, chart: draft.chart, valuesFilePolicy: 'none' }),
     draft,
     liveObjects: compared.liveObjects,
     noEffect,

@@ -1,4 +1,5 @@
 import { applyRelease } from '../apply/apply.ts';
+import { DeployError } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import type { CommandContext } from '../command-context.ts';
 import { deleteSavedAnswers } from '../files/session-files.ts';
@@ -9,6 +10,7 @@ import { conclude } from '../release/outcome.ts';
 import { writesToCluster } from '../release/preview.ts';
 import { askToChange, declined } from './consent.ts';
 import { describeIdleRun } from './nothing-to-do.ts';
+import { findObjection, isOldReview } from './old-review.ts';
 import { createReporter, reportAll } from './report.ts';
 import { rollBackOnFailure } from './roll-back-on-failure.ts';
 import { showPlan } from './show-plan.ts';
@@ -26,8 +28,10 @@ export async function confirmAndApply(context: CommandContext, plan: Plan): Prom
 
   let deps = session.withoutConsent;
   if (!isIdle) {
+    const shownAt = session.now();
     const consent = await askToChange(context, change.action, change.target, { findings, preview });
     if (!consent) return reportAll(context, reporter, declined(context));
+    if (isOldReview(plan, shownAt)) await refuseIfOutdated(context, plan);
     deps = session.withConsent(consent);
   }
 
@@ -37,6 +41,20 @@ export async function confirmAndApply(context: CommandContext, plan: Plan): Prom
   const code = await reportAll(context, reporter, events);
   if (code === exitCodes.done) await deleteSavedAnswers(context, change.target);
   return code;
+}
+
+/** @throws DeployError (3) if the reviewed plan is no longer known to be safe */
+async function refuseIfOutdated({ showOnStderr }: CommandContext, plan: Plan): Promise<void> {
+  showOnStderr('Checking again, because the review is more than a minute old.\n');
+  const objection = await findObjection(plan);
+  if (!objection) return;
+  throw new DeployError(exitCodes.notReady, [
+    ...objection.problems,
+    {
+      message: `The ${plan.change.action} did not start, because ${objection.reason}.`,
+      next: 'Run the same command again for a new review.',
+    },
+  ]);
 }
 
 /** Keeps the outcome from repeating the review's reminder of the files that lack this change. */

@@ -46,6 +46,7 @@ import {
 } from './review/check-fixes.ts';
 import { describeFewerReplicas, withFewerReplicasFirst } from './review/fitting-replicas.ts';
 import { planRequest } from './review/plan-request.ts';
+import { whyReviewAgain, withReason } from './review/review-again.ts';
 import { describeDetails, reviewWithDetails } from './review/review-details.ts';
 import { serverToAsk } from './sessions/unsaved.ts';
 import {
@@ -62,6 +63,7 @@ import type { KeyAction } from './ui.ts';
 
 /** After this time the review may be outdated, so the plan is made again. */
 const maxPlanAgeMilliseconds = 10 * 60_000;
+const tooOld = 'the review was over ten minutes old. This one is new';
 
 const editKey: KeyAction = { id: 'edit', key: 'e', label: 'edit' };
 const changeMoreKey: KeyAction = { ...editKey, label: 'change more' };
@@ -71,13 +73,19 @@ const saveKey: KeyAction = { id: 'save', key: 'w', label: 'save' };
 interface Replan {
   readonly kind: 'replan';
   readonly state: WizardState;
+  /** Why the review returns, if the user has already agreed to it. */
+  readonly whyAgain: string | undefined;
 }
 
 type Planning =
   | { readonly kind: 'planned'; readonly plan: DraftPlan }
   | { readonly kind: 'refused'; readonly problems: readonly Problem[] };
 
-const replan = (state: WizardState): Replan => ({ kind: 'replan', state });
+const replan = (state: WizardState, whyAgain?: string): Replan => ({
+  kind: 'replan',
+  state,
+  whyAgain,
+});
 
 /**
  * Shows what will happen until the user agrees or goes back. Every edit leads to a new plan, so
@@ -85,12 +93,12 @@ const replan = (state: WizardState): Replan => ({ kind: 'replan', state });
  */
 export async function reviewPlan(start: WizardState): Promise<ReviewResult> {
   let result: ReviewResult | Replan = replan(start);
-  while (result.kind === 'replan') result = await reviewOnce(result.state);
+  while (result.kind === 'replan') result = await reviewOnce(result);
   return result;
 }
 
 /** Makes one plan, shows it, and acts on the user's reply. */
-async function reviewOnce(start: WizardState): Promise<ReviewResult | Replan> {
+async function reviewOnce({ state: start, whyAgain }: Replan): Promise<ReviewResult | Replan> {
   await start.remember?.(start);
   const server = serverToAsk(start);
   if (server) {
@@ -109,12 +117,12 @@ async function reviewOnce(start: WizardState): Promise<ReviewResult | Replan> {
     const tried = await planFor(without);
     return tried.kind === 'planned' ? tried.plan.findings : undefined;
   });
-  if (needed !== state) return replan(needed);
+  if (needed !== state) return replan(needed, whyAgain);
 
   const planning = await planFor(state);
   if (planning.kind === 'refused') return showProblems(state, planning.problems);
   const { plan } = planning;
-  const madeAt = Date.now();
+  const madeAt = plan.session.now();
 
   const failed = withFewerReplicasFirst(
     state,
@@ -129,11 +137,13 @@ async function reviewOnce(start: WizardState): Promise<ReviewResult | Replan> {
 
   // Saving ends with exit code 0, which would hide a failed change.
   const keys = isRetry || hasLastChangeFailed(state) ? [] : [saveKey];
-  const reply = await showPlan(state, plan, failed, keys);
+  const reply = await showPlan(state, plan, failed, keys, whyAgain);
   if (reply.kind === 'back') return { kind: 'back', state };
   if (reply.kind === 'action') return handleKey(state, plan, failed, reply.id);
-  if (Date.now() - madeAt > maxPlanAgeMilliseconds) return replan(state);
-  return applyPlan(state, plan);
+
+  const isTooOld = plan.session.now() - madeAt > maxPlanAgeMilliseconds;
+  const why = isTooOld ? tooOld : await whyReviewAgain(state, plan, madeAt);
+  return why ? replan(state, why) : applyPlan(state, plan);
 }
 
 async function tryPlan(
@@ -254,6 +264,7 @@ async function showPlan(
   plan: DraftPlan,
   failed: readonly Finding[],
   moreKeys: readonly KeyAction[],
+  whyAgain: string | undefined,
 ) {
   const { ui, context, hasSeenLimits = false, manualChanges: choice } = state;
   const { findings, preview, review } = plan;
@@ -279,8 +290,8 @@ async function showPlan(
   const verb = isUpgrade(plan) ? 'Upgrade' : 'Change';
   const screen = {
     title: `${action === 'install' ? 'Install' : verb} ${target.release === defaultRelease ? 'XERV' : target.release} on ${target.context}?`,
-    lines: reviewScreen(shown, { keys, hasSeenLimits }),
-    briefLines: reviewScreen(shown, { keys, hasSeenLimits, isSmall: true }),
+    lines: withReason(whyAgain, reviewScreen(shown, { keys, hasSeenLimits })),
+    briefLines: withReason(whyAgain, reviewScreen(shown, { keys, hasSeenLimits, isSmall: true })),
     endsWithRisks: action !== 'install',
     verb: action,
     leadsHome: state.reviewLeadsHome === true,

@@ -46,10 +46,11 @@ import { describeRestart, restartStep } from './restart-step.ts';
  * @throws DeployError (3) if there are no pods that a restart would replace
  */
 export async function makeRestartPlan(
-  { signal }: CommandContext,
+  context: CommandContext,
   session: Session,
   skips: Skips,
 ): Promise<Plan> {
+  const { signal } = context;
   const release = await lookAtWorkloads(session, signal);
   const { target, live, secrets } = release;
   const { manifest } = live;
@@ -85,6 +86,7 @@ export async function makeRestartPlan(
     findings: [...skipFindings(findings, skips), ...skipFindings(terminating.findings, skips)],
     review: writeRestartReview(release, pipelines),
     preview: previewRestart(release, pipelines, steps, terminating.data),
+    planAgain: (current) => makeRestartPlan(context, current, skips),
   };
 }
 

@@ -57,7 +57,14 @@ export async function makeRollbackPlan(
     atRisk: preview.forgotten,
     notes: { ...rollback.notes, keptVolumes: keptVolumesOf(findings) },
   };
-  return { session, change, findings, ...withoutLookedUp({ preview, review }) };
+  const again = {
+    ...request,
+    revision: change.revision,
+    liveState: undefined,
+    writesValuesFile: false,
+  };
+  const planAgain = (current: Session) => makeRollbackPlan(context, current, again);
+  return { session, change, findings, ...withoutLookedUp({ preview, review }), planAgain };
 }
 
 /** What is known before the comparison with the live objects. */

@@ -283,7 +283,7 @@ export const entries: readonly Entry[] = [
     label: 'Restart',
     hint: 'so that the pods read a changed Secret',
     blocked: (situation) => whyNoChange(situation) ?? whyNoPods(situation),
-    run: restartFlow,
+    run: (state) => restartFlow(state),
   },
   {
     label: 'Take over',

@@ -7,13 +7,17 @@ import { reviewScreen } from '../../review/layout.ts';
 import { follow } from '../follow.ts';
 import type { Ending, Failure } from '../results.ts';
 import { act, actionsFor, whyNotYet } from '../review/check-fixes.ts';
+import { whyReviewAgain, withReason } from '../review/review-again.ts';
 import type { WizardState } from '../state.ts';
 import { problemLines, problemsOf } from '../target/connect.ts';
 
 const verb = 'restart';
 
 /** Restarts the pods after a review. @returns undefined if the user goes back */
-export async function restartFlow(state: WizardState): Promise<Ending | Failure | undefined> {
+export async function restartFlow(
+  state: WizardState,
+  whyAgain?: string,
+): Promise<Ending | Failure | undefined> {
   const { ui, cluster, context, choices } = state;
   if (!cluster) return undefined;
 
@@ -25,7 +29,7 @@ export async function restartFlow(state: WizardState): Promise<Ending | Failure 
   if (!('change' in plan)) {
     await ui.review({
       title,
-      lines: plan.flatMap(problemLines),
+      lines: withReason(whyAgain, plan.flatMap(problemLines)),
       verb,
       refusal: 'This restart is not possible.',
     });
@@ -35,9 +39,10 @@ export async function restartFlow(state: WizardState): Promise<Ending | Failure 
   const failed = byCause(plan.findings).filter(({ status }) => status === 'fail');
   const actions = actionsFor(failed);
   const typed = typedNameFor(plan.findings, session.target, plan.preview);
+  const shownAt = session.now();
   const reply = await ui.review({
     title,
-    lines: reviewScreen(plan, { keys: actions }),
+    lines: withReason(whyAgain, reviewScreen(plan, { keys: actions })),
     endsWithRisks: true,
     verb,
     refusal: whyNotYet(failed, actions),
@@ -47,6 +52,8 @@ export async function restartFlow(state: WizardState): Promise<Ending | Failure 
   if (reply.kind === 'action')
     return restartFlow((await act(state, reply.id, failed, false)) ?? state);
   if (reply.kind !== 'chosen') return undefined;
+  const why = await whyReviewAgain(state, plan, shownAt);
+  if (why) return restartFlow(state, why);
 
   return follow(
     state,

@@ -11,6 +11,7 @@ import { writesMergedFile } from '../files/values-files.ts';
 import { follow } from '../follow.ts';
 import type { Ending, Failure } from '../results.ts';
 import { act, actionsFor, whyNotYet } from '../review/check-fixes.ts';
+import { whyReviewAgain, withReason } from '../review/review-again.ts';
 import { describeDetails, reviewWithDetails } from '../review/review-details.ts';
 import { isScripted, type WizardState } from '../state.ts';
 import { problemLines } from '../target/connect.ts';
@@ -49,6 +50,7 @@ export async function rollBack(
   state: WizardState,
   revision: number,
   moreKeys: readonly KeyAction[] = [],
+  whyAgain?: string,
 ): Promise<Ending | Failure | undefined> {
   const { ui, cluster, context, choices, manualChanges } = state;
   if (!cluster) return undefined;
@@ -77,7 +79,7 @@ export async function rollBack(
       throw error;
     });
   if (plan instanceof DeployError) {
-    const lines = plan.problems.flatMap(problemLines);
+    const lines = withReason(whyAgain, plan.problems.flatMap(problemLines));
     const refusal = 'This rollback is not possible.';
     const reply = await ui.review({ title, lines, verb, refusal, actions: moreKeys });
     return reply.kind === 'action' ? chooseAnother() : undefined;
@@ -91,13 +93,14 @@ export async function rollBack(
   const fixes = isManual || maySkip ? actionsFor(failed, { choice: manualChanges }) : [];
   const screen = {
     title,
-    lines: reviewScreen(plan, { keys: fixes }),
+    lines: withReason(whyAgain, reviewScreen(plan, { keys: fixes })),
     endsWithRisks: true,
     verb,
     refusal: whyNotYet(failed, fixes),
     typed: typedNameFor(findings, session.target, preview),
     actions: [...fixes, ...moreKeys],
   };
+  const shownAt = session.now();
   const reply = await reviewWithDetails(ui, screen, () =>
     describeDetails(plan, typedCommand(target), context.terminal),
   );
@@ -105,6 +108,8 @@ export async function rollBack(
   if (reply.kind === 'action' && reply.id === anotherKey.id) return chooseAnother();
   if (reply.kind === 'action')
     return rollBack((await act(state, reply.id, failed, false)) ?? state, revision, moreKeys);
+  const why = await whyReviewAgain(state, plan, shownAt);
+  if (why) return rollBack(state, revision, moreKeys, why);
 
   const events = applyRelease(session.withConsent(consentGiven), plan.change, context.signal);
   const result = await follow(state, `Rolling back to revision ${revision}`, events);

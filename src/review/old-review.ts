@@ -1,0 +1,46 @@
+// A review can stay open for hours. Meanwhile, a Secret may go or a Raft member may fail.
+
+import type { Problem } from '../base/errors.ts';
+import { collect } from '../base/refuse.ts';
+import { byCause } from '../checks/causes.ts';
+import { refuseGaps } from '../cluster/hiccups/complete-reads.ts';
+import { findingProblems } from '../plan/findings/finding-problems.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { PlannedSecret } from '../values/secrets.ts';
+
+const freshMilliseconds = 60_000;
+
+/** Whether the checks must run again before a plan that was shown at this time is applied. */
+export const isOldReview = ({ session }: Plan, shownAt: number): boolean =>
+  session.now() - shownAt > freshMilliseconds;
+
+interface Objection {
+  /** A short clause that can follow "because". */
+  readonly reason: string;
+  readonly problems: readonly Problem[];
+}
+
+/** Plans again, and returns what now speaks against the reviewed plan. The new plan is never applied. */
+export async function findObjection(reviewed: Plan): Promise<Objection | undefined> {
+  const problems: Problem[] = [];
+  const current = await collect(() => refuseGaps(reviewed.session, reviewed.planAgain), problems);
+  if (!current) return { reason: 'the plan could not be checked again', problems };
+
+  // The user may have agreed to a lost majority, because the change is its repair.
+  const loss = reviewed.preview.lostMajority ? undefined : current.preview.lostMajority;
+  // No check misses one of our own Secrets, because a new plan creates it. The reviewed plan would not.
+  const goneSecrets = newSecretsOf(current).filter(
+    ({ pending }) => !newSecretsOf(reviewed).some((one) => one.pending.backend === pending.backend),
+  );
+
+  problems.push(
+    ...findingProblems(byCause(current.findings)),
+    ...(loss ? [{ message: loss.message }] : []),
+    ...goneSecrets.map(({ name }) => ({ message: `Secret ${name} no longer exists.` })),
+  );
+  const reason = 'the cluster changed while the review was open';
+  return problems.length > 0 ? { reason, problems } : undefined;
+}
+
+const newSecretsOf = ({ change }: Plan): PlannedSecret[] =>
+  change.secrets.filter(({ exists }) => !exists);

@@ -194,7 +194,7 @@ export type ReleaseEvent =
         /** The revision to return to. */
         readonly revision?: number;
       };
-      /** What is wrong with the pods, although they are ready. */
+      /** What is wrong despite the outcome, such as with pods that are ready. */
       readonly warnings?: readonly string[];
       /** What XERV itself says, once its pods are ready. */
       readonly xerv?: readonly XervAnswer[];

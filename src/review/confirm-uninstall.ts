@@ -1,4 +1,8 @@
-import { type KeptValues, uninstallWarnings } from '../apply/uninstall/messages.ts';
+import {
+  type KeptValues,
+  uninstallWarnings,
+  warnOfFailedValues,
+} from '../apply/uninstall/messages.ts';
 import { missingDeletePermission } from '../apply/uninstall/protect.ts';
 import {
   nameRemoved,
@@ -78,7 +82,7 @@ export async function confirmUninstall(
       ...keptValues,
       ...(timeoutSeconds !== undefined && { timeoutSeconds }),
     };
-    return uninstallRelease(session.withConsent(consent), plan, choices, signal);
+    return uninstallRelease(session.withConsent(consent), review.plan, choices, signal);
   }
 }
 
@@ -91,20 +95,37 @@ async function makeReview(
 ): Promise<{ readonly review: UninstallReview; readonly keptValues: KeptValues }> {
   const permissionProblem = deleteData ? await missingDeletePermission(session, plan) : undefined;
   const keptValues = deleteData ? {} : await planKeptValues(context, plan, userFiles);
-  const copy = await describeCopy(context, keptValues.toWrite);
+  const { toWrite, unsaved, ran } = keptValues;
+  const copy = [
+    ...(await describeCopy(context, toWrite)),
+    ...(await describeCopy(context, ran?.toWrite)),
+  ];
+  const valueWarnings = [
+    warnOfFailedValues(plan, keptValues),
+    unsaved ?? [],
+    ran?.unsaved ?? [],
+    keptValues.warnings ?? [],
+  ].flat();
+  const completed = withRanPipeline(plan, keptValues);
   const review = {
-    plan,
+    plan: completed,
     deleteData,
-    lines: [...uninstallLines(plan, deleteData), ...keptValuesLines(keptValues, copy)],
-    warnings: [
-      ...uninstallWarnings(plan, deleteData),
-      ...(keptValues.unsaved ? [keptValues.unsaved] : []),
-      ...copy.map(noticeText),
+    lines: [
+      ...uninstallLines(completed, deleteData),
+      ...keptValuesLines(keptValues, valueWarnings, copy),
     ],
+    warnings: [...uninstallWarnings(plan, deleteData), ...valueWarnings, ...copy.map(noticeText)],
     problems: [...plan.problems, ...(permissionProblem ? [permissionProblem] : [])],
     effects: uninstallEffects(plan, deleteData),
   };
   return { review, keptValues };
+}
+
+/** The copy of the values that ran needs their pipeline. It is saved last, because the wizard offers the newest file first. */
+function withRanPipeline(plan: UninstallPlan, { ran }: KeptValues): UninstallPlan {
+  const pipeline = ran?.valuesFile && ran.pipeline;
+  if (!pipeline || plan.ownPipelines.some(({ secret }) => secret === pipeline.secret)) return plan;
+  return { ...plan, ownPipelines: [...plan.ownPipelines, pipeline] };
 }
 
 /** Shows the review of a command, as text or as events. */

@@ -1,7 +1,7 @@
 import { serverNames, servers } from '../../base/backends.ts';
 import { environmentVariable } from '../../base/environment-variable.ts';
 import type { QuestionId } from '../../base/question-id.ts';
-import { counted } from '../../base/text.ts';
+import { counted, joinWithAnd } from '../../base/text.ts';
 import { eraseVolumes, freeVolumes } from '../../checks/shared/released-volumes.ts';
 import { isRetained } from '../../checks/shared/terminating-claims.ts';
 import { ownCommand } from '../../cli/own-command.ts';
@@ -9,6 +9,7 @@ import { withNotedChart } from '../../cluster/helm/storage/chart-note.ts';
 import { nameInSentence } from '../../cluster/objects/identity.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
+import { nameSkipped } from '../../release/record/skipped-revisions.ts';
 import type { PlannedFile } from '../../release/types.ts';
 import { nameClaim, namespaceEnding } from '../../release/volumes/claims.ts';
 import {
@@ -21,6 +22,7 @@ import {
 import { adviseReinstall, answersToMount } from '../../release/volumes/kept-data.ts';
 import { isTerminating } from '../../release/volumes/terminating.ts';
 import { kubectlCommand, onCluster } from '../../shell/cluster-commands.ts';
+import { commandOf } from '../../shell/command.ts';
 import { pipelineSecretPath } from '../../values/pipeline.ts';
 import { connectionPaths } from '../../values/secrets.ts';
 import { getNode } from '../../values/tree.ts';
@@ -28,6 +30,7 @@ import type { Deletion } from './delete-claims.ts';
 import {
   doomedClaims,
   ownClaims,
+  type RanRevision,
   sortHolders,
   stayingClaims,
   type UninstallPlan,
@@ -49,6 +52,14 @@ export interface KeptValues {
   readonly pipelineFile?: string | undefined;
   /** Why the values cannot be saved. */
   readonly unsaved?: string;
+  /** Set if the values above are those of a failed revision, and other values ran before. */
+  readonly ran?: RanValues;
+}
+
+/** A copy of the values that last ran. */
+interface RanValues extends RanRevision, Pick<KeptValues, 'valuesFile' | 'toWrite' | 'unsaved'> {
+  /** Whether they have the backend and storage of the failed revision. Only then do they surely fit the data. */
+  readonly fitsData: boolean;
 }
 
 export interface UninstallChoices extends KeptValues {
@@ -63,6 +74,35 @@ export interface UninstallChoices extends KeptValues {
   readonly timeoutSeconds?: number;
 }
 
+export const recordsStay = 'helm’s records of the release stay.';
+
+/** Says how to remove the records that `helm uninstall --keep-history` has left. */
+export function adviseOnRecords({ target, keepsRecords }: UninstallPlan): string[] {
+  if (!keepsRecords) return [];
+  const command = commandOf('helm', '-n', target.namespace, 'uninstall', target.release);
+  // After a new install, the same command would remove the running release.
+  return [`Unless you install again, remove helm’s records: ${onCluster(target, command)}`];
+}
+
+/** Warns that the kept values are those of a failed revision, and says where to find the values that ran. */
+export function warnOfFailedValues(
+  { release, failure }: UninstallPlan,
+  { valuesFile, userFiles, ran }: KeptValues,
+): string[] {
+  if (!release || !failure) return [];
+  const failed = `Revision ${release.revision} failed`;
+  if (userFiles) return [`${failed}, and ${joinWithAnd(userFiles)} may hold its values.`];
+  if (!ran?.valuesFile) return valuesFile ? [`${failed}, and ${valuesFile} holds its values.`] : [];
+
+  const sentences = [
+    valuesFile ? `${failed}, and ${valuesFile} holds its values.` : `${failed}.`,
+    `${ran.valuesFile} holds the values of revision ${ran.release.revision}, which ran.`,
+    ...(ran.fitsData ? [] : ['Its backend or storage differs, so it may not fit the kept data.']),
+    ...(ran.skipped.length > 0 ? [`It is older than ${nameSkipped(ran.skipped)}.`] : []),
+  ];
+  return [sentences.join(' ')];
+}
+
 /** Returns the warnings of the review, with those about volumes that stay. */
 export function uninstallWarnings(plan: UninstallPlan, deleteData: boolean): string[] {
   const { warnings, extraSets = [], target } = plan;
@@ -71,6 +111,7 @@ export function uninstallWarnings(plan: UninstallPlan, deleteData: boolean): str
     .map(({ object }) => nameInSentence(object, target.namespace));
   return [
     ...warnings,
+    ...(plan.keepsRecords ? [recordsStay] : []),
     ...unread.map(
       (name) => `Could not list the PVCs of ${name}. They stay even with --delete-data.`,
     ),
@@ -145,7 +186,8 @@ export function describeRemoval(plan: UninstallPlan, { deleteData }: UninstallCh
   const { release, target } = plan;
   if (release) return `XERV is removed: release ${target.release} in namespace ${target.namespace}`;
   const kept = doomedClaims(plan).length > 0 ? 'not all of its data is kept' : 'its data is kept';
-  const leftovers = deleteData ? 'its leftovers are removed too' : kept;
+  const removed = `its leftovers are removed${plan.keepsRecords ? ', except for helm’s records' : ' too'}`;
+  const leftovers = deleteData ? removed : kept;
   return `Release ${target.release} was already gone from namespace ${target.namespace}; ${leftovers}`;
 }
 
@@ -236,6 +278,8 @@ export function finalState(
         ]
       : []),
     ...describeStaying(plan),
+    // With the data deleted, the headline names the records.
+    ...(plan.keepsRecords && !deleteData ? [recordsStay] : []),
     `Namespace ${plan.target.namespace} stays.`,
   ].join(' ');
 }
@@ -328,9 +372,11 @@ export function removesPipeline({ release, secrets }: UninstallPlan): boolean {
   return secrets.some((name) => name === getNode(release?.values, pipelineSecretPath));
 }
 
-/** Asks for the backend URLs again: the saved values name their Secrets, which the uninstall deletes. */
+/** Asks for the backend's URL again: the saved values name its Secret, which the uninstall deletes. */
 function describeRemovedUrls({ release, secrets }: UninstallPlan): string[] {
+  const read = (...path: string[]) => getNode(release?.values, ['dispatch', ...path]);
   return serverNames
+    .filter((server) => read('backend') === server && !read(server, 'bundled', 'enabled'))
     .filter((server) =>
       secrets.some(
         (name) => name === getNode(release?.values, connectionPaths(server).existingSecret),

@@ -11,6 +11,8 @@ import type { UninstallPlan } from './uninstall-plan.ts';
 export interface SavedFiles {
   /** The release's own pipeline comes first. */
   readonly files: readonly string[];
+  /** The files of the release's own pipelines, by the names of their Secrets. */
+  readonly bySecret?: ReadonlyMap<string, string>;
   /** Why the uninstall must stop. */
   readonly problem?: Problem | undefined;
 }
@@ -30,10 +32,10 @@ export async function* savePipelines(
   const posted = await writeFiles(deps.cleanup, [...stashed, ...read.fetched]);
   if (posted.problem) return { files: [], problem: posted.problem };
 
-  const files: string[] = [];
-  for (const { name, definition } of ownPipelines) {
+  const bySecret = new Map<string, string>();
+  for (const { secret, name, definition } of ownPipelines) {
     if (usersFile && (await hasDefinition(usersFile, definition))) {
-      files.push(usersFile);
+      bySecret.set(secret, usersFile);
       yield { type: 'kept', object: `pipeline ${name}`, why: `already saved to ${usersFile}` };
       continue;
     }
@@ -45,17 +47,18 @@ export async function* savePipelines(
         : await writeDefinition(deps.cleanup, defaultFile, definition);
     if (written.file === undefined) yield notice(`Not saved: ${name}. ${written.why}`, 'warning');
     else {
-      files.push(written.file);
+      bySecret.set(secret, written.file);
       yield { type: 'kept', object: `pipeline ${name}`, why: `saved to ${written.file}` };
     }
   }
 
+  const files = [...bySecret.values()];
   for (const [{ pipeline, pod }, file] of posted.files) {
     if (files.includes(file)) continue;
     files.push(file);
     yield { type: 'kept', object: `pipeline ${pipeline} of ${pod}`, why: `saved to ${file}` };
   }
-  return { files };
+  return { files, bySecret };
 }
 
 async function hasDefinition(file: string, definition: string | undefined): Promise<boolean> {

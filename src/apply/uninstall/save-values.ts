@@ -2,20 +2,34 @@ import type { ReleaseEvent } from '../../release/events.ts';
 import { notice } from '../../release/outcome.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 import { writeValuesFile } from '../steps/write-values.ts';
-import type { UninstallChoices } from './messages.ts';
+import type { KeptValues, UninstallChoices } from './messages.ts';
 
 /**
  * Saves the values before helm deletes its record. A read-only folder does not stop an uninstall.
- * @returns the file that holds the values, or undefined if none does
+ * @returns the choices, without the files that could not be written
  */
 export async function* saveValues(
   deps: ReleaseWriter,
-  { deleteData, toWrite, valuesFile }: UninstallChoices,
+  choices: UninstallChoices,
+): AsyncGenerator<ReleaseEvent, UninstallChoices> {
+  const { deleteData, ran } = choices;
+  if (deleteData) return choices;
+  const valuesFile = yield* saveFile(deps, choices, 'The values');
+  if (!ran) return { ...choices, valuesFile };
+  const copy = yield* saveFile(deps, ran, `The values of revision ${ran.release.revision}`);
+  return { ...choices, valuesFile, ran: { ...ran, valuesFile: copy } };
+}
+
+/** @returns the file that holds the values, or undefined if none does */
+async function* saveFile(
+  deps: ReleaseWriter,
+  { toWrite, valuesFile }: KeptValues,
+  subject: string,
 ): AsyncGenerator<ReleaseEvent, string | undefined> {
-  if (deleteData || !toWrite) return valuesFile;
+  if (!toWrite) return valuesFile;
   const problems = yield* writeValuesFile(deps, { valuesFile: toWrite });
-  if (!problems) yield notice(`The values are saved in ${toWrite.shown}.`);
+  if (!problems) yield notice(`${subject} are saved in ${toWrite.shown}.`);
   for (const { message, why = '' } of problems ?? [])
-    yield notice(`The values are not saved. ${message} ${why}`, 'warning');
+    yield notice(`${subject} are not saved. ${message} ${why}`, 'warning');
   return problems ? undefined : valuesFile;
 }

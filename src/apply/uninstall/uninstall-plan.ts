@@ -12,11 +12,24 @@ import type { ReleaseClaim } from '../../release/volumes/claims.ts';
 import { type Holder, holderKindOf, holdsOnly, isDetached } from '../../release/volumes/holders.ts';
 import { findTerminating, isTerminating } from '../../release/volumes/terminating.ts';
 
+/** The last revision that ran before the newest one failed. */
+export interface RanRevision {
+  readonly release: Release;
+  /** The later revisions that may have run, too. */
+  readonly skipped: readonly number[];
+  /** Its pipeline, if the uninstall deletes that Secret. */
+  readonly pipeline: OwnPipeline | undefined;
+}
+
 /** What an uninstall will do. The user confirms exactly this. */
 export interface UninstallPlan {
   readonly target: Target;
   /** The release, or undefined if it is gone and only its leftovers exist. */
   readonly release: Release | undefined;
+  /** Set if the newest revision failed. `ran` is absent if no earlier one ran, or if its record is unreadable. */
+  readonly failure?: { readonly ran?: RanRevision } | undefined;
+  /** Whether `helm uninstall --keep-history` has left records. They stay. */
+  readonly keepsRecords?: boolean;
   readonly manifest: readonly ManifestObject[];
   /** The objects that helm removes. */
   readonly removes: readonly ManifestObject[];

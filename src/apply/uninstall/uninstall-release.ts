@@ -30,6 +30,7 @@ import { describeOngoing } from './deletion-wait.ts';
 import { type Erasure, eraseData } from './erase-data.ts';
 import { removalStep, uninstallWithHelm, waitForRemoval } from './helm-uninstall.ts';
 import {
+  adviseOnRecords,
   describeDeletions,
   describeRemainingClaims,
   describeRemoval,
@@ -40,6 +41,7 @@ import {
   reportKept,
   stateWhilePodsRun,
   type UninstallChoices,
+  warnOfFailedValues,
 } from './messages.ts';
 import { findNewlyDeleted, missingDeletePermission, protectClaims } from './protect.ts';
 import { type SavedFiles, savePipelines } from './save-pipelines.ts';
@@ -76,7 +78,7 @@ async function* runUninstall(
       'Nothing was removed.',
     );
 
-  const { files, problem } = yield* prepare(deps, plan, choices);
+  const { problem, ...pipelines } = yield* prepare(deps, plan, choices);
   const refused = problem ?? (await protectClaims(deps, plan, choices));
   if (refused)
     return yield* concludeFailed(deps.writes.any(), {
@@ -84,7 +86,7 @@ async function* runUninstall(
       state: deps.writes.describe(`Release ${target.release} is unchanged.`),
       problems: [refused],
     });
-  const valuesFile = yield* saveValues(deps, choices);
+  const saved = yield* saveValues(deps, choices);
   yield* deleteTrialPods(deps, target.namespace, plan.trialPods ?? []);
 
   let removal: Removal = { lingering: [], since: 0 };
@@ -127,13 +129,15 @@ async function* runUninstall(
   if (!doubt) yield* reportKept(ended, choices);
 
   const state = doubt ?? finalState(ended, choices);
-  const next = nextSteps(ended, { ...choices, valuesFile }, files[0]);
+  const next = [...adviseOnSaved(ended, saved, pipelines), ...adviseOnRecords(plan)];
+  const warnings = warnOfFailedValues(plan, saved);
   const deleting = nameDeleting(lingering, target);
   if (signal.aborted && deleting.length > 0 && areAllGone(erasure.deletions))
     return yield* concludeCancelled({
       message: `Stopped waiting. ${describeOngoing(deleting)}`,
       state: `Release ${target.release} is removed. ${state}`,
       problems: erasure.problems,
+      warnings,
       next,
     });
 
@@ -145,8 +149,24 @@ async function* runUninstall(
     message: describeRemoval(plan, choices),
     state,
     brief: { state: doubt ?? finalState(ended, choices, { isBrief: true }) },
+    warnings,
     next,
   });
+}
+
+/** After a failure, the advice leads back to the revision that ran, with its chart, URL and pipeline. */
+function adviseOnSaved(
+  plan: UninstallPlan,
+  saved: UninstallChoices,
+  { files, bySecret = new Map() }: SavedFiles,
+): string[] {
+  const { ran } = saved;
+  if (!ran?.valuesFile || !ran.fitsData) return nextSteps(plan, saved, files[0]);
+
+  const { release, valuesFile, pipeline } = ran;
+  const posted = files[bySecret.size];
+  const pipelineFile = pipeline ? bySecret.get(pipeline.secret) : posted;
+  return nextSteps({ ...plan, release }, { ...saved, valuesFile }, pipelineFile);
 }
 
 /** The objects that still existed shortly after helm had deleted them. */

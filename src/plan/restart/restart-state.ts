@@ -4,6 +4,7 @@ import { throwIfProblems } from '../../base/refuse.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import type { StoredRelease } from '../../cluster/helm/storage/types.ts';
+import type { CommandContext } from '../../command-context.ts';
 import { isInstalled, releaseStateProblems } from '../../release/record/release-state.ts';
 import { readSnapshot, releaseShape } from '../../release/rollout/read-snapshot.ts';
 import type { WorkloadSnapshot } from '../../release/rollout/snapshot.ts';
@@ -29,11 +30,12 @@ export interface RestartState {
 
 /** @throws DeployError (3) if there are no pods that a restart would replace */
 export async function lookAtWorkloads(
+  context: CommandContext,
   session: Session,
-  signal: AbortSignal,
 ): Promise<RestartState> {
+  const { signal } = context;
   const { api, target } = session;
-  const { live, workloads } = await readRelease(session, signal);
+  const { live, workloads } = await readRelease(context, session);
   const outdated = await findOutdated(api, target, live, signal, workloads);
   const secrets = await planGeneratedSecrets(api, target, live.values as Tree, signal);
 
@@ -51,13 +53,14 @@ export async function lookAtWorkloads(
   return { target, live, workloads, restarting, secrets };
 }
 
-async function readRelease(session: Session, signal: AbortSignal) {
+async function readRelease(context: CommandContext, session: Session) {
+  const { signal } = context;
   const { api, access, target } = session;
   const { state } = await readLiveState(session, signal);
   const { history, problems } = state;
   throwIfProblems(exitCodes.notReady, problems);
   if (!isInstalled(history)) {
-    const problem = await notInstalledProblem(session, target, state, 'restart', signal);
+    const problem = await notInstalledProblem(session, target, state, 'restart', signal, context);
     throw new DeployError(exitCodes.notReady, problem);
   }
   const now = session.now();

@@ -51,7 +51,7 @@ export async function makeRestartPlan(
   skips: Skips,
 ): Promise<Plan> {
   const { signal } = context;
-  const release = await lookAtWorkloads(session, signal);
+  const release = await lookAtWorkloads(context, session);
   const { target, live, secrets } = release;
   const { manifest } = live;
   const change = {

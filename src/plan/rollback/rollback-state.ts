@@ -2,6 +2,7 @@ import { DeployError } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { throwIfProblems } from '../../base/refuse.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
+import type { CommandContext } from '../../command-context.ts';
 import { readRunning } from '../../release/record/read-running.ts';
 import { isInstalled, isPending } from '../../release/record/release-state.ts';
 import { type Revisions, readRevisions } from '../../release/record/working-revisions.ts';
@@ -25,13 +26,14 @@ export interface RollbackState extends Pick<Draft, 'api' | 'state' | 'served' | 
 
 /** @throws DeployError: 3 if there is no such release or revision */
 export async function lookAtRevisions(
+  context: CommandContext,
   session: Session,
   { revision, onWait, liveState, failed }: RollbackRequest,
-  signal: AbortSignal,
 ): Promise<RollbackState> {
+  const { signal } = context;
   const { target } = session;
   const { api, state, served } = liveState ?? (await readSettled(session, signal, onWait));
-  const history = await readHistory(session, state, signal);
+  const history = await readHistory(context, session, state);
 
   // The steps before helm may have changed the release without making a revision.
   const isCurrent = failed !== undefined && revision === history.newest.revision;
@@ -49,13 +51,21 @@ export async function lookAtRevisions(
  * @throws DeployError: 3 if the release is unreadable or not installed
  */
 async function readHistory(
+  context: CommandContext,
   session: Session,
   state: LiveState['state'],
-  signal: AbortSignal,
 ): Promise<Revisions> {
+  const { signal } = context;
   throwIfProblems(exitCodes.notReady, state.problems);
   if (!isInstalled(state.history)) {
-    const problem = await notInstalledProblem(session, session.target, state, 'rollback', signal);
+    const problem = await notInstalledProblem(
+      session,
+      session.target,
+      state,
+      'rollback',
+      signal,
+      context,
+    );
     throw new DeployError(exitCodes.notReady, problem);
   }
   return readRevisions(session, state.history, signal);

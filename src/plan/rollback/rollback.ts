@@ -37,7 +37,7 @@ export async function makeRollbackPlan(
   session: Session,
   request: RollbackRequest,
 ): Promise<Plan> {
-  const release = await lookAtRevisions(session, request, context.signal);
+  const release = await lookAtRevisions(context, session, request);
   const restored = await draftRollback(context, session, release, request);
   const report = await checkRollback(context, restored);
   const files = await planRollbackFiles(context, restored.draft, release.live, request);

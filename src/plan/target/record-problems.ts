@@ -1,6 +1,7 @@
 import { findDamage, unservedProblems } from '../../apply/repair.ts';
 import type { Problem } from '../../base/errors.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { CommandContext } from '../../command-context.ts';
 import type { releaseRecord } from '../../facts/reads/change.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import type { Action } from '../../release/events.ts';
@@ -12,10 +13,11 @@ import {
   nothingInstalled,
   releaseStateProblems,
 } from '../../release/record/release-state.ts';
-import type { TargetState } from '../../release/record/target-state.ts';
+import { reusableVolumes, type TargetState } from '../../release/record/target-state.ts';
 import { noRecordProblem } from '../../release/record/unrecorded.ts';
 import type { Target } from '../../release/target.ts';
 import type { ReleaseReader } from '../../release/types.ts';
+import { adviseSavedValues } from '../values-file/kept-values.ts';
 
 interface RecordInput {
   readonly target: Target;
@@ -46,15 +48,22 @@ export async function recordProblems(
   return { failures: [...found, await notInstalledProblem(deps, target, state, action, signal)] };
 }
 
-/** Explains why a command finds no release to change: XERV has no record here, or is not here at all. */
+/**
+ * Explains why a command finds no release to change: XERV has no record here, or is not here at all.
+ * @param context set if the command has no values of its own, so that the advice names the saved ones
+ */
 export async function notInstalledProblem(
   deps: Pick<ReleaseReader, 'api' | 'releases' | 'contextNamespace'>,
   target: Target,
   state: TargetState,
   action: 'upgrade' | 'restart' | 'rollback',
   signal: AbortSignal,
+  context?: CommandContext,
 ): Promise<Problem> {
   if (state.unrecorded) return noRecordProblem(state, target);
-  if (action === 'rollback') return nothingInstalled(target, 'upgrade', []);
-  return nothingInstalled(target, action, await findOtherReleases(deps, target, signal));
+  const kept = reusableVolumes(state);
+  const reinstall =
+    context && kept.length > 0 ? await adviseSavedValues(context, target, kept) : undefined;
+  if (action === 'rollback') return nothingInstalled(target, 'upgrade', [], reinstall);
+  return nothingInstalled(target, action, await findOtherReleases(deps, target, signal), reinstall);
 }

@@ -1,15 +1,24 @@
 import { findDamage, unservedProblems } from '../../apply/repair.ts';
 import { reservationsOf } from '../../apply/reserve-secrets.ts';
+import { adviseOnRecords, recordsStay } from '../../apply/uninstall/messages.ts';
 import { ownClaims, type UninstallPlan } from '../../apply/uninstall/uninstall-plan.ts';
 import type { Problem } from '../../base/errors.ts';
 import { describeHook } from '../../cluster/helm/describe-hook.ts';
 import { noticeGaps } from '../../cluster/hiccups/complete-reads.ts';
 import { findAtRisk, readPosted } from '../../release/pipelines/forgotten.ts';
+import { pipelineSourceOf, readOwnPipeline } from '../../release/pipelines/own.ts';
 import { stashName } from '../../release/pipelines/stash.ts';
 import { fallbackNamespace } from '../../release/record/context-namespace.ts';
 import { findOtherReleases } from '../../release/record/find-other-releases.ts';
 import { nothingInstalled, releaseStateProblems } from '../../release/record/release-state.ts';
+import { skippedRevisions } from '../../release/record/skipped-revisions.ts';
 import { readTargetState, type TargetState } from '../../release/record/target-state.ts';
+import {
+  ranBefore,
+  readRevision,
+  readRevisions,
+  stateOf,
+} from '../../release/record/working-revisions.ts';
 import type { Target } from '../../release/target.ts';
 import type { ReleaseReader } from '../../release/types.ts';
 import { describeFate, type ReleaseClaim } from '../../release/volumes/claims.ts';
@@ -48,6 +57,7 @@ async function readPlan(
     ...emptyPlan,
     ...removal,
     ...summarise(target, affected),
+    failure: await readFailure(deps, state, affected, signal),
     claims: removal.claims.map((claim) => withEndingNamespace(claim, emptyPlan)),
     warnings: warnOfUninstall(target, state, affected),
     problems: affected.problems,
@@ -57,10 +67,33 @@ async function readPlan(
   return withNothingInstalled(deps, plan, signal);
 }
 
+/** Finds out whether the newest revision failed, and reads the last one that ran. */
+async function readFailure(
+  deps: ReleaseReader,
+  { history }: TargetState,
+  { release: newest, secrets }: Affected,
+  signal: AbortSignal,
+): Promise<UninstallPlan['failure']> {
+  if (!history || !newest || stateOf(history, newest.revision) !== 'failed') return undefined;
+  // The pods of a failed rollout may have become available since.
+  const revisions = await readRevisions(deps, history, signal);
+  if (stateOf(revisions, newest.revision) !== 'failed') return undefined;
+
+  const release = await readRevision(deps, newest, ranBefore(revisions), signal);
+  if (!release) return {};
+  const source = pipelineSourceOf(release.manifest.objects);
+  const pipeline = secrets.some(({ name }) => name === source?.secret)
+    ? await readOwnPipeline(deps.api, release.namespace, source, signal)
+    : undefined;
+  return { ran: { release, skipped: skippedRevisions(revisions, release.revision), pipeline } };
+}
+
 function toEmptyPlan(target: Target, state: TargetState): UninstallPlan {
+  const record = state.history?.newest;
   return {
     target,
     release: undefined,
+    keepsRecords: record?.status === 'uninstalled' && record.chartName === 'xerv',
     manifest: [],
     removes: [],
     leaves: [],
@@ -144,7 +177,14 @@ async function withNothingInstalled(
 ): Promise<UninstallPlan> {
   const { target } = plan;
   const elsewhere = await findOtherReleases(deps, target, signal);
-  const problem = nothingInstalled(target, 'uninstall', elsewhere);
+  const absent = nothingInstalled(target, 'uninstall', elsewhere);
+  const problem = plan.keepsRecords
+    ? {
+        ...absent,
+        message: `${absent.message} ${recordsStay}`,
+        next: [absent.next ?? [], adviseOnRecords(plan)].flat().join('\n'),
+      }
+    : absent;
   // helm would remove the release in the context's namespace, so --ignore-not-found must not pass over it.
   const isInContextNamespace = elsewhere.some(
     ({ name, namespace, revision }) =>

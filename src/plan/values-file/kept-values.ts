@@ -3,18 +3,21 @@ import { type KeptValues, keptClaims, removesPipeline } from '../../apply/uninst
 import { doomedClaims, type UninstallPlan } from '../../apply/uninstall/uninstall-plan.ts';
 import { isRetained } from '../../checks/shared/terminating-claims.ts';
 import { ownCommand } from '../../cli/own-command.ts';
+import type { Release } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { shownPath } from '../../files/shown-path.ts';
 import { findWriteProblem } from '../../files/write-file.ts';
 import type { Line } from '../../plain/line.ts';
 import type { Target } from '../../release/target.ts';
 import { adviseReinstall, answersToMount, type KeptData } from '../../release/volumes/kept-data.ts';
+import { chartDefaults } from '../../values/chart-values.ts';
 import type { ValuesDocument } from '../../values/file/document.ts';
 import { checksumsOf, compareValues, valuesThatRan } from '../../values/file/drift.ts';
 import { noChecksums, parseChecksums, parseHeader, withHeader } from '../../values/file/header.ts';
+import { coalesce } from '../../values/merge.ts';
 import { parsePath } from '../../values/path.ts';
 import { onlyFileFor, pipelineSecretPath } from '../../values/pipeline.ts';
-import { areEqual, deleteNode, getNode, type Tree } from '../../values/tree.ts';
+import { areEqual, deleteNode, getNode, type Tree, type TreeNode } from '../../values/tree.ts';
 import { findPipelines } from '../input/find-pipelines.ts';
 import type { ValuesInput } from '../input/values-input.ts';
 import { type Notice, notesIn, warningsIn } from '../summary/notice.ts';
@@ -60,23 +63,86 @@ export async function planKeptValues(
   const [usual, spare] = await readCandidateFiles(context, target);
   if (!usual || !spare)
     return { unsaved: 'The values are not saved, because --values-out names no file.' };
-  const stored = release.values as Tree;
+  const installed = { ...plan, release };
+  const kept = await planNewestValues(context, installed, usual, spare);
+  const ran = plan.failure?.ran;
+  if (plan.failure && kept.unsaved) {
+    const earlier = ran ? ` Revision ${ran.release.revision} ran before it.` : '';
+    return { unsaved: `Revision ${release.revision} failed.${earlier} ${kept.unsaved}` };
+  }
+  if (!ran || areEqual(ran.release.values as Tree, release.values as Tree)) return kept;
+
+  // `status` and the wizard prefer the spare file, so it gets the values that the uninstall advises.
+  const fileOf = ({ revision }: Release) =>
+    readCandidate(context, target, pathBeside(usual.path, target, `revision-${revision}`));
+  const fitsData = areEqual(storageOf(ran.release), storageOf(release));
+  const copy = await planRanValues(
+    { ...plan, release: ran.release },
+    fitsData ? spare : await fileOf(ran.release),
+  );
+  if (!copy.valuesFile) return { ...kept, ran: { ...ran, ...copy, fitsData } };
+
+  const failed =
+    kept.valuesFile === copy.valuesFile
+      ? await planFile(installed, holdsValues(installed, usual) ? usual : await fileOf(release))
+      : kept;
+  return {
+    ...failed,
+    // The copy names no pipeline's Secret, so the wizard would not find the user's own file.
+    pipelineFile: undefined,
+    warnings: [...(failed.warnings ?? []), ...(copy.warnings ?? [])],
+    ran: { ...ran, ...copy, fitsData },
+  };
+}
+
+/** A plan whose `release` is the revision to save. */
+type RevisionPlan = UninstallPlan & { readonly release: Release };
+
+type Candidate = Awaited<ReturnType<typeof readCandidate>>;
+
+async function planNewestValues(
+  context: CommandContext,
+  plan: RevisionPlan,
+  usual: Candidate,
+  spare: Candidate,
+): Promise<KeptValues> {
+  const stored = plan.release.values as Tree;
   const isCurrent = usual.isOwn && !spare.isOwn && areEqual(usual.document?.toTree(), stored);
   // The printed command gives --pipeline, which replaces the name of the deleted Secret.
   if (isCurrent)
     return { valuesFile: usual.shown, pipelineFile: await findPipelineFile(context, plan) };
 
-  const values = removesPipeline(plan) ? deleteNode(stored, pipelineSecretPath) : stored;
-  const fits = (file: typeof usual) =>
-    !file.hasOtherOwner && areEqual(file.document?.toTree(), values);
   // The wizard prefers the spare file, so an existing spare file must be kept up to date.
-  const file = !spare.isOwn && (!usual.exists || (usual.isOwn && fits(usual))) ? usual : spare;
-  const { path, shown, document } = file;
-  if (fits(file)) return { valuesFile: shown };
+  const isUsual = !spare.isOwn && (!usual.exists || (usual.isOwn && holdsValues(plan, usual)));
+  return planFile(plan, isUsual ? usual : spare, [usual, spare]);
+}
 
-  if (findNewPasswords(values, document?.toTree()).length > 0) {
-    const outdated = [usual, spare].flatMap((candidate) =>
-      candidate.isOwn && candidate.document && !fits(candidate)
+/** helm's history goes with the uninstall, so the review says how to print values that cannot be saved. */
+async function planRanValues(plan: RevisionPlan, file: Candidate): Promise<KeptValues> {
+  const planned = await planFile(plan, file);
+  if (planned.valuesFile) return planned;
+  const { target, release } = plan;
+  const why = addsPassword(plan, file) ? 'they hold a password' : `${file.shown} cannot be written`;
+  const print = ownCommand(target, 'get', 'values', '--revision', String(release.revision));
+  return {
+    unsaved: `Revision ${release.revision} ran, but its values are not saved, because ${why}. Print them before you uninstall: ${print}`,
+  };
+}
+
+/** @param known the files to call out of date if the values cannot be saved */
+async function planFile(
+  plan: RevisionPlan,
+  file: Candidate,
+  known: readonly Candidate[] = [],
+): Promise<KeptValues> {
+  const { target, release } = plan;
+  const { path, shown, document } = file;
+  if (holdsValues(plan, file)) return { valuesFile: shown };
+
+  const values = valuesToSave(plan);
+  if (addsPassword(plan, file)) {
+    const outdated = known.flatMap((candidate) =>
+      candidate.isOwn && candidate.document && !holdsValues(plan, candidate)
         ? describeOutdated(candidate.shown, candidate.document.toTree(), values)
         : [],
     );
@@ -93,12 +159,33 @@ export async function planKeptValues(
   const text = document
     ? withHeader(document.with(values).toString(), header)
     : fileText(undefined, values, { header, isBundledChart: release.chartName === 'xerv' });
-  const keepsOld = !document || hasUserEdits(document, text);
+  // The old text may be the only record of values that ran. An interrupted uninstall can hide a failure.
+  const mayHaveFailed = plan.failure !== undefined || release.status === 'uninstalling';
+  const keepsOld = mayHaveFailed || !document || hasUserEdits(document, text);
   return {
     valuesFile: shown,
     toWrite: { path, shown, text, keepsOld, keepsMode: true },
     warnings: describeSuspected(shown, values),
   };
+}
+
+function valuesToSave(plan: RevisionPlan): Tree {
+  const stored = plan.release.values as Tree;
+  return removesPipeline(plan) ? deleteNode(stored, pipelineSecretPath) : stored;
+}
+
+const holdsValues = (plan: RevisionPlan, { hasOtherOwner, document }: Candidate): boolean =>
+  !hasOtherOwner && areEqual(document?.toTree(), valuesToSave(plan));
+
+const addsPassword = (plan: RevisionPlan, { document }: Candidate): boolean =>
+  findNewPasswords(valuesToSave(plan), document?.toTree()).length > 0;
+
+/** Returns the values that choose a revision's backend and volumes. */
+function storageOf({ values }: Release): TreeNode {
+  const effective = coalesce(chartDefaults, values as Tree);
+  const read = (path: string) => getNode(effective, path.split('.')) ?? null;
+  const volumes = read('dispatch.backend') === 'raft' ? 'storage' : 'persistence';
+  return ['dispatch.backend', 'nameOverride', 'fullnameOverride', volumes].map(read);
 }
 
 /**
@@ -124,13 +211,13 @@ function hasUserEdits(document: ValuesDocument, newText: string): boolean {
 
 /** Returns the lines for the review of an uninstall. */
 export function keptValuesLines(
-  { toWrite, unsaved, warnings = [] }: KeptValues,
-  copy: readonly Notice[] = [],
+  { toWrite, ran }: KeptValues,
+  warnings: readonly string[],
+  copy: readonly Notice[],
 ): readonly Line[] {
-  if (unsaved) return [{ text: unsaved, sign: 'warning' }];
-  if (!toWrite) return [];
+  const files = [toWrite, ran?.toWrite].flatMap((file) => file?.shown ?? []);
   return [
-    { label: 'Values', text: `saved to ${toWrite.shown}` },
+    ...(files.length > 0 ? [{ label: 'Values', text: `saved to ${files.join(' and ')}` }] : []),
     ...notesIn(copy).map(({ text }) => ({ label: '', text })),
     ...[...warnings, ...warningsIn(copy).map(({ text }) => text)].map(
       (text): Line => ({ text, sign: 'warning' }),
@@ -181,21 +268,21 @@ const findOwnFile = async (context: CommandContext, target: Target) =>
 async function readCandidateFiles(context: CommandContext, target: Target) {
   const { path: usual } = await choosePath(context, target);
   if (isStream(usual)) return [];
-  const spare = fileNameWith(`${target.context}-${target.namespace}-${target.release}-kept`);
-  return Promise.all(
-    [usual, join(dirname(usual), spare)].map(async (path) => {
-      const { owner, document, exists } = await readWritten(context, path);
-      const hasOtherOwner =
-        owner !== undefined && describeOtherOwner(context, path, owner, target) !== undefined;
-      const shown = shownPath(path, context.workingDirectory);
-      return {
-        path,
-        shown,
-        document,
-        exists,
-        hasOtherOwner,
-        isOwn: owner !== undefined && !hasOtherOwner,
-      };
-    }),
-  );
+  const paths = [usual, pathBeside(usual, target, 'kept')];
+  return Promise.all(paths.map((path) => readCandidate(context, target, path)));
+}
+
+const pathBeside = (
+  usual: string,
+  { context, namespace, release }: Target,
+  suffix: string,
+): string => join(dirname(usual), fileNameWith(`${context}-${namespace}-${release}-${suffix}`));
+
+async function readCandidate(context: CommandContext, target: Target, path: string) {
+  const { owner, document, exists } = await readWritten(context, path);
+  const hasOtherOwner =
+    owner !== undefined && describeOtherOwner(context, path, owner, target) !== undefined;
+  const isOwn = owner !== undefined && !hasOtherOwner;
+  const shown = shownPath(path, context.workingDirectory);
+  return { path, shown, document, exists, hasOtherOwner, isOwn };
 }

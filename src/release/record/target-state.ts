@@ -191,6 +191,12 @@ async function findFluxRecord(
 export const isRecordForbidden = ({ unread }: Pick<TargetState, 'unread'>): boolean =>
   unread?.kind === 'forbidden';
 
+/** Returns the volumes of an earlier release that a new install can use. */
+export function reusableVolumes({ namespace, keptData }: TargetState): ReleaseClaim[] {
+  if (namespace === 'terminating' || !keptData?.ok) return [];
+  return keptData.value.filter(({ owner, volume }) => owner !== 'user' && volume.kind !== 'none');
+}
+
 /** Whether XERV, or a record of a release, is at the target. */
 export const isOccupied = ({ kind, workloads }: TargetState): boolean =>
   kind === 'unreadable' ? workloads.ok && workloads.value.length > 0 : kind !== 'nothing';

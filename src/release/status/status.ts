@@ -5,7 +5,7 @@ import { adviceFor } from '../record/advice-under-tool.ts';
 import { type LocatedRelease, locateRelease } from '../record/context-namespace.ts';
 import { findOtherReleases } from '../record/find-other-releases.ts';
 import { isInstalled, nothingInstalled } from '../record/release-state.ts';
-import type { TargetState } from '../record/target-state.ts';
+import { reusableVolumes, type TargetState } from '../record/target-state.ts';
 import { adviseChange } from '../record/unrecorded.ts';
 import type { Target } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
@@ -93,11 +93,12 @@ function readByKind(
 async function readAbsentRelease(
   deps: ReleaseReader,
   empty: ReleaseStatus,
-  { namespace, workloads, keptData }: TargetState,
+  state: TargetState,
   signal: AbortSignal | undefined,
   adviseOnKept: AdviseOnKept | undefined,
 ): Promise<ReleaseStatus> {
   const { target } = empty;
+  const { namespace, workloads, keptData } = state;
   if (!workloads.ok) {
     const doing = `list the workloads in namespace ${target.namespace}`;
     return {
@@ -114,8 +115,8 @@ async function readAbsentRelease(
   ]);
 
   const left = keptData?.ok ? keptData.value : [];
-  const kept = left.filter(({ owner, volume }) => owner !== 'user' && volume.kind !== 'none');
-  const reinstall = kept.length > 0 && !ends ? await adviseOnKept?.(kept) : undefined;
+  const kept = reusableVolumes(state);
+  const reinstall = kept.length > 0 ? await adviseOnKept?.(kept) : undefined;
   const problem = nothingInstalled(target, 'status', elsewhere, reinstall);
   // A PVC that never got a volume holds nothing.
   const what = left.every(({ phase }) => phase === 'Pending') ? 'PVCs without data' : 'its data';

@@ -30,6 +30,7 @@ import { writableRecord } from './follow-rollout.ts';
 import { concludeReplaced, deployedObjects, findReplacement } from './own-revision.ts';
 import { poll } from './poll.ts';
 import { reportHolders } from './steps/keep-holders.ts';
+import { describeUnusedClaims, findUnusedMemberClaims } from './steps/scale-members.ts';
 import type { Attempt } from './steps/step.ts';
 import { describeRestarts } from './watched-pods.ts';
 
@@ -74,17 +75,25 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
   const record = writableRecord(attempt);
   if (record) await deps.releases.noteInputs(record, outdated.digests);
 
-  const { editedPipeline = [], leftBehind = [] } = change.notes;
+  const { editedPipeline = [], leftBehind = [], forgottenAdvice = [] } = change.notes;
   const isOutdated =
     outdated.isOutdated || editedPipeline.length > 0 || change.valuesFile?.hasEdits;
   const upToDate = isOutdated || held ? [] : ['Already up to date.'];
   const deployed = `Release ${target.release} is deployed in namespace ${target.namespace}.`;
-  const notices = [
-    ...[...outdated.notices, ...editedPipeline].flatMap((text) => text.split('\n')),
-    // The wizard drops repeated entries, so YAML must stay in one piece.
-    ...leftBehind,
-    ...kept.lines,
+
+  const unusedClaims = await findUnusedMemberClaims(attempt);
+  const untilNextChange = [
+    ...(kept.deletion ?? []),
+    ...forgottenAdvice,
+    ...outdated.notices,
+    ...editedPipeline,
     ...warnOfHelmRollback(attempt),
+  ];
+  const notices = [
+    ...leftBehind,
+    ...describeUnusedClaims(unusedClaims, target),
+    ...kept.lines,
+    ...untilNextChange.flatMap((text) => text.split('\n')),
   ];
 
   const running = (progress.pods ?? []).filter(({ status }) => status.phase === 'Running');
@@ -116,6 +125,9 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
     brief: {
       ...briefOutcome(change, addresses, deployed, newCallers, notices),
       result: result.join(' '),
+      ...(held && { pastResult: `The ${change.action} is applied.` }),
+      untilNextChange,
+      unusedClaims,
     },
   });
 }

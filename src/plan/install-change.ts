@@ -60,6 +60,8 @@ export function toInstallChange(
         findings.flatMap(({ closes, message }) => (closes ? [[closes, message]] : [])),
       ),
       leftBehind: files.leftBehind,
+      withoutFiles: files.withoutFiles,
+      forgottenAdvice: files.forgottenAdvice,
       editFiles: files.written.editFiles,
       editArguments: files.editArguments,
       nextEdit: files.written.nextEdit,

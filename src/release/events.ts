@@ -179,12 +179,18 @@ export type ReleaseEvent =
         readonly message?: string;
         /** What the change has done, without the count of pods that follows in `message`. */
         readonly result?: string;
+        /** Replaces a `result` that describes the pods, once that is outdated. */
+        readonly pastResult?: string;
         readonly state?: string;
         readonly diagnoses?: readonly Diagnosis[];
         readonly problems?: readonly Problem[];
         readonly next?: readonly string[];
         /** The lines of `next` that say how to reach XERV. A later change may outdate them. */
         readonly addresses?: readonly string[];
+        /** The texts in `next` that the next change of the release outdates. */
+        readonly untilNextChange?: readonly string[];
+        /** The PVCs of the Raft members that the change has removed. */
+        readonly unusedClaims?: readonly string[];
       };
       /** Set if an upgrade failed after a write, but before it touched XERV, as in a failed trial. */
       readonly untouched?: true;

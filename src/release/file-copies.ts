@@ -1,5 +1,5 @@
 import type { FileCopy, ReleaseEvent } from './events.ts';
-import type { Outcome, OutcomeEvent } from './outcome.ts';
+import { mapEvents, type Outcome, type OutcomeEvent } from './outcome.ts';
 
 export const describeFileCopy = ({ file, path }: FileCopy): string =>
   `The old content of ${file} is kept in ${path}.`;
@@ -8,14 +8,12 @@ export const describeCopies = ({ copies = [] }: Pick<OutcomeEvent, 'copies'>): s
   copies.map(describeFileCopy);
 
 /** Adds the copies that an action has made to its outcome, however the action ends. */
-export async function* withCopies(
+export function withCopies(
   events: AsyncGenerator<ReleaseEvent, Outcome>,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   const copies: FileCopy[] = [];
-  for (;;) {
-    const { done, value } = await events.next();
-    if (done) return value;
-    if (value.type === 'notice' && value.copy) copies.push(value.copy);
-    yield value.type === 'outcome' && copies.length > 0 ? { ...value, copies } : value;
-  }
+  return mapEvents(events, (event) => {
+    if (event.type === 'notice' && event.copy) copies.push(event.copy);
+    return event.type === 'outcome' && copies.length > 0 ? { ...event, copies } : event;
+  });
 }

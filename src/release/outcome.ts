@@ -55,6 +55,18 @@ export async function* conclude(
   return { outcome, exitCode };
 }
 
+/** Passes each event of an action through `map`. */
+export async function* mapEvents(
+  events: AsyncGenerator<ReleaseEvent, Outcome>,
+  map: (event: ReleaseEvent) => ReleaseEvent,
+): AsyncGenerator<ReleaseEvent, Outcome> {
+  for (;;) {
+    const { done, value } = await events.next();
+    if (done) return value;
+    yield map(value);
+  }
+}
+
 /** An outcome whose event is not reported yet. */
 export interface HeldOutcome {
   readonly event: OutcomeEvent;

@@ -23,7 +23,7 @@ import type { ChangedRow } from '../questions/describe.ts';
 import type { Command } from '../shell/command.ts';
 import type { Layers } from '../values/layers.ts';
 import type { PlannedSecret } from '../values/secrets.ts';
-import type { Tree } from '../values/tree.ts';
+import type { Path, Tree } from '../values/tree.ts';
 import type { BlockedPaths } from './addresses/next-steps.ts';
 import type { Action } from './events.ts';
 import type { AtRiskPipelines } from './preview.ts';
@@ -125,12 +125,29 @@ interface ChangeNotes {
   readonly editedPipeline?: readonly string[];
   /** Names the user's `-f` files that lack this change. */
   readonly leftBehind?: readonly string[];
+  /** Lets the wizard compare those files again when the user quits. */
+  readonly withoutFiles?: ChangeWithoutFiles | undefined;
+  /** Says how to get the settings of a forgotten file back. */
+  readonly forgottenAdvice?: readonly string[] | undefined;
   /** The files with which `install -f` reproduces the release: the given ones, or else the written one. */
   readonly editFiles?: readonly string[];
   /** What that command needs besides the files. */
   readonly editArguments?: readonly string[];
   /** The command that applies the next edit, if a password keeps the values file from being written. */
   readonly nextEdit?: Command | undefined;
+}
+
+/** The values that have changed without the user's `-f` files. */
+export interface ChangeWithoutFiles {
+  /** Relative paths, from the weakest file to the strongest. */
+  readonly files: readonly string[];
+  readonly paths: readonly Path[];
+  readonly target: Target;
+  /** All values of the release, before and after the change. */
+  readonly before: Tree;
+  readonly values: Tree;
+  readonly chartDefaults: Tree;
+  readonly isBundledChart: boolean;
 }
 
 /** What only a change through helm has. */

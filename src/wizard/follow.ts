@@ -7,10 +7,11 @@ import type { NoticeEvent, ReleaseEvent } from '../release/events.ts';
 import { describeCopies, withCopies } from '../release/file-copies.ts';
 import type { Outcome } from '../release/outcome.ts';
 import type { Change } from '../release/types.ts';
+import { withCurrentAdvice } from './current-advice.ts';
 import { keepNotices, noticeLines, outcomeWithNotices, withoutOutdated } from './kept-notices.ts';
 import type { Ending, Failure, Quit } from './results.ts';
 import type { WizardState } from './state.ts';
-import { targetOf } from './state.ts';
+import { placeOf, targetOf } from './state.ts';
 import type { Followed } from './ui.ts';
 
 /** Follows a change to its end. */
@@ -18,7 +19,7 @@ export async function follow(
   state: WizardState,
   title: string,
   events: AsyncGenerator<ReleaseEvent, Outcome>,
-  change?: Pick<Change, 'workingRevision' | 'notes'>,
+  change?: Change,
 ): Promise<Ending | Failure> {
   const { ui, context, ended, choices } = state;
   // The exit code of an earlier change no longer holds.
@@ -34,48 +35,51 @@ export async function follow(
   const { outcome, event } = await ui
     .follow(title, keepNotices(withCopies(events), notices))
     .finally(withdraw);
-  const place = [choices.context, choices.namespace, choices.release].join('/');
-  const followed = { outcome, event, notices, place };
+  const followed = { outcome, event, notices, place: placeOf(state), change, context };
   ended.push(followed);
   context.concluded(outcome.exitCode);
   if (event.outcome === 'done') await deleteSavedAnswers(context, choices);
 
+  const offersRollback = change?.action === 'upgrade' && !event.untouched;
   // After Ctrl+C the wizard asks nothing more.
   if (event.outcome === 'failed' && !context.signal.aborted)
     return {
       kind: 'failed',
       title,
       ...followed,
-      workingRevision: event.untouched ? undefined : change?.workingRevision,
+      workingRevision: offersRollback ? change.workingRevision : undefined,
       skippedRevisions: change?.notes.skippedRevisions,
     };
-  return endingOf(context, followed);
+  return endingOf(followed);
 }
 
-/** Returns the exit code of a change, and the lines to print once the screen is gone. */
-export function endingOf(
-  context: Pick<WizardState['context'], 'palette'>,
-  change: Followed,
-): Ending {
-  const lines = createEventFormatter(context.palette)(outcomeWithNotices(change));
-  return { kind: 'ended', exitCode: change.outcome.exitCode, lines };
+/** Ends with the exit code of a change. `completeEnding` prints its outcome. */
+export function endingOf({ outcome }: Followed): Ending {
+  return { kind: 'ended', exitCode: outcome.exitCode, lines: [] };
 }
 
-/** Reports the ending of the whole run: after a change, quitting shows that change's result. */
-export function completeEnding({ context, ended }: WizardState, result: Ending | Quit): Ending {
-  const last = ended.at(-1);
+export const outcomeLines = ({ palette }: WizardState['context'], change: Followed): string[] =>
+  createEventFormatter(palette)(outcomeWithNotices(change));
+
+/** Reports the ending of the whole run: what each change did, and what still holds. */
+export async function completeEnding(
+  { context, ended }: WizardState,
+  result: Ending | Quit,
+): Promise<Ending> {
+  const changes = await withCurrentAdvice(withoutOutdated(ended));
+  const last = changes.at(-1);
   if (!last) {
     if (result.kind === 'ended') return result;
     return { kind: 'ended', exitCode: exitCodes.cancelled, lines: [context.writes.describe()] };
   }
 
-  const allEarlier = withoutOutdated(ended).slice(0, -1);
+  const allEarlier = changes.slice(0, -1);
   const earlier = allEarlier.filter(({ event }) => event.outcome === 'done');
-  const { exitCode, lines } =
-    result.kind === 'quit' ? endingOf(context, withAddresses(last, earlier)) : result;
+  const { exitCode, lines: closing } = result.kind === 'quit' ? endingOf(last) : result;
+  const lines = [...outcomeLines(context, withAddresses(last, earlier)), ...closing];
   const summaries = earlier.flatMap((change, index) => {
     const event = summarise(change, [...earlier.slice(index + 1), last]);
-    return endingOf(context, { ...change, event }).lines.filter((line) => line !== '');
+    return outcomeLines(context, { ...change, event }).filter((line) => line !== '');
   });
 
   // An earlier failure is no longer news, but its copies still exist, and its warnings may still hold.
@@ -89,7 +93,7 @@ export function completeEnding({ context, ended }: WizardState, result: Ending |
   return { kind: 'ended', exitCode, lines: before.length > 0 ? ['', ...before, ...lines] : lines };
 }
 
-/** Only the last change can say what runs now. An earlier one keeps the advice that no later one repeats. */
+/** An earlier change keeps its headline, and the advice that no later one repeats. */
 function summarise({ event }: Followed, later: readonly Followed[]): Followed['event'] {
   const { next = [], addresses = [] } = event.brief ?? {};
   const repeated = later.flatMap((change) => change.event.brief?.next ?? change.event.next);

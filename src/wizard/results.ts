@@ -3,7 +3,7 @@ import type { Line } from '../plain/line.ts';
 import type { WizardState } from './state.ts';
 import type { Followed } from './ui.ts';
 
-/** A change has ended, or the values were saved. The wizard prints the lines below the prompt. */
+/** A change has ended, or the values were saved. The wizard prints the lines below the results of its changes. */
 export interface Ending {
   readonly kind: 'ended';
   readonly exitCode: ExitCode;

@@ -145,6 +145,10 @@ export type Start = Omit<WizardState, 'ui'>;
 export const isScripted = ({ context }: Pick<WizardState, 'context'>): boolean =>
   !context.stdin.isTTY;
 
+/** Tells the releases apart, if the user changes several. */
+export const placeOf = ({ choices }: WizardState): string =>
+  [choices.context, choices.namespace, choices.release].join('/');
+
 export const hasLastChangeFailed = ({ ended }: WizardState): boolean =>
   ended.at(-1)?.event.outcome === 'failed';
 

@@ -1,9 +1,13 @@
 import type { Problem } from '../base/errors.ts';
 import type { EditorResult, FilePlace } from '../cluster/process/editor.ts';
+import type { CommandContext } from '../command-context.ts';
 import type { Line, Sign } from '../plain/line.ts';
 import type { NoticeEvent, ReleaseEvent } from '../release/events.ts';
 import type { Outcome } from '../release/outcome.ts';
+import type { ReleaseStatus } from '../release/status/release-status.ts';
+import type { Change } from '../release/types.ts';
 import type { Fix } from '../review/finding-on-screen.ts';
+import type { Tree } from '../values/tree.ts';
 
 /** A key of this screen, besides the arrows, Enter, Esc and `?`. The reply holds its `id`. */
 export interface KeyAction {
@@ -289,4 +293,21 @@ export interface Followed {
   readonly notices?: readonly NoticeEvent[];
   /** Tells the releases apart, if the user changes several. */
   readonly place?: string;
+  /** An uninstall has none. */
+  readonly change?: Change | undefined;
+  /** The context of the change. A resumed session may later move the wizard to another folder. */
+  readonly context?: CommandContext;
+  readonly since?: SeenSince;
+}
+
+/** What the home screen has shown of a release since a change. */
+interface SeenSince {
+  readonly first: ReleaseStatus;
+  readonly last: ReleaseStatus;
+  /** Whether someone has changed the release between these two, or it has begun to fail. */
+  readonly hasMovedOn: boolean;
+  /** Every notice, including those that have ended. */
+  readonly notices: ReadonlySet<string>;
+  /** The last values with which the release was healthy. */
+  readonly values: Tree | undefined;
 }

@@ -66,7 +66,7 @@ export async function wizard(
   if (folder !== context.workingDirectory)
     context.show(`The files of this session are in ${folder}. Run further commands there.\n`);
 
-  const { exitCode, lines } = completeEnding(state, ending);
+  const { exitCode, lines } = await completeEnding(state, ending);
   context.show(`${lines.join('\n')}\n`);
   return exitCode;
 }

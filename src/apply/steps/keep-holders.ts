@@ -53,11 +53,15 @@ function protectingStep(
   };
 }
 
+interface HoldersReport {
+  readonly loss?: Problem;
+  readonly lines: readonly string[];
+  /** The advice to delete unused holders. A later change may use them again. */
+  readonly deletion?: readonly string[];
+}
+
 /** Reads the kept PVCs again. Returns their loss, or else the outcome's lines on what stays and how to delete it. */
-export async function reportHolders({
-  deps,
-  change,
-}: Attempt): Promise<{ readonly loss?: Problem; readonly lines: readonly string[] }> {
+export async function reportHolders({ deps, change }: Attempt): Promise<HoldersReport> {
   const { target, holders = [] } = change;
   const readAgain = (claims: readonly PersistentVolumeClaim[]) =>
     confirmKept(
@@ -75,16 +79,16 @@ export async function reportHolders({
   // Others may delete their own PVCs in a Namespace at any time, so that fails no change.
   const others = await readAgain(claimsOf(holders).filter((claim) => !owned.includes(claim)));
   const caveat = others.loss?.message ?? others.doubt;
-  return {
-    lines: caveat ? [caveat, ...describeKept(owners, change)] : describeKept(holders, change),
-  };
+  if (!caveat) return describeKept(holders, change);
+  const kept = describeKept(owners, change);
+  return { ...kept, lines: [caveat, ...kept.lines] };
 }
 
 const claimsOf = (holders: readonly Holder[]): PersistentVolumeClaim[] =>
   holders.flatMap(({ claims }) => claims);
 
 /** Names the holders that no later command will find, and says how to delete those that nothing uses. */
-function describeKept(kept: readonly Holder[], change: Change): string[] {
+function describeKept(kept: readonly Holder[], change: Change): HoldersReport {
   const { target } = change;
   const { namespace } = target;
   const untracked = kept.filter((holder) => !isFoundLater(holder, target));
@@ -93,10 +97,10 @@ function describeKept(kept: readonly Holder[], change: Change): string[] {
   const isDeletable = (holder: Holder) =>
     holdsOnly(holder, unused, namespace) || (holder.isUnsure && ownsItsClaims(holder));
 
-  return [
-    ...untracked.map((holder) => `Kept ${describeHolder(holder, namespace)}.`),
-    ...adviseDeletion(untracked.filter(isDeletable), target),
-  ];
+  return {
+    lines: untracked.map((holder) => `Kept ${describeHolder(holder, namespace)}.`),
+    deletion: adviseDeletion(untracked.filter(isDeletable), target),
+  };
 }
 
 /** Whether the holder is a PVC that later commands find without helm's record. */

@@ -1,3 +1,4 @@
+import { joinWithAnd } from '../../base/text.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
@@ -8,12 +9,14 @@ import {
   xervWorkloadsIn,
 } from '../../cluster/objects/manifest.ts';
 import { anyObject, type Workload, workload } from '../../cluster/objects/objects.ts';
+import { memberClaims, ordinalOf } from '../../cluster/objects/stateful-set-claims.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import { changeNote } from '../../release/record/unfinished-change.ts';
 import { releaseShape } from '../../release/rollout/read-snapshot.ts';
 import type { RolloutState } from '../../release/rollout/rollout-state.ts';
 import { hasMajority } from '../../release/rollout/slow-cluster.ts';
 import { watchRollout } from '../../release/rollout/watch.ts';
+import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { disownFields, freeReplicas, ownFields } from '../field-manager.ts';
 import { loseSight } from '../lose-sight.ts';
 import { readAdviceContext, troubleRuleOf } from '../watched-pods.ts';
@@ -98,6 +101,32 @@ export async function* scaleMembers(
 /** The policy decides what happens to the PVCs of removed members. */
 const scalingPolicyOf = (set: Workload | undefined): string =>
   set?.spec.persistentVolumeClaimRetentionPolicy?.whenScaled ?? 'Retain';
+
+/** Finds the PVCs that stay after Raft has shrunk. Members that all stop need theirs to come back. */
+export async function findUnusedMemberClaims({ deps, change }: Attempt): Promise<string[]> {
+  const [old, set] = [change.running, change.manifest.objects].map((objects) =>
+    workloadsOf(objects).find(({ kind }) => kind === 'StatefulSet'),
+  );
+  const before = old?.object.spec.replicas ?? 0;
+  const after = set?.object.spec.replicas ?? 0;
+  const hasShrunk = change.action !== 'restart' && after > 0 && after < before;
+  if (!set || !hasShrunk || scalingPolicyOf(set.object) === 'Delete') return [];
+
+  const claims = await deps.api.list(paths.claims(change.target.namespace), anyObject);
+  if (!claims.ok) return memberClaims(set.name, after, before);
+  return claims.value
+    .map(({ metadata }) => metadata.name)
+    .filter((name) => (ordinalOf(name, 'data', set.name) ?? 0) >= after);
+}
+
+export function describeUnusedClaims(names: readonly string[], target: CommandTarget): string[] {
+  if (names.length === 0) return [];
+  const [noun, their, them] = names.length === 1 ? ['PVC', 'its', 'it'] : ['PVCs', 'their', 'them'];
+  return [
+    `Raft no longer uses ${noun} ${joinWithAnd(names)}. No other member has ${their} data, so back ${them} up first.`,
+    `Then delete ${them}, before you add members again: ${kubectlCommand(target, 'delete', 'pvc', ...names)}`,
+  ];
+}
 
 /** One of the sizes that the raft cluster passes through. */
 interface Scaling {

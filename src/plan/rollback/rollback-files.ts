@@ -7,6 +7,7 @@ import type { Draft } from '../draft.ts';
 import { describeCopy } from '../values-file/describe-copy.ts';
 import { comparedReleaseOf } from '../values-file/edits.ts';
 import { changeWithoutFiles } from '../values-file/files-note.ts';
+import type { LeftBehind } from '../values-file/left-behind.ts';
 import { restoreValuesFile } from '../values-file/restored-file.ts';
 import { type PlannedValuesFile, planValuesFile } from '../values-file/values-file.ts';
 import { wantsNoFile } from '../values-file/values-path.ts';
@@ -14,10 +15,9 @@ import { withKeptSize } from './larger-claims.ts';
 import type { RollbackRequest } from './rollback-request.ts';
 
 /** What a rollback does to the values file, and says about the user's own files. */
-export interface RollbackFiles {
+export interface RollbackFiles extends LeftBehind {
   readonly written: PlannedValuesFile;
   readonly filesNote: RollbackChange['filesNote'];
-  readonly leftBehind: readonly string[];
 }
 
 /** @throws DeployError: 2 if the values file belongs to another release */
@@ -30,10 +30,8 @@ export async function planRollbackFiles(
   const { failed } = request;
   const written = await planWrittenFile(context, draft, live, request);
   // After a failed change, the user's files are as far ahead or behind as they were before it.
-  const { filesNote, leftBehind } = failed
-    ? { filesNote: failed.live?.filesNote, leftBehind: [] }
-    : await changeWithoutFiles(context, draft);
-  return { written, filesNote, leftBehind };
+  if (failed) return { written, filesNote: failed.live?.filesNote, leftBehind: [] };
+  return { written, ...(await changeWithoutFiles(context, draft)) };
 }
 
 async function planWrittenFile(

@@ -84,7 +84,7 @@ function toRollbackChange(
 ): RollbackChange {
   const { history, live, stored, current } = release;
   const { draft, goal, kept, hooks, lacksReplicas } = restored;
-  const { written, filesNote, leftBehind } = files;
+  const { written, filesNote, leftBehind, withoutFiles } = files;
   const timeoutSeconds = session.timeoutSeconds ?? expectedSeconds(goal.manifest.objects, true);
 
   return {
@@ -117,7 +117,7 @@ function toRollbackChange(
     valuesFile: written.file,
     filesNote,
     chartNote: stored.chartNote,
-    notes: { editFiles: written.editFiles, leftBehind },
+    notes: { editFiles: written.editFiles, leftBehind, withoutFiles },
   };
 }
 

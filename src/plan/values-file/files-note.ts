@@ -21,22 +21,27 @@ import type { Draft } from '../draft.ts';
 import type { ValuesInput } from '../input/values-input.ts';
 import { findInherited } from '../values/inherited-values.ts';
 import { findGivenOwnFile } from './edits.ts';
-import { describeForgotten, findLacking, isSameFile } from './forgotten-files.ts';
+import {
+  adviseOnForgotten,
+  describeForgotten,
+  findLacking,
+  isSameFile,
+} from './forgotten-files.ts';
 import { isStream } from './given-files.ts';
-import { describeLeftBehind, type NotedChange } from './left-behind.ts';
+import { findLeftBehind, type LeftBehind, type NotedChange } from './left-behind.ts';
 import { describeMerge, type FileMerge } from './merged-files.ts';
 import { differOnlyInImage } from './user-files.ts';
 
 /** The result of comparing a change with the user's files. */
-export interface FilesReport {
+export interface FilesReport extends LeftBehind {
   /** The note for the new revision. */
   readonly filesNote: FilesNote | undefined;
   /** Lists the newer changes that the given files revert. */
   readonly undone: readonly string[];
-  /** Names the files that lack this change. */
-  readonly leftBehind: readonly string[];
   /** Set if values go, and the command lacks a file of the last deploy. */
   readonly forgotten?: ForgottenFiles | undefined;
+  /** Says in the outcome how to get those values back. */
+  readonly forgottenAdvice?: readonly string[] | undefined;
   /** Set if the command merges files into the live values. */
   readonly merge?: FileMerge | undefined;
   /** True if each value that goes counts as a line that the user has deleted from the given files. */
@@ -89,12 +94,15 @@ export async function compareUserFiles(
     lacking && !startsFromLive
       ? describeForgotten(lacking, newFiles, ofFiles, draft.layers)
       : undefined;
+  const forgottenAdvice =
+    forgotten && oldNote && adviseOnForgotten(draft.session.target, oldNote, all);
   const merge =
     draft.live && startsFromLive && typed.length > 0
       ? describeMerge(draft, typed, lacking || isOnlyWritten ? undefined : oldNote)
       : undefined;
+  const common = { forgotten, forgottenAdvice, merge };
   if (given.length === 0)
-    return { ...(await changeWithoutFiles(context, draft)), forgotten, merge };
+    return { ...(await changeWithoutFiles(context, draft, forgotten)), ...common };
 
   const unnamed = Math.max(all.length - given.length, (startsFromLive && oldNote?.unnamed) || 0);
   const filesNote = saved?.filesNote ?? {
@@ -120,17 +128,16 @@ export async function compareUserFiles(
   );
   return {
     filesNote,
-    forgotten,
-    merge,
+    ...common,
     explainsRemovals:
       !lacking && cameFromFiles(draft, changes.filter(removesValue), saved?.filesNote),
     undone: givesNotedFile ? describeUndone(given, undone) : [],
-    leftBehind: await describeLeftBehind(context, draft, {
+    ...(await findLeftBehind(context, draft, {
       files: filesNote.files,
       changes: byFlags,
       hasFiles: true,
       typed: saved ? draft.values : userValues(layers ?? []),
-    }),
+    })),
   };
 }
 
@@ -162,6 +169,7 @@ function cameFromFiles(
 export async function changeWithoutFiles(
   context: CommandContext,
   draft: Draft,
+  forgotten?: ForgottenFiles,
 ): Promise<FilesReport> {
   const oldNote = draft.live?.filesNote;
   if (!oldNote) return { filesNote: undefined, undone: [], leftBehind: [] };
@@ -170,7 +178,8 @@ export async function changeWithoutFiles(
   return {
     filesNote: { ...oldNote, changed: [...changed] },
     undone: [],
-    leftBehind: await describeLeftBehind(context, draft, change),
+    // Editing a forgotten file to match the release would delete its settings there, too.
+    ...(forgotten ? { leftBehind: [] } : await findLeftBehind(context, draft, change)),
   };
 }
 

@@ -1,6 +1,8 @@
 import { counted, joinWithAnd } from '../../base/text.ts';
+import { typedCommand } from '../../cli/own-command.ts';
 import type { FilesNote } from '../../cluster/helm/storage/files-note.ts';
 import type { ForgottenFiles } from '../../release/preview.ts';
+import type { Target } from '../../release/target.ts';
 import { type Difference, removesValue } from '../../values/diff.ts';
 import { valueBefore } from '../../values/file/drift.ts';
 import { type Layers, originOf } from '../../values/layers.ts';
@@ -59,12 +61,36 @@ export function describeForgotten(
     (change) => removesValue(change) && valueBefore(change) !== null && !isSetOnPurpose(change),
   );
   if (removed.length === 0) return undefined;
-  const others = unnamed > 0 ? [`${counted(unnamed, 'file')} from a pipe or another folder`] : [];
   const advice =
     files.length + unnamed === 1 ? 'that file, give it too' : 'those files, give them too';
   return {
     files: [...files],
     removed: removed.map(({ path }) => printPath(path)),
-    message: `The last deploy used ${joinWithAnd([...files, ...others])}, but this one does not. It removes ${listPaths(removed)}. If you still need ${advice}.`,
+    message: `The last deploy used ${listFiles({ files, unnamed })}, but this one does not. It removes ${listPaths(removed)}. If you still need ${advice}.`,
   };
+}
+
+function listFiles({ files, unnamed = 0 }: FileSet): string {
+  const others = unnamed > 0 ? [`${counted(unnamed, 'file')} from a pipe or another folder`] : [];
+  return joinWithAnd([...files, ...others]);
+}
+
+/**
+ * Says how to get the settings of the forgotten files back.
+ * @param given every file of the command, with `/` in its path
+ */
+export function adviseOnForgotten(
+  target: Target,
+  note: FileSet,
+  given: readonly string[],
+): string[] {
+  const lacking = listFiles(findLacking(note, given) ?? note);
+  const advice = `This deploy has removed settings. To get them back, deploy again with ${lacking}`;
+
+  // The order of the files matters, and only that of the noted ones is known.
+  const knowsOrder = !note.unnamed && given.every((path) => note.files.includes(path));
+  const typed = target.typed?.();
+  if (!knowsOrder || !typed || typed.flags.has('plan')) return [`${advice}.`];
+  // A second run must not replace the API key again.
+  return [`${advice}: ${typedCommand(target, { values: note.files, 'new-api-key': [] })}`];
 }

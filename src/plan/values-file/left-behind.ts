@@ -1,17 +1,19 @@
 import { joinWithAnd } from '../../base/text.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
 import type { CommandContext } from '../../command-context.ts';
+import type { ChangeWithoutFiles } from '../../release/types.ts';
 import { mayHoldPassword } from '../../values/credentials.ts';
 import type { Difference } from '../../values/diff.ts';
 import { withEdits } from '../../values/file/drift.ts';
 import { formatYaml, styleOf } from '../../values/file/format.ts';
 import { maskNode } from '../../values/mask.ts';
+import { coalesce } from '../../values/merge.ts';
 import { printPath } from '../../values/path.ts';
 import { backendOfSecret, connectionPaths } from '../../values/secrets.ts';
 import { findSharedArguments } from '../../values/shared-arguments.ts';
 import { areEqual, getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
-import { readUserFiles, type UserFile } from './user-files.ts';
+import { readUserFiles, type UserFile, type UserFiles } from './user-files.ts';
 
 /** The values that a command changes without the user's files. */
 export interface NotedChange {
@@ -31,46 +33,82 @@ interface Edit {
   readonly task: Difference | string;
 }
 
-/** Names each noted file that lacks the change, with the values to change there. Outside the files' folder, it only names them. */
-export async function describeLeftBehind(
+export interface LeftBehind {
+  /** Names the files that lack this change. */
+  readonly leftBehind: readonly string[];
+  readonly withoutFiles?: ChangeWithoutFiles | undefined;
+}
+
+const oneChange = { name: 'this change', is: 'is', it: 'it' };
+const severalChanges = { name: 'your changes', is: 'are', it: 'them' };
+type Wording = typeof oneChange;
+
+/** Compares a planned change with the noted files. */
+export async function findLeftBehind(
   context: CommandContext,
   draft: Draft,
-  { files: noted, changes, hasFiles, typed }: NotedChange,
-): Promise<string[]> {
-  if (changes.length === 0) return [];
-  const deployed = { ...draft, target: draft.session.target, isBundledChart: draft.chart.bundled };
-  const { files, sets, differs, differsOnlyInImage } = await readUserFiles(
-    context,
-    deployed,
-    noted,
-  );
+  { files, changes, hasFiles, typed }: NotedChange,
+): Promise<LeftBehind> {
+  const { values, chartDefaults } = draft;
+  const unchanged: ChangeWithoutFiles = {
+    files,
+    paths: [],
+    target: draft.session.target,
+    before: (draft.live?.values ?? {}) as Tree,
+    values,
+    chartDefaults,
+    isBundledChart: draft.chart.bundled,
+  };
+  if (changes.length === 0) return { leftBehind: [], withoutFiles: unchanged };
+  const read = await readUserFiles(context, unchanged, files);
 
   // A user who gives an image, a URL or a pipeline by flag, next to the files, will give that flag again.
-  const isRepeated = ({ path }: Difference) =>
-    (hasNode(typed, path) && differsOnlyInImage(path)) ||
+  const isRepeated = (path: Path) =>
+    (hasNode(typed, path) && read.differsOnlyInImage(path)) ||
     (hasFiles &&
-      !sets(path) &&
-      draft.secrets.some(({ name }) => name === secretAt(draft.values, path)));
+      !read.sets(path) &&
+      draft.secrets.some(({ name }) => name === secretAt(values, path)));
+  const paths = changes
+    .map(({ path }) => path)
+    .filter((path) => editOfUrl(read.files, secretAt(values, path)) || !isRepeated(path));
 
+  const withoutFiles = { ...unchanged, paths };
+  return { leftBehind: describeLeftBehind(read, withoutFiles, oneChange), withoutFiles };
+}
+
+/** Reads the files again, and says what they still lack. It asks the cluster nothing. */
+export async function describeStillLacking(
+  context: CommandContext,
+  change: ChangeWithoutFiles,
+  numberOfChanges: number,
+): Promise<string[]> {
+  const read = await readUserFiles(context, change, change.files);
+  return describeLeftBehind(read, change, numberOfChanges === 1 ? oneChange : severalChanges);
+}
+
+/** Names each noted file that lacks the change, with the values to change there. Outside the files' folder, it only names them. */
+function describeLeftBehind(
+  { files, differs }: UserFiles,
+  change: ChangeWithoutFiles,
+  wording: Wording,
+): string[] {
+  const { paths, before, values, chartDefaults } = change;
   if (files.every(({ isWritten }) => isWritten)) {
-    const absent = noted.filter((path) => !files.some((file) => file.path === path));
-    if (absent.length === 0 || changes.every(isRepeated)) return [];
+    const absent = change.files.filter((path) => !files.some((file) => file.path === path));
+    const [old, current] = [before, values].map((tree) => coalesce(chartDefaults, tree));
+    const isUndone = paths.every((path) => areEqual(getNode(old, path), getNode(current, path)));
+    if (absent.length === 0 || isUndone) return [];
     return [
-      `The release is deployed from ${joinWithAnd(absent)}. If this change is not there, a later install undoes it.`,
+      `The release is deployed from ${joinWithAnd(absent)}. If ${wording.name} ${wording.is} not there, a later install undoes ${wording.it}.`,
     ];
   }
 
-  const edits = changes
-    .filter(({ path }) => differs(path))
-    .flatMap((change) => {
-      const secret = secretAt(draft.values, change.path);
-      const forUrl = secret === undefined ? undefined : editOfUrl(files, secret);
-      if (forUrl) return [forUrl];
-      return isRepeated(change)
-        ? []
-        : editsFor(files, change, draft.live?.values as Tree | undefined);
-    });
-  return files.filter(({ isWritten }) => !isWritten).flatMap((file) => describeFile(file, edits));
+  const edits = paths
+    .filter(differs)
+    .flatMap((path) => editOfUrl(files, secretAt(values, path)) ?? editsFor(files, path, change));
+  return files
+    .filter(({ isWritten }) => !isWritten)
+    .flatMap((file) => describeFile(file, edits, wording));
 }
 
 /** Returns the name of the Secret, if the path is a part of a reference to one. */
@@ -81,8 +119,8 @@ function secretAt(values: Tree, path: Path): string | undefined {
 }
 
 /** The release names a Secret where the file has a URL with a password, so the edit is to that URL. */
-function editOfUrl(files: readonly UserFile[], secret: string): Edit | undefined {
-  const backend = backendOfSecret(secret);
+function editOfUrl(files: readonly UserFile[], secret: string | undefined): Edit | undefined {
+  const backend = secret && backendOfSecret(secret);
   if (!backend) return undefined;
   const { url } = connectionPaths(backend);
   const file = files.findLast(({ values }) => hasPassword(String(getNode(values, url) ?? '')));
@@ -95,13 +133,15 @@ function editOfUrl(files: readonly UserFile[], secret: string): Edit | undefined
  */
 function editsFor(
   files: readonly UserFile[],
-  change: Difference,
-  before: Tree | undefined,
+  path: Path,
+  { before, values: current }: ChangeWithoutFiles,
 ): Edit[] {
-  const { path } = change;
+  const after = getNode(current, path);
   const holders = files.filter(({ values }) => hasNode(values, path));
-  if (change.kind === 'removed')
+  if (after === undefined)
     return holders.map((file) => ({ file, task: `Remove ${printPath(path)}.` }));
+
+  const change: Difference = { kind: 'added', path, after };
   const changed = withEdits({}, [change]);
   const isSecret = mayHoldPassword(changed) || !areEqual(changed, maskNode(changed));
   const file =
@@ -119,13 +159,13 @@ function editsFor(
 /** YAML of this width fits the smallest screen. If a screen wrapped it, a copy would be invalid. */
 const yamlWidth = 53;
 
-function describeFile(file: UserFile, edits: readonly Edit[]): string[] {
+function describeFile(file: UserFile, edits: readonly Edit[], { name, it }: Wording): string[] {
   const tasks = edits.filter((edit) => edit.file === file).map(({ task }) => task);
   if (tasks.length === 0) return [];
   const sentences = new Set(tasks.filter((task) => typeof task === 'string'));
   const values = tasks.filter((task) => typeof task !== 'string');
   const text = [
-    `${file.path} lacks this change, so a later install with that file undoes it.`,
+    `${file.path} lacks ${name}, so a later install with that file undoes ${it}.`,
     ...sentences,
   ].join(' ');
   if (values.length === 0) return [text];

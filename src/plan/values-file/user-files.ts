@@ -22,7 +22,7 @@ interface Deployed {
   readonly isBundledChart: boolean;
 }
 
-interface UserFiles {
+export interface UserFiles {
   readonly files: readonly UserFile[];
   /** Whether one of the files sets this value. */
   readonly sets: (path: Path) => boolean;

@@ -60,7 +60,7 @@ export async function recover(
       backLabel,
       selected,
     });
-    if (reply.kind === 'back') return endingOf(state.context, failure);
+    if (reply.kind === 'back') return endingOf(failure);
     const action = reply.kind === 'action' ? reply.id : reply.value;
     if (action === detailsKey.id) {
       selected = reply.value;
@@ -120,7 +120,7 @@ async function recoverBy(
 
   switch (action) {
     case 'leave':
-      return endingOf(state.context, failure);
+      return endingOf(failure);
     case 'rollback':
       return workingRevision === undefined ? undefined : rollBack(state, workingRevision);
     case 'logs':

@@ -26,7 +26,7 @@ import type { Change, PlannedFile } from '../../release/types.ts';
 import { noteLines } from '../../review/rows.ts';
 import { updateHeader } from '../../values/file/header.ts';
 import type { Tree } from '../../values/tree.ts';
-import { endingOf } from '../follow.ts';
+import { endingOf, outcomeLines } from '../follow.ts';
 import type { Ending } from '../results.ts';
 import type { WizardState } from '../state.ts';
 import { problemLines } from '../target/connect.ts';
@@ -39,7 +39,7 @@ export async function savePlannedValues(
   state: WizardState,
   plan: DraftPlan,
 ): Promise<Ending | undefined> {
-  const { ui, context, ended } = state;
+  const { ui, context } = state;
   const { draft } = plan;
   const { target, manifest } = plan.change;
   const file = fileToSave(plan);
@@ -72,11 +72,8 @@ export async function savePlannedValues(
     );
     if (saved.event.outcome === 'done') {
       await deleteSavedAnswers(context, target);
-      // `completeEnding` reports all changes but the last, so this ending must report the last.
-      const lastChange = ended.slice(-1).flatMap((change) => endingOf(context, change).lines);
-      const { exitCode, lines } = endingOf(context, saved);
       const reminder = formatLines(failedLines(plan), context.palette);
-      return { kind: 'ended', exitCode, lines: [...lastChange, ...lines, ...reminder] };
+      return { ...endingOf(saved), lines: [...outcomeLines(context, saved), ...reminder] };
     }
     problems = saved.event.problems.flatMap(problemLines);
   }

@@ -3,7 +3,7 @@ import type { Line } from '../../plain/line.ts';
 import { describeCopies } from '../../release/file-copies.ts';
 import { isInstalled } from '../../release/record/release-state.ts';
 import { recover } from '../failure/failure-menu.ts';
-import { noticeLines, withoutOutdated } from '../kept-notices.ts';
+import { noticeLines, repeatsNotice, withoutOutdated } from '../kept-notices.ts';
 import { type Ending, type Failure, quit, type ReleaseResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { acceptOffer, findOffers, type SessionOffer } from '../sessions/offer.ts';
@@ -268,10 +268,8 @@ function withoutNews(home: Home): Home {
   return { ...home, news: [], upToDateNews: undefined };
 }
 
-/** A plan or a change repeats some notices of the home screen, or continues their last sentence. */
 function withoutKnownNotices(lines: readonly Line[], overview: ReleaseOverview): readonly Line[] {
-  const known = noticesOf(overview).map((notice) => notice.replace(/\.$/, ''));
-  return lines.filter(({ text }) => !known.some((notice) => text.startsWith(notice)));
+  return lines.filter(({ text }) => !repeatsNotice(text, noticesOf(overview)));
 }
 
 /** The next review asks about manual changes again, because there may be new ones by then. */

@@ -3,7 +3,7 @@ import { refersToOwnSecret } from '../../plan/values/inherited-values.ts';
 import { listPaths } from '../../plan/values-file/list-paths.ts';
 import { choosesImage, readUserFiles } from '../../plan/values-file/user-files.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
-import type { Tree } from '../../values/tree.ts';
+import { hasNode, type Tree } from '../../values/tree.ts';
 import { pathOf } from '../choices/edits.ts';
 import { liveOf, type WizardState } from '../state.ts';
 
@@ -25,6 +25,8 @@ export async function findLackingValues(
 
   const lacking = changed
     .map(pathOf)
+    // A removal leaves nothing to copy, and may come from a forgotten file.
+    .filter((path) => hasNode(values, path))
     .filter((path) => (files.length === 0 || differs(path)) && !refersToOwnSecret(values, path))
     .filter((path) => (sets(path) ? !showsDifferences : !choosesImage(path)));
   if (lacking.length === 0) return undefined;

@@ -59,5 +59,6 @@ export async function restartFlow(
     state,
     'Restarting XERV',
     applyRelease(session.withConsent(consentGiven), plan.change, context.signal),
+    plan.change,
   );
 }

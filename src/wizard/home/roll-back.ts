@@ -112,7 +112,7 @@ export async function rollBack(
   if (why) return rollBack(state, revision, moreKeys, why);
 
   const events = applyRelease(session.withConsent(consentGiven), plan.change, context.signal);
-  const result = await follow(state, `Rolling back to revision ${revision}`, events);
+  const result = await follow(state, `Rolling back to revision ${revision}`, events, plan.change);
   // If the restored pods fail, the failure's menu offers the revision that ran until now.
   const { workingRevision, live } = plan.change;
   const leftWorking = workingRevision === live?.revision && !isScripted(state);

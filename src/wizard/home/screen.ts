@@ -1,9 +1,10 @@
 import { basename } from 'node:path';
 import type { Line } from '../../plain/line.ts';
 import { isInDoubt } from '../../release/status/release-status.ts';
+import type { Tree } from '../../values/tree.ts';
 import type { SessionOffer } from '../sessions/offer.ts';
 import { hasChoices } from '../sessions/resume.ts';
-import { isScripted, type WizardState } from '../state.ts';
+import { isScripted, placeOf, type WizardState } from '../state.ts';
 import { canSwitchContext, contextKey } from '../target/switch-context.ts';
 import { type ChoiceScreen, detailsKey, type KeyAction, type Reply } from '../ui.ts';
 import { addAnswerToOverview, runHomeChecks } from './check-answer.ts';
@@ -87,6 +88,7 @@ export async function showHome(
     const report = (change: Partial<Shown>) => {
       if (signal.aborted) return;
       shown = { ...shown, ...change };
+      noteOverview(state, shown.overview);
       const isOutdated = hasMovedOn(opening.overview.status, shown.overview.status);
       show(screenOf(shown, isOutdated ? [] : opening.news));
     };
@@ -114,6 +116,26 @@ export async function showHome(
     }
   };
 
+  noteOverview(state, opening.overview);
   const reply = await ui.choose({ ...screenOf(opening, opening.news), live });
   return { reply, shown };
+}
+
+/** Notes an overview beside the changes of its release, so that the last screen needs no request. */
+function noteOverview(state: WizardState, { status, history }: ReleaseOverview): void {
+  if (status.health === 'unknown') return;
+  const isRunning = status.health === 'healthy' && history?.newest.status === 'deployed';
+
+  for (const [index, followed] of state.ended.entries()) {
+    if (followed.place !== placeOf(state)) continue;
+    const { first = status, notices = [], values } = followed.since ?? {};
+    const since = {
+      first,
+      last: status,
+      hasMovedOn: hasMovedOn(first, status),
+      notices: new Set([...notices, ...status.notices]),
+      values: isRunning ? (history.newest.values as Tree) : values,
+    };
+    state.ended[index] = { ...followed, since };
+  }
 }

@@ -21,12 +21,13 @@ function change(message: string, notes: readonly string[] = [], addresses: reado
   return { outcome: { outcome: 'done', exitCode: 0 }, event };
 }
 
-const linesAfter = (...ended: readonly object[]) =>
-  completeEnding({ context: { palette, env: {} }, ended } as unknown as WizardState, quit).lines;
+const linesAfter = async (...ended: readonly object[]) =>
+  (await completeEnding({ context: { palette, env: {} }, ended } as unknown as WizardState, quit))
+    .lines;
 
-test('quitting prints one line for each earlier change, and the addresses and a hint once', () => {
+test('quitting prints one line for each earlier change, and the addresses and a hint once', async () => {
   expect(
-    linesAfter(
+    await linesAfter(
       change('Scaled.', ['a hint'], ['old address']),
       change('Upgraded.', ['a hint'], ['old address']),
       change('Restarted.', ['a hint'], ['current address']),
@@ -37,15 +38,17 @@ test('quitting prints one line for each earlier change, and the addresses and a 
   ]);
 });
 
-test('quitting keeps what only an earlier change has said', () => {
-  expect(linesAfter(change('Scaled.', ['prod.yaml lacks it']), change('Restarted.'))).toEqual([
-    ...['', '✓ Scaled.', '  prod.yaml lacks it'],
+test('quitting keeps what only an earlier change has said', async () => {
+  expect(
+    await linesAfter(change('Scaled.', ['A pipeline is saved']), change('Restarted.')),
+  ).toEqual([
+    ...['', '✓ Scaled.', '  A pipeline is saved'],
     ...['', '✓ Restarted.', '  It is deployed.'],
   ]);
 });
 
-test('quitting prints the current addresses if an earlier change has moved them', () => {
-  const lines = linesAfter(change('Exposed.', [], ['old address']), change('Restarted.'));
+test('quitting prints the current addresses if an earlier change has moved them', async () => {
+  const lines = await linesAfter(change('Exposed.', [], ['old address']), change('Restarted.'));
   expect(lines.filter((line) => line.includes('address'))).toEqual(['  current address']);
 });
 
@@ -53,8 +56,22 @@ test.each([
   { later: 'the same release', more: {}, isKept: false },
   { later: 'another release', more: { place: 'lab/xerv/two' }, isKept: true },
   { later: 'nothing', more: { outcome: { exitCode: 3 } }, isKept: true },
-])('after a change of $later, a warning about the pods is kept: $isKept', ({ more, isKept }) => {
-  const notices = [notice('A probe fails.', 'warning', 'until-next-change')];
-  const lines = linesAfter({ ...change('Scaled.'), notices }, { ...change('Next.'), ...more });
-  expect(lines.includes('! A probe fails.')).toBe(isKept);
+])(
+  'after a change of $later, a warning about the pods is kept: $isKept',
+  async ({ more, isKept }) => {
+    const notices = [notice('A probe fails.', 'warning', 'until-next-change')];
+    const lines = await linesAfter(
+      { ...change('Scaled.'), notices },
+      { ...change('Next.'), ...more },
+    );
+    expect(lines.includes('! A probe fails.')).toBe(isKept);
+  },
+);
+
+test('a later change ends the advice that holds until then', async () => {
+  const advice = ['A Secret changed.', 'Restart the pods.'];
+  const scaled = change('Scaled.', advice);
+  Object.assign(scaled.event.brief, { untilNextChange: [advice.join('\n')] });
+  expect(await linesAfter(scaled)).toContain('  Restart the pods.');
+  expect(await linesAfter(scaled, change('Restarted.'))).not.toContain('  Restart the pods.');
 });

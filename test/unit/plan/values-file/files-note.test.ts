@@ -175,6 +175,7 @@ describe('a change without the user’s files', () => {
 
   it('names a value that it removes', async () => {
     const site = await installed();
+    await site.upgrade({ flags: tag('0.1.1') });
     expect(await site.install({ preset: { replicaCount: 3 } })).toMatch(
       /^prod\.yaml .* Remove image\.tag\.$/,
     );

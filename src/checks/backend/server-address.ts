@@ -1,6 +1,7 @@
 import { defaultPort, type ServerName, serverOf, servers, urlKey } from '../../base/backends.ts';
 import { type QuestionId, questionFlag } from '../../base/question-id.ts';
-import { hasPassword } from '../../base/url-credentials.ts';
+import { decode, findLogins, hasPassword } from '../../base/url-credentials.ts';
+import { isReference } from '../../base/variable-references.ts';
 import { bundledLoginNote, describeMissing, hasFeature } from '../../base/xerv-features.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import type { Service } from '../../cluster/objects/cluster.ts';
@@ -139,12 +140,31 @@ export async function serverAddressProblems(
   const remedies = adviseAddress(server, offers);
   return [
     ...limits.flatMap(({ why, ...limit }) => (why ? [report('warn', { ...limit, why })] : [])),
+    ...warnOfReference(server, url),
     ...missing.map((service) => judgeMissing(input, server, url, service, remedies)),
     ...warnOfSentinel(name, hosts, existing),
     ...(isLoopback ? [warnOfLoopback(name, remedies)] : []),
     ...existing.flatMap(({ live, port }) => judgePort(name, live, port ?? defaultPort(server))),
     // The server's answer would quote a part of the URL.
     ...unseen.map((result) => (isSecret ? unknown(result.message) : result)),
+  ];
+}
+
+/** Does not quote the variable, because it may be the real password after all. */
+function warnOfReference(server: ServerName, { text, name, source }: ServerUrl): CheckResult[] {
+  const passwords = findLogins(text).map((login) => decode(login.replace(/^[^:]*:/, '')));
+  if (!passwords.some(isReference)) return [];
+  const remedy: Remedy = source
+    ? { text: 'Write the real password into that URL.' }
+    : {
+        text: 'Put the whole URL, with the real password, into a Secret, and name that Secret instead.',
+        flags: `${questionFlag(`${server}-secret`)} NAME`,
+      };
+  return [
+    warn(`${name} has a password like $(NAME), but nothing fills it in.`, {
+      evidence: ['The pods read the URL from a Secret, where Kubernetes replaces no variables.'],
+      remedies: [remedy],
+    }),
   ];
 }
 
@@ -242,7 +262,7 @@ export const serverAddressCheck: Check = {
   id: 'XV-201',
   category: 'backend',
   title: 'The backend’s address can work',
-  why: 'No pod can reach a Service that does not exist. The addresses in presets and documentation are only examples. If the URL has a password or is in a Secret, a missing Service is only a warning. The check also warns of other addresses that may not work, such as Sentinel or localhost.',
+  why: 'No pod can reach a Service that does not exist. The addresses in presets and documentation are only examples. If the URL has a password or is in a Secret, a missing Service is only a warning. The check also warns of other addresses that may not work, such as Sentinel or localhost, and of a password like $(NAME), which nothing fills in.',
   fix: 'Give the address of your server, or a Secret that holds it. For evaluation, use --redis-bundled or --nats-bundled. The bundled NATS requires a login, which XERV 0.1.0 cannot send.',
   reads:
     'dispatch.redis.url, dispatch.nats.url, or the URL in the Secret that the values name, whose credentials are never shown; the Service of that name, and its ports; if the host is wrong, the Services that look like the server',

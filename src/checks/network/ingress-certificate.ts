@@ -1,3 +1,4 @@
+import { ingressClassOf } from '../../cluster/objects/ingress-class.ts';
 import {
   certificateArn,
   coversHost,
@@ -27,7 +28,7 @@ export const ingressCertificateCheck: Check = {
   id: 'XV-703',
   category: 'network',
   title: 'The Ingress has its certificate',
-  why: 'Without a certificate, requests may travel unencrypted, with the passwords and keys in them. Without its Secret the controller serves its own certificate, which no client trusts. Clients also refuse a certificate that has expired, or is for another host. An AWS load balancer reads no Secret.',
+  why: 'Without a certificate, requests may travel unencrypted, with the passwords and keys in them. Without its Secret the controller serves its own certificate, which no client trusts. Clients also refuse a certificate that has expired, or is for another host. nginx uses a Secret only for the host of a rule. An AWS load balancer reads no Secret.',
   fix: 'Name the certificate’s Secret with --ingress-tls-secret. Create it, or let cert-manager issue it. For the class alb, add one of the annotations that the check names.',
   reads:
     'the hosts and TLS entries of the Ingress; the hosts and the expiry date of the certificates in its Secrets; annotations that name a certificate; the IngressClasses; whether cert-manager is installed',
@@ -52,6 +53,7 @@ async function judgeIngress(
   const annotations = served.flatMap((one) => (one.by === 'annotation' ? [one.annotation] : []));
   const annotated = pass('An annotation names it.', { evidence: [...new Set(annotations)] });
   if (isServedByAlb(ingress, controller)) return [plainHosts.length > 0 ? albWarning() : annotated];
+
   const entries = tlsEntriesOf(ingress);
   if (entries.length === 0) return [plainHosts.length > 0 ? noEntryWarning() : annotated];
   const names = new Set(entries.flatMap(({ secretName }) => secretName || []));
@@ -63,6 +65,10 @@ async function judgeIngress(
   });
   const results = await Promise.all(judged);
   if (plainHosts.length > 0) results.push(uncoveredWarning(plainHosts));
+  // Other controllers may choose among all certificates by their names.
+  if ((controller ?? ingressClassOf(ingress))?.includes('nginx'))
+    results.push(...[...names].flatMap((name) => warnIfUnusedByNginx(name, ingress)));
+
   const problems = results.filter(({ status }) => status !== 'pass');
   if (problems.length > 0) return problems;
   return [results[0] ?? pass('The controller serves its default certificate.')];
@@ -96,6 +102,28 @@ const uncoveredWarning = (hosts: readonly string[]) =>
   warn(`The Ingress names no certificate for ${hosts.join(', ')}.`, {
     remedies: [{ text: 'Add each host to the hosts of an entry in ingress.tls.' }],
   });
+
+/**
+ * nginx takes the Secret of the first entry that names a rule's host. Without such an entry, it tries
+ * every Secret. Source: kubernetes/ingress-nginx, extractTLSSecretName
+ */
+function warnIfUnusedByNginx(name: string, ingress: ManifestObject): CheckResult[] {
+  const ruleHosts = hostsOf(ingress).filter(Boolean);
+  const mayBeUsed = ruleHosts
+    .map((host) => tlsEntriesOf(ingress).find(({ hosts }) => hosts.includes(host)))
+    .some((entry) => !entry || entry.secretName === name);
+  if (mayBeUsed) return [];
+  const text =
+    ruleHosts.length === 0
+      ? 'Name the certificate’s host in ingress.hosts.'
+      : 'Put the Secret and a host of ingress.hosts into the same entry of ingress.tls. Each dash starts a new entry.';
+  return [
+    warn(`nginx does not use Secret ${name}, because it serves no rule’s host.`, {
+      evidence: [`hosts of the rules: ${ruleHosts.join(', ') || 'none'}`],
+      remedies: [{ text }],
+    }),
+  ];
+}
 
 /** A Secret of an Ingress, and the hosts that get its certificate. */
 interface UsedSecret {

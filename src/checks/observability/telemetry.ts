@@ -1,4 +1,5 @@
 import { findUserInfo } from '../../base/url-credentials.ts';
+import { referencePattern } from '../../base/variable-references.ts';
 import { describeMissing, hasFeature } from '../../base/xerv-features.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { knownServices } from '../../facts/reads/known-services.ts';
@@ -140,9 +141,18 @@ function judgeEnvironment(values: CheckInput['values']): CheckResult {
     const ours = managed.get(entry.name);
     const same =
       ours?.value !== undefined && !entry.valueFrom && String(entry.value) === ours.value;
-    return ours && !same ? [ours] : [];
+    if (!ours || same) return [];
+    // Nothing would fill in a reference that moves from here into the backend's URL.
+    const hasReference = new RegExp(referencePattern).test(String(entry.value));
+    return { ...ours, secretSetting: hasReference ? ours.secretSetting : undefined };
   });
   if (taken.length === 0) return pass('extraEnv overrides nothing that other values set.');
+
+  const settings = taken.flatMap(({ setting, secretSetting }) => secretSetting || setting || []);
+  const instead = settings.length > 0 ? `, and set ${settings.join(', ')} instead` : '';
+  const content = taken.some(({ secretSetting }) => secretSetting)
+    ? ' That Secret must hold the whole URL, without variables.'
+    : '';
   const names = [...new Set(taken.map(({ name }) => name))].join(', ');
   return warn(`extraEnv overrides the chart’s ${names}.`, {
     evidence: taken.map(({ name, setting }) =>
@@ -150,10 +160,6 @@ function judgeEnvironment(values: CheckInput['values']): CheckResult {
         ? `${name}: set by the chart, not to be changed`
         : `${name}: ${setting} has no effect`,
     ),
-    remedies: [
-      {
-        text: `Remove it from extraEnv${taken.some(({ setting }) => setting) ? `, and set ${taken.flatMap(({ setting }) => setting || []).join(', ')} instead` : ''}.`,
-      },
-    ],
+    remedies: [{ text: `Remove it from extraEnv${instead}.${content}` }],
   });
 }

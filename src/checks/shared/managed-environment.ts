@@ -5,6 +5,8 @@ interface ManagedVariable {
   readonly name: string;
   /** Path of the chart value to set instead; empty if there is none. */
   readonly setting: string;
+  /** Path of the chart value that names a Secret with the content, if there is one. */
+  readonly secretSetting?: string;
   /** Undefined if it comes from a Secret or the pod. */
   readonly value: string | undefined;
 }
@@ -44,7 +46,8 @@ function dispatchVariables({ dispatch }: Values): ManagedVariable[] {
     case 'redis':
     case 'nats': {
       const name = `XERV_DISPATCH_${backend.toUpperCase()}_URL`;
-      return [own, { name, setting: `dispatch.${backend}.url`, value: undefined }];
+      const secretSetting = `dispatch.${backend}.existingSecret`;
+      return [own, { name, setting: `dispatch.${backend}.url`, secretSetting, value: undefined }];
     }
     case 'raft':
       return [

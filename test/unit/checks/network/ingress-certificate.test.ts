@@ -37,6 +37,9 @@ const onAlb = (secret: Secret, annotations = {}): CheckSituation => {
   return { objects, facts: { ...facts, ingressClasses } };
 };
 
+const onNginx = (spec: Tree) => using(filled, {}, { ingressClassName: 'nginx', ...spec });
+const split = (name: string) => ({ tls: [{ hosts: [name] }, { secretName: 'tls' }] });
+
 // biome-ignore format: one row per line
 expectResults([
   ['XV-703', 'no TLS entry', using(absent, {}, { tls: [] }), ['warn']],
@@ -58,6 +61,11 @@ expectResults([
   ['XV-703', 'cert-manager did not renew it', using(expired, issuer), ['warn']],
   ['XV-703', 'cert-manager skips the entry', using(absent, issuer, { tls: [{ secretName: 'tls' }] }), ['warn']],
   ['XV-703', 'cert-manager is not installed', { ...using(absent, issuer), answers: { '/apis': { groups: [] } } }, ['warn']],
+  ['XV-703', 'nginx', onNginx({}), ['pass']],
+  ['XV-703', 'nginx, host and Secret in two entries', onNginx(split(host)), ['warn']],
+  ['XV-703', 'nginx, a rule without a host', onNginx({ rules: [{}] }), ['warn']],
+  ['XV-703', 'nginx finds the Secret by its certificate', onNginx(split('*.example.com')), ['pass']],
+  ['XV-703', 'another controller, host and Secret in two entries', using(filled, {}, split(host)), ['pass']],
   ['XV-703', 'AWS with only a Secret', onAlb(filled), ['warn']],
   ['XV-703', 'AWS by the name of its class', using(filled, {}, { ingressClassName: 'alb' }), ['warn']],
   ['XV-703', 'AWS with an ARN', onAlb(absent, arn), ['pass']],

@@ -1,4 +1,4 @@
-import { describe, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { CheckId } from '../../../../src/checks/types.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { type CheckSituation, runCheck } from '../../../support/check-input.ts';
@@ -121,4 +121,15 @@ test('never quotes values, which may be secret', async () => {
   };
   expectNoSecret(await runCheck('XV-614', { values }), 'canary');
   expectNoSecret(await runCheck('XV-611', { values }), 'canary');
+});
+
+test.each([
+  ['redis://:$(PASSWORD)@cache', 'existingSecret'],
+  ['redis://cache', 'url'],
+])('XV-614 moves the URL %s to dispatch.redis.%s', async (value, key) => {
+  const extraEnv = [{ name: 'XERV_DISPATCH_REDIS_URL', value }];
+  const [result] = await runCheck('XV-614', {
+    values: { dispatch: { backend: 'redis' }, extraEnv },
+  });
+  expect(result?.remedies?.[0]?.text).toContain(`set dispatch.redis.${key} instead`);
 });

@@ -27,11 +27,12 @@ import { savePlannedValues } from './files/save-values.ts';
 import { writesMergedFile } from './files/values-files.ts';
 import { reviewOffline } from './first-install/offline.ts';
 import { follow } from './follow.ts';
-import { askAddress, askDecision } from './questions/ask.ts';
+import { askAddress, askDecision, askOpenVolumes, raftVolumeStops } from './questions/ask.ts';
 import { askOption } from './questions/ask-option.ts';
 import { missingAddOns } from './questions/missing-add-ons.ts';
 import { decisionFor, findQuestion, lacksServer } from './questions/path.ts';
 import { changeSetting } from './questions/settings.ts';
+import { arrive, walk } from './questions/walk.ts';
 import type { Back, Ending, ReviewResult } from './results.ts';
 import {
   act,
@@ -110,6 +111,9 @@ async function reviewOnce({ state: start, whyAgain }: Replan): Promise<ReviewRes
   if (problems.length > 0) return showProblems(state, problems);
   const { ui, cluster, choices } = state;
   if (!cluster) return reviewOffline(state);
+  const withVolumes = await askOpenVolumes(state);
+  if (!withVolumes) return { kind: 'back', state };
+  if (withVolumes !== state) return replan(withVolumes);
 
   const planFor = (chosen: WizardState) =>
     ui.busy('Checking the plan', () => tryPlan(chosen, cluster.session));
@@ -222,11 +226,15 @@ async function handleKey(
 const suggestedBackend = ([first]: readonly Finding[]): string | undefined =>
   first?.remedies?.map((remedy) => remedy[suggestsBackend]).find(Boolean);
 
-/** Asks only for the backend and its server, so that the replicas and the autoscaler stay. */
+/** Asks only for the backend and its server or volumes, so that the replicas and the autoscaler stay. */
 async function changeBackend(start: WizardState, backend = ''): Promise<WizardState | undefined> {
   const decision = decisionFor(findQuestion('backend'));
-  const state = await askOption(withAnswers(start, { backend }), decision);
-  return state && lacksServer(currentValues(state)) ? askAddress(state) : state;
+  const ask = async (before: WizardState): Promise<WizardState | undefined> => {
+    const state = await askOption(before, decision);
+    return state && lacksServer(currentValues(state)) ? askAddress(state) : state;
+  };
+  const stops = [{ isAsked: () => true, ask }, ...raftVolumeStops(start)];
+  return walk(withAnswers(start, { backend }), stops, arrive);
 }
 
 /** Names several files in their order. Files that go into a running release get their folder, too. */

@@ -105,6 +105,8 @@ export interface WizardState {
   readonly hasSavedPipeline?: boolean;
   /** The user will put a login in front of the API. The values cannot express that. */
   readonly hasOwnLogin?: boolean;
+  /** The wizard has asked for Raft's volumes. An answer that keeps a default leaves no other trace. */
+  readonly hasChosenVolumes?: boolean;
   /** The user came here from another release. */
   readonly isSwitched?: boolean;
   /** The choices come from a saved session. */

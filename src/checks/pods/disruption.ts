@@ -115,12 +115,15 @@ const budgetsIn = (objects: CheckInput['objects']) =>
 /** Whether a budget of the manifest or of the namespace is known to cover XERV's pods. */
 export async function hasDisruptionBudget(
   objects: CheckInput['objects'],
+  release: string,
   cluster: ClusterReader,
 ): Promise<boolean> {
   const labels = xervPodLabels(objects);
   const own = budgetsIn(objects).map((object) => readFields(disruptionBudget, object).spec);
   const live = (await cluster.hint(disruptionBudgets)) ?? [];
-  return [...own, ...live].some(({ selector }) =>
+  // The objects replace the budgets that the release has now.
+  const others = live.filter((budget) => budget.release !== release);
+  return [...own, ...others].some(({ selector }) =>
     labels.some((one) => selector && selects(selector, one)),
   );
 }

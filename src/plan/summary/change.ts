@@ -10,6 +10,7 @@ import {
   withSwitch,
 } from '../../questions/describe.ts';
 import type { Preview } from '../../release/preview.ts';
+import { readRevision } from '../../release/record/working-revisions.ts';
 import type { Change } from '../../release/types.ts';
 import { chartClaims, dataSizes } from '../../release/volumes/claim-sizes.ts';
 import { imageVersion, isBareVersion, isRetagged } from '../../values/image-name.ts';
@@ -29,16 +30,22 @@ export interface ChangeSummary {
   readonly undoNotes?: readonly string[];
 }
 
-/**
- * Compares the settings of the live release with those of an upgrade or rollback.
- * @param isImageUnstarted whether no container of the current image has ever started
- */
+interface UpgradeDetails {
+  /** Whether no container of the current image has ever started. */
+  readonly isImageUnstarted?: boolean;
+  /** Names the class of Raft's volumes where the values do not tell it. */
+  readonly raftClass?: string | undefined;
+  /** The revision that "To undo" leads to. By default, that is the live revision. */
+  readonly workingRevision?: number | undefined;
+}
+
+/** Compares the settings of the live release with those of an upgrade or rollback. */
 export async function describeChange(
   draft: Draft,
   { action, target, manifest, secrets }: Pick<Change, 'action' | 'target' | 'manifest' | 'secrets'>,
   { data, objects }: Pick<Preview, 'data' | 'objects'>,
   signal: AbortSignal,
-  isImageUnstarted = false,
+  { isImageUnstarted, raftClass, workingRevision }: UpgradeDetails = {},
 ): Promise<ChangeSummary> {
   const { api, chartVersion, chartDefaults, effective, live } = draft;
   if (!live) return { summary: [], risks: [] };
@@ -48,7 +55,7 @@ export async function describeChange(
   const before = liveSide({ chartDefaults }, isParent ? { ...live, chartValues: {} } : live);
   const after = { effective, objects: manifest.objects };
   const oldSettings = await settingsWithRoutes(draft, before, signal);
-  const newSettings = await settingsWithRoutes(draft, after, signal);
+  const newSettings = withClass(await settingsWithRoutes(draft, after, signal), raftClass);
   const source = { api, namespace: target.namespace, planned: secrets, signal };
   const [oldQueue, newQueue] = await Promise.all(
     [oldSettings, newSettings].map(({ values }) => readQueue(values, source)),
@@ -71,12 +78,12 @@ export async function describeChange(
   const hasVolumes = data.length > 0 || newSettings.values.persistence.enabled;
   const storesData = hasVolumes || newSettings.values.dispatch.backend !== 'memory';
   const mayHaveWritten = storesData && !isImageUnstarted;
+  const wayBack = workingRevision
+    ? await readRevision(draft.session, live, workingRevision, signal)
+    : live;
 
   return {
-    undoNotes:
-      version && hasVolumes && isNewer(version.after, version.before)
-        ? [`XERV ${version.before} may not read the data that ${version.after} writes.`]
-        : [],
+    undoNotes: wayBack && hasVolumes ? describeUndo(wayBack.manifest, after) : [],
     summary: [
       ...rows,
       ...differing({ id: 'chart', label: 'Chart', before: live.chartVersion, after: chartVersion }),
@@ -99,6 +106,19 @@ export async function describeChange(
   };
 }
 
+const withClass = (settings: Settings, text: string | undefined): Settings =>
+  text ? { ...settings, texts: { ...settings.texts, 'storage-class': text } } : settings;
+
+type Objects = Pick<Rendered, 'objects'>;
+
+/** Warns if undoing the change would start an older XERV on the data. */
+function describeUndo(wayBack: Objects, wanted: Objects): string[] {
+  const { version } = compareImages(wayBack, wanted, []);
+  return version && isNewer(version.after, version.before)
+    ? [`XERV ${version.before} may not read the data that ${version.after} writes.`]
+    : [];
+}
+
 /** Warns of a new tag that comes without a digest, while the release or a file still has one. */
 function describeKeptDigest({ layers, effective, session }: Draft): string[] {
   const tag = String(getNode(effective, ['image', 'tag']));
@@ -118,7 +138,7 @@ const isFromWorkload = ({ ids = [] }: ChangedRow): boolean =>
 const differing = (row: ChangedRow): ChangedRow[] => (row.before === row.after ? [] : [row]);
 
 /** Returns a row for the version, and a row for the image if more than its version changes. */
-function compareImages(former: Rendered, wanted: Rendered, objects: Preview['objects']) {
+function compareImages(former: Objects, wanted: Objects, objects: Preview['objects']) {
   const [recorded = 'none', after = 'none'] = [former, wanted].map(
     (side) => workloadOf(side.objects).server?.image,
   );
@@ -149,15 +169,20 @@ function compareImages(former: Rendered, wanted: Rendered, objects: Preview['obj
 function compareSizes(former: Rendered, wanted: Rendered, data: Preview['data']) {
   const formerSizes = dataSizes(former.objects);
   const newSizes = dataSizes(wanted.objects);
-  const [before] = formerSizes.values();
+  const [recorded] = formerSizes.values();
   const [after] = newSizes.values();
-  const [smallest] = data
-    .filter(({ claim, fate }) => fate === 'used' && newSizes.has(claim))
-    .map(({ size }) => size)
-    .sort((a, b) => Number(isSmaller(b, a)) - Number(isSmaller(a, b)));
+  const bySize = data
+    .filter(({ fate }) => fate !== 'created')
+    .sort((a, b) => Number(isSmaller(b.size, a.size)) - Number(isSmaller(a.size, b.size)));
+  const smallest = bySize.find(({ claim, fate }) => fate === 'used' && newSizes.has(claim))?.size;
+
+  // A move to or from Raft leaves one set of volumes for another.
+  const sharesVolumes = [...formerSizes.keys()].some((claim) => newSizes.has(claim));
+  const real = sharesVolumes ? smallest : bySize.find(({ claim }) => formerSizes.has(claim))?.size;
+  const before = real || recorded;
   if (!smallest || !after) return { before, after, grows: false };
   const grows = isSmaller(smallest, after);
-  return { before: before && smallest, after: grows ? after : smallest, grows };
+  return { before, after: grows ? after : smallest, grows };
 }
 
 /** Whether one side has, as its `existingClaim`, the PVC that only the other side creates. */

@@ -33,8 +33,8 @@ export async function describeInstall(
 
   const { values, texts } = await settingsWithRoutes(draft, { effective, objects }, signal);
   const usesDefault = data.some(({ fate }) => fate === 'created') && namesNoClass(objects);
-  const text = usesDefault && (await describeDefaultClass(cluster));
-  const { namespace } = session.target;
+  const text = usesDefault && describeDefaultClass(await findDefaultClass(cluster));
+  const { namespace, release } = session.target;
   const queue = await readQueue(values, { api, namespace, planned, signal });
   const limit = queue?.place === 'bundled' && bundledLimit(queue.server, values.image);
   const rows = reviewRows(values, {
@@ -47,7 +47,9 @@ export async function describeInstall(
     ...(!hasImage &&
       texts?.image === defaultImage &&
       ({ image: `${defaultImage} (may need building)` } satisfies ByQuestion<string | undefined>)),
-    replicas: await describeReplicas(values, objects, cluster),
+    replicas:
+      (await describeUnguardedMembers(values, objects, release, cluster)) ??
+      workloadOf(objects).replicas?.toString(),
     ...(text &&
       ({ 'storage-class': text, 'persistence-class': text } satisfies ByQuestion<
         string | undefined
@@ -64,18 +66,19 @@ export async function describeInstall(
 }
 
 /** From three members on, a disruption budget can keep Raft's majority through a drain. */
-async function describeReplicas(
+export async function describeUnguardedMembers(
   { dispatch, podDisruptionBudget }: Values,
   objects: readonly ManifestObject[],
+  release: string,
   cluster: ClusterReader,
 ): Promise<string | undefined> {
   const { replicas } = workloadOf(objects);
   const needsBudget = dispatch.backend === 'raft' && (replicas ?? 0) >= 3;
   return needsBudget &&
     !podDisruptionBudget.enabled &&
-    !(await hasDisruptionBudget(objects, cluster))
+    !(await hasDisruptionBudget(objects, release, cluster))
     ? `${replicas} (a drain may stop them all: podDisruptionBudget is off)`
-    : replicas?.toString();
+    : undefined;
 }
 
 function namesNoClass(objects: readonly ManifestObject[]): boolean {
@@ -85,10 +88,11 @@ function namesNoClass(objects: readonly ManifestObject[]): boolean {
   return [...claimsOf(objects), ...templates].every(({ spec }) => spec.storageClassName == null);
 }
 
-async function describeDefaultClass(cluster: ClusterReader): Promise<string> {
+export async function findDefaultClass(cluster: ClusterReader): Promise<string | undefined> {
   const classes = (await cluster.hint(storageClasses)) ?? [];
   const [defaultClass, ...moreDefaults] = classes.filter(({ isDefault }) => isDefault);
-  return defaultClass && moreDefaults.length === 0
-    ? `class ${defaultClass.name} (default)`
-    : 'the default class';
+  return moreDefaults.length === 0 ? defaultClass?.name : undefined;
 }
+
+export const describeDefaultClass = (name: string | undefined): string =>
+  name ? `class ${name} (default)` : 'the default class';

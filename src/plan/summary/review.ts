@@ -22,6 +22,7 @@ import { findEarlierWarnings } from './earlier-warnings.ts';
 import { warnOfEarlyHooks } from './early-hooks.ts';
 import { describeInstall } from './install.ts';
 import { describeLimits } from './limits.ts';
+import { describeNewRaft } from './new-raft.ts';
 import type { Notice, Warning } from './notice.ts';
 import {
   describeMovedPasswords,
@@ -95,7 +96,12 @@ export async function writeReview(
 
   const outdated = keepsPods ? await findOutdated(api, target, live, signal) : undefined;
   const isImageUnstarted = await hasUnstartedImage(api, withoutSteps, compared.workloads, signal);
-  const change = await describeChange(draft, withoutSteps, preview, signal, isImageUnstarted);
+  const { raftClass, notices: raftNotices } = await describeNewRaft(planned);
+  const change = await describeChange(draft, withoutSteps, preview, signal, {
+    isImageUnstarted,
+    raftClass,
+    workingRevision: planned.revisions && lastWorkingRevision(planned.revisions),
+  });
   const install = await describeFirstInstall(context, planned);
   const description = reviewDescription(readDescription(flags), makesRevision);
   const passwords = describeMovedPasswords(draft.movedPasswords);
@@ -104,6 +110,7 @@ export async function writeReview(
     ...(makesRevision ? warnOfReplacedChart(planned) : []),
     ...(files.forgotten ? [files.forgotten.message] : []),
     ...change.risks,
+    ...raftNotices,
     ...compared.notices,
     ...(makesRevision ? warnOfEarlyHooks(context.invocation, withoutSteps) : []),
     ...describeClusterRender(await renderOnCluster(draft, signal), steps, target.namespace),

@@ -1,8 +1,11 @@
 import { serverOf } from '../../base/backends.ts';
+import type { QuestionId } from '../../base/question-id.ts';
 import { workloadOf } from '../../plan/summary/settings.ts';
+import { setsAnswer } from '../../questions/effect.ts';
 import { isExposed } from '../../questions/network.ts';
 import { findWorkloads } from '../../release/record/live-workloads.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
+import { withoutLiveAnswers } from '../choices/change-of-mind.ts';
 import {
   currentValues,
   isOwnAnswer,
@@ -75,15 +78,62 @@ export function askWithFollowUps(
     { isAsked: () => true, ask: (state) => askDecision(state, decision) },
     ...followUps(decision).map((followUp) => ({
       isAsked: (state: WizardState) =>
-        isChanged(start, state, decision) && isWorthAsking(state, followUp),
+        isChanged(start, state, decision) &&
+        !(isAboutRaftVolumes(followUp) && movesToRaft(start, state)) &&
+        isWorthAsking(state, followUp),
       ask: (state: WizardState) => askDecision(state, followUp),
     })),
+    ...raftVolumeStops(start),
     {
       isAsked: (state) => idsOf(decision).includes('autoscaling') && leavesAutoscaler(start, state),
       ask: askFixedReplicas,
     },
   ];
   return walk(start, stops, arrive);
+}
+
+const raftVolumeIds: readonly QuestionId[] = ['storage-class', 'storage-size'];
+
+const isAboutRaftVolumes = ({ questions: [{ id }] }: Decision): boolean =>
+  raftVolumeIds.includes(id);
+
+const usesRaft = (state: WizardState): boolean =>
+  currentValues(state).values.dispatch.backend === 'raft';
+
+/** Whether a user at a terminal has chosen Raft for a release that does not run it yet. */
+const hasNewRaft = (state: WizardState): boolean =>
+  !isScripted(state) && liveValuesOf(state)?.dispatch.backend !== 'raft' && usesRaft(state);
+
+const movesToRaft = (before: WizardState, after: WizardState): boolean =>
+  hasNewRaft(after) && !usesRaft(before);
+
+const volumeStop = (id: QuestionId, isAsked: Stop['isAsked']): Stop => ({
+  isAsked,
+  ask: (state) => askDecision({ ...state, hasChosenVolumes: true }, decisionFor(findQuestion(id))),
+});
+
+/**
+ * Returns the stops for class and size, which are asked if the user has chosen Raft since `start`.
+ * They show even a single class, because it cannot be changed later.
+ */
+export const raftVolumeStops = (start: WizardState): readonly Stop[] =>
+  raftVolumeIds.map((id) => volumeStop(id, (state) => movesToRaft(start, state)));
+
+/**
+ * Asks for the class and size that are still open when a flag, preset or file moves a release to Raft.
+ * @returns the same state if there is nothing to ask, or undefined if the user goes back
+ */
+export async function askOpenVolumes(state: WizardState): Promise<WizardState | undefined> {
+  if (state.choices.intent !== 'change' || state.hasChosenVolumes || !hasNewRaft(state))
+    return state;
+  const own = currentValues(state).layers.filter(({ origin }) => origin.kind !== 'preset');
+  const stops = raftVolumeIds
+    .filter((id) => !(id in state.choices.answers))
+    .filter((id) => !own.some(({ values }) => setsAnswer(values, findQuestion(id))))
+    .map((id) => volumeStop(id, () => true));
+  if (stops.length === 0) return state;
+  const answered = await walk(state, stops, arrive);
+  return answered && withoutLiveAnswers(answered);
 }
 
 /** Whether the user has just turned off the autoscaler of a running release. */

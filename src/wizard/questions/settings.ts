@@ -13,7 +13,7 @@ import { askName } from '../target/choose-release.ts';
 import { chooseCluster, connect } from '../target/connect.ts';
 import type { Option } from '../ui.ts';
 import { askAnyValue } from './any-value.ts';
-import { askWithFollowUps } from './ask.ts';
+import { askWithFollowUps, raftVolumeStops } from './ask.ts';
 import { askCallers, lacksProtection } from './ask-callers.ts';
 import { changeSection } from './change-section.ts';
 import { changedQuestions, hasEditedValues, markIf } from './changed-settings.ts';
@@ -126,7 +126,11 @@ async function change(state: WizardState, entry: string): Promise<WizardState | 
       return named && connect(named, 'back');
     }
     case 'value':
-      return walk(state, [{ isAsked: () => true, ask: askAnyValue }, callersStop(state)], arrive);
+      return walk(
+        state,
+        [{ isAsked: () => true, ask: askAnyValue }, ...raftVolumeStops(state), callersStop(state)],
+        arrive,
+      );
     case replicas.id:
       return askSetting(state, entry);
     case 'range':

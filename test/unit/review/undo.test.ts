@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { openLab, raft } from '../../support/memory/lab.ts';
 import { setImage } from '../../support/memory/others.ts';
+import { statusOfPod } from '../../support/memory/workloads.ts';
 
 test.each([
   ['upgrade --dry-run --storage-size 100Gi', false],
@@ -30,4 +31,19 @@ test.each([
   expect(screens[2]?.title).toBe('Change XERV on lab?');
   expect(screens[2]?.text.includes('may not read the data')).toBe(warns);
   expect(last?.panel?.notes[0]?.text).toContain(result);
+});
+
+test('“To undo” names the version of its revision, not the version that failed', async () => {
+  const { api, run } = await openLab(raft);
+  // The trial succeeds, so that the upgrade leaves a failed revision.
+  api.onCreate = (pod) => {
+    if (pod.kind !== 'Pod') return;
+    const containers = [{ ...pod.spec.containers[0], image: 'xerv' }];
+    pod.status = statusOfPod({ ...pod.spec, containers });
+  };
+  await run('upgrade --image registry.example/unpullable:0.1.1 --yes');
+
+  const { text } = await run('upgrade --image registry.example/xerv:0.1.2 --dry-run');
+  expect(text).toContain('Revision 2 failed');
+  expect(text).toMatch(/rollback 1 .*\s+XERV 0\.1\.0 may not read the data that 0\.1\.2 writes/);
 });

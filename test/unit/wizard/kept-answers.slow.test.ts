@@ -25,12 +25,12 @@ describe('another backend', () => {
 
   test('calls nothing current that the release lacks', async () => {
     const { wizard } = await openLab('install');
-    const { screens } = await wizard([...grow('3'), 'Raft', 'enter'], here);
+    const { screens } = await wizard([...grow('3'), 'Raft', 'enter', 'enter'], here);
     const current = screens.map(({ options = [] }) =>
       options.filter(({ note }) => note === 'current').map(({ label }) => label),
     );
     expect(screens.at(-1)?.title).toBe('How large should each volume be?');
-    expect(current.slice(-3)).toEqual([['Memory'], ['1'], []]);
+    expect(current.slice(-4)).toEqual([['Memory'], ['1'], [], []]);
   });
 
   const toReview = [raftPreset, 'esc', 'tab'];

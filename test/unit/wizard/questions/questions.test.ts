@@ -267,7 +267,7 @@ describe('a changed setting', () => {
     expect(answers).toEqual({ 'network-policy': 'true', 'api-clients': 'frontend' });
   });
 
-  it('asks for the StorageClass of raft where there are several', async () => {
+  it('asks for the StorageClass of raft', async () => {
     const { storageClasses } = richCluster;
     const raft: Steps = [
       [/What do you want to change/, 'Backend'],
@@ -279,9 +279,6 @@ describe('a changed setting', () => {
     expect(
       await change({ storageClasses }, ...raft, [/Which StorageClass/, 'frozen'], size),
     ).toEqual({ ...answers, 'storage-class': 'frozen' });
-    expect(await change({ storageClasses: storageClasses.slice(0, 1) }, ...raft, size)).toEqual(
-      answers,
-    );
   });
 
   it('can be the fix of a warning', async () => {

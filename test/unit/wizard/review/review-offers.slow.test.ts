@@ -63,7 +63,7 @@ describe('several replicas on Memory', () => {
     expect(offered(text)).toContain('--preset redis --preset keda');
   });
 
-  test.each([[['enter', 'Run one for me']], [['Raft']]])(
+  test.each([[['enter', 'Run one for me']], [['Raft', 'enter', 'enter']]])(
     'the review first offers another backend, and %j keeps the replicas',
     async (answers) => {
       const { wizard } = await openLab(evaluation);

@@ -215,7 +215,8 @@ export const onScaling: readonly Situation[] = [
       'XV-602': ['warn'],
       'XV-612': ['warn'],
       'XV-702': ['warn'],
-      'XV-703': ['warn'],
+      // The Secret is missing, and nginx would not use it for a rule without a host.
+      'XV-703': ['warn', 'warn'],
     },
   },
   {

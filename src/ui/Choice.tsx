@@ -29,6 +29,8 @@ import { useLiveState } from './use-live-state.ts';
 
 /** How long the cursor must stay on an option before we query the cluster. */
 const debounceMilliseconds = 150;
+/** After this pause on a field, `j` and `k` have only moved there, and begin no text such as `kong`. */
+const restMilliseconds = 500;
 const nothing: Advice = { lines: [], actions: [] };
 
 interface ChoiceProps {
@@ -146,6 +148,9 @@ function useChoice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
   const [{ text, cursor }, newestTyped, setTyped] = useLiveState(fieldWith(''));
   const newestText = () => newestTyped().text;
   const pendingKeys = useRef('');
+  const lastKeyAt = useRef(0);
+  /** The field on which the cursor rested before the pending keys. */
+  const restedOn = useRef<Option>(undefined);
   const [matches, setMatches] = useState('');
 
   const options = optionsFor(screen, text);
@@ -167,9 +172,9 @@ function useChoice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
   }, [initialScreen]);
 
   const type = (typed: Field) => {
-    // A key that begins a text did not mean its row, so the text goes to the first field.
+    // A key that begins a text did not mean its row, so the text goes to that field, or else to the first.
     const from = pendingKeys.current
-      ? undefined
+      ? restedOn.current
       : optionsFor(newestScreen(), newestText())[newestIndex()];
     const isEdited = typed.text !== newestText();
     setTyped(typed);
@@ -202,8 +207,19 @@ function useChoice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
   };
 
   useKeys((input, key) => {
+    const shown = optionsFor(newestScreen(), newestText());
+    const isMoving = /^[jk]/.test(pendingKeys.current);
+    const hasPaused = performance.now() - lastKeyAt.current > restMilliseconds;
+    lastKeyAt.current = performance.now();
+    if (!isMoving) restedOn.current = undefined;
+    else if (hasPaused && shown[newestIndex()]?.isField) {
+      restedOn.current = shown[newestIndex()];
+      pendingKeys.current = '';
+    }
+
     const list = {
-      options: optionsFor(newestScreen(), newestText()),
+      options: shown,
+      isMoving,
       cursor: newestIndex(),
       typed: newestTyped(),
       pending: pendingKeys.current,

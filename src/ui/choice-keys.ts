@@ -10,6 +10,8 @@ interface List {
   readonly typed: Field;
   /** The digit, or the run of `j` and `k`, that has just moved the cursor. It may yet begin a text, such as `kong`. */
   readonly pending: string;
+  /** Whether the last key was a `j` or `k` that moved the cursor. */
+  readonly isMoving: boolean;
   /** The ticked values, or undefined if the list has nothing to tick. */
   readonly ticked: readonly string[] | undefined;
   readonly actions: readonly KeyAction[];
@@ -97,9 +99,9 @@ function isRowNumber(list: List, character: string): boolean {
 
 /** Returns the row that a key moves to. A run of `j` and `k` passes over fields, or it could not reach the rows behind them. */
 function cursorAfter(list: List, character: string, key: Key): number | undefined {
-  const { cursor, options, pending } = list;
+  const { cursor, options, isMoving } = list;
   const count = options.length;
-  const lettersMove = !takesName(list) || isOutsideText(list) || /^[jk]/.test(pending);
+  const lettersMove = !takesName(list) || isOutsideText(list) || isMoving;
   const shortcut = lettersMove ? character : '';
   if (key.downArrow || shortcut === 'j') return (cursor + 1) % count;
   if (key.upArrow || shortcut === 'k') return (cursor + count - 1) % count;

@@ -1,5 +1,5 @@
 import { PassThrough } from 'node:stream';
-import { setImmediate } from 'node:timers/promises';
+import { setImmediate, setTimeout } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { withoutColours } from '../../../src/base/printable.ts';
 import type { Diagnosis, ReleaseEvent } from '../../../src/release/events.ts';
@@ -125,6 +125,24 @@ test.each([
   stdin.write('q\r');
 
   expect(await reply).toMatchObject(expected);
+});
+
+test.each([
+  { keys: 'jj', later: 'redis://cache', expected: { value: 'url', typed: 'redis://cache' } },
+  { keys: 'j', later: 'j', expected: { value: 'url' } },
+  { keys: 'j', later: 'kong', expected: { value: 'other', typed: 'kong' } },
+  { keys: '2', later: '0.0.0.5', expected: { value: 'other', typed: '20.0.0.5' } },
+])('after $keys and a pause on a field, a list takes $later', async ({ keys, later, expected }) => {
+  const { ui, stdin, untilDrawn } = openScreens();
+  const reply = ui.choose({ title: 'Where?', options: servers });
+  await untilDrawn('Where?');
+
+  stdin.write(keys);
+  await untilDrawn(keys === 'jj' ? '❯ URL' : '❯ Other');
+  await setTimeout(600);
+  stdin.write(`${later}\r`);
+
+  expect(await reply).toEqual({ kind: 'chosen', ...expected });
 });
 
 test('a password stays masked if its URL follows the digit of a row', async () => {

@@ -50,9 +50,8 @@ export async function describeChange(
   const { api, chartVersion, chartDefaults, effective, live } = draft;
   if (!live) return { summary: [], risks: [] };
 
-  // Only helm's record has the defaults of a subchart, so they would look like a change.
   const isParent = isOfParentChart(effective);
-  const before = liveSide({ chartDefaults }, isParent ? { ...live, chartValues: {} } : live);
+  const before = liveSide({ chartDefaults }, live, isParent);
   const after = { effective, objects: manifest.objects };
   const oldSettings = await settingsWithRoutes(draft, before, signal);
   const newSettings = withClass(await settingsWithRoutes(draft, after, signal), raftClass);

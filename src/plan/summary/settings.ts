@@ -16,7 +16,7 @@ import { plainQuantity } from '../../values/quantity.ts';
 import { isAutoscaled } from '../../values/scale.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
-import { valuesInEffect } from '../values/values-in-effect.ts';
+import { earlierParentDefaults, valuesInEffect } from '../values/values-in-effect.ts';
 
 /** A release before or after a change. */
 export interface Rendered {
@@ -29,8 +29,11 @@ export interface Rendered {
 export function liveSide(
   { chartDefaults }: Pick<Draft, 'chartDefaults'>,
   { chartValues, values, manifest }: StoredRelease,
+  isParent = false,
 ): Rendered {
-  const defaults = mergeTrees(chartDefaults, chartValues as Tree);
+  const defaults = isParent
+    ? earlierParentDefaults(chartDefaults, chartValues as Tree)
+    : mergeTrees(chartDefaults, chartValues as Tree);
   return { effective: coalesce(defaults, values as Tree), objects: manifest.objects };
 }
 

@@ -9,7 +9,7 @@ import type { Values } from '../../values/schema/index.ts';
 import { getNode, isTree, leaves, type Path, type Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import { startsAutoscaler } from './ignored-choices.ts';
-import { isOfParentChart, typedValuesFor } from './values-in-effect.ts';
+import { earlierParentDefaults, isOfParentChart, typedValuesFor } from './values-in-effect.ts';
 
 /**
  * Lists the values that no choice of the review describes, such as `podAntiAffinity.type:
@@ -27,11 +27,16 @@ export function otherValues(
   describe = describeValue,
   objects: readonly ManifestObject[] = [],
 ): readonly string[] {
-  const before = coalesce(chartDefaults, (live?.values ?? {}) as Tree);
+  const isParent = isOfParentChart(effective);
+  // A team edits a parent chart's defaults as others edit a values file.
+  const defaults =
+    isParent && live
+      ? earlierParentDefaults(chartDefaults, live.chartValues as Tree)
+      : chartDefaults;
+  const before = coalesce(defaults, (live?.values ?? {}) as Tree);
   const values = typedValuesFor(chart, effective, objects);
   const liveValues =
     live && typedValuesFor(chart, before, chart.bundled ? [] : live.manifest.objects);
-  const isParent = isOfParentChart(effective);
   const described = isParent ? [] : describedPaths(values, liveValues);
   const isMinimum = !isParent && startsAutoscaler(layers, values);
   const changes = live

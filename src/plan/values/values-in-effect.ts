@@ -57,6 +57,25 @@ export function liftXervValues(values: Tree, ownDefaults: Tree = values): Tree {
   return coalesce(chartDefaults, lifted);
 }
 
+/**
+ * Returns the defaults with which a parent chart's revision ran, as far as the new chart sets those keys.
+ * helm's record also has the defaults of the subcharts, which would look like a change.
+ */
+export function earlierParentDefaults(defaults: Tree, recorded: Tree): Tree {
+  // helm's own commands do not show the defaults of a record.
+  return Object.keys(recorded).length === 0 ? defaults : pickKeys(defaults, recorded);
+}
+
+function pickKeys(keys: Tree, from: Tree): Tree {
+  const entries = Object.entries(keys).flatMap(([key, node]) => {
+    const old = getNode(from, [key]);
+    if (isTree(node)) return [[key, pickKeys(node, isTree(old) ? old : {})]];
+    // helm may drop a null from its record.
+    return old === undefined && node !== null ? [] : [[key, old ?? null]];
+  });
+  return Object.fromEntries(entries);
+}
+
 /** Keeps the checks from taking a parent chart's own values for XERV's. */
 export function untypedValuesFor(
   effective: Tree,

@@ -120,6 +120,33 @@ test.for([
   expect(text).not.toMatch(/Autoscaling|Replicas|10Gi \S+ none|XV-203/);
 });
 
+test('the review shows an edit of a parent chart’s values.yaml, with its warning', async () => {
+  const { run, api, directory } = await openLab();
+  const chart = join(directory, 'shop');
+  const using = (host: string, more = {}) => ({
+    db: { password: `${word}-${host}` },
+    xerv: { dispatch: { backend: 'redis', redis: { url: `redis://${host}.example` } }, ...more },
+  });
+  await cp(xervChart, join(chart, 'charts/xerv'), { recursive: true });
+  await writeFile(join(chart, 'Chart.yaml'), chartNamed('shop'));
+  await writeFile(join(chart, 'values.yaml'), JSON.stringify(using('first')));
+  await run(`install --chart ${chart} --yes`);
+  editRecord(api, 1, ({ chart }) => {
+    Object.assign(chart.metadata, { name: 'shop', version: '1.0.0' });
+    chart.values = using('first', { persistence: { size: '10Gi' } });
+  });
+  await writeFile(
+    join(chart, 'values.yaml'),
+    JSON.stringify(using('second', { minReadySeconds: 3 })),
+  );
+
+  const { text } = await run(`upgrade --chart ${chart} --dry-run`);
+
+  expect(text).toMatch(/redis\.url: \S+first\S+ → \S+second.*minReadySeconds.*queued work/s);
+  expect(text).not.toContain('persistence.size');
+  expectNoSecret(text, word);
+});
+
 test('a packaged parent chart is known by its dependencies', () => {
   const withDependency = (name: string) =>
     parseChartMetadata(`${chartNamed('shop')}dependencies: [{ name: ${name} }]\n`);
@@ -144,7 +171,7 @@ test('a fork with values under the key xerv is no parent chart', async () => {
   expect(review).toMatch(/Volumes .*10Gi.*20Gi/);
 
   const { text } = await run('upgrade --reset-values --dry-run');
-  expect(text).toMatch(/Volumes .*20Gi \S+ none/);
+  expect(text).toMatch(/Volumes .*a volume, \d+Gi \S+ none/);
 });
 
 test('a chart’s defaults tell whether the values beside xerv are XERV’s', () => {

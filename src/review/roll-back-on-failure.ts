@@ -150,7 +150,8 @@ async function decide(
   const risk = await findUndoRisk(attempt, revision);
   if (risk) return skipped(risk);
   if (progress.failedTrial && restoresCurrent) return { kind: 'still-runs', revision };
-  if (await findSwap(attempt.deps.access)) return skipped(swapReason);
+  if (progress.wasStoppedBySwap || (await findSwap(attempt.deps.access)))
+    return skipped(swapReason);
   return { kind: 'undo', action: onFailure };
 }
 

@@ -4,7 +4,7 @@ import { isUnclear, lostServer, stoppedBySwap } from '../../cluster/helm/failure
 import { type HookOptions, hookSeconds } from '../../cluster/helm/hooks.ts';
 import { patienceSeconds } from '../../cluster/hiccups/patience.ts';
 import { isServerAway } from '../../cluster/hiccups/recognise.ts';
-import { findSwap } from '../../cluster/kubeconfig/changes.ts';
+import { findOtherCluster } from '../../cluster/kubeconfig/changes.ts';
 import type {
   ClusterAccess,
   FailedRun,
@@ -34,7 +34,7 @@ export type Watched = Required<Pick<UninstallOptions, 'signal' | 'recover'>> &
 /**
  * Runs helm, and asks the API server now and then whether it is still there. helm's own requests have
  * no time limit, so this stops helm once the wait for the server has run out.
- * After a hook, helm reads the kubeconfig again, so a swap stops a helm with hooks, too.
+ * After a hook, helm reads the kubeconfig again, so another server in that file stops a helm with hooks, too.
  */
 export async function whileServerAnswers(
   {
@@ -97,7 +97,8 @@ async function askServer(api: ReadApi, signal: AbortSignal): Promise<HelmFailure
   return !answer.ok && answer.failure.isHiccup ? lostServer(answer.failure.message) : undefined;
 }
 
+/** Without its context, helm fails by itself and harms nothing. The file may also be whole again in time. */
 async function askKubeconfig(access: ClusterAccess): Promise<HelmFailure | undefined> {
-  const swap = await findSwap(access);
+  const swap = findOtherCluster(access);
   return swap && stoppedBySwap(swap);
 }

@@ -80,6 +80,7 @@ export async function applyWithHelm(
   if (attempts.conflict && !attempts.conflict.isUnknown)
     return { kind: 'conflict-after-wait', conflict: attempts.conflict };
   if (!result.ok) {
+    if (result.failure.swap) progress.wasStoppedBySwap = true;
     await recordFailure(attempt, run, result.failure);
     return { kind: 'helm-failed', failure: result.failure };
   }

@@ -61,6 +61,8 @@ export interface Progress {
   foundConflict?: boolean;
   /** Set if a wait has ended because it could not read the cluster, and not because it saw a failure. */
   hasLostSight?: true;
+  /** Set if a swap has stopped helm. Nothing has failed then, even if the kubeconfig is restored. */
+  wasStoppedBySwap?: true;
   /** How many calls had met a hiccup when the change last looked for conflicts. */
   hiccupsAtLastLook?: number;
   /** Set while helm has succeeded, but the cluster has not shown whether it finished its work. */

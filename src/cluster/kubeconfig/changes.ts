@@ -29,16 +29,24 @@ export async function findSwap(access: Access): Promise<Swap | undefined> {
     await clock.sleep(rereads.pauseMilliseconds);
     current = reread(access);
   }
-  if (!current || !server || normalise(current.server) === normalise(server)) return undefined;
-
-  if (current.server)
-    return describeSwap(
-      `Context ${context} now leads to ${current.server}, not to ${server}.`,
-      `The kubeconfig ${kubeconfig} has changed since this program connected.`,
-    );
+  if (!current || !server) return undefined;
+  if (current.server) return findOtherCluster(access, current.server);
   return describeSwap(
     `Context ${context} no longer leads to ${server}.`,
     current.problem?.message ?? `The kubeconfig ${kubeconfig} is missing, or lacks that context.`,
+  );
+}
+
+/** Like `findSwap`, but an unreadable kubeconfig or a missing context is no problem. */
+export function findOtherCluster(
+  access: Access,
+  current = reread(access)?.server,
+): Swap | undefined {
+  const { context, server, kubeconfig } = access;
+  if (!current || !server || normalise(current) === normalise(server)) return undefined;
+  return describeSwap(
+    `Context ${context} now leads to ${current}, not to ${server}.`,
+    `The kubeconfig ${kubeconfig} has changed since this program connected.`,
   );
 }
 
@@ -113,6 +121,6 @@ function isPipe(path: string): boolean {
 }
 
 /** A login may write the same address with a default port or a final slash. The path counts: it names Rancher's clusters. */
-function normalise(server = ''): string {
+function normalise(server: string): string {
   return (URL.canParse(server) ? new URL(server).href : server).replace(/\/$/, '');
 }

@@ -70,6 +70,9 @@ function isFile(path: string): boolean {
   }
 }
 
+/** The guards read each file again and again, and parsing hundreds of contexts each time costs seconds. */
+const lastReads = new Map<string, { readonly checksum: string; readonly read: ReadKubeconfig }>();
+
 /**
  * Reads one kubeconfig file, YAML or JSON. Problems name the file and the line but never quote the
  * content, because it holds credentials.
@@ -89,8 +92,13 @@ export function readKubeconfigFile(path: string): ReadKubeconfig {
     return broken(path, 'cannot be read', code ?? 'unknown reason');
   }
 
+  const checksum = checksumOf(content);
+  const last = lastReads.get(path);
+  if (last?.checksum === checksum) return last.read;
   try {
-    return parseKubeconfig(path, content);
+    const read = parseKubeconfig(path, content);
+    lastReads.set(path, { checksum, read });
+    return read;
   } catch {
     return broken(path, 'is not valid YAML', 'an alias cannot be resolved');
   }
@@ -172,6 +180,7 @@ export function parseKubeconfigYaml(content: string): {
 } {
   const document = parseDocument(content, {
     schema: 'failsafe',
+    merge: true,
     uniqueKeys: false,
     prettyErrors: false,
   });

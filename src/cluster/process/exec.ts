@@ -1,4 +1,6 @@
 import { execa, type Result, type Subprocess } from 'execa';
+import { clock } from '../../base/clock.ts';
+import { timeAwake } from '../../base/heartbeat.ts';
 import { shareSignal } from '../../base/share-signal.ts';
 import type { DebugLog } from '../debug-log.ts';
 import type { Exec, ExecOptions, ExecResult } from '../types.ts';
@@ -76,14 +78,30 @@ function endOnAbortOrTimeout(
     if (hasExited(child)) endGroup(child.pid);
   };
   child.once('exit', () => child.killed && endGroup(child.pid));
-  const timer = timeoutMilliseconds ? setTimeout(end, timeoutMilliseconds, timeLimit) : undefined;
+  const clearTimer = timeoutMilliseconds
+    ? afterTimeAwake(timeoutMilliseconds, () => end(timeLimit))
+    : undefined;
   const onAbort = (): void => end();
   shareSignal(signal);
   signal?.addEventListener('abort', onAbort, { once: true });
   return () => {
-    clearTimeout(timer);
+    clearTimer?.();
     signal?.removeEventListener('abort', onAbort);
   };
+}
+
+/**
+ * Works like `setTimeout`, whose own time includes the sleep of a Mac.
+ * @returns a function that clears the timer
+ */
+function afterTimeAwake(milliseconds: number, act: () => void): () => void {
+  const deadline = timeAwake(clock) + milliseconds;
+  let timer = setTimeout(function check() {
+    const rest = deadline - timeAwake(clock);
+    if (rest > 0) timer = setTimeout(check, rest);
+    else act();
+  }, milliseconds);
+  return () => clearTimeout(timer);
 }
 
 const running = new Set<Subprocess>();

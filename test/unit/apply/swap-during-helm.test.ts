@@ -15,9 +15,10 @@ const cancelled = { kind: 'cancelled', message: '', detail: '', next: '' } as co
 test.each([
   { change: 'a swap', address: 'https://second.invalid', ends: { failure: { swap: {} } } },
   { change: 'a new login', address: server, ends: { ok: true } },
+  { change: 'an emptied file', address: '', ends: { ok: true } },
 ])('after $change, a helm that waits for a hook ends with $ends', async ({ address, ends }) => {
   const kubeconfig = join((await foldersWith()).workingDirectory, 'config');
-  await writeFile(kubeconfig, formatKubeconfig(address, 'second'));
+  await writeFile(kubeconfig, address && formatKubeconfig(address, 'second'));
   const { signal } = new AbortController();
   const deps = {
     access: { kubeconfig, context: 'default', server },
@@ -28,7 +29,7 @@ test.each([
     deps,
     { signal, hasHooks: true, recover: async () => 'stop' },
     async (helm) => {
-      await sleep(500);
+      await sleep(address ? 500 : 1500);
       return helm.signal.aborted ? { ok: false, failure: cancelled } : { ok: true, value: '' };
     },
   );

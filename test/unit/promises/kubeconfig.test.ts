@@ -1,7 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import * as watchServer from '../../../src/apply/helm/watch-server.ts';
 import { createApi } from '../../../src/cluster/api/api.ts';
+import { stoppedBySwap } from '../../../src/cluster/helm/failures.ts';
+import { describeSwap } from '../../../src/cluster/kubeconfig/changes.ts';
 import { editRecord } from '../../support/memory/helm.ts';
 import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
 import { fakeTransport } from '../cluster/fake-transport.ts';
@@ -84,6 +87,21 @@ describe('a kubeconfig that is swapped', () => {
     expect(text).toContain(
       `No automatic rollback: the kubeconfig has changed.\n! ${bothAddresses}`,
     );
+  });
+
+  test('and restored gets no automatic rollback of the helm that it has stopped', async () => {
+    const lab = await openLab(raft);
+    const { whileServerAnswers } = watchServer;
+    vi.spyOn(watchServer, 'whileServerAnswers').mockImplementationOnce(async (...call) => {
+      await whileServerAnswers(...call);
+      editRecord(lab.api, 2, ({ info }) => Object.assign(info, { status: 'failed' }));
+      return { ok: false, failure: stoppedBySwap(describeSwap(bothAddresses, '')) };
+    });
+
+    const { code, text } = await lab.run('upgrade --log-level warn --rollback-on-failure --yes');
+
+    expect(code, text).toBe(4);
+    expect(text).toContain('No automatic rollback: the kubeconfig has changed.');
   });
 
   test('does not stop a restart, which needs no helm', async () => {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { clock } from '../../../../src/base/clock.ts';
 import { findSwap } from '../../../../src/cluster/kubeconfig/changes.ts';
+import { readKubeconfigFile } from '../../../../src/cluster/kubeconfig/kubeconfig-files.ts';
 import { foldersWith } from '../../../support/folders.ts';
 import { formatKubeconfig } from '../../../support/kubeconfig.ts';
 
@@ -20,6 +21,11 @@ async function open(content?: string) {
 
 test.each([
   ['new credentials', formatKubeconfig(server, 'second')],
+  [
+    'a merge key',
+    `clusters: [{name: a, cluster: {server: "${server}"}}]
+contexts: [{name: base, context: &base {cluster: a}}, {name: default, context: {<<: *base, namespace: team}}]`,
+  ],
   ['another spelling', formatKubeconfig('https://rancher.invalid:443/k8s/clusters/c-1/')],
   [
     'a further context that is now the current one',
@@ -66,4 +72,13 @@ test.skipIf(process.platform === 'win32')('a pipe is not read again', async () =
   const { access } = await open();
   execFileSync('mkfifo', [access.kubeconfig]);
   expect(await findSwap(access)).toBeUndefined();
+});
+
+test('a kubeconfig is parsed again only if its content has changed', async () => {
+  const { kubeconfig } = (await open(formatKubeconfig(server))).access;
+  const first = readKubeconfigFile(kubeconfig);
+  expect(readKubeconfigFile(kubeconfig)).toBe(first);
+
+  writeFileSync(kubeconfig, formatKubeconfig(server.replace('c-1', 'c-2')));
+  expect(readKubeconfigFile(kubeconfig)).not.toEqual(first);
 });

@@ -2,6 +2,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { clock } from '../../../../src/base/clock.ts';
 import { createExec, streamLines } from '../../../../src/cluster/process/exec.ts';
 import type { ExecOptions } from '../../../../src/cluster/types.ts';
 import { eventually } from '../../../support/cluster.ts';
@@ -29,6 +30,15 @@ describe.skipIf(process.platform === 'win32')('exec', () => {
       timedOut: false,
       cancelled: false,
     });
+  });
+
+  test('does not count sleep against the time limit', async ({ onTestFinished }) => {
+    const asleep = vi.spyOn(clock, 'asleep').mockReturnValue(0);
+    onTestFinished(() => asleep.mockRestore());
+    const running = shell('sleep 0.3', { timeoutMilliseconds: 50 });
+    asleep.mockReturnValue(60_000);
+
+    expect(await running).toMatchObject({ exitCode: 0, timedOut: false });
   });
 
   test('writes the input and closes stdin', async () => {

@@ -80,7 +80,7 @@ async function* failBeforeHelm(attempt: Attempt, problem: Problem): Ending {
 }
 
 const adviseAfterOutage = (attempt: Attempt): string[] =>
-  attempt.deps.patience?.isOver ? [adviseFinish(attempt)] : [];
+  attempt.deps.patience?.isOver || attempt.progress.hasLostSight ? [adviseFinish(attempt)] : [];
 
 async function* failAfterWait(attempt: Attempt, { why, problem, isUnknown }: Conflict): Ending {
   const { deps, change, progress } = attempt;

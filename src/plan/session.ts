@@ -9,6 +9,7 @@ import { openApi } from '../cluster/api/connection.ts';
 import { createHelm, type HelmDependencies } from '../cluster/helm/helm.ts';
 import { historyLimitOf } from '../cluster/helm/history-limit.ts';
 import { openReleaseStorage } from '../cluster/helm/storage/releases.ts';
+import { withLoginTries } from '../cluster/hiccups/login-tries.ts';
 import { Patience } from '../cluster/hiccups/patience.ts';
 import { patientApi } from '../cluster/hiccups/patient-api.ts';
 import { patientRunInPod, retryingRunInPod } from '../cluster/hiccups/pod-commands.ts';
@@ -21,6 +22,7 @@ import {
 import { resolveAccess } from '../cluster/kubeconfig/kubeconfig.ts';
 import { createExec } from '../cluster/process/exec.ts';
 import { findProgram } from '../cluster/process/find-program.ts';
+import { LoginOutput } from '../cluster/process/klog.ts';
 import { createRunInPod } from '../cluster/process/run-in-pod.ts';
 import type { ClusterAccess, Exec, HelmResult, HelmVersion } from '../cluster/types.ts';
 import {
@@ -43,6 +45,7 @@ export interface Session extends ReleaseReader {
   readonly target: Target;
   readonly timeoutSeconds: number | undefined;
   readonly helmVersion: HelmVersion;
+  readonly loginOutput: LoginOutput;
   /** Opens the cluster for one change. Its requests wait for the API server; those of the session never do. */
   readonly withConsent: (consent: Consent) => ReleaseWriter;
   /** The access for steps that write nothing, and so need no consent. A write through it throws. */
@@ -66,7 +69,12 @@ export async function openSession(
   const { access } = resolved;
 
   const exec = refusingSwaps(createExec(debug), access);
-  const { api, identify, close } = openCluster(context, { access, namespace, kubectl, exec });
+  const { api, loginOutput, identify, close } = openCluster(context, {
+    access,
+    namespace,
+    kubectl,
+    exec,
+  });
 
   try {
     const helmEnv = { ...env, ...(historyMax && { HELM_MAX_HISTORY: historyMax }) };
@@ -108,7 +116,13 @@ export async function openSession(
     };
     const hideLookups = hidingLookups(context, { ...reader, helm, target });
     const writerFor = (writes: Writes, patience?: Patience): ReleaseWriter => {
-      const writer = guardWrites(connection, helmDependencies, writes, patience);
+      const retrying = patience && withLoginTries(connection, patience, signal);
+      const writer = guardWrites(
+        { ...connection, ...retrying },
+        helmDependencies,
+        writes,
+        patience,
+      );
       return {
         ...writer,
         releases: hideLookups(writer.releases),
@@ -122,6 +136,7 @@ export async function openSession(
       helmVersion: usableVersion(version),
       timeoutSeconds,
       target,
+      loginOutput,
       withConsent: () => writerFor(context.writes, new Patience({ ...clock, signal })),
       withoutConsent,
       close,
@@ -145,6 +160,7 @@ function openCluster(
   { access, namespace, kubectl, exec }: ClusterOptions,
 ) {
   let identity: ClusterIdentity | undefined;
+  const loginOutput = new LoginOutput();
   const api = openApi(access, {
     kubectl,
     exec,
@@ -152,6 +168,7 @@ function openCluster(
     debug,
     quitting: signal,
     onStderrLine: (line) => showOnStderr(`${line}\n`),
+    onEveryLine: (line) => loginOutput.add(line),
     verify: async (renewed, until) =>
       identity && verifyIdentity(renewed, identity, { namespace, access, signal: until }),
   });
@@ -159,6 +176,7 @@ function openCluster(
 
   return {
     api,
+    loginOutput,
     identify: async (target: CommandTarget): Promise<ClusterIdentity> => {
       identity = await readIdentity(api, { namespace, access, target, signal });
       return identity;

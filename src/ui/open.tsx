@@ -1,6 +1,7 @@
 import { type AppProps, Box, render, useApp } from 'ink';
 import { createRef, type ReactNode, type Ref, useImperativeHandle } from 'react';
 import type { ReleaseEvent } from '../release/events.ts';
+import { notice } from '../release/outcome.ts';
 import type { Shell } from '../shell/dialects.ts';
 import type { Folders } from '../wizard/files/paths.ts';
 import type { OpenEditor, Reply, Ui } from '../wizard/ui.ts';
@@ -35,6 +36,8 @@ export function openInkUi(options: InkUiOptions): Ui {
   /** What was said while a question is open; undefined if none is. */
   let held: string[] | undefined;
   let pendingMessages: string[] = [];
+  /** Adds an event to the change on the screen; undefined if none runs. */
+  let showEvent: ((event: ReleaseEvent) => void) | undefined;
 
   const ink = createRef<AppProps>();
   const frame = (screen: ReactNode) => (
@@ -80,8 +83,9 @@ export function openInkUi(options: InkUiOptions): Ui {
       const draw = () => app.rerender(frame(<Busy text={text} messages={[...messages]} />));
       draw();
       const result = await work((line) => {
-        // A login plugin may print long after we connected. That must not replace the question.
+        // A login plugin may print long after we connected. That must not replace a question or a rollout.
         if (held) return void held.push(line.trim());
+        if (showEvent) return line.trim() ? showEvent(notice(line.trim())) : undefined;
         messages.push(line.trim());
         draw();
       });
@@ -95,13 +99,19 @@ export function openInkUi(options: InkUiOptions): Ui {
     review: (screen) => ask((onReply) => <Confirmation screen={screen} onReply={onReply} />),
     follow: async (title, events) => {
       const seen: ReleaseEvent[] = [];
+      const show = (event: ReleaseEvent) => {
+        seen.push(event);
+        app.rerender(frame(<Rollout title={title} events={[...seen]} />));
+      };
       for (;;) {
-        const next = await events.next();
+        showEvent = show;
+        const next = await events.next().finally(() => {
+          showEvent = undefined;
+        });
         const event = seen.findLast((event) => event.type === 'outcome');
         if (next.done && event) return { outcome: next.value, event };
         if (next.done) throw new Error('a change ended without an outcome');
-        seen.push(next.value);
-        app.rerender(frame(<Rollout title={title} events={[...seen]} />));
+        show(next.value);
       }
     },
     read: async (title, text, from = 'start') => {

@@ -16,6 +16,7 @@ import { defaultLimit } from '../../src/cluster/helm/history-limit.ts';
 import { openReleaseStorage } from '../../src/cluster/helm/storage/releases.ts';
 import { Manifest, parseManifest } from '../../src/cluster/objects/manifest.ts';
 import { createExec } from '../../src/cluster/process/exec.ts';
+import { LoginOutput } from '../../src/cluster/process/klog.ts';
 import { createRunInPod } from '../../src/cluster/process/run-in-pod.ts';
 import type { ClusterAccess } from '../../src/cluster/types.ts';
 import {
@@ -207,6 +208,7 @@ export async function planRollback(
     helmVersion: version.value,
     historyLimit: defaultLimit,
     timeoutSeconds: undefined,
+    loginOutput: new LoginOutput(),
     withConsent: () => deps,
     withoutConsent: deps,
     close: async () => {},

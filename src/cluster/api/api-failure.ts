@@ -53,6 +53,10 @@ export function refusesLogin({ path }: Pick<ApiRequest, 'path'>, failure: ApiFai
   return kind === 'unauthorized' && !isFromPod;
 }
 
+/** Rancher answers an expired token with a 403 for this user, where Kubernetes answers 401. */
+export const isUnauthenticated = (text: string): boolean =>
+  /User \\*"system:unauthenticated\\*"/.test(text);
+
 function parseStatus(body: string): z.infer<typeof statusSchema> | undefined {
   if (!body.startsWith('{')) return undefined;
   try {
@@ -97,6 +101,8 @@ function fromPlainText({ status, contentType, body }: ApiAnswer): ApiFailure {
     return { kind: 'unreachable', status, message };
   }
   const message = text || `HTTP ${status} without a message`;
+  if (status === 403 && isUnauthenticated(text))
+    return { kind: 'unauthorized', status: 401, message };
   if (status < 500) return { kind: kindOf(status, undefined), status, message };
   return { kind: connectionFailureKind(body.trim()) ?? 'other', status, message };
 }

@@ -6,6 +6,8 @@ import { type Link, type LinkDependencies, openLink } from './link.ts';
 import { type ApiRequest, noAnswer, type Transport, type TransportResult } from './transport.ts';
 
 export interface ConnectionDependencies extends LinkDependencies {
+  /** Gets the same lines as `onStderrLine`, and their repeats. */
+  readonly onEveryLine?: (line: string) => void;
   /** Aborts when the user quits. Requests still work afterwards, for the clean-up. */
   readonly quitting?: AbortSignal;
   /** Tests whether a new proxy reaches the same cluster as the first. Returns the failure if not. */
@@ -22,8 +24,12 @@ const maxRestarts = 3;
  * @throws never
  */
 export function openApi(access: ClusterAccess, given: ConnectionDependencies): Api {
-  const dependencies = { ...given, onStderrLine: withoutRepeats(given.onStderrLine) };
-  const transport = openTransport(access, dependencies);
+  const showOnce = withoutRepeats(given.onStderrLine);
+  const onStderrLine = (line: string): void => {
+    showOnce(line);
+    given.onEveryLine?.(line);
+  };
+  const transport = openTransport(access, { ...given, onStderrLine });
   return createApi(transport, access.requestTimeoutMilliseconds, given.quitting);
 }
 

@@ -30,6 +30,7 @@ const maxConcurrent = 64;
 export function createProxyTransport(proxy: KubectlProxy, pathPrefix: string): Transport {
   const agent = new Agent({ keepAlive: true, maxSockets: maxConcurrent });
   let loggedIn = false;
+  let answeredAt = 0;
 
   return {
     send: (request) =>
@@ -49,7 +50,9 @@ export function createProxyTransport(proxy: KubectlProxy, pathPrefix: string): T
         };
 
         const onAbort = (): void => stop(noAnswer('cancelled', cancelledMessage));
-        const asksForLogin = (): boolean => !loggedIn && proxy.spokeAt() >= startedAt;
+        // kubectl holds back all requests during a login, even those that start after its prompt.
+        const asksForLogin = (): boolean =>
+          proxy.spokeAt() >= startedAt || proxy.spokeAt() > answeredAt;
         const onTimeout = (): void => {
           if (!asksForLogin()) stop(noAnswer('timeout', timeoutMessage(request)));
           else if (Date.now() - startedAt < loginLimit) timer = setTimeout(onTimeout, 1_000);
@@ -64,7 +67,10 @@ export function createProxyTransport(proxy: KubectlProxy, pathPrefix: string): T
             .then((answer) => withQuestion(answer, proxy))
             .then(
               (answer) => {
+                answeredAt = Date.now();
                 loggedIn ||= answer.status < 400;
+                // The prompt of a login that has worked does not explain a later failure.
+                if (answer.status < 400) proxy.forgetOutput();
                 settle({ answered: true, answer });
               },
               (error: Error) => stop(noAnswer('unreachable', error.message)),

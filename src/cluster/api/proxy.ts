@@ -38,6 +38,7 @@ export interface KubectlProxy {
   endsWithin(milliseconds: number): Promise<boolean>;
   /** The last lines of kubectl's stderr; they say why it ended. */
   lastOutput(): string;
+  forgetOutput(): void;
   /** When a credential plugin last wrote a line for the user, as Date.now(); 0 for never. */
   spokeAt(): number;
   /**
@@ -140,6 +141,7 @@ function launch(options: ProxyOptions, directory: string, socketPath: string) {
       return ended;
     },
     lastOutput: stderr.lastOutput,
+    forgetOutput: stderr.forgetOutput,
     spokeAt: () => spokeAt,
     close: async (isIdle = false) => {
       closing = true;

@@ -1,4 +1,5 @@
 import { redact } from '../../values/redact.ts';
+import { isUnauthenticated } from '../api/api-failure.ts';
 import { explainRefusal, readRefusal } from '../failures/refusal.ts';
 import { hasClearCause, tellsOfBusyServer, tellsOfHiccup } from '../hiccups/recognise.ts';
 import type { HelmFailure, Swap } from '../types.ts';
@@ -23,8 +24,12 @@ interface FailureRule {
 
 const release = ({ release: name }: HelmContext) => `release ${name ?? ''}`.trim();
 const inNamespace = ({ namespace }: HelmContext) => (namespace ? ` -n ${namespace}` : '');
-const logInAgain =
-  "Log in again with your provider's CLI, or check your connection. Then run this again.";
+
+const refusedLogin = {
+  kind: 'unauthorized',
+  message: 'The cluster does not accept your credentials.',
+  next: "Log in again with your provider's CLI, or check your connection. Then run this again.",
+} as const;
 
 const unreachable = {
   kind: 'unreachable',
@@ -55,10 +60,9 @@ const failedRequest = /"https?:\/\/|response body|the server|etcdserver|apiserve
  */
 const rules: readonly FailureRule[] = [
   {
-    kind: 'unauthorized',
+    ...refusedLogin,
     pattern: /asked for the client to provide credentials|getting credentials|\bUnauthorized\b/,
-    message: () => 'The cluster does not accept your credentials.',
-    next: logInAgain,
+    message: () => refusedLogin.message,
   },
   {
     ...unreachable,
@@ -150,6 +154,7 @@ const rules: readonly FailureRule[] = [
 export function classifyHelmError(stderr: string, context: HelmContext): HelmFailure {
   const detail = errorPart(stderr);
   if (lacksSchema(detail) && tellsOfHiccup(detail)) return lostServer(detail);
+  if (isUnauthenticated(detail)) return { ...refusedLogin, detail: redact(detail) };
 
   const refusal = readRefusal(detail);
   if (refusal) {

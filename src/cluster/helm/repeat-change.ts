@@ -1,5 +1,7 @@
 import { clock } from '../../base/clock.ts';
 import { writePauses } from '../api/retry.ts';
+import { loginPauses } from '../hiccups/login-tries.ts';
+import { tellsOfFailedPlugin } from '../hiccups/recognise.ts';
 import type { HelmFailure, HelmResult, UninstallOptions } from '../types.ts';
 import { isUnclear, lostServer } from './failures.ts';
 
@@ -25,9 +27,9 @@ export async function repeatChange(
     const isHiccup = await findHiccup?.({ failure: ended.failure, startedAt, endedAt });
     const failure = isHiccup ? asHiccup(ended.failure) : ended.failure;
     const result = { ok: false, failure } as const;
-    if (failure.kind !== 'transient' && !failure.isHiccup && !failure.hidesCause) return result;
+    if (!isSafeToRepeat(failure) && !failure.isHiccup && !failure.hidesCause) return result;
 
-    const pause = writePauses[attempt - 1];
+    const pause = (lackedLogin(failure) ? loginPauses : writePauses)[attempt - 1];
     await clock.sleep(pause ?? 0, signal);
     const isLast = pause === undefined || signal?.aborted === true;
     const next = await recover({ failure, startedAt, endedAt, isLast });
@@ -36,10 +38,18 @@ export async function repeatChange(
   }
 }
 
+/** Whether the login plugin has failed in helm's test of the connection, which comes before any write or hook. */
+const lackedLogin = ({ detail }: HelmFailure): boolean =>
+  /cluster unreachable/i.test(detail) && tellsOfFailedPlugin(detail);
+
+/** After a refusal, helm has released its lock. Without a login, it has taken none. */
+const isSafeToRepeat = (failure: HelmFailure): boolean =>
+  failure.kind === 'transient' || lackedLogin(failure);
+
 /** A refusal keeps its message, because it may come again. */
 const asHiccup = (failure: HelmFailure): HelmFailure =>
   isUnclear(failure) ? lostServer(failure.detail) : { ...failure, isHiccup: true };
 
-/** Without helm's records, only a refusal is safe to repeat: after that, helm has released its lock. */
+/** Without helm's records, only the failure tells whether helm may run again. */
 export const repeatIfTransient: NonNullable<UninstallOptions['recover']> = async ({ failure }) =>
-  failure.kind === 'transient' ? 'repeat' : 'stop';
+  isSafeToRepeat(failure) ? 'repeat' : 'stop';

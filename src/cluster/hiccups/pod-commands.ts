@@ -3,7 +3,7 @@ import { quickPauses, retry } from '../api/retry.ts';
 import type { PodCommandResult, RunInPod } from '../process/run-in-pod.ts';
 import type { ReadApi } from '../types.ts';
 import type { Patience } from './patience.ts';
-import { isServerAway } from './recognise.ts';
+import { isServerAway, tellsOfFailedPlugin } from './recognise.ts';
 
 const isHiccup = (result: PodCommandResult): boolean => !result.ran && result.isHiccup === true;
 
@@ -30,7 +30,11 @@ export function retryingRunInPod(runInPod: RunInPod, api: ReadApi): RunInPod {
 const isUnclear = (
   result: PodCommandResult,
 ): result is PodCommandResult & { readonly ran: false } =>
-  !result.ran && !result.isForbidden && !result.swap && result.stoppedBy !== 'signal';
+  !result.ran &&
+  !result.isForbidden &&
+  !result.swap &&
+  result.stoppedBy !== 'signal' &&
+  !tellsOfFailedPlugin(result.why);
 
 /**
  * Makes commands in pods wait for the server. Nobody can tell whether a cut command has run, so one

@@ -1,5 +1,5 @@
 // A hiccup is a refused, cut or silent connection to an API server that has answered before, or that
-// server's own "busy". It is the only failure that waiting can cure. No list of words can cover every
+// server's own "busy". A change waits until it has passed. No list of words can cover every
 // gateway, so where the words say nothing, the server's answer to a request for its version decides.
 
 import { paths } from '../api/paths.ts';
@@ -21,7 +21,7 @@ const noConnection =
 const busyServer =
   /etcdserver: (?:leader changed|no leader|request timed out|too many requests)|raft proposal dropped|request declared a Content-Length of \d+ but only wrote 0 bytes|apiserver is shutting down|server has received too many requests|not yet ready to handle request|before all known HTTP paths have been installed/;
 
-/** Waiting cures no failed login and no certificate, and only a server that is there can name a webhook. */
+/** A failed login or certificate is no outage, and only a server that is there can name a webhook. */
 const clearCause =
   /(?:calling|admission|conversion) webhook|getting credentials|oauth2:|oidc:|x509:|tls: /;
 
@@ -32,6 +32,13 @@ const furtherConnection =
 const mayHaveOtherCause = (text: string) => clearCause.test(text) || furtherConnection.test(text);
 
 export const hasClearCause = (text: string): boolean => clearCause.test(text);
+
+/** Whether kubectl or helm says that it ran a login plugin, and got no credentials. */
+export const tellsOfFailedPlugin = (text: string): boolean =>
+  /getting credentials: (?:exec|decoding stdout)/.test(text);
+
+export const isPluginFailure = ({ kind, message }: ApiFailure): boolean =>
+  kind === 'unauthorized' && tellsOfFailedPlugin(message);
 
 export const tellsOfBusyServer = (text: string): boolean =>
   busyServer.test(text) && !mayHaveOtherCause(text);

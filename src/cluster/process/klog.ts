@@ -10,10 +10,31 @@ export function isKubectlError(line: string): boolean {
   return kubectlError.test(line);
 }
 
+/** What a login plugin has printed in its latest try, for a screen that shows it until the login works. */
+export class LoginOutput {
+  lines: readonly string[] = [];
+  onLine: (() => void) | undefined;
+  #isOver = false;
+
+  add(line: string): void {
+    if (!line.trim()) return;
+    this.lines = [...new Set([...(this.#isOver ? [] : this.lines), line.trim()])];
+    this.#isOver = false;
+    this.onLine?.();
+  }
+
+  /** The words of a failed try stay until the next try prints its own. */
+  endTry(hasFailed: boolean): void {
+    this.#isOver = true;
+    if (!hasFailed) this.lines = [];
+  }
+}
+
 interface StderrFilter {
   write(chunk: string): void;
   /** The last 20 lines of all output, without klog's prefixes. */
   lastOutput(): string;
+  forgetOutput(): void;
 }
 
 /**
@@ -39,6 +60,7 @@ export function createStderrFilter(onLine: (line: string) => void): StderrFilter
       }
       kept.splice(0, kept.length - 20);
     },
+    forgetOutput: () => void kept.splice(0),
     lastOutput: () =>
       [...kept, rest]
         .join('\n')

@@ -76,13 +76,18 @@ export interface CheckAnswer {
 export const isStopped = ({ history, status }: ReleaseOverview): boolean =>
   history !== undefined && wasStopped(history.newest) && !status.managedBy;
 
-/** Whether the cluster has refused the login, even on a repeat. */
-export const needsLogin = ({ found }: ReleaseOverview): boolean => found.state.cut?.status === 401;
+const isFailedLogin = (failure: ApiFailure | undefined): boolean =>
+  failure?.kind === 'unauthorized' && (failure.status === 401 || !failure.swap);
+
+/** Whether the login plugin has failed, or the cluster has refused the login even on a repeat. */
+export const needsLogin = ({ found }: ReleaseOverview): boolean => isFailedLogin(found.state.cut);
 
 export type ConnectedState = WizardState & { readonly cluster: ConnectedCluster };
 
 /** Without a change of the pods, everything is read again after this time. */
 const maxAgeMilliseconds = 10_000;
+/** A new login through a plugin leaves the kubeconfig as it is, so only another try can find it. */
+const pluginPauseMilliseconds = 30_000;
 
 export async function readOverview(
   state: ConnectedState,
@@ -92,6 +97,7 @@ export async function readOverview(
   const { target } = session;
   const api = shareReads(session.api);
   const found = locatedAt(target, await readTargetState(session, target, signal));
+  if (!signal.aborted) session.loginOutput.endTry(isFailedLogin(found.state.cut));
   const status = await readStatusOf(
     { ...session, api, contextNamespace: undefined },
     found,
@@ -157,9 +163,10 @@ async function readPodVersions(
   const { api, target } = session;
   const path = paths.pods(target.namespace) + labelQuery({ [releaseLabel]: target.release });
   const pods = await api.list(path, anyObject, signal);
+  if (!signal.aborted) session.loginOutput.endTry(!pods.ok && isFailedLogin(pods.failure));
   if (pods.ok)
     return { versions: pods.value.map(({ metadata }) => metadata.resourceVersion).join() };
-  return pods.failure.status === 401 ? { refusal: pods.failure } : { versions: '' };
+  return isFailedLogin(pods.failure) ? { refusal: pods.failure } : { versions: '' };
 }
 
 /** Reads the overview again. After a refused login, it first tries a single request. */
@@ -175,7 +182,7 @@ export async function refreshOverview(
 /**
  * Reports the overview until the signal aborts. An overview takes many requests, so it is read only
  * when the list of pods has changed or the last overview is old. After a refused login, it sends no
- * request until the kubeconfig changes.
+ * request until the kubeconfig changes. A failed login plugin gets one request after each pause.
  */
 export async function watchOverview(
   state: ConnectedState,
@@ -193,7 +200,9 @@ export async function watchOverview(
     if (signal.aborted) return;
     const kubeconfig = kubeconfigChecksum(access);
     const isSameKubeconfig = kubeconfig === triedKubeconfig;
-    if (needsLogin(overview) && isSameKubeconfig) continue;
+    const isPluginDue =
+      overview.found.state.cut?.status !== 401 && now() - readAt >= pluginPauseMilliseconds;
+    if (needsLogin(overview) && isSameKubeconfig && !isPluginDue) continue;
     triedKubeconfig = kubeconfig;
 
     const { versions, refusal } = await readPodVersions(state, signal);

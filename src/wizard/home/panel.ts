@@ -1,4 +1,5 @@
 import { serverOf, servers } from '../../base/backends.ts';
+import { withoutColours } from '../../base/printable.ts';
 import { capitalise, counted } from '../../base/text.ts';
 import { byWhom, manualChangesCheck } from '../../checks/release/manual-changes.ts';
 import { bytesText } from '../../checks/shared/amounts.ts';
@@ -64,8 +65,15 @@ export function hasMovedOn(earlier: ReleaseStatus, now: ReleaseStatus): boolean 
   return now.health !== earlier.health && (now.health === 'failing' || now.health === 'absent');
 }
 
-/** @param news how the user's last change ended */
-export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel {
+/**
+ * @param news how the user's last change ended
+ * @param loginLines what the login plugin has printed
+ */
+export function panelOf(
+  overview: ReleaseOverview,
+  news: readonly Line[],
+  loginLines: readonly string[] = [],
+): Panel {
   const { status, outside } = overview;
 
   // Beside the advice to finish a stopped change, the advice to undo it is left to the details.
@@ -101,6 +109,8 @@ export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel
     }),
   ];
 
+  notes.unshift(...loginNotes(loginLines));
+
   const isFound =
     status.health === 'unknown' ? isSeenWithoutRecord(status) : status.health !== 'absent';
   return {
@@ -108,6 +118,16 @@ export function panelOf(overview: ReleaseOverview, news: readonly Line[]): Panel
     facts: isFound ? facts : [],
     notes: notes.length > 0 ? notes : [lastWord(overview)],
   };
+}
+
+/** A prompt with a device code fits, while a stack trace leaves room for the other notes. */
+const maxLoginLines = 6;
+
+function loginNotes(lines: readonly string[]): readonly Note[] {
+  const quotes = lines.slice(-maxLoginLines).map((line) => ({ text: `│ ${withoutColours(line)}` }));
+  return quotes.length > 0
+    ? [{ text: 'Your login program says:', sign: 'waiting' }, ...quotes]
+    : [];
 }
 
 /** The screen still shows the first cluster, but no change can start helm. */

@@ -49,6 +49,7 @@ export async function showHome(
   opening: Opening,
 ): Promise<{ readonly reply: Reply; readonly shown: Shown }> {
   const { ui, context } = state;
+  const { loginOutput } = state.cluster.session;
   const offers = hasDraft(state) ? [] : opening.offers;
   // The repair of a failing release comes before an unfinished change.
   const isHealthy = opening.overview.status.health === 'healthy';
@@ -69,7 +70,7 @@ export async function showHome(
   const layOut = (overview: ReleaseOverview, news: readonly Line[]): ChoiceScreen => ({
     title: describeRelease(overview.status),
     sign: overview.status[isInDoubt] ? 'warning' : healthSigns[overview.status.health],
-    panel: panelOf(overview, news),
+    panel: panelOf(overview, news, loginOutput.lines),
     options: [...offers.map(({ option }) => option), ...menuOptions({ ...overview, ...local })],
     actions: [
       ...contextKeys,
@@ -105,6 +106,7 @@ export async function showHome(
       if (startsFailing || hasLoggedIn) check().catch(reportError);
     };
 
+    loginOutput.onLine = () => report({});
     try {
       if (opening.isStale) reportOverview(await refreshOverview(state, opening.overview, signal));
       await Promise.all([

@@ -160,6 +160,21 @@ describe.skipIf(process.platform === 'win32')('the connection', () => {
     expect(await api.get('/b', anything)).toMatchObject({ ok: true });
   });
 
+  test('the prompt of a login that has worked is not quoted in a later failure', async () => {
+    const message = 'getting credentials: exec: executable sso failed';
+    const body = `if (request.url === '/a') console.error('and enter CODE-1');
+    if (request.url === '/fails') response.writeHead(500).end('${message}');
+    else answer({});`;
+    const shown: string[] = [];
+    const api = await connect(await writeFakeProxy(directory, body), {
+      onStderrLine: (line: string) => shown.push(line),
+    });
+    await api.get('/a', anything);
+    await eventually(async () => shown[0]);
+    await api.get('/b', anything);
+    expect(await api.get('/fails', anything)).toMatchObject({ failure: { message } });
+  });
+
   test('a login prompt of a plugin extends the time limit', async () => {
     const body = `if (request.url === '/a') {
       console.error('Open https://example.com and enter ABC');
@@ -171,6 +186,8 @@ describe.skipIf(process.platform === 'win32')('the connection', () => {
     const api = await connect(await writeFakeProxy(directory, body), {
       onStderrLine: (line: string) => shown.push(line),
     });
+    // A session may expire long after the first answer.
+    await api.get('/later', anything);
     const duringLogin = api.get('/a', anything);
     await eventually(async () => shown[0]);
     pass(2 * limit);

@@ -32,4 +32,4 @@ annotations:
       url: https://www.npmjs.com/package/create-xerv-deploy
   artifacthub.io/changes: |
     - kind: changed
-      description: "Chart 0.19.0 has the same templates as chart 0.18.0, so an upgrade from that version restarts no pods."
+      description: "Chart 0.19.0 lets Istio upgrade requests to HTTP/2 only if the chart adds a sidecar. In ambient mode, that upgrade broke every request through a waypoint to a XERV without the API key. An upgrade from chart 0.18.0 restarts no pods."

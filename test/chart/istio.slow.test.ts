@@ -74,6 +74,26 @@ test.concurrent('HTTP/2 is set for the API’s port only', async () => {
   ]);
 });
 
+test.concurrent.each([{ ambient: { enabled: true } }, { injection: { enabled: false } }])(
+  'XERV gets HTTP/1 with %j, whatever the values ask for',
+  async (mode) => {
+    const pool = (h2UpgradePolicy: string) => ({ connectionPool: { http: { h2UpgradePolicy } } });
+    const policy = (forApi: string) => ({
+      ...pool(forApi),
+      portLevelSettings: [
+        { port: { number: 8080 }, ...pool(forApi) },
+        { port: { number: 8081 }, ...pool('UPGRADE') },
+      ],
+    });
+    const rendered = await render(
+      istio({ ...mode, destinationRule: { trafficPolicy: policy('UPGRADE') } }),
+    );
+    expect(rendered.get('DestinationRule').spec.trafficPolicy).toMatchObject(
+      policy('DO_NOT_UPGRADE'),
+    );
+  },
+);
+
 test.concurrent('injection uses a pod label, not an annotation', async () => {
   const { metadata } = (await render(istio())).podTemplate;
   expect(metadata.labels).toMatchObject({ 'sidecar.istio.io/inject': 'true' });

@@ -13,8 +13,27 @@ so localityLbSetting always comes with it.
 {{- with include "xerv.istio.tlsMode" . -}}
 {{- $_ := set $policy "tls" (merge ($policy.tls | default dict) (dict "mode" .)) -}}
 {{- end -}}
+{{- if not (include "xerv.mesh.isIstioInjected" .) }}{{ include "xerv.istio.keepHttp1" (list . $policy) }}{{ end -}}
 {{- include "xerv.istio.upgradeApiOnly" (list . $policy) -}}
 {{- if $policy }}{{ toYaml $policy }}{{ end -}}
+{{- end -}}
+
+{{/*
+XERV speaks only HTTP/1, and only a sidecar in its pod turns HTTP/2 back into that. This forbids the
+upgrade, also in settings for the API port: (list $ policy), which is modified.
+*/}}
+{{- define "xerv.istio.keepHttp1" -}}
+{{- $port := include "xerv.apiPort" (index . 0) | int -}}
+{{- $policy := index . 1 -}}
+{{- $settings := list $policy -}}
+{{- range $policy.portLevelSettings -}}
+{{- if eq (int (.port).number) $port }}{{ $settings = append $settings . }}{{ end -}}
+{{- end -}}
+{{- range $settings -}}
+{{- $pool := .connectionPool | default dict -}}
+{{- $http := set ($pool.http | default dict) "h2UpgradePolicy" "DO_NOT_UPGRADE" -}}
+{{- $_ := set . "connectionPool" (set $pool "http" $http) -}}
+{{- end -}}
 {{- end -}}
 
 {{/*

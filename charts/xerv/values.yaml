@@ -295,7 +295,7 @@ service:
   #   appProtocol: http
   appProtocol: ""
   # Whether a client keeps its pod. Empty: ClientIP with several replicas, since only the pod
-  # that got a pipeline knows it.
+  # that got a pipeline knows it. A mesh ignores session affinity.
   sessionAffinity: ""
   # Seconds for which an idle client keeps its pod, with sessionAffinity ClientIP.
   sessionAffinityTimeoutSeconds: 10800
@@ -774,7 +774,8 @@ serviceMesh:
           # Limits for HTTP. They do not apply to raft peers, which speak gRPC.
           http:
             # Whether requests between sidecars are upgraded to HTTP/2. With extraPorts, UPGRADE
-            # applies to the API port only.
+            # applies to the API port only. If the chart adds no sidecar, as in ambient mode, it
+            # always uses DO_NOT_UPGRADE, because XERV speaks only HTTP/1.
             h2UpgradePolicy: UPGRADE
             # Maximum requests that wait for a connection.
             http1MaxPendingRequests: 100
@@ -1010,7 +1011,8 @@ networkPolicy:
     namespaces: []
     # Labels of the pods in these namespaces. Empty: all pods.
     podLabels: {}
-  # Who may read the metrics.
+  # Who may read the metrics. With Linkerd or Istio's ambient mode, the mesh's tunnel also leads
+  # these pods to the API, so set podLabels or auth.enabled.
   prometheus:
     # Namespaces of Prometheus.
     namespaces:

@@ -9,6 +9,8 @@ import { type Credential, findCredentials, nameSuspected } from '../../values/cr
 import { printPath } from '../../values/path.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
+import { findNamespaceMesh } from '../mesh/mesh-defaults.ts';
+import { providerOf } from '../mesh/selected-mesh.ts';
 import { fail, orElse, pass, warn } from '../results.ts';
 import { type Check, type CheckResult, subjects } from '../types.ts';
 import { type BackendInput, offerAnotherBackend } from './another-backend.ts';
@@ -145,12 +147,22 @@ export const backendChecks: readonly Check[] = [
     title: 'This version of XERV can use the chosen backend',
     why: 'XERV 0.1.0 shares no work between replicas, whatever the backend. The pods work independently: a client finds its pipelines and workflow runs only on the pod that it sent them to. With one replica that is always the same pod.',
     fix: 'Give all pods the same pipeline with --pipeline, or run one replica. With KEDA, scale on CPU usage: --keda-triggers cpu.',
-    reads: 'dispatch.backend, image.tag, the number of replicas, the triggers of KEDA',
+    reads:
+      'dispatch.backend, image.tag, the number of replicas, the triggers of KEDA; the mesh of the values or the namespace',
     applies: (input) => backendOf(input) !== 'memory',
-    run: ({ values, given }) =>
-      hasFeature('sharedQueue', values.image)
-        ? pass(`The replicas share their work over ${values.dispatch.backend}.`)
-        : describeSeparatePods(values, given),
+    run: async ({ values, given }, cluster) => {
+      if (hasFeature('sharedQueue', values.image))
+        return pass(`The replicas share their work over ${values.dispatch.backend}.`);
+      const result = describeSeparatePods(values, given);
+      const losesAffinity =
+        replicaRange(values).max > 1 &&
+        (providerOf(values) ?? (await findNamespaceMesh(values, cluster)));
+      if (!losesAffinity) return result;
+      return {
+        ...result,
+        message: `${result.message} The mesh ignores session affinity, so a client does not keep its pod.`,
+      };
+    },
   },
 ];
 

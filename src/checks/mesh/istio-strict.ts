@@ -1,4 +1,6 @@
 import { findClass, ingressClassOf } from '../../cluster/objects/ingress-class.ts';
+import { localObjects, xervWorkloadsIn } from '../../cluster/objects/manifest.ts';
+import { textsAt } from '../../cluster/objects/rendered.ts';
 import { type Exposure, findExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { gateways } from '../../facts/reads/gateways.ts';
@@ -6,18 +8,23 @@ import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
 import { istio } from '../../facts/reads/istio.ts';
 import { namespaces } from '../../facts/reads/namespaces.ts';
 import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
-import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader, ReadError, unwrap } from '../../facts/reads.ts';
+import { readForCheck } from '../../facts/unreadable.ts';
 import { fail, orElse, pass, unknown, warn } from '../results.ts';
 import { inSetupOf } from '../shared/add-ons.ts';
 import {
   effectiveMode,
   isIstioController,
+  listPeerAuthentications,
+  modeForPods,
+  peerAuthentication,
   strictMtls,
   strictRefusals,
 } from '../shared/strict-mtls.ts';
 import { type Check, type CheckResult, type Remedy, subjects, unnumbered } from '../types.ts';
 import { istioPath, withRevision } from './istio-traffic.ts';
-import { isAmbient, isIstioInjected } from './selected-mesh.ts';
+import { findNamespaceMesh, selectMesh, withCause } from './mesh-defaults.ts';
+import { isAmbient, isIstioInjected, providerOf } from './selected-mesh.ts';
 
 /** The mTLS mode that the values set for a port; undefined if they leave it to the mesh. */
 function ownMode({ serviceMesh }: CheckInput['values'], port: number): string | undefined {
@@ -122,49 +129,114 @@ export const istioStrictChecks: readonly Check[] = [
     why: 'Under STRICT the pods accept connections from the mesh only. Load balancers, node ports and ingress controllers without a sidecar are refused, and every request from outside fails.',
     fix: 'Publish the API through an Istio gateway, add the ingress controller to the mesh, or accept plaintext on the API port.',
     reads:
-      'serviceMesh.istio.peerAuthentication, and those of the namespace and the mesh; the Service type; Ingress and HTTPRoute, their classes and controllers',
+      'serviceMesh.istio.peerAuthentication, and those of the namespace and the mesh; the namespace’s labels; the Service type; Ingress and HTTPRoute, their classes and controllers',
     mayClose: true,
-    applies: (input) => isMeshed(input) && mayBeStrict(input, input.values.server.apiPort),
-    run: async ({ values, objects }, cluster) => {
+    applies: (input) =>
+      providerOf(input.values) !== 'istio' || mayBeStrict(input, input.values.server.apiPort),
+    run: async (input, cluster) => {
+      if (!isMeshed(input)) return judgeNamespaceMesh(input, cluster);
+      const { values, objects } = input;
       const port = values.server.apiPort;
       const exposures = findExposures(objects);
       if (exposures.length === 0) return pass('Nothing outside the mesh leads to XERV.');
 
-      const [mode, ...inMesh] = await awaitAll([
-        strictSetting(values, port, cluster),
-        ...exposures.map((exposure) => isServedByIstio(exposure, cluster)),
-      ]);
+      const mode = await strictSetting(values, port, cluster);
       if (mode === undefined) return pass('Plaintext connections are accepted.');
       if (mode === null) return modeUnseen;
 
-      const plain = exposures.filter((_, index) => !inMesh[index]);
-      const closed = exposures.filter(({ kind }) => kind === 'Service');
-      const remedies = [
+      return judgeExposures(exposures, mode, cluster, [
         acceptPlaintext(values, port),
         orElse(
           'publish the API through an Istio gateway: serviceMesh.istio.virtualService.gateways and hosts.',
         ),
-      ];
-      if (closed.length > 0)
-        return (closed.every(({ onlyWarns }) => onlyWarns) ? warn : fail)(strictRefusals.Service, {
-          evidence: [mode, ...closed.map(({ text }) => text)],
-          remedies,
-          [unnumbered]: plain.every(({ onlyWarns }) => onlyWarns),
-        });
-
-      if (plain.length > 0) {
-        const closes = plain.some(({ kind }) => kind === 'Ingress') ? 'Ingress' : 'HTTPRoute';
-        return warn(strictRefusals[closes], {
-          evidence: [mode, ...plain.map(({ text }) => text)],
-          remedies,
-          closes,
-          [subjects]: [strictMtls],
-        });
-      }
-      return pass('Nothing outside the mesh leads to XERV.');
+      ]);
     },
   },
 ];
+
+/** @param mode the setting that makes the API port strict */
+async function judgeExposures(
+  exposures: readonly Exposure[],
+  mode: string,
+  cluster: ClusterReader,
+  remedies: readonly Remedy[],
+): Promise<CheckResult> {
+  const inMesh = await awaitAll(exposures.map((one) => isServedByIstio(one, cluster)));
+  const plain = exposures.filter((_, index) => !inMesh[index]);
+  const closed = exposures.filter(({ kind }) => kind === 'Service');
+  if (closed.length > 0)
+    return (closed.every(({ onlyWarns }) => onlyWarns) ? warn : fail)(strictRefusals.Service, {
+      evidence: [mode, ...closed.map(({ text }) => text)],
+      remedies,
+      [unnumbered]: plain.every(({ onlyWarns }) => onlyWarns),
+    });
+
+  if (plain.length > 0) {
+    const closes = plain.some(({ kind }) => kind === 'Ingress') ? 'Ingress' : 'HTTPRoute';
+    return warn(strictRefusals[closes], {
+      evidence: [mode, ...plain.map(({ text }) => text)],
+      remedies,
+      closes,
+      [subjects]: [strictMtls],
+    });
+  }
+  return pass('Nothing outside the mesh leads to XERV.');
+}
+
+/** Only warns, because earlier releases accepted these installs. */
+async function judgeNamespaceMesh(
+  input: CheckInput,
+  cluster: ClusterReader,
+): Promise<CheckResult[]> {
+  const { values, objects } = input;
+  const exposures = findExposures(objects);
+  const mesh = exposures.length > 0 && (await findNamespaceMesh(values, cluster));
+  if (!mesh || mesh.mode === 'linkerd') return [];
+
+  const [local, found] = await awaitAll([readLocalMode(input, cluster), cluster.hint(istio)]);
+  const peers = found?.peers;
+  if ((local ?? peers?.mode) !== 'STRICT') return [];
+  const source = peers?.mode === 'STRICT' ? peers.source : `in namespace ${input.target.namespace}`;
+
+  const { text, changes = [] } = acceptPlaintext(values, values.server.apiPort);
+  const result = await judgeExposures(
+    exposures,
+    `PeerAuthentication ${source}: mtls mode STRICT`,
+    cluster,
+    [
+      { text, changes: [...(await selectMesh(mesh, values, cluster)), ...changes] },
+      orElse('publish the API through an Istio gateway.'),
+    ],
+  );
+  if (result.status === 'pass') return [result];
+  return [
+    { ...result, status: 'warn', message: withCause(result.message, [mesh]), [unnumbered]: true },
+  ];
+}
+
+/** The API port's mode by the policies in the namespace, where a team may have made an exception for XERV. */
+async function readLocalMode(
+  { values, objects, target }: CheckInput,
+  cluster: ClusterReader,
+): Promise<string | undefined> {
+  const live = await cluster
+    .ask('the PeerAuthentications', async (api) =>
+      unwrap(await listPeerAuthentications(api, target.namespace)),
+    )
+    .catch((error: unknown) => {
+      if (error instanceof ReadError) return [];
+      throw error;
+    });
+  const others = live.filter(
+    ({ metadata }) => metadata.annotations['meta.helm.sh/release-name'] !== target.release,
+  );
+  const own = localObjects(objects)
+    .filter(({ kind }) => kind === 'PeerAuthentication')
+    .map((object) => readForCheck(peerAuthentication, object));
+
+  const labels = textsAt(xervWorkloadsIn(objects)[0], 'spec', 'template', 'metadata', 'labels');
+  return modeForPods([...others, ...own], labels, values.server.apiPort);
+}
 
 /** No sidecar serves the metrics in ambient mode, so Prometheus itself must be in the mesh. */
 async function judgeAmbientScrape(

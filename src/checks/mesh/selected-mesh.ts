@@ -43,3 +43,12 @@ export const withoutMesh: Remedy = {
   ...orElse('run without a mesh.'),
   changes: [{ path: ['serviceMesh', 'enabled'], value: false }],
 };
+
+/** The namespaces that the NetworkPolicy opens for a control plane, as in `xerv.network.meshNamespaces`. */
+export function allowedMeshNamespaces(
+  { networkPolicy }: Values,
+  provider: Provider,
+): readonly string[] {
+  if (networkPolicy.mesh.namespaces.length > 0) return networkPolicy.mesh.namespaces;
+  return provider === 'istio' ? ['istio-system'] : ['linkerd', 'linkerd-viz'];
+}

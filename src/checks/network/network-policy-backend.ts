@@ -23,10 +23,14 @@ const portRange = z.object({
 const peer = z.object({
   ipBlock: z.optional(z.object({ cidr: z.string(), except: listOf(z.string()) })),
 });
-const egressRule = z.object({ to: listOf(peer), ports: listOf(portRange) });
+const rule = z.object({ to: listOf(peer), ports: listOf(portRange) });
 const policy = z.object({
-  spec: z.optional(z.object({ podSelector: labelSelector, egress: listOf(egressRule) })),
+  spec: z.optional(
+    z.object({ podSelector: labelSelector, ingress: listOf(rule), egress: listOf(rule) }),
+  ),
 });
+
+type Direction = 'ingress' | 'egress';
 
 /** Finds the ports of the user's Redis or NATS, as far as they are known. */
 export async function findServerPorts(
@@ -67,7 +71,10 @@ async function findTargetPort(
 }
 
 /** @returns undefined if no NetworkPolicy of the release selects XERV's pods */
-function readEgressRules(objects: CheckInput['objects']): z.infer<typeof egressRule>[] | undefined {
+function readRules(
+  objects: CheckInput['objects'],
+  direction: Direction,
+): z.infer<typeof rule>[] | undefined {
   const labels = textsAt(xervWorkloadsIn(objects)[0], 'spec', 'template', 'metadata', 'labels');
   const specs = localObjects(objects)
     .filter(
@@ -75,7 +82,23 @@ function readEgressRules(objects: CheckInput['objects']): z.infer<typeof egressR
     )
     .map((object) => readForCheck(policy, object).spec)
     .filter((spec) => !spec?.podSelector || selects(spec.podSelector, labels));
-  return specs.length > 0 ? specs.flatMap((spec) => spec?.egress ?? []) : undefined;
+  return specs.length > 0 ? specs.flatMap((spec) => spec?.[direction] ?? []) : undefined;
+}
+
+/** Finds the ports that no rendered rule opens for XERV's pods. */
+export function findClosedPorts(
+  needed: readonly number[],
+  objects: CheckInput['objects'],
+  direction: Direction,
+): number[] {
+  const rules = needed.length > 0 && readRules(objects, direction);
+  if (!rules) return [];
+  return needed.filter(
+    (port) =>
+      !rules.some(
+        ({ ports }) => ports.length === 0 || ports.some((range) => mayInclude(range, port)),
+      ),
+  );
 }
 
 /** Warns if no rendered rule opens one of the server's ports. */
@@ -83,14 +106,7 @@ export function judgeServerPorts(
   needed: readonly number[],
   { objects, values }: CheckInput,
 ): CheckResult | undefined {
-  const rules = needed.length > 0 && readEgressRules(objects);
-  if (!rules) return undefined;
-  const closed = needed.filter(
-    (port) =>
-      !rules.some(
-        ({ ports }) => ports.length === 0 || ports.some((range) => mayInclude(range, port)),
-      ),
-  );
+  const closed = findClosedPorts(needed, objects, 'egress');
   if (closed.length === 0) return undefined;
 
   const { ports } = values.networkPolicy.backendServers;
@@ -114,7 +130,7 @@ export function judgeOpenPorts(
   needed: readonly number[],
   { objects }: CheckInput,
 ): CheckResult | undefined {
-  const rules = (readEgressRules(objects) ?? []).filter(
+  const rules = (readRules(objects, 'egress') ?? []).filter(
     ({ to }) => to.length === 0 || to.some(isEveryAddress),
   );
   const open = needed.filter((port) =>

@@ -7,11 +7,13 @@ import { networkPlugins } from '../../facts/reads/network-plugins.ts';
 import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
 import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
-import { isIstioInjected, isLinkerdInjected } from '../mesh/selected-mesh.ts';
+import { findNamespaceMesh, type MeshMode, selectMesh, withCause } from '../mesh/mesh-defaults.ts';
+import { allowedMeshNamespaces, isInjected, isIstioInjected } from '../mesh/selected-mesh.ts';
 import { fail, orPass, pass, skip, unknown, unread, warn } from '../results.ts';
-import type { Check, CheckResult } from '../types.ts';
+import { type Check, type CheckResult, unnumbered } from '../types.ts';
 import { backendUrlSecret, endpointsOf, externalEndpoints } from './endpoints.ts';
 import {
+  findClosedPorts,
   findServerPorts,
   judgeOpenPorts,
   judgeServerPorts,
@@ -30,12 +32,14 @@ export const networkPolicyChecks: readonly Check[] = [
     id: 'XV-710',
     category: 'network',
     title: 'The NetworkPolicy lets the proxy reach its control plane',
-    why: 'A proxy that cannot reach its control plane gets no certificate and no routes, and its pod never becomes ready.',
-    fix: 'Allow the namespace of the mesh’s control plane in networkPolicy.',
-    reads: 'networkPolicy.mesh.namespaces; the namespace of the mesh’s control plane',
-    applies: (input) =>
-      isOn(input) && (isIstioInjected(input.values) || isLinkerdInjected(input.values)),
-    run: async ({ values }, cluster) => {
+    why: 'A proxy that cannot reach its control plane gets no certificate and no routes, and its pod never becomes ready. The chart opens a mesh’s ports only if the values select that mesh.',
+    fix: 'Allow the namespace of the mesh’s control plane in networkPolicy. If the namespace brings the mesh, select it with --mesh. For Istio, add --istio-mtls inherit.',
+    reads:
+      'networkPolicy.mesh.namespaces; the namespace of the mesh’s control plane; the mesh that the namespace asks for, and the rendered rules',
+    applies: isOn,
+    run: async (input, cluster) => {
+      const { values } = input;
+      if (!isInjected(values)) return judgeMeshPorts(input, cluster);
       const isIstio = isIstioInjected(values);
       const controllers = isIstio
         ? (await cluster.read(istio)).revisions.flatMap(({ controller }) => controller ?? [])
@@ -43,11 +47,10 @@ export const networkPolicyChecks: readonly Check[] = [
       const real = namespacesOf(controllers);
       if (real.length === 0) return skip('The mesh has no control plane in this cluster.');
       const allowed = values.networkPolicy.mesh.namespaces;
-      const usual = isIstio ? ['istio-system'] : ['linkerd', 'linkerd-viz'];
-      const names = allowed.length > 0 ? allowed : usual;
+      const names = allowedMeshNamespaces(values, isIstio ? 'istio' : 'linkerd');
       const missing = real.filter((name) => !names.includes(name));
       const evidence = [
-        `networkPolicy.mesh.namespaces: ${allowed.join(', ') || `not set (${usual.join(', ')})`}`,
+        `networkPolicy.mesh.namespaces: ${allowed.join(', ') || `not set (${names.join(', ')})`}`,
         `control plane in ${real.join(', ')}`,
       ];
       if (missing.length === 0) return pass('It does.', { evidence });
@@ -181,6 +184,36 @@ export const networkPolicyChecks: readonly Check[] = [
     },
   },
 ];
+
+/** The ports that a mesh's traffic depends on: its tunnel into the pods, and its control plane. */
+const meshPorts: Readonly<Record<MeshMode, { ingress: number[]; egress: number[] }>> = {
+  sidecar: { ingress: [], egress: [15012] },
+  ambient: { ingress: [15008], egress: [] },
+  linkerd: { ingress: [4143], egress: [8080, 8086, 8090] },
+};
+
+/** Only warns, because a policy outside the release may open the ports of the namespace's mesh. */
+async function judgeMeshPorts(
+  { values, objects }: CheckInput,
+  cluster: ClusterReader,
+): Promise<CheckResult[]> {
+  const mesh = await findNamespaceMesh(values, cluster);
+  if (!mesh) return [];
+  const evidence = (['ingress', 'egress'] as const).flatMap((direction) => {
+    const closed = findClosedPorts(meshPorts[mesh.mode][direction], objects, direction);
+    return closed.length > 0 ? `no ${direction} rule for ${namePorts(closed)}` : [];
+  });
+  if (evidence.length === 0) return [];
+
+  const changes = await selectMesh(mesh, values, cluster);
+  return [
+    warn(withCause('The NetworkPolicy does not open the ports that the mesh needs.', [mesh]), {
+      evidence,
+      remedies: [{ text: 'Select that mesh, so that the chart opens its ports.', changes }],
+      [unnumbered]: true,
+    }),
+  ];
+}
 
 const isAddress = (host: string) => /^\[|^[\d.]+(:\d+)?$/.test(host);
 

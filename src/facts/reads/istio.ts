@@ -72,7 +72,8 @@ const peerAuthentication = z.object({
   ),
 });
 
-const defaultRoot = 'istio-system';
+/** The usual namespace of the policies for the whole mesh. */
+export const defaultRoot = 'istio-system';
 
 const absent = {
   served: false,

@@ -1,34 +1,73 @@
-import * as z from 'zod/mini';
-import { effectiveMode, strictRefusals } from '../../checks/shared/strict-mtls.ts';
+import {
+  listPeerAuthentications,
+  modeForPods,
+  peerAuthentication,
+  portMode,
+  strictRefusals,
+} from '../../checks/shared/strict-mtls.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
+import { optional } from '../../cluster/api/api-result.ts';
+import { paths } from '../../cluster/api/paths.ts';
 import { findById, idOf } from '../../cluster/objects/identity.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
-import { anyObject } from '../../cluster/objects/objects.ts';
-import { optionalText } from '../../cluster/objects/parts.ts';
+import { anyObject, namespaceObject } from '../../cluster/objects/objects.ts';
 import { readFields } from '../../cluster/objects/read-fields.ts';
 import type { Exposure } from '../../facts/access/exposures.ts';
+import { defaultRoot, requestedRevision } from '../../facts/reads/istio.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { apiPortOf } from '../pods/xerv-address.ts';
 import { type Address, pathOf, type Reader } from './address.ts';
 
-const mtls = z.nullish(z.looseObject({ mode: optionalText }));
-const peerAuthentication = z.looseObject({
-  spec: z.looseObject({ mtls, portLevelMtls: z.nullish(z.record(z.string(), mtls)) }),
-});
-
-/** Whether the release's own PeerAuthentication refuses plaintext on the API port. */
+/** Whether a policy of the release, the namespace or the mesh is known to refuse plaintext on the API port. */
 export async function requiresMtls(
-  { api, namespace, signal, apiService }: Reader,
+  reader: Reader,
   objects: readonly ManifestObject[],
 ): Promise<boolean> {
+  const { api, namespace, signal, apiService } = reader;
   const template = workloadsOf(objects)[0]?.object.spec.template;
-  if (!template || !apiService) return false;
-  const { labels } = template.metadata;
-  const isMeshed =
-    labels['sidecar.istio.io/inject'] === 'true' || labels['istio.io/dataplane-mode'] === 'ambient';
-  if (!isMeshed) return false;
+  if (!template || !apiService || !(await isInIstio(reader, template.metadata))) return false;
 
-  const { name } = apiService;
+  const port = apiPortOf(template);
+  const own = await readOwnPolicy(reader, apiService.name, objects);
+  const ownMode = own && portMode(own, port);
+  if (ownMode) return ownMode === 'STRICT';
+
+  const scopes = [
+    [namespace, template.metadata.labels],
+    [defaultRoot, {}],
+  ] as const;
+  for (const [home, labels] of scopes) {
+    const policies = await optional(listPeerAuthentications(api, home, signal));
+    if (!policies.ok) return false;
+    const mode = modeForPods(policies.value ?? [], labels, port);
+    if (mode) return mode === 'STRICT';
+  }
+  return false;
+}
+
+/** Whether the pods ask for Istio, or their namespace does and they do not opt out. */
+async function isInIstio(
+  { api, namespace, signal }: Reader,
+  { labels, annotations }: Pick<ManifestObject['metadata'], 'labels' | 'annotations'>,
+): Promise<boolean> {
+  const inject = 'sidecar.istio.io/inject';
+  const mode = 'istio.io/dataplane-mode';
+  if (labels[inject] === 'true' || labels[mode] === 'ambient') return true;
+
+  const found = await api.get(paths.namespace(namespace), namespaceObject, signal);
+  if (!found.ok) return false;
+  const defaults = found.value.metadata.labels;
+  if (requestedRevision(defaults) && (labels[inject] ?? annotations[inject]) !== 'false')
+    return true;
+  return (labels[mode] ?? defaults[mode]) === 'ambient';
+}
+
+/** Falls back to helm's record if the live policy cannot be read. */
+async function readOwnPolicy(
+  { api, namespace, signal }: Reader,
+  name: string,
+  objects: readonly ManifestObject[],
+) {
   const reference = {
     apiVersion: 'security.istio.io/v1',
     kind: 'PeerAuthentication',
@@ -36,12 +75,9 @@ export async function requiresMtls(
   };
   const path = pathOf(reference.apiVersion, namespace, 'peerauthentications', name);
   const live = await api.get(path, anyObject, signal);
-  if (!live.ok && live.failure.kind === 'not-found') return false;
+  if (!live.ok && live.failure.kind === 'not-found') return undefined;
   const policy = live.ok ? live.value : findById(objects, idOf(reference, namespace), namespace);
-
-  const spec = policy && readFields(peerAuthentication, policy).spec;
-  const ofPort = spec?.portLevelMtls?.[String(apiPortOf(template))];
-  return effectiveMode(ofPort?.mode, spec?.mtls?.mode) === 'STRICT';
+  return policy && readFields(peerAuthentication, policy);
 }
 
 /** An address under STRICT mTLS. It keeps its URLs, so that `status --probe` can test them. */
@@ -61,7 +97,8 @@ export function describeMeshRefusals(
     if (!meshRefusal) return [];
     return [
       served.length > 0 ? `${meshRefusal} This affects ${served.join(', ')}.` : meshRefusal,
-      'The API port requires mTLS. Use an Istio gateway, or set that port to PERMISSIVE in serviceMesh.istio.peerAuthentication.portLevelMtls.',
+      'The API port requires mTLS. Use an Istio gateway, or set that port to PERMISSIVE.',
+      advise('XV-505 offers the values for that', ownCommand(target, 'check')),
       advise('Test the address', ownCommand(target, 'status', '--probe')),
     ].join('\n');
   });

@@ -14,7 +14,7 @@ const trafficPolicy = openSection(
         h2UpgradePolicy: value(
           z.enum(['DEFAULT', 'DO_NOT_UPGRADE', 'UPGRADE']),
           'UPGRADE',
-          'Whether requests between sidecars are upgraded to HTTP/2. With extraPorts, UPGRADE applies to the API port only.',
+          'Whether requests between sidecars are upgraded to HTTP/2. With extraPorts, UPGRADE applies to the API port only. If the chart adds no sidecar, as in ambient mode, it always uses DO_NOT_UPGRADE, because XERV speaks only HTTP/1.',
         ),
         http1MaxPendingRequests: value(
           whole(1),

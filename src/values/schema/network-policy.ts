@@ -74,10 +74,13 @@ export const networkPolicy = {
           podLabels,
         },
       ),
-      prometheus: section('Who may read the metrics.', {
-        namespaces: value(namespaces, ['monitoring'], 'Namespaces of Prometheus.'),
-        podLabels,
-      }),
+      prometheus: section(
+        "Who may read the metrics. With Linkerd or Istio's ambient mode, the mesh's tunnel also leads these pods to the API, so set podLabels or auth.enabled.",
+        {
+          namespaces: value(namespaces, ['monitoring'], 'Namespaces of Prometheus.'),
+          podLabels,
+        },
+      ),
       keda: section(
         'KEDA. Allowed if one of keda.extraTriggers queries XERV directly (metrics-api). It may also reach a bundled Redis or NATS.',
         {

@@ -98,7 +98,7 @@ export const serviceSettings = {
     sessionAffinity: value(
       z.enum(['', 'ClientIP', 'None']),
       '',
-      'Whether a client keeps its pod. Empty: ClientIP with several replicas, since only the pod that got a pipeline knows it.',
+      'Whether a client keeps its pod. Empty: ClientIP with several replicas, since only the pod that got a pipeline knows it. A mesh ignores session affinity.',
     ),
     sessionAffinityTimeoutSeconds: value(
       whole(1, 86_400),

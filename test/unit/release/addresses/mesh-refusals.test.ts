@@ -27,6 +27,9 @@ interface Row {
   readonly exposure?: ManifestObject;
   readonly controller?: string;
   readonly labels?: Tree;
+  readonly namespaceLabels?: Readonly<Record<string, string>>;
+  /** The PeerAuthentications of others, by namespace. */
+  readonly others?: Readonly<Record<string, Tree>>;
   /** The live PeerAuthentication. helm's record always has a strict one. */
   readonly policy?: Tree | 'deleted' | 'forbidden';
 }
@@ -36,6 +39,8 @@ async function statusOf({
   controller = 'traefik.io/controller',
   labels = { 'sidecar.istio.io/inject': 'true' },
   policy = strict,
+  namespaceLabels,
+  others = {},
 }: Row) {
   const status = {
     loadBalancer: { ingress: [{ ip: '203.0.113.7' }] },
@@ -52,6 +57,15 @@ async function statusOf({
       metadata: { name: 'own' },
       spec: { controller },
     },
+    ...(namespaceLabels && {
+      '/api/v1/namespaces/xerv': { metadata: { name: 'xerv', labels: namespaceLabels } },
+    }),
+    ...Object.fromEntries(
+      Object.entries(others).map(([home, spec]) => [
+        `/apis/security.istio.io/v1/namespaces/${home}/peerauthentications/default`,
+        object('PeerAuthentication', spec),
+      ]),
+    ),
     ...(typeof policy === 'object' && { [policyPath]: object('PeerAuthentication', policy) }),
   });
   const get: typeof api.get = async (path, ...rest) =>
@@ -82,7 +96,21 @@ async function statusOf({
   });
 }
 
+const byNamespace = {
+  labels: { app: 'xerv' },
+  policy: 'deleted',
+  namespaceLabels: { 'istio-injection': 'enabled' },
+  others: { 'istio-system': strict },
+} as const;
+
 test.each<Row>([
+  { ...byNamespace, when: 'the namespace brings a strict mesh' },
+  {
+    ...byNamespace,
+    when: 'the namespace is ambient and strict',
+    namespaceLabels: { 'istio.io/dataplane-mode': 'ambient' },
+    others: { xerv: strict },
+  },
   { when: 'another controller serves the Ingress' },
   { when: 'another controller serves the route', exposure: route },
   { when: 'it is a load balancer', exposure: object('Service', { type: 'LoadBalancer', ports }) },
@@ -103,6 +131,15 @@ test.each<Row>([
   {
     when: 'the API port is permissive',
     policy: { ...strict, portLevelMtls: { 8080: { mode: 'PERMISSIVE' } } },
+  },
+  { ...byNamespace, when: 'the pods opt out', labels: { 'sidecar.istio.io/inject': 'false' } },
+  {
+    ...byNamespace,
+    when: 'the team has made an exception',
+    others: {
+      ...byNamespace.others,
+      xerv: { selector: { matchLabels: { app: 'xerv' } }, mtls: { mode: 'PERMISSIVE' } },
+    },
   },
   { when: 'the policy is gone', policy: 'deleted' },
 ])('status shows the address if $when', async (row) => {

@@ -135,7 +135,7 @@ function judgeChange(
       evidence,
       remedies: [
         {
-          text: 'When the removed members have stopped, and before scaling up again, delete their PVCs:',
+          text: 'When the removed members have stopped, back up their PVCs. Delete them before you scale up again:',
           command: deleteCommand(memberClaims(name, after, before), target),
         },
       ],

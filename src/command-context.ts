@@ -50,6 +50,6 @@ export interface CommandContext {
 }
 
 /** Whether stdout is for machines. */
-export function wantsJson({ flags }: CommandContext): boolean {
+export function wantsJson({ flags }: Pick<CommandContext, 'flags'>): boolean {
   return flags.text('output') === 'json';
 }

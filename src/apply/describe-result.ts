@@ -8,7 +8,6 @@ import { imageIn, versionIn } from '../release/xerv-version.ts';
 import { diffTrees } from '../values/diff.ts';
 import { isRetagged } from '../values/image-name.ts';
 import { printPath, summarisePaths } from '../values/path.ts';
-import type { Tree } from '../values/tree.ts';
 import type { Attempt } from './steps/step.ts';
 
 /** Says what a change has done, in short sentences: `Upgraded to 0.2.0.`, `Volumes grew to 80Gi.` */
@@ -124,6 +123,6 @@ function describePipeline({ running, manifest, secrets }: InstallChange): string
 
 /** Names the changed values, for an upgrade that the review's summary does not describe. */
 function describeValues({ live, values }: InstallChange): string[] {
-  const paths = diffTrees((live?.values ?? {}) as Tree, values).map(({ path }) => path);
+  const paths = diffTrees(live?.values ?? {}, values).map(({ path }) => path);
   return paths.length > 0 ? [`Changed ${joinWithAnd(summarisePaths(paths).map(printPath))}.`] : [];
 }

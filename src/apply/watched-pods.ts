@@ -12,7 +12,6 @@ import type { TroubleRule } from '../release/rollout/slow-cluster.ts';
 import { isPodReady } from '../release/rollout/snapshot.ts';
 import { isBetweenCrashes } from '../release/rollout/staying-up.ts';
 import type { Change, ReleaseReader } from '../release/types.ts';
-import type { Tree } from '../values/tree.ts';
 import type { Attempt } from './steps/step.ts';
 
 /** Reads the release's pods. A pod that cannot be read counts as new, and so gets watched. */
@@ -68,11 +67,11 @@ export function troubleRuleOf(
 
 async function readValues({ deps, change, signal }: Attempt): Promise<FailingValues | undefined> {
   const { live, notes } = change;
-  if (change.action === 'restart') return live && { values: live.values as Tree, ran: live };
+  if (change.action === 'restart') return live && { values: live.values, ran: live };
   const ran = await readRevision(deps, live, change.workingRevision, signal);
   if (change.action !== 'rollback') return { values: change.values, layers: notes.layers, ran };
   const restored = await readRevision(deps, live, change.revision, signal);
-  return restored && { values: restored.values as Tree, ran };
+  return restored && { values: restored.values, ran };
 }
 
 /** Such as ", after 2 restarts of container helper". It is empty if no new pod has restarted. */

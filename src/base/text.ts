@@ -60,3 +60,5 @@ export function firstShown(one: string, other: string, longest: number): number 
 /** Joins words as a sentence does: `a, b and c`. */
 export const joinWithAnd = (words: Iterable<string>): string =>
   new Intl.ListFormat('en-GB').format(words);
+
+export const unique = (texts: readonly string[]): string[] => [...new Set(texts)];

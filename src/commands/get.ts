@@ -20,7 +20,7 @@ import { ValuesDocument } from '../values/file/document.ts';
 import { recognised } from '../values/mask.ts';
 import { maskManifest, maskValues } from '../values/masked-manifest.ts';
 import { coalesce } from '../values/merge.ts';
-import { areEqual, type Tree } from '../values/tree.ts';
+import { areEqual } from '../values/tree.ts';
 import { readYaml } from '../values/yaml.ts';
 
 /** A session on the release's namespace, which may be that of the context. */
@@ -39,7 +39,7 @@ type Read = (record: StoredRelease, context: CommandContext, reader: Reader) => 
 
 const readers: Readonly<Record<keyof typeof releaseParts, Read>> = {
   async values({ values, chartValues }, { flags }) {
-    const shown = coalesce(flags.isOn('all') ? (chartValues as Tree) : {}, values as Tree);
+    const shown = coalesce(flags.isOn('all') ? chartValues : {}, values);
     const masked = maskValues(shown, recognised);
     const yaml = ValuesDocument.of(masked).toString();
     return { yaml, json: () => masked, isMasked: !areEqual(masked, shown) };

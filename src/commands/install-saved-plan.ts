@@ -1,3 +1,4 @@
+import { version as program } from '../../package.json';
 import { environmentVariable } from '../base/environment-variable.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
@@ -27,7 +28,6 @@ import { parseDocument } from '../values/file/parse-document.ts';
 import type { Tree } from '../values/tree.ts';
 import { plannedPipeline } from './plan-pipeline.ts';
 import { plannedSecrets, reuseLeftSecrets } from './plan-secrets.ts';
-import { programVersion } from './program-version.ts';
 import { bindPlan } from './save-plan.ts';
 
 /**
@@ -67,10 +67,7 @@ export async function installSavedPlan(context: CommandContext, path: string): P
     });
 
     const { liveObjects, findings } = plan;
-    const [binding, program] = await Promise.all([
-      bindPlan(planContext, plan).then((current) => withOlderDigest(current, saved)),
-      programVersion(planContext),
-    ]);
+    const binding = await withOlderDigest(await bindPlan(planContext, plan), saved);
     refuseStalePlan([
       ...findPlanDrift(saved, { target: session.target, binding, liveObjects, program }),
       ...findingProblems(findings),

@@ -36,7 +36,7 @@ export async function plannedSecrets(
   const live = history.ok ? history.value?.newest.values : undefined;
   const problems: Problem[] = [];
   const planned = missingSecrets.flatMap((secret): PlannedSecret[] => {
-    const url = findUrl(context, secret, (live ?? {}) as Tree);
+    const url = findUrl(context, secret, live ?? {});
     if (url === undefined) {
       problems.push(missing(secret));
       return [];

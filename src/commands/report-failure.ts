@@ -6,6 +6,7 @@ import { changesCluster } from '../cli/command-table.ts';
 import { commandTarget, ownCommand } from '../cli/own-command.ts';
 import type { Invocation } from '../cli/parse.ts';
 import type { Writes } from '../cluster/writes.ts';
+import { wantsJson } from '../command-context.ts';
 import { AskCancelled } from '../plain/ask.ts';
 import { toJson } from '../plain/json.ts';
 import type { Palette } from '../plain/palette.ts';
@@ -42,8 +43,7 @@ export function reportFailure(
     state: string,
     problems: readonly Problem[] = [],
   ) => {
-    if (wantsOutcome({ flags }))
-      print(outcomeLine({ outcome, message, state, problems, next: [] }));
+    if (wantsJson({ flags })) print(outcomeLine({ outcome, message, state, problems, next: [] }));
   };
 
   if (error instanceof AskCancelled || (signalled !== undefined && isBeforeChange(error))) {
@@ -94,8 +94,8 @@ export function reportForcedExit({ showOnStderr, print }: Output, invocation: In
   if (!changesCluster(invocation.command)) return;
   const { text, ...parts } = describeForcedExit(commandTarget(invocation));
   showOnStderr(text);
-  if (wantsOutcome(invocation))
-    print(outcomeLine({ outcome: 'cancelled', problems: [], ...parts }));
+  // With `-o json`, every command ends with an outcome event, also those that change nothing.
+  if (wantsJson(invocation)) print(outcomeLine({ outcome: 'cancelled', problems: [], ...parts }));
 }
 
 export function describeForcedExit(target: CommandTarget) {
@@ -103,11 +103,6 @@ export function describeForcedExit(target: CommandTarget) {
   const state = `It is not known whether release ${target.release} was changed; helm may still be stopping.`;
   const next = [`See the state: ${ownCommand(target, 'status')}`];
   return { message, state, next, text: `${[message, state, ...next].join('\n')}\n` };
-}
-
-/** With `-o json`, every command ends with an outcome event, also those that change nothing. */
-function wantsOutcome({ flags }: Pick<Invocation, 'flags'>): boolean {
-  return flags.text('output') === 'json';
 }
 
 function outcomeLine(parts: Omit<Outcome, 'type' | 'diagnoses'>): string {

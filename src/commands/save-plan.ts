@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { version as programVersion } from '../../package.json';
 import { DeployError } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { withUnixLineEnds } from '../base/line-ends.ts';
@@ -24,7 +25,6 @@ import { printPath } from '../values/path.ts';
 import type { Tree } from '../values/tree.ts';
 import { helmJson } from '../values/yaml.ts';
 import { savedPipeline } from './plan-pipeline.ts';
-import { programVersion } from './program-version.ts';
 
 /**
  * `plan --out`: saves the plan for `install --plan`, readable for this user only; `-` is standard output.
@@ -116,7 +116,7 @@ async function toPlanFile(
   return {
     format: 'create-xerv-deploy plan',
     version: 1,
-    madeBy: await programVersion(context),
+    madeBy: programVersion,
     madeAt: new Date().toISOString(),
     binding: await bindPlan(context, plan),
     values: plan.change.values as PlanFile['values'],

@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { parseJson } from '../base/parse-json.ts';
 import { maskUrl } from '../base/url-credentials.ts';
 import type { LogLine } from '../release/pods/logs.ts';
 import type { Palette } from './palette.ts';
@@ -13,14 +14,6 @@ const event = z.looseObject({
   span: z.optional(span),
   spans: z.optional(z.array(span)),
 });
-
-function parseEvent(text: string): z.infer<typeof event> | undefined {
-  try {
-    return z.safeParse(event, JSON.parse(text)).data;
-  } catch {
-    return undefined;
-  }
-}
 
 /** A line for a pipe: the pod, then what XERV wrote. */
 export function formatRawLog({ pod, text }: LogLine): string {
@@ -37,7 +30,7 @@ export function formatLog({ pod, text }: LogLine, palette: Palette): string {
 /** What XERV wrote, for people. */
 export function formatLogText(text: string, { faint, bad, careful }: Palette): string {
   const masked = maskUrl(text);
-  const parsed = masked.startsWith('{') ? parseEvent(masked) : undefined;
+  const parsed = masked.startsWith('{') ? parseJson(masked, event) : undefined;
   if (!parsed) return masked;
   const { timestamp, level, message = '', span: inner, spans = [], ...own } = parsed;
   // The spans name the pipeline, the workflow run and the node.

@@ -27,7 +27,6 @@ import type { Change } from '../release/types.ts';
 import { readReleaseClaims } from '../release/volumes/claims.ts';
 import { findTerminating } from '../release/volumes/terminating.ts';
 import { coalesce } from '../values/merge.ts';
-import type { Tree } from '../values/tree.ts';
 import { renderOnCluster, renderOptions } from './cluster-render/cluster-render.ts';
 import { findManualChanges } from './compare/find-manual-changes.ts';
 import { findRollouts } from './compare/rollouts.ts';
@@ -259,8 +258,8 @@ function toCheckInput(
     live:
       live &&
       liftXervValues(
-        coalesce(chart.bundled ? {} : (live.chartValues as Tree), live.values as Tree),
-        live.chartValues as Tree,
+        coalesce(chart.bundled ? {} : live.chartValues, live.values),
+        live.chartValues,
       ),
     helm: session.helmVersion.version,
     manualChanges: draft.manualChanges,

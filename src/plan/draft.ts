@@ -220,7 +220,7 @@ function adaptToRelease(
   return withDroppingNulls(layers, chartDefaults, startsFromLive);
 }
 
-const valuesOf = (release: Release | undefined): Tree => (release?.values ?? {}) as Tree;
+const valuesOf = (release: Release | undefined): Tree => release?.values ?? {};
 
 /** Reads the values that the live objects dictate. We know those only for the bundled chart. */
 async function readOverrides(
@@ -295,7 +295,7 @@ async function moveSecrets(
   // The first pass finds the Secrets. The second puts their real names into the layers.
   const firstPass = extractSecrets(layers, (backend) => backend);
   const running = {
-    values: live?.values as Tree | undefined,
+    values: live?.values,
     secrets: usedSecrets(state.unrecorded?.workloads ?? [], target.namespace).map(
       ({ name }) => name,
     ),

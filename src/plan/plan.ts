@@ -14,7 +14,6 @@ import { hasYetToRun, readRevisions } from '../release/record/working-revisions.
 import type { InstallChange } from '../release/types.ts';
 import { diffTrees } from '../values/diff.ts';
 import { withoutLookedUp } from '../values/looked-up.ts';
-import type { Tree } from '../values/tree.ts';
 import { checkDraft } from './check-draft.ts';
 import { renderOnCluster } from './cluster-render/cluster-render.ts';
 import { chartChangesHooks } from './compare/changed-hooks.ts';
@@ -167,7 +166,7 @@ async function compare(context: CommandContext, session: Session, checked: Check
 
   const clusterRender = await renderOnCluster(draft, signal);
   const change = toChange(context, checked, skipFindings(report.findings, request.skips));
-  const valueChanges = diffTrees(((live ?? draft.copy)?.values ?? {}) as Tree, draft.values);
+  const valueChanges = diffTrees((live ?? draft.copy)?.values ?? {}, draft.values);
   const input = {
     change,
     dryRuns,

@@ -43,7 +43,7 @@ export interface ReleaseVersion {
 }
 
 export function versionOf({ chartVersion, values, manifest }: Release): ReleaseVersion {
-  return { chartVersion, values: values as Tree, objects: manifest.objects };
+  return { chartVersion, values: values, objects: manifest.objects };
 }
 
 /**

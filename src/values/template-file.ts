@@ -1,3 +1,4 @@
+import { unique } from '../base/text.ts';
 import { cmd, pack } from '../shell/command.ts';
 import { detectShell } from '../shell/dialects.ts';
 import { fromHelmfile, type OtherFile } from './other-file.ts';
@@ -105,8 +106,4 @@ function replacement(placeholder: string): string[] {
   const delimiter = ['|', '#', '~'].find((character) => !placeholder.includes(character)) ?? ',';
   const pattern = placeholder.replace(/[.*[\]^$\\]/g, '\\$&');
   return ['-e', ['s', pattern, 'VALUE', 'g'].join(delimiter)];
-}
-
-function unique(list: readonly string[]): readonly string[] {
-  return [...new Set(list)];
 }

@@ -276,7 +276,7 @@ export function valueSourcesOf(state: Start): ValueSources {
     files,
     secrets,
     pipeline: state.pipeline ?? [],
-    live: live && { revision: live.revision, values: live.values as Tree },
+    live: live && { revision: live.revision, values: live.values },
     facts: cluster?.facts ?? {},
     isScripted: isScripted(state),
   };

@@ -139,13 +139,12 @@ describeCluster('helm', (cluster) => {
       const { notes: _, chartValues, applyMethod, hooks, ...comparable } = read.newest;
       expect(byCommands.value.revisions).toEqual(read.revisions);
       expect(byCommands.value.deployedRevision).toBe(2);
-      const { updated, firstDeployed, ...rest } = comparable;
+      const { updated, ...rest } = comparable;
       expect(byCommands.value.newest).toMatchObject({
         ...rest,
         manifest: { text: expect.stringContaining(rest.manifest.text.trim()) },
       });
       expect(seconds(byCommands.value.newest.updated)).toBe(seconds(updated));
-      expect(seconds(byCommands.value.newest.firstDeployed)).toBe(seconds(firstDeployed));
 
       await value(setting.helm.uninstall(named()));
       expect(await history()).toBeUndefined();

@@ -6,7 +6,7 @@ import type { FailedRun, Recovery, ReleaseHistory, StoredRelease } from '../../c
 import { isLostRace } from '../../cluster/writes.ts';
 import { isPending } from '../../release/record/release-state.ts';
 import { mixManifests } from '../../release/record/unfinished-rollback.ts';
-import { areEqual, type Tree } from '../../values/tree.ts';
+import { areEqual } from '../../values/tree.ts';
 import { findLaterConflict } from '../find-conflict.ts';
 import type { Attempt, Conflict } from '../steps/step.ts';
 import { mayRunHooksOf } from './runs-hooks.ts';
@@ -80,7 +80,7 @@ function isOwnRecord(
     newest.revision === previous + 1 &&
     newest.chartName === change.chartName &&
     newest.chartVersion === change.chartVersion &&
-    areEqual(newest.values as Tree, change.values) &&
+    areEqual(newest.values, change.values) &&
     time >= startedAt &&
     time <= endedAt
   );

@@ -3,6 +3,7 @@ import { optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import {
   anyObject,
+  conditionOf,
   type PersistentVolumeClaim,
   persistentVolumeClaim,
   pod as podSchema,
@@ -133,9 +134,7 @@ function trackStall({ statuses }: ClaimHistory, claim: PersistentVolumeClaim, no
 }
 
 const isResizePending = (claim: PersistentVolumeClaim): boolean =>
-  claim.status.conditions.some(
-    ({ type, status }) => type === 'FileSystemResizePending' && status === 'True',
-  );
+  conditionOf(claim.status, 'FileSystemResizePending', 'True') !== undefined;
 
 type Restart =
   | { readonly kind: 'restarted' }

@@ -3,7 +3,7 @@ import { revisionsToKeep } from '../../cluster/helm/history-limit.ts';
 import type { HelmFailure, ReleaseHistory } from '../../cluster/types.ts';
 import { isLostRace } from '../../cluster/writes.ts';
 import type { InstallChange, RollbackChange } from '../../release/types.ts';
-import { areEqual, type Tree } from '../../values/tree.ts';
+import { areEqual } from '../../values/tree.ts';
 import { helmJson } from '../../values/yaml.ts';
 import { findConflictAfterWait } from '../find-conflict.ts';
 import { finishRecords, finishRemovals, pruneAfterRollback } from '../helm/finish.ts';
@@ -176,7 +176,7 @@ async function recordFailure(attempt: Attempt, run: HelmRun, failure: HelmFailur
     return recordRevision(attempt, run, newest);
   if (!newest || newest.revision <= newestBefore || isLostRace(failure)) return;
   if (change.action === 'rollback') return noteSources(attempt, newest.revision);
-  const isOurs = newest.status === 'failed' && areEqual(newest.values as Tree, change.values);
+  const isOurs = newest.status === 'failed' && areEqual(newest.values, change.values);
   if (isOurs) await recordRevision(attempt, run, newest);
 }
 

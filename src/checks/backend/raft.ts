@@ -13,7 +13,8 @@ import { newClaims } from '../storage/claims.ts';
 import { volumeShortages } from '../storage/volume-quota.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 
-const isRaft = ({ values }: Pick<CheckInput, 'values'>) => values.dispatch.backend === 'raft';
+export const isRaft = ({ values }: Pick<CheckInput, 'values'>): boolean =>
+  values.dispatch.backend === 'raft';
 
 /** The number of raft members. */
 export const raftChecks: readonly Check[] = [

@@ -1,3 +1,4 @@
+import { unique } from '../../base/text.ts';
 import { findClass, ingressClassOf } from '../../cluster/objects/ingress-class.ts';
 import { type Exposure, findApi, findExposures } from '../../facts/access/exposures.ts';
 import { type Mount, mountsOf } from '../../facts/access/mounts.ts';
@@ -48,8 +49,6 @@ export const servedPathsCheck: Check = {
       : pass('Every path leads to its API.');
   },
 };
-
-const unique = (texts: readonly string[]): string[] => [...new Set(texts)];
 
 const placesOf = (mounts: readonly Mount[]): string =>
   unique(mounts.map(({ host, path }) => host + path)).join(', ');

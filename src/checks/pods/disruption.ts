@@ -12,6 +12,7 @@ import { labelSelector, selects } from '../../facts/reads/selectors.ts';
 import { type ClusterReader, defineRead, unwrap } from '../../facts/reads.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { replicaRange } from '../../values/scale.ts';
+import { isRaft } from '../backend/raft.ts';
 import { pass, warn } from '../results.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 
@@ -40,8 +41,6 @@ const describe = ({ minAvailable, maxUnavailable }: Budget) =>
   minAvailable !== ''
     ? `podDisruptionBudget.minAvailable: ${minAvailable}`
     : `podDisruptionBudget.maxUnavailable: ${maxUnavailable}`;
-
-const isRaft = ({ values }: Pick<CheckInput, 'values'>) => values.dispatch.backend === 'raft';
 
 /** Disruption budgets. */
 export const disruptionChecks: readonly Check[] = [

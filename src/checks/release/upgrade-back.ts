@@ -9,7 +9,7 @@ import { onCluster } from '../../shell/cluster-commands.ts';
 import { cmd, mapCalls } from '../../shell/command.ts';
 import { recognised } from '../../values/mask.ts';
 import { maskValues } from '../../values/masked-manifest.ts';
-import { areEqual, getNode, type Path, type Tree } from '../../values/tree.ts';
+import { areEqual, getNode, type Path } from '../../values/tree.ts';
 import { findExtraIndex } from '../cluster/extra-objects.ts';
 import { setFlagsOf } from '../describe-remedy.ts';
 
@@ -33,7 +33,7 @@ export function adviseUpgradeBack(
   const file = `${target.release}-revision-${revision}.yaml`;
 
   // Our own `get values` masks passwords, and the upgrade must not deploy the masks.
-  const hasPasswords = !areEqual(maskValues(values as Tree, recognised), values as Tree);
+  const hasPasswords = !areEqual(maskValues(values, recognised), values);
   const get = hasPasswords
     ? onCluster(
         target,

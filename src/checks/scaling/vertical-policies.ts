@@ -4,8 +4,7 @@ import { getNode } from '../../values/tree.ts';
 import { fail, orElse, pass, warn } from '../results.ts';
 import type { Check, CheckResult } from '../types.ts';
 import { resourcesScaledOn } from './scaled-resources.ts';
-
-const isOn = ({ values }: Pick<CheckInput, 'values'>) => values.vpa.enabled;
+import { hasVpa } from './vertical-scaling.ts';
 
 /** Containers and resources that the VerticalPodAutoscaler may change. */
 export const verticalPolicyChecks: readonly Check[] = [
@@ -17,7 +16,7 @@ export const verticalPolicyChecks: readonly Check[] = [
     fix: 'Scale horizontally on one resource, and limit vpa.containerPolicies to the other.',
     reads: 'the horizontal autoscaler’s targets; vpa.containerPolicies as you set them',
     applies: (input) =>
-      isOn(input) &&
+      hasVpa(input) &&
       input.values.vpa.updateMode !== 'Off' &&
       resourcesScaledOn(input.values).length > 0,
     run: judgeOverlap,
@@ -29,7 +28,7 @@ export const verticalPolicyChecks: readonly Check[] = [
     why: 'Resizing a proxy gets the pod replaced over and over. The chart leaves proxies alone unless a policy names them.',
     fix: 'Turn the proxy’s entry in vpa.containerPolicies off, or remove it.',
     reads: 'vpa.containerPolicies',
-    applies: isOn,
+    applies: hasVpa,
     run: ({ values: { vpa } }) => {
       const named = vpa.containerPolicies.filter(
         ({ containerName, mode }) => sidecars.includes(containerName) && mode !== 'Off',

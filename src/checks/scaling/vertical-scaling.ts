@@ -19,7 +19,7 @@ import {
   vpaOff,
 } from './vertical-modes.ts';
 
-const isOn = ({ values }: Pick<CheckInput, 'values'>) => values.vpa.enabled;
+export const hasVpa = ({ values }: Pick<CheckInput, 'values'>): boolean => values.vpa.enabled;
 
 /** The VerticalPodAutoscaler, and how it replaces pods. */
 export const verticalScalingChecks: readonly Check[] = [
@@ -30,7 +30,7 @@ export const verticalScalingChecks: readonly Check[] = [
     why: 'Without its CRDs, the cluster refuses the VerticalPodAutoscaler and the install stops.',
     fix: 'Install the Vertical Pod Autoscaler, or turn vpa.enabled off.',
     reads: 'vpa.enabled; the CRDs of autoscaling.k8s.io',
-    applies: isOn,
+    applies: hasVpa,
     run: async (_, cluster) => {
       const { served } = await cluster.read(vpa);
       if (served) return pass('Its CRDs are installed.');
@@ -49,7 +49,7 @@ export const verticalScalingChecks: readonly Check[] = [
     fix: 'Start the missing component, or choose an update mode that does not need it.',
     reads:
       'vpa.updateMode; the three components’ Deployments, and how many of their pods are ready',
-    applies: isOn,
+    applies: hasVpa,
     run: async ({ values }, cluster) => {
       const [found, api] = await awaitAll([cluster.read(vpa), cluster.hint(server)]);
       // XV-415 reports it.
@@ -64,7 +64,7 @@ export const verticalScalingChecks: readonly Check[] = [
     why: 'Auto is deprecated and means Recreate. InPlaceOrRecreate needs Kubernetes 1.33 and autoscaler 1.5: an older autoscaler refuses it; on an older Kubernetes it acts as Recreate. InPlace needs autoscaler 1.7 with its feature gate.',
     fix: 'Choose a vpa.updateMode that your versions support, such as Recreate or Initial.',
     reads: 'vpa.updateMode as you set it; versions of Kubernetes and of the autoscaler',
-    applies: isOn,
+    applies: hasVpa,
     run: judgeMode,
   },
   {
@@ -74,7 +74,7 @@ export const verticalScalingChecks: readonly Check[] = [
     why: 'The updater replaces a pod only while vpa.minReplicas are alive. With fewer replicas it never does; with a single one XERV is down while it restarts.',
     fix: 'Run more replicas, or set vpa.updateMode to Initial. Keep vpa.minReplicas within the number of replicas.',
     reads: 'vpa.updateMode, vpa.minReplicas, the number of replicas',
-    applies: (input) => isOn(input) && !isPassive(input.values.vpa.updateMode),
+    applies: (input) => hasVpa(input) && !isPassive(input.values.vpa.updateMode),
     run: async ({ values }, cluster) => {
       const { minReplicas, updateMode } = values.vpa;
       const { min } = replicaRange(values);
@@ -105,7 +105,7 @@ export const verticalScalingChecks: readonly Check[] = [
     why: 'Each new recommendation replaces pods. A single-writer volume must be detached from the old pod before the new one starts, and the Raft protocol needs more than half of its members.',
     fix: 'Set vpa.updateMode to Initial, or allow one eviction at a time with podDisruptionBudget.',
     reads: 'vpa.updateMode, dispatch.backend, podDisruptionBudget.enabled; rendered PVCs',
-    applies: (input) => isOn(input) && recreatesPods(input.values.vpa.updateMode),
+    applies: (input) => hasVpa(input) && recreatesPods(input.values.vpa.updateMode),
     run: judgeVolumes,
   },
 ];

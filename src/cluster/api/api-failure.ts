@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { parseJson } from '../../base/parse-json.ts';
 import { redact } from '../../values/redact.ts';
 import { SecretMaterial } from '../../values/secret-material.ts';
 import { isProxyFailure } from '../failures/connection-hints.ts';
@@ -27,7 +28,7 @@ const statusSchema = z.looseObject({
 
 /** Converts an answer with an error status, and masks the passwords that it quotes. */
 export function toApiFailure(answer: ApiAnswer): ApiFailure {
-  const status = parseStatus(answer.body);
+  const status = parseJson(answer.body, statusSchema);
   if (!status) return fromPlainText(answer);
   const causes = (status.details?.causes ?? []).map(({ field, reason, message }) => ({
     ...(field !== undefined && { field }),
@@ -56,15 +57,6 @@ export function refusesLogin({ path }: Pick<ApiRequest, 'path'>, failure: ApiFai
 /** Rancher answers an expired token with a 403 for this user, where Kubernetes answers 401. */
 export const isUnauthenticated = (text: string): boolean =>
   /User \\*"system:unauthenticated\\*"/.test(text);
-
-function parseStatus(body: string): z.infer<typeof statusSchema> | undefined {
-  if (!body.startsWith('{')) return undefined;
-  try {
-    return z.safeParse(statusSchema, JSON.parse(body)).data;
-  } catch {
-    return undefined;
-  }
-}
 
 function kindOf(status: number, reason: string | undefined): ApiFailure['kind'] {
   if (reason === 'Timeout' || reason === 'ServerTimeout') return 'timeout';

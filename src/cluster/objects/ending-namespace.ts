@@ -5,7 +5,7 @@ import { paths } from '../api/paths.ts';
 import type { ReadApi } from '../types.ts';
 import { describeHeld, findHeldObjects } from './finalizers.ts';
 import { ownerOf, whereToEdit } from './object-owner.ts';
-import { apiService, namespaceObject } from './objects.ts';
+import { apiService, conditionOf, namespaceObject } from './objects.ts';
 
 /** What blocks the deletion of a namespace, each with its fix. */
 export async function findNamespaceHolders(
@@ -31,9 +31,7 @@ async function findDeadApis(
 ): Promise<Problem[]> {
   const found = await api.get(paths.namespace(target.namespace), namespaceObject, signal);
   const said = found.ok
-    ? found.value.status.conditions.find(
-        ({ type, status }) => type === 'NamespaceDeletionDiscoveryFailure' && status === 'True',
-      )?.message
+    ? conditionOf(found.value.status, 'NamespaceDeletionDiscoveryFailure', 'True')?.message
     : undefined;
   const names = [...(said ?? '').matchAll(/([a-z0-9-]+(?:\.[a-z0-9-]+)+)\/(v\d\w*)/g)].map(
     ([, group, version]) => `${version}.${group}`,
@@ -51,7 +49,7 @@ async function describeDeadApi(
   const { metadata, spec, status } = read.ok ? read.value : {};
   const service = spec?.service && `Service ${spec.service.namespace}/${spec.service.name}`;
   const owner = metadata && ownerOf(metadata);
-  const available = status?.conditions.find(({ type }) => type === 'Available');
+  const available = conditionOf(status, 'Available');
   const reason = available?.message;
   // An add-on that is only down would stay broken without its APIService.
   const ending =

@@ -4,7 +4,7 @@ import { deletedClaimGuide } from '../../base/repository.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { paths } from '../api/paths.ts';
 import type { ReadApi } from '../types.ts';
-import { namespaceObject } from './objects.ts';
+import { conditionOf, namespaceObject } from './objects.ts';
 
 /** An object that finalizers keep from being deleted. */
 interface HeldObject {
@@ -84,8 +84,7 @@ export async function findHeldObjects(
 ): Promise<HeldObject[]> {
   const found = await api.get(paths.namespace(namespace), namespaceObject, signal);
   const message = found.ok
-    ? found.value.status.conditions.find(({ type }) => type === 'NamespaceContentRemaining')
-        ?.message
+    ? conditionOf(found.value.status, 'NamespaceContentRemaining')?.message
     : undefined;
   const kinds = [...(message ?? '').matchAll(/([a-z0-9-]+)\.([a-z0-9.-]*) has \d+ resource/g)];
   const held = await Promise.all(

@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { parseJson } from '../../base/parse-json.ts';
 import { albDefaults, ingressClassOf } from './ingress-class.ts';
 import type { ManifestObject } from './manifest.ts';
 import { listAt, textAt } from './rendered.ts';
@@ -73,7 +74,7 @@ export function ingressTls(ingress: ManifestObject, host: string, controller?: s
 
 /** Source: kubernetes-sigs/aws-load-balancer-controller, pkg/ingress/model_build_listener.go */
 function albTls(annotations: ManifestObject['metadata']['annotations']): IngressTls {
-  const listeners = parseListeners(annotations[listenPorts]);
+  const listeners = parseJson(annotations[listenPorts], listenerList) ?? [];
   if (listeners.length === 0 && annotations[certificateArn])
     return { by: 'annotation', annotation: certificateArn, port: 443 };
   const portOf = (protocol: string) => listeners.flatMap((one) => one[protocol] ?? [])[0];
@@ -84,11 +85,3 @@ function albTls(annotations: ManifestObject['metadata']['annotations']): Ingress
 }
 
 const listenerList = z.array(z.record(z.string(), z.number()));
-
-function parseListeners(json = '[]'): z.infer<typeof listenerList> {
-  try {
-    return z.parse(listenerList, JSON.parse(json));
-  } catch {
-    return [];
-  }
-}

@@ -88,3 +88,12 @@ export const condition = z.looseObject({
   message: optionalText,
   lastTransitionTime: optionalText,
 });
+
+/** Finds a condition in an object's status. With `is`, the condition must have that status. */
+export function conditionOf<C extends { readonly type: string; readonly status: string }>(
+  status: { readonly conditions?: readonly C[] | null | undefined } | null | undefined,
+  type: string,
+  is?: 'True' | 'False',
+): C | undefined {
+  return status?.conditions?.find((one) => one.type === type && (!is || one.status === is));
+}

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { apiService } from '../../cluster/objects/objects.ts';
+import { apiService, conditionOf } from '../../cluster/objects/objects.ts';
 import { redact } from '../../values/redact.ts';
 import { defineRead, unwrap } from '../reads.ts';
 
@@ -23,7 +23,7 @@ export const apiServices = defineRead({
     return unwrap(await api.list(path, apiService)).flatMap(({ metadata, spec, status }) => {
       // Without a Service, the API server itself serves the API.
       if (!spec.service) return [];
-      const available = status.conditions.find(({ type }) => type === 'Available');
+      const available = conditionOf(status, 'Available');
       const isAvailable = available?.status === 'True';
       return [
         {

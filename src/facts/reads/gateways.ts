@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { conditionOf } from '../../cluster/objects/objects.ts';
 import {
   condition,
   listOf,
@@ -87,7 +88,7 @@ export const gateways = defineRead({
       classes: unwrap(classes).map(({ metadata, spec, status }) => ({
         name: metadata.name,
         controller: spec.controllerName,
-        accepted: status.conditions.some((one) => one.type === 'Accepted' && one.status === 'True'),
+        accepted: conditionOf(status, 'Accepted', 'True') !== undefined,
       })),
       gateways: unwrap(gateways).map(toGateway),
     };

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import type { Node as NodeObject } from '../../cluster/objects/objects.ts';
+import { conditionOf, type Node as NodeObject } from '../../cluster/objects/objects.ts';
 import { objectMetadata } from '../../cluster/objects/parts.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
@@ -23,7 +23,7 @@ export function toNode(
   return {
     name: metadata.name,
     labels: metadata.labels,
-    ready: status.conditions.some(({ type, status: is }) => type === 'Ready' && is === 'True'),
+    ready: conditionOf(status, 'Ready', 'True') !== undefined,
     unschedulable: spec.unschedulable ?? false,
     taints: spec.taints.map(({ key, value, effect }) => ({ key, value: value ?? '', effect })),
     allocatable: { cpu, memory, pods, 'ephemeral-storage': disk },

@@ -67,7 +67,7 @@ async function hideLookups(
       signal,
     });
 
-  const values = record.values as Tree;
+  const values = record.values;
   const folder = chart.ok && (await writeChart(chart.value, cleanup).catch(() => undefined));
   const own = folder ? await render(folder, values) : '';
 
@@ -105,7 +105,7 @@ function subchartObjects({
 /** Leaves out the values of other charts, which ours would refuse. */
 function valuesForOurChart({ chartValues, values }: StoredRelease): Tree {
   const { xerv } = chartValues;
-  const given = mergeTrees((xerv ? { xerv } : {}) as Tree, values as Tree);
-  const all = liftXervValues(given, chartValues as Tree);
+  const given = mergeTrees(xerv ? { xerv } : {}, values);
+  const all = liftXervValues(given, chartValues);
   return Object.fromEntries(Object.entries(all).filter(([key]) => key in chartDefaults));
 }

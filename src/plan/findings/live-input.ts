@@ -15,7 +15,6 @@ import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { chartDefaults, typedValues, withoutOtherShapes } from '../../values/chart-values.ts';
 import { coalesce } from '../../values/merge.ts';
 import type { PlannedSecret } from '../../values/secrets.ts';
-import type { Tree } from '../../values/tree.ts';
 import { readLiveObjects } from '../compare/read-live.ts';
 import { specsOf } from '../compare/rollouts.ts';
 import { dryRunPod } from '../dry-run/dry-run.ts';
@@ -51,7 +50,7 @@ export function liveInputOf(
   target: CommandTarget,
   record: Release | undefined,
   objects: readonly ManifestObject[],
-  given = (record?.values ?? {}) as Tree,
+  given = record?.values ?? {},
 ): CheckInput {
   const effective = coalesce(chartDefaults, given);
   const values = typedValues(withoutOtherShapes(effective));

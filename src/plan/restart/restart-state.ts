@@ -12,7 +12,6 @@ import { findOutdated } from '../../release/start-inputs/outdated.ts';
 import type { Target } from '../../release/target.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import type { PlannedSecret } from '../../values/secrets.ts';
-import type { Tree } from '../../values/tree.ts';
 import type { Session } from '../session.ts';
 import { readLiveState } from '../target/live-state.ts';
 import { notInstalledProblem } from '../target/record-problems.ts';
@@ -37,7 +36,7 @@ export async function lookAtWorkloads(
   const { api, target } = session;
   const { live, workloads } = await readRelease(context, session);
   const outdated = await findOutdated(api, target, live, signal, workloads);
-  const secrets = await planGeneratedSecrets(api, target, live.values as Tree, signal);
+  const secrets = await planGeneratedSecrets(api, target, live.values, signal);
 
   // A bundled server loses its data, so it restarts only for a new password.
   const restarting = workloads.filter(

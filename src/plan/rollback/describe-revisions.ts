@@ -11,7 +11,6 @@ import { restoredRevision } from '../../release/record/description.ts';
 import { versionIn } from '../../release/xerv-version.ts';
 import { typedValues, withoutOtherShapes } from '../../values/chart-values.ts';
 import { coalesce } from '../../values/merge.ts';
-import type { Tree } from '../../values/tree.ts';
 import { type Queue, readQueue, withQueue } from '../summary/queue.ts';
 import { settingsOf } from '../summary/settings.ts';
 import { otherValues } from '../values/other-values.ts';
@@ -37,7 +36,7 @@ export async function describeRevisions(
     if (!record) return undefined;
     const source = pipelineSourceOf(record.manifest.objects);
     const { namespace, chartValues, values } = record;
-    const typed = typedValues(withoutOtherShapes(coalesce(chartValues as Tree, values as Tree)));
+    const typed = typedValues(withoutOtherShapes(coalesce(chartValues, values)));
     return {
       ...record,
       pipeline: await readOwnPipeline(api, namespace, source, signal),
@@ -60,12 +59,12 @@ function describeRevision(record: Revision, before: Revision | undefined): strin
   if (!before) return `unknown without the record of revision ${revision - 1}`;
 
   const chart = { reference: 'xerv', bundled: true };
-  const chartDefaults = record.chartValues as Tree;
-  const effective = coalesce(chartDefaults, record.values as Tree);
+  const chartDefaults = record.chartValues;
+  const effective = coalesce(chartDefaults, record.values);
   const changesQueue = record.queue?.text !== before.queue?.text;
   const settingsIn = ({ values, manifest: { objects }, queue }: Revision) => {
     const settings = settingsOf(chart, {
-      effective: coalesce(chartDefaults, values as Tree),
+      effective: coalesce(chartDefaults, values),
       objects,
     });
     return changesQueue ? withQueue(settings, queue) : settings;

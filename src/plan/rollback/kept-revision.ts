@@ -60,7 +60,7 @@ export async function keepInRevision(
   }
   const reference = await writeChart(read.value, context.cleanup);
   const chart = { reference, bundled: false };
-  const values = mergeTrees(revision.values as Tree, kept);
+  const values = mergeTrees(revision.values, kept);
   const keptDraft = { ...draft, chart, values };
   const manifest = await renderDraft(keptDraft, context.signal);
   const { release, warning } = await renderOnCluster(keptDraft, context.signal);

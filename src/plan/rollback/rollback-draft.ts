@@ -5,7 +5,6 @@ import type { CommandContext } from '../../command-context.ts';
 import { typedValues } from '../../values/chart-values.ts';
 import { coalesce } from '../../values/merge.ts';
 import { isScaledExternally } from '../../values/scale.ts';
-import type { Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import type { Session } from '../session.ts';
 import { planGeneratedSecrets } from '../values/generated-secrets.ts';
@@ -51,12 +50,7 @@ export async function draftRollback(
   );
   const goal = kept ?? storedWithReplicas;
 
-  const secrets = await planGeneratedSecrets(
-    api,
-    session.target,
-    goal.values as Tree,
-    context.signal,
-  );
+  const secrets = await planGeneratedSecrets(api, session.target, goal.values, context.signal);
   const draft = {
     ...toDraft(draftBase, goal),
     secrets,
@@ -79,9 +73,9 @@ function toDraft(
     chartVersion,
     appVersion,
     layers: [],
-    values: values as Tree,
-    chartDefaults: chartValues as Tree,
-    effective: coalesce(chartValues as Tree, values as Tree),
+    values: values,
+    chartDefaults: chartValues,
+    effective: coalesce(chartValues, values),
     secrets: [],
     movedPasswords: [],
     overrides: { values: {}, notices: [] },
@@ -94,6 +88,6 @@ function manifestToRestore({
   values,
   manifest,
 }: StoredRelease): StoredRelease['manifest'] {
-  const typed = typedValues(coalesce(chartValues as Tree, values as Tree));
+  const typed = typedValues(coalesce(chartValues, values));
   return isScaledExternally(typed) ? manifest : withReplicas(manifest, typed.replicaCount);
 }

@@ -9,7 +9,6 @@ import { describeSkipped, skippedRevisions } from '../../release/record/skipped-
 import { type Revisions, stateOf } from '../../release/record/working-revisions.ts';
 import type { RollbackChange } from '../../release/types.ts';
 import { describeTransition, diffTrees } from '../../values/diff.ts';
-import type { Tree } from '../../values/tree.ts';
 import type { Comparison } from '../compare/compare.ts';
 import { reviewDescription } from '../input/description.ts';
 import { describeChange } from '../summary/change.ts';
@@ -50,7 +49,7 @@ export async function writeRollbackReview(
     ...settings,
     otherValues: otherValues(draft, describeTransition),
     earlierWarnings: await findEarlierWarnings(context, draft, { objects }, { findings, preview }),
-    valueChanges: diffTrees(live.values as Tree, draft.values),
+    valueChanges: diffTrees(live.values, draft.values),
     notices: [
       ...risks,
       ...compared.notices,

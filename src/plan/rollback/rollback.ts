@@ -13,7 +13,7 @@ import {
 import { expectedSeconds } from '../../release/rollout/expected-seconds.ts';
 import type { RollbackChange } from '../../release/types.ts';
 import { withoutLookedUp } from '../../values/looked-up.ts';
-import { areEqual, type Tree } from '../../values/tree.ts';
+import { areEqual } from '../../values/tree.ts';
 import type { CheckReport } from '../check-draft.ts';
 import { type Comparison, compareWithLive } from '../compare/compare.ts';
 import { findStillDeleting } from '../compare/still-deleting.ts';
@@ -158,6 +158,6 @@ function isRestored(history: Revisions, { revision, values }: StoredRelease): bo
     restoredRevision(newest) === revision &&
     newest.status === 'deployed' &&
     (stateOf(history, newest.revision) === 'ran' || history.isHeld === true) &&
-    areEqual(newest.values as Tree, values as Tree)
+    areEqual(newest.values, values)
   );
 }

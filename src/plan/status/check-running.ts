@@ -131,7 +131,7 @@ async function checkAccessPaths(
   const recorded = record.manifest.objects.filter(isPartOfRelease);
   const live = await readAsTheyRun(api, target.namespace, recorded, signal);
   const objects = withoutOtherRoutes(live.objects);
-  const values = withLiveRoutes(record.values as Tree, objects);
+  const values = withLiveRoutes(record.values, objects);
 
   const checks = catalogue.filter(({ mayClose }) => mayClose);
   const input = liveInputOf(target, record, objects, values);

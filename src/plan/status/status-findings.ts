@@ -22,7 +22,7 @@ import {
 } from '../../release/status/release-status.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { coalesce } from '../../values/merge.ts';
-import { getNode, type Tree } from '../../values/tree.ts';
+import { getNode } from '../../values/tree.ts';
 import { skipsCheck } from '../findings/finding-problems.ts';
 import { withUpgradeFixes } from '../findings/without-values.ts';
 import { valuesToKeep } from '../values/manual-values.ts';
@@ -133,7 +133,7 @@ export function manualChoicesOf(
   if (checks.manualChanges.some(isRenumberedPort)) return [];
   if (!canUndoAny(checks.manualChanges)) return ['keep'];
 
-  const effective = coalesce(checks.record.chartValues as Tree, checks.record.values as Tree);
+  const effective = coalesce(checks.record.chartValues, checks.record.values);
   const canKeep = checks.manualChanges.every(
     (change) =>
       !isExplained(status, change) && Object.keys(valuesToKeep([change], effective)).length > 0,

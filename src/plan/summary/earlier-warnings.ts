@@ -5,7 +5,6 @@ import type { CheckId, Finding } from '../../checks/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import type { Preview } from '../../release/preview.ts';
 import { versionIn } from '../../release/xerv-version.ts';
-import type { Tree } from '../../values/tree.ts';
 import { checkDraft } from '../check-draft.ts';
 import type { Draft } from '../draft.ts';
 import { liveSide, type Rendered } from './settings.ts';
@@ -32,7 +31,7 @@ export async function findEarlierWarnings(
   const before = liveSide(draft, live);
   const { findings: earlier } = await checkDraft(
     context,
-    { ...draft, values: live.values as Tree, effective: before.effective, secrets: [] },
+    { ...draft, values: live.values, effective: before.effective, secrets: [] },
     'upgrade',
     {
       dryRun: false,

@@ -32,9 +32,9 @@ export function liveSide(
   isParent = false,
 ): Rendered {
   const defaults = isParent
-    ? earlierParentDefaults(chartDefaults, chartValues as Tree)
-    : mergeTrees(chartDefaults, chartValues as Tree);
-  return { effective: coalesce(defaults, values as Tree), objects: manifest.objects };
+    ? earlierParentDefaults(chartDefaults, chartValues)
+    : mergeTrees(chartDefaults, chartValues);
+  return { effective: coalesce(defaults, values), objects: manifest.objects };
 }
 
 /** Returns the settings of a release. If the objects show a setting, they win over the values. */

@@ -47,9 +47,9 @@ export function comparedReleaseOf(
 ): LiveValues {
   const valuesOf = async (wanted: number) => {
     const read = await releases.revision({ namespace, name, revision: wanted }, signal);
-    return read.ok ? (read.value?.values as Tree | undefined) : undefined;
+    return read.ok ? read.value?.values : undefined;
   };
-  return { revision, values: values as Tree, valuesOf };
+  return { revision, values: values, valuesOf };
 }
 
 /** A values file, with its differences from the release. */

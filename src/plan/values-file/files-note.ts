@@ -155,7 +155,7 @@ function cameFromFiles(
   const hasValues = layers.some((layer) => layer.origin.kind === 'file' && !isEmptyFile(layer));
   // A CI job replaces the image of an item without a name, such as an extra Job, at each deploy.
   const isNewImage = ({ kind, path }: Difference) =>
-    kind === 'changed' && differOnlyInImage((live?.values ?? {}) as Tree, values, path);
+    kind === 'changed' && differOnlyInImage(live?.values ?? {}, values, path);
   return (
     note !== undefined &&
     hasValues &&
@@ -218,7 +218,7 @@ export function changesOf(
   { live, values, chartDefaults, effective, overrides }: Draft,
   ofFiles: Tree = {},
 ): Difference[] {
-  const former = (live?.values ?? {}) as Tree;
+  const former = live?.values ?? {};
   const before = coalesce(chartDefaults, former);
   const differsFrom = (tree: Tree, path: Path) =>
     !areEqual(getNode(tree, path), getNode(effective, path));

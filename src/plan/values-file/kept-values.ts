@@ -70,7 +70,7 @@ export async function planKeptValues(
     const earlier = ran ? ` Revision ${ran.release.revision} ran before it.` : '';
     return { unsaved: `Revision ${release.revision} failed.${earlier} ${kept.unsaved}` };
   }
-  if (!ran || areEqual(ran.release.values as Tree, release.values as Tree)) return kept;
+  if (!ran || areEqual(ran.release.values, release.values)) return kept;
 
   // `status` and the wizard prefer the spare file, so it gets the values that the uninstall advises.
   const fileOf = ({ revision }: Release) =>
@@ -106,7 +106,7 @@ async function planNewestValues(
   usual: Candidate,
   spare: Candidate,
 ): Promise<KeptValues> {
-  const stored = plan.release.values as Tree;
+  const stored = plan.release.values;
   const isCurrent = usual.isOwn && !spare.isOwn && areEqual(usual.document?.toTree(), stored);
   // The printed command gives --pipeline, which replaces the name of the deleted Secret.
   if (isCurrent)
@@ -170,7 +170,7 @@ async function planFile(
 }
 
 function valuesToSave(plan: RevisionPlan): Tree {
-  const stored = plan.release.values as Tree;
+  const stored = plan.release.values;
   return removesPipeline(plan) ? deleteNode(stored, pipelineSecretPath) : stored;
 }
 
@@ -182,7 +182,7 @@ const addsPassword = (plan: RevisionPlan, { document }: Candidate): boolean =>
 
 /** Returns the values that choose a revision's backend and volumes. */
 function storageOf({ values }: Release): TreeNode {
-  const effective = coalesce(chartDefaults, values as Tree);
+  const effective = coalesce(chartDefaults, values);
   const read = (path: string) => getNode(effective, path.split('.')) ?? null;
   const volumes = read('dispatch.backend') === 'raft' ? 'storage' : 'persistence';
   return ['dispatch.backend', 'nameOverride', 'fullnameOverride', volumes].map(read);

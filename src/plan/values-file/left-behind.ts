@@ -54,7 +54,7 @@ export async function findLeftBehind(
     files,
     paths: [],
     target: draft.session.target,
-    before: (draft.live?.values ?? {}) as Tree,
+    before: draft.live?.values ?? {},
     values,
     chartDefaults,
     isBundledChart: draft.chart.bundled,

@@ -4,7 +4,7 @@ import type { CommandContext } from '../../command-context.ts';
 import { type Difference, diffTrees } from '../../values/diff.ts';
 import { type Layers, type Origin, originOf } from '../../values/layers.ts';
 import { printPath } from '../../values/path.ts';
-import { areEqual, deleteNode, setNode, type Tree, type TreeNode } from '../../values/tree.ts';
+import { areEqual, deleteNode, setNode, type TreeNode } from '../../values/tree.ts';
 import { renderDraft, renderDraftHooks } from '../check-draft.ts';
 import type { Draft } from '../draft.ts';
 
@@ -27,7 +27,7 @@ export async function findNoEffect(
   objects: readonly ManifestObject[],
   hooks: readonly Hook[] | undefined,
 ): Promise<readonly string[]> {
-  const before = (draft.live?.values ?? draft.chartDefaults) as Tree;
+  const before = draft.live?.values ?? draft.chartDefaults;
   const candidates = findCandidates(draft.layers, diffTrees(before, draft.values));
 
   const plannedObjects = objects as unknown as TreeNode;

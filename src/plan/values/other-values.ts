@@ -6,7 +6,7 @@ import { originOf, userValues } from '../../values/layers.ts';
 import { coalesce } from '../../values/merge.ts';
 import { overlap } from '../../values/path.ts';
 import type { Values } from '../../values/schema/index.ts';
-import { getNode, isTree, leaves, type Path, type Tree } from '../../values/tree.ts';
+import { getNode, isTree, leaves, type Path } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import { startsAutoscaler } from './ignored-choices.ts';
 import { earlierParentDefaults, isOfParentChart, typedValuesFor } from './values-in-effect.ts';
@@ -30,10 +30,8 @@ export function otherValues(
   const isParent = isOfParentChart(effective);
   // A team edits a parent chart's defaults as others edit a values file.
   const defaults =
-    isParent && live
-      ? earlierParentDefaults(chartDefaults, live.chartValues as Tree)
-      : chartDefaults;
-  const before = coalesce(defaults, (live?.values ?? {}) as Tree);
+    isParent && live ? earlierParentDefaults(chartDefaults, live.chartValues) : chartDefaults;
+  const before = coalesce(defaults, live?.values ?? {});
   const values = typedValuesFor(chart, effective, objects);
   const liveValues =
     live && typedValuesFor(chart, before, chart.bundled ? [] : live.manifest.objects);

@@ -2,7 +2,7 @@ import * as z from 'zod/mini';
 import { paths } from '../../cluster/api/paths.ts';
 import { tlsEntriesOf } from '../../cluster/objects/ingress-tls.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import { event } from '../../cluster/objects/objects.ts';
+import { conditionOf, event } from '../../cluster/objects/objects.ts';
 import { condition, listOf, objectMetadata, optionalText } from '../../cluster/objects/parts.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { issuerAnnotation } from '../../facts/own-objects.ts';
@@ -93,7 +93,7 @@ async function explainIssuer(
       : pathOf(certManager, namespace, 'issuers');
   const read = await api.get(`${issuers}/${encodeURIComponent(name)}`, resource, signal);
   if (read.ok)
-    return quote(`${kind} ${name} is not ready`, conditionOf(read.value, 'Ready', 'False'));
+    return quote(`${kind} ${name} is not ready`, messageOf(read.value, 'Ready', 'False'));
   return read.failure.kind === 'not-found'
     ? `cert-manager cannot issue it: ${kind} ${name} does not exist.`
     : undefined;
@@ -123,10 +123,10 @@ async function explainIssuance(
   const reports = [
     ['Challenge', challenge, challenge?.status?.reason],
     ['Order', order, order?.status?.reason],
-    ['CertificateRequest', request, conditionOf(request, 'Denied', 'True')],
-    ['CertificateRequest', request, conditionOf(request, 'Ready', 'False')],
-    ['Certificate', certificate, conditionOf(certificate, 'Issuing', 'False')],
-    ['Certificate', certificate, conditionOf(certificate, 'Ready', 'False')],
+    ['CertificateRequest', request, messageOf(request, 'Denied', 'True')],
+    ['CertificateRequest', request, messageOf(request, 'Ready', 'False')],
+    ['Certificate', certificate, messageOf(certificate, 'Issuing', 'False')],
+    ['Certificate', certificate, messageOf(certificate, 'Ready', 'False')],
   ] as const;
   return reports
     .map(([kind, object, text]) =>
@@ -146,10 +146,8 @@ function ownedBy(owner: Resource | undefined, all: readonly Resource[]): Resourc
 }
 
 /** The message of a condition, if the object has it with this status. */
-function conditionOf(object: Resource | undefined, type: string, status: string) {
-  const found = object?.status?.conditions.find(
-    (one) => one.type === type && one.status === status,
-  );
+function messageOf(object: Resource | undefined, type: string, status: 'True' | 'False') {
+  const found = conditionOf(object?.status, type, status);
   return found?.message || found?.reason;
 }
 

@@ -1,4 +1,5 @@
 import { maskUrl } from '../../base/url-credentials.ts';
+import { conditionOf } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { specificationTime } from '../rollout/causes/controller.ts';
@@ -39,7 +40,7 @@ export async function describeAutoscalerFault(
 
   // KEDA's own HPA only echoes a fault of its ScaledObject, so the first fault is enough.
   for (const { kind, works, live } of found) {
-    const fault = live.status?.conditions.find(({ type }) => type === works);
+    const fault = conditionOf(live.status, works);
     if (fault?.status !== 'False') continue;
     const since = Date.parse(fault.lastTransitionTime ?? '') || specificationTime(live);
     if (now - since < graceMs) continue;

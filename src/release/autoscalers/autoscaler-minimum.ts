@@ -1,6 +1,7 @@
 import { counted } from '../../base/text.ts';
 import { resourcePath } from '../../cluster/api/resources.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { conditionOf } from '../../cluster/objects/objects.ts';
 import { readFields } from '../../cluster/objects/read-fields.ts';
 import { xervAutoscalers } from '../../cluster/objects/xerv-objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
@@ -72,19 +73,16 @@ export async function findShortfall(
   return { state: isUnseen ? 'unseen' : 'stuck', minimum, message };
 }
 
-const conditionOf = ({ status }: Autoscaler, type: string, is: 'True' | 'False') =>
-  status?.conditions.find((one) => one.type === type && one.status === is);
-
 /** With an idle count, KEDA goes below the minimum while no trigger is active. */
 const isIdle = (live: Autoscaler): boolean =>
-  typeof live.spec.idleReplicaCount === 'number' && !conditionOf(live, 'Active', 'True');
+  typeof live.spec.idleReplicaCount === 'number' && !conditionOf(live.status, 'Active', 'True');
 
 /** Why the autoscaler will not act. An HPA keeps its minimum even without metrics. */
 function faultOf(live: Autoscaler, isHpaAtZero: boolean): string | undefined {
   if (isHpaAtZero) return 'It never scales up from zero: start one pod with kubectl scale.';
   const fault =
-    conditionOf(live, 'Paused', 'True') ??
-    conditionOf(live, 'Ready', 'False') ??
-    conditionOf(live, 'AbleToScale', 'False');
+    conditionOf(live.status, 'Paused', 'True') ??
+    conditionOf(live.status, 'Ready', 'False') ??
+    conditionOf(live.status, 'AbleToScale', 'False');
   return fault && `It says: ${oneLine(fault.message ?? fault.reason ?? fault.type)}`;
 }

@@ -1,6 +1,7 @@
 import * as z from 'zod/mini';
 import { discoverResources, kindKey, resourcePath } from '../../cluster/api/resources.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import { conditionOf } from '../../cluster/objects/objects.ts';
 import {
   condition,
   listOf,
@@ -67,7 +68,7 @@ const pausedReplicas = 'autoscaling.keda.sh/paused-replicas';
 export const isPaused = ({ metadata: { annotations }, status }: Autoscaler): boolean =>
   annotations['autoscaling.keda.sh/paused'] === 'true' ||
   pausedReplicas in annotations ||
-  Boolean(status?.conditions.some((one) => one.type === 'Paused' && one.status === 'True'));
+  conditionOf(status, 'Paused', 'True') !== undefined;
 
 /** Whether a ScaledObject may go to zero, or below its minimum, while there is no work. */
 export const mayIdle = (scaledObject: Autoscaler): boolean =>

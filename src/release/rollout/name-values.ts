@@ -11,7 +11,7 @@ import { chartDefaults } from '../../values/chart-values.ts';
 import type { Layers } from '../../values/layers.ts';
 import { locateValue, type NamedValue, nameValue } from '../../values/name-value.ts';
 import { overlap, parsePath, printPath, summarisePaths } from '../../values/path.ts';
-import { getNode, hasNode, leaves, type Path, type Tree } from '../../values/tree.ts';
+import { getNode, hasNode, leaves, type Path } from '../../values/tree.ts';
 import { changesFirst, type Diagnosis, scriptedPaths } from '../events.ts';
 import {
   hasXervImage,
@@ -171,7 +171,7 @@ function findChanges(
 }
 
 const compareWithLastRun = (failing: FailingValues | undefined) =>
-  findChangedValues((failing?.ran?.values ?? {}) as Tree, failing?.values ?? {});
+  findChangedValues(failing?.ran?.values ?? {}, failing?.values ?? {});
 
 /** Lists the values as 0.10.0 offered them, so that a piped number still edits the same one. */
 function listForScripts(

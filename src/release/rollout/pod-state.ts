@@ -1,5 +1,10 @@
 import { counted } from '../../base/text.ts';
-import type { ContainerStatus, PersistentVolumeClaim, Pod } from '../../cluster/objects/objects.ts';
+import {
+  type ContainerStatus,
+  conditionOf,
+  type PersistentVolumeClaim,
+  type Pod,
+} from '../../cluster/objects/objects.ts';
 import { endReason, hasEnded } from '../pods/leftovers.ts';
 import { isPodReady } from './snapshot.ts';
 
@@ -62,7 +67,7 @@ function judgePod(
   if (hasEnded(pod)) return { state: 'failing', reason: endReason(pod) };
   const failing = containersOf(pod).map(failureOf).find(Boolean);
   if (failing) return { state: 'failing', reason: failing };
-  const scheduled = pod.status.conditions.find(({ type }) => type === 'PodScheduled');
+  const scheduled = conditionOf(pod.status, 'PodScheduled');
   if (!pod.spec.nodeName && scheduled?.status !== 'True')
     return pendingState(scheduled, hasBoundClaims(pod, claims));
   return { state: 'starting', reason: startingReason(pod) };
@@ -151,8 +156,7 @@ export function claimsOfPod({ spec }: Pick<Pod, 'spec'>): readonly string[] {
 export const conditionTime = (
   { status }: Pod,
   type: 'PodScheduled' | 'Ready',
-): string | undefined =>
-  status.conditions.find((one) => one.type === type)?.lastTransitionTime ?? undefined;
+): string | undefined => conditionOf(status, type)?.lastTransitionTime ?? undefined;
 
 /** The last state alone does not tell: it is gone once the node has removed the dead container. */
 export const hasEarlierRun = ({ restartCount, lastState }: ContainerStatus): boolean =>

@@ -4,6 +4,7 @@ import { findCordoned } from '../../checks/shared/cordons.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
 import {
+  conditionOf,
   node,
   type Pod,
   persistentVolume,
@@ -27,9 +28,7 @@ export const wereCordoned = /(\d+) node\(s\) were unschedulable/;
 const maxNodes = 50;
 
 const meetsCordon = ({ status }: Pod): boolean =>
-  status.conditions.some(
-    ({ type, message }) => type === 'PodScheduled' && wereCordoned.test(message ?? ''),
-  );
+  wereCordoned.test(conditionOf(status, 'PodScheduled')?.message ?? '');
 
 /**
  * Finds the cordoned nodes that would have room for each pending pod, by the pod's name. A pod is

@@ -2,12 +2,13 @@ import type { ServerName } from '../../base/backends.ts';
 import type { LostVolume } from '../../checks/shared/lost-volumes.ts';
 import type { ReleasedVolumes } from '../../checks/shared/released-volumes.ts';
 import type { ManifestObject, WorkloadKind } from '../../cluster/objects/manifest.ts';
-import type {
-  Event,
-  Node,
-  PersistentVolumeClaim,
-  Pod,
-  Workload,
+import {
+  conditionOf,
+  type Event,
+  type Node,
+  type PersistentVolumeClaim,
+  type Pod,
+  type Workload,
 } from '../../cluster/objects/objects.ts';
 import { hasEnded } from '../pods/leftovers.ts';
 import { ordinalOfPod } from '../pods/running-pods.ts';
@@ -164,7 +165,7 @@ export function isPodReady(pod: Pod): boolean {
   return (
     !pod.metadata.deletionTimestamp &&
     !hasEnded(pod) &&
-    pod.status.conditions.some(({ type, status }) => type === 'Ready' && status === 'True')
+    conditionOf(pod.status, 'Ready', 'True') !== undefined
   );
 }
 

@@ -1,4 +1,3 @@
-import type { Tree } from '../../values/tree.ts';
 import { describeAutoscalerFault } from '../autoscalers/autoscaler-faults.ts';
 import { findShortfall } from '../autoscalers/autoscaler-minimum.ts';
 import type { TargetState } from '../record/target-state.ts';
@@ -57,7 +56,7 @@ async function diagnosePods(
     newest && revisions && hasFault
       ? await readRevision(deps, newest, lastWorkingRevision(revisions), signal)
       : newest;
-  const failure = newest && { failing: { values: newest.values as Tree, ran } };
+  const failure = newest && { failing: { values: newest.values, ran } };
   return findPossibleCauses(snapshot, { target, now, ...failure });
 }
 

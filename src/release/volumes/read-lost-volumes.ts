@@ -2,6 +2,7 @@ import * as z from 'zod/mini';
 import { type LostVolume, lostVolume } from '../../checks/shared/lost-volumes.ts';
 import { byLabels, paths } from '../../cluster/api/paths.ts';
 import {
+  conditionOf,
   type Pod,
   persistentVolume,
   persistentVolumeClaim,
@@ -17,9 +18,7 @@ const volumeConflict = /volume node affinity conflict|match PersistentVolume's n
 
 /** Whether a pod waits for a node that can use its volume. */
 export const lacksVolumeNode = ({ status }: Pod): boolean =>
-  status.conditions.some(
-    ({ type, message }) => type === 'PodScheduled' && volumeConflict.test(message ?? ''),
-  );
+  volumeConflict.test(conditionOf(status, 'PodScheduled')?.message ?? '');
 
 /** Finds the volumes of pending pods whose node or zone is gone. Skips what it cannot read. */
 export async function readLostVolumes(

@@ -3,7 +3,7 @@ import { refersToOwnSecret } from '../../plan/values/inherited-values.ts';
 import { listPaths } from '../../plan/values-file/list-paths.ts';
 import { choosesImage, readUserFiles } from '../../plan/values-file/user-files.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
-import { hasNode, type Tree } from '../../values/tree.ts';
+import { hasNode } from '../../values/tree.ts';
 import { pathOf } from '../choices/edits.ts';
 import { liveOf, type WizardState } from '../state.ts';
 
@@ -19,7 +19,7 @@ export async function findLackingValues(
   const target = state.cluster?.session.target;
   if (!target || !live?.filesNote?.changed.length) return undefined;
   const { files: noted, changed } = live.filesNote;
-  const values = live.values as Tree;
+  const values = live.values;
   const deployed = { target, values, chartDefaults, isBundledChart: true };
   const { files, sets, differs } = await readUserFiles(state.context, deployed, noted);
 

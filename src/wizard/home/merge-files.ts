@@ -12,7 +12,7 @@ import { hasYetToRun, ranBefore, readRevision } from '../../release/record/worki
 import type { Target } from '../../release/target.ts';
 import { coalesce } from '../../values/merge.ts';
 import { overlap } from '../../values/path.ts';
-import { areEqual, getNode, type Tree } from '../../values/tree.ts';
+import { areEqual, getNode } from '../../values/tree.ts';
 import { type Edits, pathOf, toEdits } from '../choices/edits.ts';
 import { withCurrentFiles } from '../files/reread-files.ts';
 import { deployedFiles, existingFiles } from '../files/values-files.ts';
@@ -90,7 +90,7 @@ export async function undoDeletedLines(start: WizardState): Promise<Edits> {
   try {
     const draft = await makeDraft(contextFor(context, choices), session, await planRequest(state));
     const byFlags = history.newest.filesNote?.changed.map(pathOf) ?? [];
-    const before = coalesce(draft.chartDefaults, working.values as Tree);
+    const before = coalesce(draft.chartDefaults, working.values);
     return toEdits(
       findInherited(draft)
         .filter((path) => !byFlags.some((other) => overlap(other, path)))

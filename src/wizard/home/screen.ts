@@ -1,7 +1,6 @@
 import { basename } from 'node:path';
 import type { Line } from '../../plain/line.ts';
 import { isInDoubt } from '../../release/status/release-status.ts';
-import type { Tree } from '../../values/tree.ts';
 import type { SessionOffer } from '../sessions/offer.ts';
 import { hasChoices } from '../sessions/resume.ts';
 import { isScripted, placeOf, type WizardState } from '../state.ts';
@@ -136,7 +135,7 @@ function noteOverview(state: WizardState, { status, history }: ReleaseOverview):
       last: status,
       hasMovedOn: hasMovedOn(first, status),
       notices: new Set([...notices, ...status.notices]),
-      values: isRunning ? (history.newest.values as Tree) : values,
+      values: isRunning ? history.newest.values : values,
     };
     state.ended[index] = { ...followed, since };
   }

@@ -7,7 +7,6 @@ import { typedValues } from '../../values/chart-values.ts';
 import { imageVersion, isTag, joinImage, splitImage } from '../../values/image-name.ts';
 import { coalesce } from '../../values/merge.ts';
 import type { Values } from '../../values/schema/index.ts';
-import type { Tree } from '../../values/tree.ts';
 import type { Option } from '../ui.ts';
 
 type Stored = Pick<StoredRelease, 'values' | 'chartValues' | 'appVersion'>;
@@ -18,7 +17,7 @@ export function imageOf({ image }: Values, appVersion = bundledServerVersion): s
 }
 
 const imageIn = ({ values, chartValues, appVersion }: Stored): string =>
-  imageOf(typedValues(coalesce(chartValues as Tree, values as Tree)), appVersion);
+  imageOf(typedValues(coalesce(chartValues, values)), appVersion);
 
 /** A much longer list would need a filter. `history` shows all revisions. */
 const maxOptions = 8;

@@ -2,6 +2,7 @@ import * as z from 'zod/mini';
 import { inParallel } from '../../../base/in-parallel.ts';
 import { parseJson } from '../../../base/parse-json.ts';
 import { notePasswords } from '../../../values/redact.ts';
+import type { TreeNode } from '../../../values/tree.ts';
 import { swapFailure } from '../../kubeconfig/changes.ts';
 import { Manifest } from '../../objects/manifest.ts';
 import { helmAccessArguments } from '../../process/access-arguments.ts';
@@ -28,7 +29,7 @@ type ReleaseName = Parameters<ReleaseStorage['history']>[0];
 const listSchema = z.array(
   z.looseObject({ name: z.string(), namespace: z.string(), chart: z.string() }),
 );
-const valuesSchema = z.nullable(z.record(z.string(), z.unknown()));
+const valuesSchema = z.nullable(z.record(z.string(), z.custom<TreeNode>()));
 
 const timeLimit = 60_000;
 /** Number of parallel helm processes. */
@@ -48,7 +49,7 @@ export function createCommandStorage(helm: HelmDependencies): ReleaseStorage {
     const [newest] = revisions;
     if (!newest) return { ok: true, value: undefined };
 
-    const stored = await readRevision(helm, release, newest, revisions.at(-1), signal);
+    const stored = await readRevision(helm, release, newest, signal);
     if (!stored.ok) return stored;
     return {
       ok: true,
@@ -69,9 +70,7 @@ export function createCommandStorage(helm: HelmDependencies): ReleaseStorage {
       const listed = await listRevisions(helm, release, signal);
       if (!listed.ok) return listed;
       const found = listed.value?.find(({ revision }) => revision === release.revision);
-      return found
-        ? readRevision(helm, release, found, listed.value?.at(-1), signal)
-        : { ok: true, value: undefined };
+      return found ? readRevision(helm, release, found, signal) : { ok: true, value: undefined };
     },
 
     chart: async () => notInCluster,
@@ -152,7 +151,6 @@ async function readRevision(
   helm: HelmDependencies,
   { namespace, name }: ReleaseName,
   listed: ListedRevision,
-  first: ListedRevision | undefined,
   signal: AbortSignal | undefined,
 ): Promise<ApiResult<StoredRelease>> {
   const scope = [name, `--namespace=${namespace}`, `--revision=${listed.revision}`];
@@ -180,7 +178,6 @@ async function readRevision(
     values: parsed ?? {},
     manifest: new Manifest(manifest.value),
     description: listed.description,
-    firstDeployed: (first ?? listed).updated,
     notes: '',
     chartValues: {},
     ...(mentionsLookup(values.value) && { mayLookUp: true }),

@@ -5,7 +5,7 @@ import { gunzip, gzipSync } from 'node:zlib';
 import * as z from 'zod/mini';
 import { parseJson } from '../../../base/parse-json.ts';
 import { notePasswords } from '../../../values/redact.ts';
-import { isList, isTree, type Tree } from '../../../values/tree.ts';
+import { isList, isTree, type Tree, type TreeNode } from '../../../values/tree.ts';
 import { Manifest } from '../../objects/manifest.ts';
 import { listOf, mapOf } from '../../objects/parts.ts';
 import type { RecordChange, StoredRelease } from '../../types.ts';
@@ -39,7 +39,7 @@ const text = z._default(
   ),
   '',
 );
-const map = mapOf(z.unknown());
+const map = mapOf(z.custom<TreeNode>());
 
 const storedHook = z.looseObject({
   path: text,
@@ -61,7 +61,6 @@ const recordSchema = z.looseObject({
   hooks: listOf(storedHook),
   info: z.looseObject({
     status: z.string(),
-    first_deployed: text,
     last_deployed: text,
     deleted: text,
     description: text,
@@ -111,7 +110,6 @@ function toRelease(record: z.infer<typeof recordSchema>): StoredRelease {
     values: record.config,
     manifest: new Manifest(record.manifest),
     description: info.description,
-    firstDeployed: info.first_deployed,
     notes: info.notes,
     chartValues: chart.values,
     hooks: hooks.flatMap(toHooks),

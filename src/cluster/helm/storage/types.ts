@@ -1,5 +1,5 @@
 import type { revisionLabels } from '../../../base/labels.ts';
-import type { TreeNode } from '../../../values/tree.ts';
+import type { Tree, TreeNode } from '../../../values/tree.ts';
 import type { ApiResult } from '../../api/api-result.ts';
 import type { Manifest } from '../../objects/manifest.ts';
 import type { Hook } from '../hooks.ts';
@@ -21,7 +21,7 @@ export interface Release {
   /** RFC 3339: start of the uninstall. */
   readonly deleted?: string;
   /** The user's values, without the chart's defaults. */
-  readonly values: Readonly<Record<string, unknown>>;
+  readonly values: Tree;
   readonly manifest: Manifest;
   /** Undefined if helm stores releases outside the cluster. */
   readonly hooks?: readonly Hook[];
@@ -42,11 +42,9 @@ export type InputDigests = Readonly<Record<string, Readonly<Record<string, strin
 export interface StoredRelease extends Release {
   /** helm's last message about the revision: "Upgrade complete", "Release "x" failed: …". */
   readonly description: string;
-  /** RFC 3339. */
-  readonly firstDeployed: string;
   readonly notes: string;
   /** Default values of the chart version that made this revision. */
-  readonly chartValues: Readonly<Record<string, unknown>>;
+  readonly chartValues: Tree;
   /** Set if its templates or values may have read the cluster with `lookup`. */
   readonly mayLookUp?: true;
   /** How helm 4 applied the revision: `ssa` or `csa`. Absent with helm 3. */

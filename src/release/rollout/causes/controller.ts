@@ -5,7 +5,7 @@ import {
   type RefusalReason,
   readRefusal,
 } from '../../../cluster/failures/refusal.ts';
-import type { Workload } from '../../../cluster/objects/objects.ts';
+import { conditionOf, type Workload } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand, onCluster } from '../../../shell/cluster-commands.ts';
 import { cmd } from '../../../shell/command.ts';
 import {
@@ -48,9 +48,7 @@ export function findControllerCauses(
     (event) => eventTime(event) >= since,
   );
   // The Deployment's own condition may come from the ReplicaSet that this change leaves.
-  const failure = controller.status?.conditions?.find(
-    ({ type, status }) => type === 'ReplicaFailure' && status === 'True',
-  );
+  const failure = conditionOf(controller.status, 'ReplicaFailure', 'True');
   const newest = events.at(-1);
   const said = newest?.message ?? failure?.message;
   if (!said) return [];

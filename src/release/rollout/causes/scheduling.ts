@@ -4,7 +4,7 @@ import {
   type LostVolume,
   lostVolumeRemedies,
 } from '../../../checks/shared/lost-volumes.ts';
-import type { Event, Pod } from '../../../cluster/objects/objects.ts';
+import { conditionOf, type Event, type Pod } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand, onCluster } from '../../../shell/cluster-commands.ts';
 import type { Path } from '../../../values/tree.ts';
 import { uncordon } from '../../events.ts';
@@ -67,7 +67,7 @@ export function findSchedulingCauses(
   pod: Pod,
   context: CauseContext,
 ): PossibleCause[] {
-  const scheduled = pod.status.conditions.find(({ type }) => type === 'PodScheduled');
+  const scheduled = conditionOf(pod.status, 'PodScheduled');
   if (scheduled?.status !== 'False' || scheduled.reason !== 'Unschedulable') return [];
   const said = scheduled.message ?? '';
   if (/persistentvolumeclaim/i.test(said) && !/insufficient|affinity|taint/i.test(said)) return [];

@@ -40,7 +40,6 @@ describe('decoding', () => {
       values: { replicas: 3 },
       manifest: new Manifest('---\nkind: Service\n'),
       description: 'Upgrade complete',
-      firstDeployed: '2026-01-01T00:00:00Z',
       hooks: [],
       notes: '',
       chartValues: { replicas: 1 },

@@ -103,12 +103,16 @@ test.each([
   { line: erasing, types: ['xerv'], code: 0 },
   { line: 'upgrade --backend memory --replicas 1 --yes', code: 2 },
   { line: 'upgrade --ingress-host xerv.example.com --yes', code: 2 },
-])('$line with the answer $types exits with $code', async ({ line, types, code, says }) => {
-  const result = await (await openLab(fiveMembers)).run(line, types);
-  expect(result.code, result.text).toBe(code);
-  expect(result.writes.length > 0).toBe(code === 0);
-  if (says) expect(result.stderr).toContain(says);
-});
+])(
+  '$line with the answer $types exits with $code',
+  { tags: 'slow' },
+  async ({ line, types, code, says }) => {
+    const result = await (await openLab(fiveMembers)).run(line, types);
+    expect(result.code, result.text).toBe(code);
+    expect(result.writes.length > 0).toBe(code === 0);
+    if (says) expect(result.stderr).toContain(says);
+  },
+);
 
 test.each([
   { line: erasing, needsName: true, changes: true },
@@ -158,12 +162,16 @@ describe('the repair of helm’s record', () => {
     { flags: '--confirm=xerv --set nodeSelector.pool=none', repairs: false },
     { flags: '', types: ['xerv', 'y'], repairs: true },
     { flags: '--confirm=xerv', repairs: true },
-  ])('with $flags and the answer $types: $repairs', async ({ flags, types, repairs }) => {
-    const lab = await openLab(...twoRevisions);
-    lockRecord(lab.api);
-    const { code, writes, text } = await lab.run(`${harmless} ${flags}`, types);
-    expect([code, writes.length > 0], text).toEqual([repairs ? 0 : 3, repairs]);
-  });
+  ])(
+    'with $flags and the answer $types: $repairs',
+    { tags: 'slow' },
+    async ({ flags, types, repairs }) => {
+      const lab = await openLab(...twoRevisions);
+      lockRecord(lab.api);
+      const { code, writes, text } = await lab.run(`${harmless} ${flags}`, types);
+      expect([code, writes.length > 0], text).toEqual([repairs ? 0 : 3, repairs]);
+    },
+  );
 
   test('spares a release of another chart', async () => {
     const lab = await openLab(raft);
@@ -196,15 +204,19 @@ describe('in the wizard', () => {
       { context: 'lab', answers: ['y'], runs: true },
       // On production, the review ignores y and stays open.
       { context: 'prod', answers: ['y', 'esc'], runs: false },
-    ])('on $context after $answers runs: $runs', async ({ context, answers, runs }) => {
-      const lab = await openLab(...before);
-      const { writes, screens } = await lab.wizard(
-        [...keys, ...answers],
-        `${flags} --context ${context}`,
-      );
-      expect(screens[keys.length]).toHaveProperty('verb');
-      expect(writes.length > 0).toBe(runs);
-    });
+    ])(
+      'on $context after $answers runs: $runs',
+      { tags: 'slow' },
+      async ({ context, answers, runs }) => {
+        const lab = await openLab(...before);
+        const { writes, screens } = await lab.wizard(
+          [...keys, ...answers],
+          `${flags} --context ${context}`,
+        );
+        expect(screens[keys.length]).toHaveProperty('verb');
+        expect(writes.length > 0).toBe(runs);
+      },
+    );
   });
 
   test.each([
@@ -214,7 +226,7 @@ describe('in the wizard', () => {
     { line: 'upgrade --set nodeSelector.pool=none', answer: 'y', runs: false },
     { line: harmless, answer: 'r', runs: false },
     { line: harmless, answer: 'w', runs: false },
-  ])('$line after $answer runs: $runs', async ({ line, answer, runs }) => {
+  ])('$line after $answer runs: $runs', { tags: 'slow' }, async ({ line, answer, runs }) => {
     const lab = await openLab(fiveMembers);
     const { writes, screens } = await lab.wizard(['enter', answer], `${line} --context lab`);
     expect(screens[1]).toHaveProperty('verb');

@@ -86,18 +86,22 @@ describe('a rollback', () => {
     expect(copies()).toEqual([]);
   });
 
-  test.each(['done', 'failed', 'cancelled'])('names the copy in JSON if %s', async (outcome) => {
-    const { run, api, pressCtrlC } = await withAppliedEdit();
-    api.onRequest = (request) => {
-      if (!request.startsWith('helm rollback') || outcome === 'done') return undefined;
-      if (outcome === 'cancelled') pressCtrlC();
-      return outcome === 'failed' ? 500 : undefined;
-    };
-    const { stdout } = await run('rollback --yes -o json');
-    expect(stdout).toContain(inReview());
-    const copies = [{ file: `./${file}`, path: `./${file}.1` }];
-    expect(outcomeOf(stdout)).toMatchObject({ outcome, copies });
-  });
+  test.each(['done', 'failed', 'cancelled'])(
+    'names the copy in JSON if %s',
+    { tags: 'slow' },
+    async (outcome) => {
+      const { run, api, pressCtrlC } = await withAppliedEdit();
+      api.onRequest = (request) => {
+        if (!request.startsWith('helm rollback') || outcome === 'done') return undefined;
+        if (outcome === 'cancelled') pressCtrlC();
+        return outcome === 'failed' ? 500 : undefined;
+      };
+      const { stdout } = await run('rollback --yes -o json');
+      expect(stdout).toContain(inReview());
+      const copies = [{ file: `./${file}`, path: `./${file}.1` }];
+      expect(outcomeOf(stdout)).toMatchObject({ outcome, copies });
+    },
+  );
 
   test('warns of a password that stays only in the copy', async () => {
     const { run } = await withAppliedEdit(
@@ -118,7 +122,7 @@ describe('a rollback', () => {
   });
 });
 
-describe('--rollback-on-failure', () => {
+describe('--rollback-on-failure', { tags: 'slow' }, () => {
   test('needs no copy of a file that the failed change created', async () => {
     const { run, directory } = await openLab('install');
     const line = 'upgrade --image registry.example/unpullable:1 --rollback-on-failure --yes';
@@ -135,7 +139,7 @@ describe('--rollback-on-failure', () => {
   });
 });
 
-describe('the wizard', () => {
+describe('the wizard', { tags: 'slow' }, () => {
   const keys = ['Apply my edits', 'y', 'Roll back to revision 1', 'y', 'esc'];
   const notesOf = (home: Seen | undefined) => home?.panel?.notes.map(({ text }) => text).join('\n');
 
@@ -227,7 +231,9 @@ describe('an install from other files', () => {
     expect(lab.read('.1')).toContain(label);
   });
 
-  test('keeps a copy of the lines that were applied since the same files ran', async () => {
+  test('keeps a copy of the lines that were applied since the same files ran', {
+    tags: 'slow',
+  }, async () => {
     const lab = await withEdit('', 'install');
     await deploy(lab, { 'team.yaml': level });
     appendFileSync(lab.path, label);
@@ -254,7 +260,7 @@ describe('an install from other files', () => {
     },
     { way: 'an item of another name', team: level + variable('TEAM'), lines: [install] },
     { way: 'a null', team: `${level}extraEnv: null`, lines: [install] },
-  ])('keeps a copy of a list item that $way removes', async ({ team, lines }) => {
+  ])('keeps a copy of a list item that $way removes', { tags: 'slow' }, async ({ team, lines }) => {
     const { run, read, directory } = await withAppliedEdit(variable('MINE'), 'install');
     writeFileSync(join(directory, 'team.yaml'), team);
     for (const line of lines) expect(await run(line)).toMatchObject({ code: 0 });
@@ -270,7 +276,9 @@ describe('an install from other files', () => {
     expect(changes.map(removesValue)).toEqual([removes]);
   });
 
-  test('makes no copy if the team swaps its own list items, also through a saved plan', async () => {
+  test('makes no copy if the team swaps its own list items, also through a saved plan', {
+    tags: 'slow',
+  }, async () => {
     const lab = await withEdit('', 'install');
     for (const name of ['A', 'B'])
       await deploy(lab, { 'team.yaml': variable(name) + toleration(name) });
@@ -281,7 +289,9 @@ describe('an install from other files', () => {
     expect(lab.copies()).toEqual([]);
   });
 
-  test('makes no copy if a flag gives an extra object its next image', async () => {
+  test('makes no copy if a flag gives an extra object its next image', {
+    tags: 'slow',
+  }, async () => {
     const { run, copies, directory } = await withEdit('', 'install');
     const spec = { restartPolicy: 'Never', containers: [{ name: 'migrate', image: 'migrate:0' }] };
     const metadata = { name: 'migrate', annotations: { 'helm.sh/hook': 'pre-upgrade' } };
@@ -305,7 +315,7 @@ describe('an install from other files', () => {
     { cause: 'a deleted line', next: { 'a.yaml': level, 'b.yaml': level }, count: 0 },
     { cause: 'a forgotten file', next: { 'a.yaml': level }, count: 1 },
     { cause: 'emptied files', next: { 'a.yaml': '', 'b.yaml': '' }, count: 1 },
-  ])('makes $count copies after $cause', async ({ next, count }) => {
+  ])('makes $count copies after $cause', { tags: 'slow' }, async ({ next, count }) => {
     const lab = withFiles(await openWithTwoFiles());
     await deploy(lab, next);
     expect(lab.read()).not.toContain('orders');

@@ -139,7 +139,7 @@ describe('after consent, requests wait', () => {
     expect(await run('upgrade --new-api-key --confirm=xerv')).toMatchObject({ code: 0 });
   });
 
-  test('in the plan of an automatic rollback, too', async () => {
+  test('in the plan of an automatic rollback, too', { tags: 'slow' }, async () => {
     const lab = await openLab('install');
     lab.api.before(/^helm upgrade/, () => goAway(lab, /^GET ingresses$/, { seconds: 40 }));
     const { text } = await lab.run(`upgrade ${unpullable} --rollback-on-failure --yes`);
@@ -191,7 +191,7 @@ describe('after consent, requests wait', () => {
   );
 });
 
-describe('behind a gateway that answers in its own words', () => {
+describe('behind a gateway that answers in its own words', { tags: 'slow' }, () => {
   /** Takes the server away for eight seconds at the first request that matches. */
   function loseServer({ api, waited }: Lab, at: RegExp, status: number, first: unknown): void {
     api.onRequest = (request) => {
@@ -355,7 +355,7 @@ describe('helm runs again', () => {
     { what: 'a pipeline', line: upgrade, act: post },
     { what: 'a revision', line: 'uninstall --yes', act: revise },
     { what: 'a pipeline', line: 'uninstall --yes', act: post },
-  ])('unless a colleague adds $what during $line', async ({ line, act }) => {
+  ])('unless a colleague adds $what during $line', { tags: 'slow' }, async ({ line, act }) => {
     const lab = await openLab(raft);
     goAway(lab, /^helm /, { meanwhile: () => act(lab) });
     const { code, text, writes } = await lab.run(line);
@@ -399,7 +399,7 @@ describe('helm runs again', () => {
   });
 });
 
-describe('what a successful helm has left undone', () => {
+describe('what a successful helm has left undone', { tags: 'slow' }, () => {
   const afterHelm = ({ api }: Lab, act: () => unknown) =>
     api.before(/^helm /, () => api.before(/^GET/, act));
 
@@ -448,7 +448,7 @@ describe('what a successful helm has left undone', () => {
   });
 });
 
-describe('if the server stays away', () => {
+describe('if the server stays away', { tags: 'slow' }, () => {
   test('the outcome names the lock and the command that finishes the change', async () => {
     const lab = await openLab(raft);
     goAway(lab, /^helm /, { seconds: Infinity });

@@ -91,13 +91,13 @@ describe.each([drop, 'rollback --yes', keep])('%s', (line) => {
     expect(text).toContain('delete persistentvolumeclaim/work-worker-0');
   });
 
-  test('stops before helm if it cannot protect the holder', async () => {
+  test('stops before helm if it cannot protect the holder', { tags: 'slow' }, async () => {
     const { api, run } = await deployDatabase();
     api.refuse(/^PATCH databases\/db/);
     expect(await run(line)).toMatchObject({ code: 3, writes: [] });
   });
 
-  test('fails if something else deletes the PVC', async () => {
+  test('fails if something else deletes the PVC', { tags: 'slow' }, async () => {
     const { api, run } = await deployDatabase();
     api.before(/^helm/, () => api.remove(pvc, 'db-1'));
     const { code, text } = await run(line);
@@ -106,7 +106,7 @@ describe.each([drop, 'rollback --yes', keep])('%s', (line) => {
     expect(text).not.toMatch(/Kept|data is kept in/);
   });
 
-  test('does not call a PVC kept that it cannot read again', async () => {
+  test('does not call a PVC kept that it cannot read again', { tags: 'slow' }, async () => {
     const { api, run } = await deployDatabase();
     api.before(/^helm/, () => api.refuse(/^GET persistentvolumeclaims/));
     const { text } = await run(line);
@@ -159,7 +159,7 @@ test.each<{ it: string; stays: boolean; arrange: (api: MemoryApi) => void }>([
       api.refuse(/^GET namespaces\/other/);
     },
   },
-])('an object that $it stays: $stays', async ({ stays, arrange }) => {
+])('an object that $it stays: $stays', { tags: 'slow' }, async ({ stays, arrange }) => {
   const { api, succeed } = await deploy(database());
   arrange(api);
   await succeed(keep);
@@ -187,34 +187,42 @@ test('a PVC in a List stays, although helm ignores its own policy', async () => 
 test.each([
   ['xerv', 'work-worker-1'],
   ['kube-system', 'work-worker-1 in namespace kube-system'],
-])('fewer replicas need the typed name if that deletes PVCs in %s', async (namespace, lost) => {
-  const withReplicas = (replicas: number, whenScaled = 'Delete') => ({
-    ...workerSet,
-    metadata: { name: 'worker', namespace },
-    spec: {
-      ...workerSet.spec,
-      replicas,
-      persistentVolumeClaimRetentionPolicy: { whenScaled },
-    },
-  });
-  const { run, save, succeed } = await deploy(withReplicas(2));
-  await save([withReplicas(1)]);
-  const { text, writes } = await run('upgrade -f extra.json --yes');
-  expect(writes).toEqual([]);
-  expect(text).toContain(`DELETED with all data (${lost})`);
+])(
+  'fewer replicas need the typed name if that deletes PVCs in %s',
+  { tags: 'slow' },
+  async (namespace, lost) => {
+    const withReplicas = (replicas: number, whenScaled = 'Delete') => ({
+      ...workerSet,
+      metadata: { name: 'worker', namespace },
+      spec: {
+        ...workerSet.spec,
+        replicas,
+        persistentVolumeClaimRetentionPolicy: { whenScaled },
+      },
+    });
+    const { run, save, succeed } = await deploy(withReplicas(2));
+    await save([withReplicas(1)]);
+    const { text, writes } = await run('upgrade -f extra.json --yes');
+    expect(writes).toEqual([]);
+    expect(text).toContain(`DELETED with all data (${lost})`);
 
-  await save([withReplicas(1, 'Retain')]);
-  await succeed('upgrade -f extra.json --yes');
-});
+    await save([withReplicas(1, 'Retain')]);
+    await succeed('upgrade -f extra.json --yes');
+  },
+);
 
-test('a rollback does not call the PVCs new that an upgrade has kept', async () => {
+test('a rollback does not call the PVCs new that an upgrade has kept', {
+  tags: 'slow',
+}, async () => {
   const { succeed } = await deploy(workerSet, claim('store'));
   await succeed(drop);
   const { text } = await succeed('rollback --dry-run --skip-check XV-902=stand-in');
   expect(text).toContain('2 volumes of 1Gi: already there, with data');
 });
 
-test('someone else’s PVC that vanishes fails no upgrade, and is not called kept', async () => {
+test('someone else’s PVC that vanishes fails no upgrade, and is not called kept', {
+  tags: 'slow',
+}, async () => {
   const { api, succeed } = await deploy(namespaceNamed('jobs'));
   bindClaim(api, claim('theirs', { namespace: 'jobs' }));
   api.before(/^helm/, () => api.remove(pvc, 'theirs'));
@@ -223,14 +231,16 @@ test('someone else’s PVC that vanishes fails no upgrade, and is not called kep
   expect(text).not.toContain('Kept');
 });
 
-test('a PVC that is a hook gets a warning', async () => {
+test('a PVC that is a hook gets a warning', { tags: 'slow' }, async () => {
   const { deployed } = await deploy(
     claim('seed', { annotations: { 'helm.sh/hook': 'pre-upgrade' } }),
   );
   expect(deployed.text).toContain('PersistentVolumeClaim/seed is a hook, so helm replaces it');
 });
 
-test('a failed install over a kept holder is removed, and the holder stays again', async () => {
+test('a failed install over a kept holder is removed, and the holder stays again', {
+  tags: 'slow',
+}, async () => {
   const { api, run, succeed } = await deployDatabase();
   await succeed(keep);
   const { text } = await run(
@@ -294,7 +304,7 @@ describe('--delete-data', () => {
           request === 'GET persistentvolumeclaims' && namespace === 'jobs' && 403;
       },
     },
-  ])('keeps a Namespace that $it', async ({ code, arrange }) => {
+  ])('keeps a Namespace that $it', { tags: 'slow' }, async ({ code, arrange }) => {
     const { api, run } = await deploy(namespaceNamed('jobs'), store);
     arrange(api);
     expect(await run(erase)).toMatchObject({ code });

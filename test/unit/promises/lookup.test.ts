@@ -54,22 +54,26 @@ const install = 'install --backend memory -f own.yaml --yes';
 test.for([
   ['has a default', read],
   ['fails offline', `{{ ${source}.data.word | b64dec }}`],
-])('no side of a diff shows the result of a lookup that %s', async ([, greeting]) => {
-  const { run, save, setWord } = await open(configMap('copy', { greeting }));
-  await run(install);
-  await run('plan --reuse-values --detailed-exitcode');
-  await run('get manifest');
-  expect(redact(`invalid value "${first}"`)).toBe('invalid value "[secret]"');
+])(
+  'no side of a diff shows the result of a lookup that %s',
+  { tags: 'slow' },
+  async ([, greeting]) => {
+    const { run, save, setWord } = await open(configMap('copy', { greeting }));
+    await run(install);
+    await run('plan --reuse-values --detailed-exitcode');
+    await run('get manifest');
+    expect(redact(`invalid value "${first}"`)).toBe('invalid value "[secret]"');
 
-  setWord('k#');
-  expect(await run('plan --reuse-values')).not.toContain('k#');
-  setWord(second);
-  await run('upgrade --yes');
-  await save(configMap('copy', { greeting: 'hello', colour: 'green' }));
-  expect(await run('plan -f own.yaml -o json')).toMatch(/green.*data\.greeting/);
-  await run('upgrade -f own.yaml --yes');
-  await run('rollback 1 --dry-run -o json');
-});
+    setWord('k#');
+    expect(await run('plan --reuse-values')).not.toContain('k#');
+    setWord(second);
+    await run('upgrade --yes');
+    await save(configMap('copy', { greeting: 'hello', colour: 'green' }));
+    expect(await run('plan -f own.yaml -o json')).toMatch(/green.*data\.greeting/);
+    await run('upgrade -f own.yaml --yes');
+    await run('rollback 1 --dry-run -o json');
+  },
+);
 
 test('checks, facts files and steps hide what lookup has read', async () => {
   const { run, save, setWord, directory } = await open(worker({ image: `busybox:${read}` }));
@@ -85,7 +89,9 @@ test('checks, facts files and steps hide what lookup has read', async () => {
   expectNoSecret(await readFile(join(directory, 'facts.json'), 'utf8'), first, second);
 });
 
-test('a saved plan depends on the objects that lookup adds, but not on the text that it reads', async () => {
+test('a saved plan depends on the objects that lookup adds, but not on the text that it reads', {
+  tags: 'slow',
+}, async () => {
   const optional = `{{ if ${source} }}${configMap('copy', { greeting: read })}{{ end }}`;
   const { run, setWord, api } = await open(optional);
   await run('plan --backend memory -f own.yaml --out plan.json');
@@ -95,7 +101,7 @@ test('a saved plan depends on the objects that lookup adds, but not on the text 
   await run('install --plan plan.json --yes');
 });
 
-test('a PVC stays if lookup drops it from the manifest', async () => {
+test('a PVC stays if lookup drops it from the manifest', { tags: 'slow' }, async () => {
   const exists = 'lookup `v1` `PersistentVolumeClaim` .Release.Namespace `store`';
   const { run, api } = await open(
     `{{ if not (${exists}) }}${JSON.stringify(claim('store'))}{{ end }}`,
@@ -105,7 +111,9 @@ test('a PVC stays if lookup drops it from the manifest', async () => {
   expect(api.find('PersistentVolumeClaim', 'store')).toBeDefined();
 });
 
-test('the review names the objects of the next revision, or warns that it cannot', async () => {
+test('the review names the objects of the next revision, or warns that it cannot', {
+  tags: 'slow',
+}, async () => {
   const { run, api } = await open(numbered);
   await run(install);
   expect(await run('upgrade --yes')).toContain('.Release.Revision is part of ConfigMap/run-2');
@@ -117,7 +125,7 @@ test('the review names the objects of the next revision, or warns that it cannot
   expect(api.find('ConfigMap', 'run-3')).toBeDefined();
 });
 
-test('the review warns that two steps run a Job twice', async () => {
+test('the review warns that two steps run a Job twice', { tags: 'slow' }, async () => {
   const metadata = { name: 'migrate-{{ .Release.Revision }}' };
   const job = { apiVersion: 'batch/v1', kind: 'Job', metadata, spec: { template: podWith({}) } };
   const { run } = await open(JSON.stringify(job));
@@ -127,7 +135,7 @@ test('the review warns that two steps run a Job twice', async () => {
   expect(await run(`${upgrade} --replicas 5`)).toContain('runs Job/migrate-2 twice');
 });
 
-test('a chart gets a dry run only if its templates need one', async () => {
+test('a chart gets a dry run only if its templates need one', { tags: 'slow' }, async () => {
   const { run, api, directory } = await open();
   const chart = join(directory, 'fork');
   await cp(join(root, 'charts/xerv'), chart, { recursive: true });
@@ -137,7 +145,9 @@ test('a chart gets a dry run only if its templates need one', async () => {
   expect(await run(`check --chart ${chart}`)).toContain('dry run failed');
 });
 
-test('printed commands keep their context and flags, even if lookup reads the same text', async () => {
+test('printed commands keep their context and flags, even if lookup reads the same text', {
+  tags: 'slow',
+}, async () => {
   const { run, setWord } = await open(configMap('copy', { team: read }));
   setWord('payments-eu');
   for (const line of [install, 'status'])

@@ -188,7 +188,9 @@ describe('a restart', () => {
     expect(await expectRefusal(lab, 'restart', 'XV-801')).toContain('Node node-1 is cordoned');
   });
 
-  test('stops if the injector no longer adds the proxy that the pods have', async () => {
+  test('stops if the injector no longer adds the proxy that the pods have', {
+    tags: 'slow',
+  }, async () => {
     const lab = await openMeshed('--mesh linkerd');
     const inject = (pod: Stored) => {
       pod.spec.containers = [
@@ -207,7 +209,9 @@ describe('a restart', () => {
 });
 
 describe.each(commands)('%s', (command) => {
-  test('stops for a refused pod and for cordoned nodes, unless the user skips the checks', async () => {
+  test('stops for a refused pod and for cordoned nodes, unless the user skips the checks', {
+    tags: 'slow',
+  }, async () => {
     const lab = await open();
     refusePods("ValidatingAdmissionPolicy 'team' denied")(lab.api);
     await expectAdvice(lab, command, 'XV-102', 'exemption');
@@ -218,7 +222,7 @@ describe.each(commands)('%s', (command) => {
     await expectReview(lab, `${skipping} --skip-check XV-801=known`);
   });
 
-  test('stops if the Istio revision of the pods is gone', async () => {
+  test('stops if the Istio revision of the pods is gone', { tags: 'slow' }, async () => {
     const lab = await openMeshed('--mesh istio --istio-revision canary');
     await expectReview(lab, command);
     for (const { kind, metadata } of istio({ revision: 'canary' }))
@@ -246,16 +250,20 @@ test.each(doomed)('a rollback only warns of %s if no pod is ready', async (_, ch
 test.each([
   ['XV-502', 'istio-proxy', 'podLabels={"sidecar.istio.io/inject":"true"}'],
   ['XV-520', 'linkerd-proxy', 'podAnnotations={"linkerd.io/inject":"enabled"}'],
-])('without a mesh, %s misses %s only if a pod has it', async (check, proxy, mark) => {
-  const lab = await openLab(`${raft} --set-json ${mark}`, secondRevision);
-  for (const command of commands) expect(await expectReview(lab, command)).not.toContain(check);
-  expect((await lab.run('status')).text).not.toMatch(new RegExp(`${check}|${proxy}`));
+])(
+  'without a mesh, %s misses %s only if a pod has it',
+  { tags: 'slow' },
+  async (check, proxy, mark) => {
+    const lab = await openLab(`${raft} --set-json ${mark}`, secondRevision);
+    for (const command of commands) expect(await expectReview(lab, command)).not.toContain(check);
+    expect((await lab.run('status')).text).not.toMatch(new RegExp(`${check}|${proxy}`));
 
-  const initContainers = [{ name: proxy, image: 'proxy:1.0.0', restartPolicy: 'Always' }];
-  lab.api.patch('Pod', 'xerv-0', { spec: { initContainers } });
-  await expectRefusal(lab, 'rollback', check);
-  expect((await lab.run('status')).text).toContain(`2 pods have no ${proxy}`);
-});
+    const initContainers = [{ name: proxy, image: 'proxy:1.0.0', restartPolicy: 'Always' }];
+    lab.api.patch('Pod', 'xerv-0', { spec: { initContainers } });
+    await expectRefusal(lab, 'rollback', check);
+    expect((await lab.run('status')).text).toContain(`2 pods have no ${proxy}`);
+  },
+);
 
 test('a rollback needs a node only for the Raft members that it replaces', async () => {
   const lab = await openLab(raft);

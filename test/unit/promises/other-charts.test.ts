@@ -44,7 +44,7 @@ describe('a copy of the chart', () => {
     }
   });
 
-  test('gets the same review', async () => {
+  test('gets the same review', { tags: 'slow' }, async () => {
     const { run } = await openLab();
     const line =
       'install --backend raft --set replicaCount=3 --require-api-key --network-policy --dry-run';
@@ -63,7 +63,7 @@ describe('a copy of the chart', () => {
     }
   });
 
-  test('may have its own version numbers', async () => {
+  test('may have its own version numbers', { tags: 'slow' }, async () => {
     const { run, api } = await openLab('install');
     editRecord(api, 1, ({ chart }) => Object.assign(chart.metadata, { version: '9.0.0' }));
     expect((await run(`upgrade ${copy} --log-level debug --yes`)).code).toBe(0);
@@ -86,7 +86,7 @@ describe('a fork', () => {
     expect(flat(text)).not.toMatch(/API key required|192\.0\.2\.0|Istio/);
   });
 
-  test('is offered no fix that is already set', async () => {
+  test('is offered no fix that is already set', { tags: 'slow' }, async () => {
     const lab = await openLab();
     const check = `check ${await forkWith(lab, {}, withLoadBalancer)}`;
     expect((await lab.run(check)).text).toContain('Require an API key.');
@@ -97,7 +97,7 @@ describe('a fork', () => {
     expect(flat(text)).toContain('auth.enabled is already set, but this chart may ignore it.');
   });
 
-  test('has the backend that its pods name', async () => {
+  test('has the backend that its pods name', { tags: 'slow' }, async () => {
     const lab = await openLab();
     const fork = await forkWith(lab, { queue: 'kafka' }, (template) =>
       template.replace('value: {{ .Values.dispatch.backend }}', 'value: {{ .Values.queue }}'),
@@ -111,7 +111,7 @@ describe('a fork', () => {
     expect(flat(text)).toContain('The backend changes from kafka to redis.');
   });
 
-  test('may give our values another shape', async () => {
+  test('may give our values another shape', { tags: 'slow' }, async () => {
     const lab = await openLab();
     const fork = await forkWith(lab, {
       auth: 'oidc',

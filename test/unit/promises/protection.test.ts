@@ -348,6 +348,7 @@ test.each([
   { level: 'open', className: 'traefik', via: nginx(login), review: /ignores\s+nginx/ },
 ])(
   'the commands agree on $level, and --yes is enough',
+  { tags: 'slow' },
   async ({ level, className, via, review }) => {
     const { api, run, directory } = await openLab();
     const spec = { controller: 'k8s.io/ingress-nginx' };
@@ -372,7 +373,9 @@ test.each([
   expect(levelsIn(describeCallers([workloadOf(injected), route, ...live]).join())).toEqual([level]);
 });
 
-test('only check and the review that sets an allow-list warn about it', async () => {
+test('only check and the review that sets an allow-list warn about it', {
+  tags: 'slow',
+}, async () => {
   const { run } = await openLab();
   const warning = /protection is unverified.*outside the allow-list/;
   const install = await run(`install --expose load-balancer --known-addresses ${office} --yes`);

@@ -116,7 +116,9 @@ describe('after three upgrades of plain helm', () => {
     expect((await run('rollback --dry-run')).text).toContain('would skip revision 2,');
   });
 
-  test('advice says what it skips if no old pod is left, and an automatic rollback does not ask', async () => {
+  test('advice says what it skips if no old pod is left, and an automatic rollback does not ask', {
+    tags: 'slow',
+  }, async () => {
     const { api, run } = await openUnmarked(unpullable);
     for (const { metadata, spec } of api.all('Pod'))
       if (spec.containers[0].image.endsWith(':0.1.2')) api.remove('Pod', metadata.name);
@@ -150,6 +152,7 @@ test.each([
   [8, false],
 ])(
   'a rollback of five replicas beside Redis, in a quota of %i pods, warns of a stall: %s',
+  { tags: 'slow' },
   async (limit, warns) => {
     const { api, run } = await openLab(
       'install --replicas 5 --backend redis --redis-bundled',
@@ -292,6 +295,7 @@ describe('--rollback-on-failure', () => {
     },
   ])(
     'ends with $result if $when',
+    { tags: 'slow' },
     async ({ after = ['install', good], line = bad, arrange, undo, result, code = 4 }) => {
       const lab = await openLab(...after);
       arrange?.(lab);
@@ -357,6 +361,7 @@ test.each([
   { server: 'runs by now', flags: '--set dispatch.nats.bundled.image=nats:2' },
 ])(
   'a revision whose bundled server never ran is not a way back, if it $server',
+  { tags: 'slow' },
   async ({ flags }) => {
     const { run } = await openLab(
       'install --backend nats --nats-bundled --replicas 2 --set dispatch.nats.bundled.image=unpullable:1',
@@ -372,10 +377,19 @@ test.each([
 test.each([
   { volumes: 'remain', deleted: [], warns: true },
   { volumes: 'are deleted', deleted: ['data-xerv-3', 'data-xerv-4'], warns: false },
-])('a rollback to Raft members whose PVCs $volumes warns: $warns', async ({ deleted, warns }) => {
-  const { api, run } = await openLab('install --backend raft --replicas 5', 'upgrade --replicas 3');
-  for (const name of deleted) api.remove('PersistentVolumeClaim', name);
-  const { code, text } = await run('rollback 1 --dry-run');
-  expect(code, text).toBe(0);
-  expect(/data of earlier ones.*delete pvc data-xerv-3 data-xerv-4/s.test(text), text).toBe(warns);
-});
+])(
+  'a rollback to Raft members whose PVCs $volumes warns: $warns',
+  { tags: 'slow' },
+  async ({ deleted, warns }) => {
+    const { api, run } = await openLab(
+      'install --backend raft --replicas 5',
+      'upgrade --replicas 3',
+    );
+    for (const name of deleted) api.remove('PersistentVolumeClaim', name);
+    const { code, text } = await run('rollback 1 --dry-run');
+    expect(code, text).toBe(0);
+    expect(/data of earlier ones.*delete pvc data-xerv-3 data-xerv-4/s.test(text), text).toBe(
+      warns,
+    );
+  },
+);

@@ -176,7 +176,7 @@ describe('a change of mind', () => {
       flags: '--plain',
       preset: 'production-raft',
     },
-  ])('ends with $preset for a user who $who', async ({ keys, flags, preset }) => {
+  ])('ends with $preset for a user who $who', { tags: 'slow' }, async ({ keys, flags, preset }) => {
     const saved = await saveInWizard(await openLab(), [...keys, ...rest], flags);
     expect(saved.flags).toContain(`--preset ${preset} `);
     expect(saved.values.dispatch.backend).toBe('nats');

@@ -66,7 +66,6 @@ test.each([
   { history: [raft], line: `${label} --timeout 7m`, trouble: taint, seconds: 420 },
   { history: [raft], line: `${label} --timeout 45s`, trouble: taint, seconds: 45 },
   // Only an upgrade's change of the value that the diagnosis names is a likely mistake.
-  { history: [raft], line: moreCpu, trouble: noRoom, seconds: 20 },
   { history: [raft], line: moreCpu, trouble: taint, seconds: 300 },
   { history: [raft, moreCpu], line: label, trouble: noRoom, seconds: 300 },
   { history: [raft, moreCpu], line: 'rollback', trouble: noRoom, seconds: 300 },
@@ -79,6 +78,7 @@ test.each([
   { history: ['install'], line: label, trouble: busyRegistry, seconds: 300 },
 ])(
   'after $history, $line gives up after $seconds s',
+  { tags: 'slow' },
   async ({ history, line, trouble, seconds }) => {
     const lab = await openLab(...history);
     disturb(lab, trouble);
@@ -89,6 +89,14 @@ test.each([
     expect(lab.waited()).toBeCloseTo(seconds, -1);
   },
 );
+
+test('an upgrade gives up early if it has changed the value behind the trouble', async () => {
+  const lab = await openLab(raft);
+  disturb(lab, noRoom);
+
+  expect(await lab.run(`${moreCpu} --yes`)).toMatchObject({ code: 4 });
+  expect(lab.waited()).toBeCloseTo(20, -1);
+});
 
 test('a new image that its node cannot reach is no mistake while XERV is up', async () => {
   const lab = await openLab(raft);
@@ -117,7 +125,9 @@ test.each([
   expect(leftAt).toBeCloseTo(leavesAt, -1);
 });
 
-test('the trial waits for a busy registry as long as --timeout says, and its pod lives longer', async () => {
+test('the trial waits for a busy registry as long as --timeout says, and its pod lives longer', {
+  tags: 'slow',
+}, async () => {
   const lab = await openLab(raft);
   disturb(lab, busyRegistry, Infinity, /trial/);
   let deadline = 0;

@@ -257,7 +257,7 @@ describe('status', () => {
   });
 });
 
-describe('a PVC that someone has grown', () => {
+describe('a PVC that someone has grown', { tags: 'slow' }, () => {
   async function openGrown(name = 'xerv-data'): Promise<Lab> {
     const sized = (storage: string) => ({ resources: { requests: { storage } } });
     const extra = {
@@ -316,7 +316,7 @@ describe('a PVC that someone has grown', () => {
   });
 });
 
-describe('the home screen', () => {
+describe('the home screen', { tags: 'slow' }, () => {
   test('paints before the checks, and is calm only after them', async () => {
     const lab = await openLab('install');
     const { last } = await lab.wizard([], '--context lab');

@@ -61,7 +61,7 @@ test('members leave under the policy that the review showed', async () => {
   });
 });
 
-describe('an Ingress that a take-over leaves behind', () => {
+describe('an Ingress that a take-over leaves behind', { tags: 'slow' }, () => {
   async function takeOver() {
     const lab = await openLab(`${keyed} --ingress-host a.example.com --network-policy`);
     loseRecord(lab.api);
@@ -127,7 +127,7 @@ describe('an Ingress that a take-over leaves behind', () => {
   });
 });
 
-describe('after a change of the backend', () => {
+describe('after a change of the backend', { tags: 'slow' }, () => {
   test('status and the home show the old pods, and then the unused volumes', async () => {
     const { api, run, wizard } = await openLab(raft);
     const set = api.find('StatefulSet', 'xerv') ?? {};

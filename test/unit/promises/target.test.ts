@@ -28,17 +28,21 @@ test.each([
 test.each([
   { release: 'xerv', neighbour: 'xerv-two' },
   { release: 'xerv-two', neighbour: 'xerv' },
-])('the whole life of $release leaves $neighbour untouched', async ({ release, neighbour }) => {
-  const install = `${raft} --require-api-key`;
-  const { api, run } = await openLab(`${install} --release ${neighbour}`);
-  const objects = () => api.objects.filter(({ kind }) => kind !== 'PersistentVolume');
-  const before = structuredClone(objects());
-  for (const line of [install, 'upgrade --log-level warn', 'rollback', 'uninstall --delete-data'])
-    expect(await run(`${line} --release ${release} --confirm=${release}`)).toMatchObject({
-      code: 0,
-    });
-  expect(objects()).toEqual(before);
-});
+])(
+  'the whole life of $release leaves $neighbour untouched',
+  { tags: 'slow' },
+  async ({ release, neighbour }) => {
+    const install = `${raft} --require-api-key`;
+    const { api, run } = await openLab(`${install} --release ${neighbour}`);
+    const objects = () => api.objects.filter(({ kind }) => kind !== 'PersistentVolume');
+    const before = structuredClone(objects());
+    for (const line of [install, 'upgrade --log-level warn', 'rollback', 'uninstall --delete-data'])
+      expect(await run(`${line} --release ${release} --confirm=${release}`)).toMatchObject({
+        code: 0,
+      });
+    expect(objects()).toEqual(before);
+  },
+);
 
 describe('a values file', () => {
   const edits = {

@@ -75,18 +75,22 @@ test.each([
   { change: '--storage-size 20Gi', claim: 'data-xerv-0', code: 3 },
   { change: '--new-api-key', claim: 'data-xerv-0', code: 3 },
   { change: '--backend memory --replicas 1', claim: 'data-xerv-0', code: 3 },
-])('upgrade $change exits with $code while $claim is being deleted', async (row) => {
-  const { api, run } = await openLab(
-    'install --backend raft --replicas 5 --storage-size 10Gi --require-api-key',
-  );
-  // Only a pod that has started holds the old API key.
-  for (const { status } of api.all('Pod'))
-    status.containerStatuses[0].state.running.startedAt = new Date().toISOString();
-  deleteClaim(api, row.claim);
-  const { code, text } = await run(`upgrade ${row.change} --confirm=xerv --dry-run`);
-  expect(code, text).toBe(row.code);
-  expect(text).toContain(`PVC ${row.claim} is being deleted`);
-});
+])(
+  'upgrade $change exits with $code while $claim is being deleted',
+  { tags: 'slow' },
+  async (row) => {
+    const { api, run } = await openLab(
+      'install --backend raft --replicas 5 --storage-size 10Gi --require-api-key',
+    );
+    // Only a pod that has started holds the old API key.
+    for (const { status } of api.all('Pod'))
+      status.containerStatuses[0].state.running.startedAt = new Date().toISOString();
+    deleteClaim(api, row.claim);
+    const { code, text } = await run(`upgrade ${row.change} --confirm=xerv --dry-run`);
+    expect(code, text).toBe(row.code);
+    expect(text).toContain(`PVC ${row.claim} is being deleted`);
+  },
+);
 
 test.each(['restart', 'uninstall'])(
   '%s notices a PVC that someone has mounted by hand',

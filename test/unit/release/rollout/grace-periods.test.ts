@@ -218,6 +218,7 @@ describe.each(periods)('the grace period %s', (period) => {
 
   test.each(slowRollouts[period])(
     'ends after $failsAt s if $when',
+    { tags: 'slow' },
     async ({ timeline, failsAt }) => {
       expect(await replay(timeline)).toEqual({ kind: 'failing', seconds: failsAt });
 
@@ -298,19 +299,28 @@ describe('a trouble of the cluster', () => {
     ['a registry that is down', pull('503 Service Unavailable')],
     ['a slow handshake', pull('net/http: TLS handshake timeout')],
     ['an unknown failure of a pull', pull('pull QPS exceeded')],
-  ])('with %s is explained after its grace period, and gets five minutes', async (_, trouble) => {
-    const { seconds, diagnoses } = await watchTimeline({ 0: trouble });
+  ])(
+    'with %s is explained after its grace period, and gets five minutes',
+    { tags: 'slow' },
+    async (_, trouble) => {
+      const { seconds, diagnoses } = await watchTimeline({ 0: trouble });
 
-    const passed = await watchTimeline({ 0: trouble, 120: ready }, patient);
-    const stayed = await watchTimeline({ 0: trouble }, patient);
+      const passed = await watchTimeline({ 0: trouble, 120: ready }, patient);
+      const stayed = await watchTimeline({ 0: trouble }, patient);
 
-    expect(passed).toMatchObject({ kind: 'ready', seconds: 120, warnedAt: [seconds] });
-    expect(stayed).toMatchObject({ kind: 'failing', seconds: 300, warnedAt: [seconds], diagnoses });
-    const [early, warning] = stayed.notices;
-    expect(early).toContain('after 300 s');
-    for (const part of [diagnoses[0]?.message, diagnoses[0]?.next, '5 minutes', 'Ctrl+C'])
-      expect(warning).toContain(part);
-  });
+      expect(passed).toMatchObject({ kind: 'ready', seconds: 120, warnedAt: [seconds] });
+      expect(stayed).toMatchObject({
+        kind: 'failing',
+        seconds: 300,
+        warnedAt: [seconds],
+        diagnoses,
+      });
+      const [early, warning] = stayed.notices;
+      expect(early).toContain('after 300 s');
+      for (const part of [diagnoses[0]?.message, diagnoses[0]?.next, '5 minutes', 'Ctrl+C'])
+        expect(warning).toContain(part);
+    },
+  );
 
   test.each<[string, Moment, number]>([
     ['a crash', crashes('xerv', 1), 30],

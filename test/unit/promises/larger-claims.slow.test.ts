@@ -1,3 +1,4 @@
+// @module-tag slow
 // A PVC cannot shrink, but there is still a way back to a revision in which it was smaller.
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';

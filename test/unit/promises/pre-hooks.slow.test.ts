@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from 'vitest';
 import { withObjects } from '../../support/hooks.ts';
 import { editRecord } from '../../support/memory/helm.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 // The bundled chart replaces no fork without a warning.
 import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @module-tag slow
 // A workload in another namespace is helm's business alone, and the review says so.
 import { expect, test } from 'vitest';
 import { openLab } from '../../support/memory/lab.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 // A release that cannot serve, or is about to lose data, is failing, and its headline says why.
 import { describe, expect, test } from 'vitest';
 import { CRDS } from '../../../scripts/control-plane/add-ons/install.mjs';

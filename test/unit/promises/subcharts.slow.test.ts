@@ -1,3 +1,4 @@
+// @module-tag slow
 // helm records no subcharts, and a parent chart keeps XERV's values under the key `xerv`.
 
 import { cp, mkdir, writeFile } from 'node:fs/promises';

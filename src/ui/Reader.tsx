@@ -1,6 +1,6 @@
 import { useWindowSize } from 'ink';
 import { useContext, useState } from 'react';
-import { wrapRows } from '../plain/wrap.ts';
+import { wrapForScreen } from '../plain/wrap.ts';
 import type { Shell } from '../shell/dialects.ts';
 import type { Reply } from '../wizard/ui.ts';
 import { Look } from './Look.ts';
@@ -54,7 +54,7 @@ export function Reader({ title, text, from, onReply }: ReaderProps) {
 /** Each line takes one row. */
 function breakLines(text: string, width: number, shell: Shell): readonly string[] {
   const row = new RegExp(`.{1,${width}}`, 'gu');
-  return wrapRows(text, width, shell)
+  return wrapForScreen(text, width, shell)
     .split('\n')
     .flatMap((line) => line.match(row) ?? ['']);
 }

@@ -17,9 +17,7 @@ export function findPasswords(tree: Tree): string[] {
     .flatMap(({ path, node }) => {
       if (typeof node === 'object') return [];
       const text = String(node);
-      const field = path.findLast(
-        (_, end) => getNode(tree, path.slice(0, end).concat('kind')) === 'Secret',
-      );
+      const field = secretFieldOf(tree, path);
       if (field === 'data') return findInBase64(path, text);
       const isPassword =
         field === 'stringData' ? !isReadable(path, text) : isNamedAsPassword(tree, path, text);
@@ -28,6 +26,10 @@ export function findPasswords(tree: Tree): string[] {
     })
     .filter((text) => !isSwitch(text) && !logLevel.test(text) && !isPath(text));
 }
+
+/** Returns the field, such as `data`, by which the path enters its innermost Secret, if any. */
+const secretFieldOf = (tree: Tree, path: Path): Path[number] | undefined =>
+  path.findLast((_, depth) => getNode(tree, [...path.slice(0, depth), 'kind']) === 'Secret');
 
 /** A colon may lead to a password, as in `admin:PASSWORD`, unless a host's port follows it. */
 function isReadable(path: Path, text: string): boolean {

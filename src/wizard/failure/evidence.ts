@@ -3,7 +3,7 @@ import { briefEvidence } from '../../plain/brief-evidence.ts';
 import type { Line } from '../../plain/line.ts';
 import { formatLogText } from '../../plain/log-lines.ts';
 import { createPalette } from '../../plain/palette.ts';
-import { wrapRows } from '../../plain/wrap.ts';
+import { wrapForScreen } from '../../plain/wrap.ts';
 import { containerLog, type Diagnosis } from '../../release/events.ts';
 import { unpack } from '../../shell/command.ts';
 
@@ -78,7 +78,7 @@ export function firstLines(texts: readonly string[], rows: number): readonly Lin
 /** Estimates the rows that these lines take at 80 columns. */
 export function countRows(lines: readonly Line[]): number {
   return lines
-    .flatMap(({ text }) => wrapRows(text, columns, 'posix').split('\n'))
+    .flatMap(({ text }) => wrapForScreen(text, columns, 'posix').split('\n'))
     .reduce((sum, row) => sum + Math.max(1, Math.ceil(row.length / columns)), 0);
 }
 

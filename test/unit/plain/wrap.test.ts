@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { wrap, wrapRows } from '../../../src/plain/wrap.ts';
+import { wrap, wrapForScreen } from '../../../src/plain/wrap.ts';
 import { cmd } from '../../../src/shell/command.ts';
 import { printed } from '../../support/printed.ts';
 
@@ -76,22 +76,22 @@ describe('foldRows', () => {
   const command = cmd`kubectl --context playground -n xerv describe pod xerv-0`;
 
   it('gives a long command rows of its own', () => {
-    expect(wrapRows(`  See why: ${command}`, 40, 'posix')).toBe(
+    expect(wrapForScreen(`  See why: ${command}`, 40, 'posix')).toBe(
       '  See why:\nkubectl --context playground -n xerv \\\n  describe pod xerv-0',
     );
   });
 
   it('wraps a step that names a command as text', () => {
     const step = '2. helm upgrade --install xerv (3 created, 2 changed)';
-    expect(wrapRows(step, 42, 'posix')).not.toContain('\\');
+    expect(wrapForScreen(step, 42, 'posix')).not.toContain('\\');
   });
 
   it('shows nothing of a command that it cannot break', () => {
-    expect(wrapRows(command, 12, 'posix')).toBe(
+    expect(wrapForScreen(command, 12, 'posix')).toBe(
       'This command does not fit here. Add --plain to see it.',
     );
     const long = cmd`kubectl apply -f ${`https://example.com/${'releases/'.repeat(9)}a.yaml`}`;
-    expect(wrapRows(long, 80, 'posix')).toBe(
+    expect(wrapForScreen(long, 80, 'posix')).toBe(
       'This command does not fit here. Add --plain to see it.',
     );
   });

@@ -7,7 +7,7 @@ import { text as readText } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { describeRemedy } from '../../../src/checks/describe-remedy.ts';
 import { passwordCommand, secretCommand } from '../../../src/cluster/secret-command.ts';
-import { wrap, wrapRows } from '../../../src/plain/wrap.ts';
+import { wrap, wrapForScreen } from '../../../src/plain/wrap.ts';
 import { requestWithKey } from '../../../src/release/pods/request-command.ts';
 import { chain, cmd, pack, startedAs, withVariables } from '../../../src/shell/command.ts';
 import type { Shell } from '../../../src/shell/dialects.ts';
@@ -107,7 +107,7 @@ for (const [program, shell, args] of shells)
     // On Windows, a screen shows only the commands that fit a row.
     const widths = shell === 'windows-powershell' ? [600] : [70, 80, 140];
     const screens = widths.map((columns) => {
-      const rows = wrapRows(text, columns - 4, shell).replace(/^/gm, '    ');
+      const rows = wrapForScreen(text, columns - 4, shell).replace(/^/gm, '    ');
       expect(rows.split('\n').filter((row) => row.length > columns)).toEqual([]);
       return rows;
     });

@@ -6,7 +6,7 @@ import { toAscii, toTerminal } from '../../../src/base/printable.ts';
 import { maskUrl } from '../../../src/base/url-credentials.ts';
 import { commandTarget, ownCommand } from '../../../src/cli/own-command.ts';
 import { parseInvocation } from '../../../src/cli/parse.ts';
-import { wrap, wrapRows } from '../../../src/plain/wrap.ts';
+import { wrap, wrapForScreen } from '../../../src/plain/wrap.ts';
 import { kubectlCommand } from '../../../src/shell/cluster-commands.ts';
 import { cmd, pack, startedAs, unpack } from '../../../src/shell/command.ts';
 import { detectShell } from '../../../src/shell/dialects.ts';
@@ -75,8 +75,8 @@ test.each(['pwsh-on-windows', 'windows-powershell'] as const)(
   (shell) => {
     const line = 'kubectl --context playground -n xerv describe pod xerv-0 --show-events';
     const text = `See why: ${cmd`kubectl ${line.split(' ').slice(1)}`}`;
-    expect(wrapRows(text, line.length, shell)).toBe(`See why:\n${line}`);
-    expect(wrapRows(text, line.length - 1, shell)).toBe(
+    expect(wrapForScreen(text, line.length, shell)).toBe(`See why:\n${line}`);
+    expect(wrapForScreen(text, line.length - 1, shell)).toBe(
       'See why: Widen the window or add --plain to see this command.',
     );
   },

@@ -65,7 +65,7 @@ export async function readStart(context: CommandContext): Promise<Start> {
     },
     secrets: Object.fromEntries(secrets.map(([id, text]) => [id, new SecretMaterial(text)])),
     pipeline,
-    files: Object.fromEntries(files.map(({ path, values }) => [path, values])),
+    files: { layers: Object.fromEntries(files.map(({ path, values }) => [path, values])) },
     ended: [],
   };
 }

@@ -18,12 +18,13 @@ import type { KeptData } from '../release/volumes/kept-data.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { apiKeySecretIn } from '../values/api-key.ts';
 import { chartDefaults, typedValues } from '../values/chart-values.ts';
+import type { Difference } from '../values/diff.ts';
 import { type Layers, userValues } from '../values/layers.ts';
 import { coalesce, mergeTrees } from '../values/merge.ts';
 import type { PresetFile } from '../values/presets.ts';
 import type { Values } from '../values/schema/index.ts';
 import type { SecretMaterial } from '../values/secret-material.ts';
-import { leaves, type Path, type Tree, type TreeNode } from '../values/tree.ts';
+import { leaves, type Path, type Tree } from '../values/tree.ts';
 import type { Choices } from './choices/choices.ts';
 import { addEdits, type Edits, giveWay } from './choices/edits.ts';
 import { type ChosenValues, type ValueSources, valuesOf } from './choices/values-of.ts';
@@ -56,6 +57,22 @@ export interface Given {
   readonly warnings?: readonly Problem[];
 }
 
+/** What the wizard knows of values files. `files/reread-files.ts` owns it, and states its rules. */
+export interface FileState {
+  /** The values that each file contributes if `choices.files` lists its path. */
+  readonly layers: Readonly<Record<string, Tree>>;
+  /** The content of each watched file, as it was last read or written. */
+  readonly watched?: FileState['layers'] | undefined;
+  /** The release's own file, if the change applies the user's edits of it. */
+  readonly ownPath?: string;
+  /** The file that a failed change has written, or was about to write. */
+  readonly writtenPath?: string;
+  /** The release's values before the first failed attempt of this change. */
+  readonly valuesBeforeFailure?: Tree | undefined;
+  /** How edits of the files have changed answers since the last failure. */
+  readonly replacedAnswers?: readonly Difference[];
+}
+
 /** Everything that the screens share. Each screen returns the next state. */
 export interface WizardState {
   readonly context: CommandContext;
@@ -72,21 +89,7 @@ export interface WizardState {
   readonly secrets: ByQuestion<SecretMaterial>;
   /** The layer of `choices.pipeline`, with the definition. It is never saved. */
   readonly pipeline?: Layers;
-  /** Values files by path. */
-  readonly files: Readonly<Record<string, Tree>>;
-  /** The path in `files` that stands for the release's values with the edits of that file. */
-  readonly editedFile?: string;
-  /** The files as they were last read or written. Only set once their edits replace answers. */
-  readonly knownFiles?: WizardState['files'] | undefined;
-  /** The values file that a failed change has written, or was about to write. */
-  readonly writtenFile?: string;
-  /** The release's values before the first failed attempt of this change. */
-  readonly valuesBeforeFailure?: Tree | undefined;
-  /** The values with which edits of the files have replaced answers. */
-  readonly replacedAnswers?: readonly {
-    readonly path: Path;
-    readonly value: TreeNode | undefined;
-  }[];
+  readonly files: FileState;
   /** The user's answers that did not fit a later answer. */
   readonly droppedAnswers?: Choices['answers'];
   /** The answers with which `choices.fixes` were last known to be needed. */
@@ -102,7 +105,7 @@ export interface WizardState {
   /** The user has chosen to install again on the kept data. */
   readonly isReinstall?: boolean;
   /** `choices.pipeline` is the answer to the offer of a saved pipeline. */
-  readonly hasSavedPipeline?: boolean;
+  readonly isPipelineFromOffer?: boolean;
   /** The user will put a login in front of the API. The values cannot express that. */
   readonly hasOwnLogin?: boolean;
   /** The wizard has asked for Raft's volumes. An answer that keeps a default leaves no other trace. */
@@ -186,7 +189,7 @@ export function withoutChoices(state: WizardState): WizardState {
       skips: {},
     },
     secrets: {},
-    files: {},
+    files: { layers: {} },
     onSaved: state.onSaved,
     isSwitched: true,
   };
@@ -273,7 +276,7 @@ export function valueSourcesOf(state: Start): ValueSources {
   const live = liveOf(state);
   return {
     presets,
-    files,
+    files: files.layers,
     secrets,
     pipeline: state.pipeline ?? [],
     live: live && { revision: live.revision, values: live.values },

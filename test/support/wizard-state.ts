@@ -70,6 +70,6 @@ export async function stateWith(ui: Ui, facts?: Partial<typeof richCluster>): Pr
       skips: {},
     },
     secrets: {},
-    files: {},
+    files: { layers: {} },
   };
 }

@@ -1,5 +1,9 @@
-// Users correct their files while the wizard is open, so each review reads them again. After a
-// failure, the later word on a value wins: an edit of a file replaces an earlier answer.
+// Users correct their files while the wizard is open. This module keeps `state.files` up to date.
+// Others only fill in the layers of the files that they choose. No session saves any of it.
+// 1. Each review reads the chosen files and the written one again. A pipe keeps its first content.
+// 2. A file's layer is its content. The layer of `ownPath` is the release plus the file's edits.
+// 3. Answers win over files, until a failure or `withOwnFile` starts to watch the files.
+// 4. From then on, an edit replaces an earlier answer, unless a later file sets the same value.
 
 import type { Problem } from '../../base/errors.ts';
 import { idsIn, type QuestionId } from '../../base/question-id.ts';
@@ -19,6 +23,7 @@ import { pick } from '../choices/choices.ts';
 import { addEdits, pathOf, toEdits } from '../choices/edits.ts';
 import {
   currentValues,
+  type FileState,
   valueSourcesOf,
   type WizardState,
   withChoices,
@@ -29,17 +34,22 @@ import {
 import { contextFor } from '../target/context-for.ts';
 import { existingFiles, readFiles } from './values-files.ts';
 
-/** Reads the files again. A pipe keeps its first content. */
+type Changes = readonly Difference[];
+
+function update(state: WizardState, changes: Partial<FileState>): WizardState {
+  return { ...state, files: { ...state.files, ...changes } };
+}
+
 export async function withCurrentFiles(
   start: WizardState,
 ): Promise<{ readonly state: WizardState; readonly problems: readonly Problem[] }> {
-  const { context, choices, writtenFile, knownFiles } = start;
-  const paths = new Set([...choices.files, ...(writtenFile ? [writtenFile] : [])]);
-  const { files, problems } = await readFiles(context, await existingFiles([...paths]));
+  const { writtenPath, watched } = start.files;
+  const paths = new Set([...start.choices.files, ...(writtenPath ? [writtenPath] : [])]);
+  const { files, problems } = await readFiles(start.context, await existingFiles([...paths]));
 
   let state = start;
   for (const [file, values] of Object.entries(files)) state = await withFile(state, file, values);
-  return { state: { ...state, knownFiles: knownFiles && { ...knownFiles, ...files } }, problems };
+  return { state: update(state, { watched: watched && { ...watched, ...files } }), problems };
 }
 
 /** Notes how a failed change has left the files, so that its own writing is not taken for an edit. */
@@ -48,13 +58,11 @@ export async function afterFailure(
   planned: Pick<PlannedFile, 'path' | 'shown' | 'text' | 'before'> | undefined,
   isWritten: boolean,
 ): Promise<WizardState> {
-  const { context, choices } = start;
-  const state = {
-    ...start,
-    knownFiles: { ...start.files, ...start.knownFiles },
-    valuesBeforeFailure: start.valuesBeforeFailure ?? valueSourcesOf(start).live?.values,
-    replacedAnswers: [],
-  };
+  const { context, choices, files } = start;
+  const watched = { ...files.layers, ...files.watched };
+  const valuesBeforeFailure = files.valuesBeforeFailure ?? valueSourcesOf(start).live?.values;
+  const state = update(start, { watched, valuesBeforeFailure, replacedAnswers: [] });
+
   // An unwritten file lacks the values of a preset, and may be left over from another install.
   const isOfRelease = choices.intent === 'change' && choices.presets.length === 0;
   if (!planned || !(isWritten || isOfRelease)) return state;
@@ -62,17 +70,17 @@ export async function afterFailure(
   if (!values) return state;
 
   // The user may have typed another path to the same file.
-  let writtenFile = planned.shown;
+  let writtenPath = planned.shown;
   for (const file of choices.files)
-    if (await includesFile(context, [file], planned.path)) writtenFile = file;
-  return { ...state, writtenFile, knownFiles: { ...state.knownFiles, [writtenFile]: values } };
+    if (await includesFile(context, [file], planned.path)) writtenPath = file;
+  return update(state, { writtenPath, watched: { ...watched, [writtenPath]: values } });
 }
 
 /** Tells the review which answers the files have replaced, unless the user has answered again. */
 export function describeReplacedAnswers(state: WizardState): Note[] {
   const { given } = currentValues(state);
-  const names = (state.replacedAnswers ?? [])
-    .filter(({ path, value }) => areEqual(getNode(given, path), value))
+  const names = (state.files.replacedAnswers ?? [])
+    .filter((change) => areEqual(getNode(given, change.path), valueAfter(change)))
     .map(({ path }) => printPath(path));
   if (names.length === 0) return [];
   const list = joinWithAnd([...new Set(names)]);
@@ -92,41 +100,46 @@ export function withOwnFile(state: WizardState, file: ComparedFile): WizardState
     .filter((change) => !edits.includes(change) && change.kind !== 'added')
     .filter(({ path }) => !hasNode(chosen, path))
     .map(({ path }) => [path, getNode(live.values, path)] as const);
-  return {
-    ...withChoices(state, {
-      resetValues: true,
-      files: [shown],
-      presets: [],
-      edits: addEdits(toEdits(kept), state.choices.edits),
-    }),
-    files: { [shown]: withChanges(live.values, edits) },
-    knownFiles: { [shown]: values },
-    editedFile: shown,
-  };
+  const allEdits = addEdits(toEdits(kept), state.choices.edits);
+  const choices = { resetValues: true, files: [shown], presets: [], edits: allEdits };
+  return update(withChoices(state, choices), {
+    layers: { [shown]: withChanges(live.values, edits) },
+    watched: { [shown]: values },
+    ownPath: shown,
+  });
 }
 
-async function withFile(start: WizardState, file: string, values: Tree): Promise<WizardState> {
-  const changes = compareValues(start.knownFiles?.[file] ?? values, values);
-  const isFirstFile = changes.length > 0 && start.choices.files.length === 0;
-  const base = isFirstFile ? await startFromWritten(start, file) : start;
-  const layer = file === base.editedFile ? withChanges(base.files[file] ?? {}, changes) : values;
-  const state = { ...base, files: { ...base.files, [file]: layer } };
-  if (changes.length === 0) return state;
+/** Takes in the current content of one file. Only a watched file can have changes. */
+async function withFile(start: WizardState, file: string, content: Tree): Promise<WizardState> {
+  const changes = compareValues(start.files.watched?.[file] ?? content, content);
+  if (changes.length === 0) return withLayer(start, file, content, []);
 
-  const { files } = state.choices;
-  const stronger = files.includes(file) ? files.slice(files.indexOf(file) + 1) : [];
-  const winning = changes.filter(({ path }) =>
-    stronger.every((other) => !hasNode(state.files[other], path)),
+  let state = start.choices.files.length > 0 ? start : await startFromWritten(start, file);
+  state = withLayer(state, file, content, changes);
+  const winning = changes.filter(({ path }) => !isSetByLaterFile(state, file, path));
+  state = withoutReplacedAnswers(state, winning);
+  state = withMissedChanges(state, file, winning);
+  return noteReplacedAnswers(start, state);
+}
+
+function withLayer(state: WizardState, file: string, content: Tree, changes: Changes): WizardState {
+  const { layers, ownPath } = state.files;
+  const layer = file === ownPath ? withChanges(layers[file] ?? {}, changes) : content;
+  return update(state, { layers: { ...layers, [file]: layer } });
+}
+
+function isSetByLaterFile({ choices, files }: WizardState, file: string, path: Path): boolean {
+  const index = choices.files.indexOf(file);
+  const later = index === -1 ? [] : choices.files.slice(index + 1);
+  return later.some((other) => hasNode(files.layers[other], path));
+}
+
+function noteReplacedAnswers(before: WizardState, after: WizardState): WizardState {
+  const { given, layers } = currentValues(before);
+  const replaced = compareValues(given, currentValues(after).given).filter(({ path }) =>
+    ['flag', 'set'].includes(originOf(layers, path)?.kind ?? ''),
   );
-  const next = withMissedChanges(withoutReplacedAnswers(state, winning), file, winning);
-
-  const [before, after] = [currentValues(start), currentValues(next)];
-  const isAnswer = (path: Path) =>
-    ['flag', 'set'].includes(originOf(before.layers, path)?.kind ?? '');
-  const replaced = compareValues(before.given, after.given)
-    .filter(({ path }) => isAnswer(path))
-    .map((change) => ({ path: change.path, value: valueAfter(change) }));
-  return { ...next, replacedAnswers: [...(start.replacedAnswers ?? []), ...replaced] };
+  return update(after, { replacedAnswers: [...(before.files.replacedAnswers ?? []), ...replaced] });
 }
 
 /** The file holds the presets' values, too. They would bring back what the user deletes. */
@@ -137,7 +150,7 @@ async function startFromWritten(state: WizardState, file: string): Promise<Wizar
 }
 
 /** Takes the changed values out of the answers and edits. Their other values stay. */
-function withoutReplacedAnswers(start: WizardState, changes: readonly Difference[]): WizardState {
+function withoutReplacedAnswers(start: WizardState, changes: Changes): WizardState {
   const { edits, answers } = start.choices;
   const { chosen, given } = currentValues(start);
   const isChanged = (path: Path) => changes.some((change) => overlap(change.path, path));
@@ -162,17 +175,13 @@ function withoutReplacedAnswers(start: WizardState, changes: readonly Difference
  * Makes edits of the changes that no layer carries. The written file may not be among the chosen
  * ones, and a merge would get a deleted value back from the failed revision.
  */
-function withMissedChanges(
-  state: WizardState,
-  file: string,
-  changes: readonly Difference[],
-): WizardState {
+function withMissedChanges(state: WizardState, file: string, changes: Changes): WizardState {
   const { given, layers } = currentValues(state);
   const isChosen = state.choices.files.includes(file);
   const missed = changes.flatMap((change) => {
     const { path } = change;
     if (isChosen && hasNode(userValues(layers), path)) return [];
-    const wanted = isChosen ? getNode(state.valuesBeforeFailure, path) : valueAfter(change);
+    const wanted = isChosen ? getNode(state.files.valuesBeforeFailure, path) : valueAfter(change);
     if (areEqual(getNode(given, path), wanted) || (isChosen && !hasNode(given, path))) return [];
     // Null would also remove the chart's default.
     return [[path, wanted === undefined ? getNode(chartDefaults, path) : wanted] as const];

@@ -34,13 +34,10 @@ export async function askFiles(state: WizardState): Promise<WizardState | undefi
   if (former.length > 1) selected = severalFiles;
 
   // Esc leads back through the files that the user has added.
-  for (
-    let count = former.length > 1 && !isScripted(state) ? former.length : 0;
-    count > 0;
-    count -= 1
-  ) {
-    const chosen = former.slice(0, count).map((path) => [path, state.files[path] ?? {}] as const);
-    const files = await askInOrder(state, found, new Map(chosen));
+  const added = former.map((path) => [path, state.files.layers[path] ?? {}] as const);
+  const stepsBack = added.length > 1 && !isScripted(state) ? added.length : 0;
+  for (let count = stepsBack; count > 0; count -= 1) {
+    const files = await askInOrder(state, found, new Map(added.slice(0, count)));
     if (files) return startFrom(state, files);
   }
 
@@ -179,7 +176,7 @@ async function splitPaths(context: CommandContext, text: string): Promise<readon
 export function startFrom(state: WizardState, files: Files): WizardState {
   return {
     ...withChoices(state, { presets: [], files: [...files.keys()] }),
-    files: { ...state.files, ...Object.fromEntries(files) },
+    files: { ...state.files, layers: { ...state.files.layers, ...Object.fromEntries(files) } },
     isCustom: false,
     isReinstall: false,
   };

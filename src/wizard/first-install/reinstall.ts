@@ -17,15 +17,7 @@ import { currentValues, type WizardState, withChoices, withoutAnswers } from '..
 /** These stops ask for what an uninstall deletes and no values file holds: a URL with a password, and the pipeline. */
 export const reinstallStops: readonly Stop[] = [
   ...serverNames.map(urlStop),
-  {
-    isAsked: async (state) => {
-      if (!lacksPipeline(state)) return false;
-      // The values still name the deleted Secret. Without an answer here, that would block the review.
-      if (state.isReinstall && pipelineSecretOf(state) !== '') return true;
-      return (await findSavedPipelines(state)).length > 0;
-    },
-    ask: askPipeline,
-  },
+  { isAsked: shouldOfferPipeline, ask: askPipeline },
 ];
 
 function isSecretMissing({ cluster }: WizardState, secret: string): boolean {
@@ -51,15 +43,20 @@ function urlStop(server: ServerName): Stop {
   };
 }
 
-/**
- * Returns the pipeline Secret that the values name, and ignores the answer to the pipeline
- * question.
- */
+/** Returns the pipeline Secret that the values name without the answer to the offer. */
 const pipelineSecretOf = (state: WizardState): string =>
   currentValues({ ...state, pipeline: [] }).values.pipeline.existingSecret;
 
+async function shouldOfferPipeline(state: WizardState): Promise<boolean> {
+  // The user can go back to an answered offer. A pipeline that was chosen elsewhere needs none.
+  const isChosen = state.choices.pipeline !== undefined;
+  if (isChosen ? !state.isPipelineFromOffer : !lacksPipeline(state)) return false;
+  // The values still name the deleted Secret. Without an answer here, that would block the review.
+  if (state.isReinstall && pipelineSecretOf(state) !== '') return true;
+  return (await findSavedPipelines(state)).length > 0;
+}
+
 function lacksPipeline(state: WizardState): boolean {
-  if (state.choices.pipeline !== undefined) return state.hasSavedPipeline === true;
   if (!state.isReinstall && state.choices.files.length === 0) return false;
   const secret = pipelineSecretOf(state);
   return secret === '' || (isPipelineSecret(secret) && isSecretMissing(state, secret));
@@ -118,6 +115,6 @@ async function askPipeline(state: WizardState): Promise<WizardState | undefined>
   return {
     ...withChoices(state, { pipeline: pipeline?.file ?? false }),
     pipeline: [pipelineLayer(pipeline)],
-    hasSavedPipeline: true,
+    isPipelineFromOffer: true,
   };
 }

@@ -20,8 +20,8 @@ export function withFittingAnswers(state: WizardState, chosen: WizardState): Wiz
     idsIn({ ...chosen.choices.answers, ...chosen.secrets }),
   );
   // The user accepted or declined the saved pipeline for the previous preset or file, so that answer goes too.
-  return state.hasSavedPipeline
-    ? { ...withChoices(cleared, { pipeline: undefined }), pipeline: [], hasSavedPipeline: false }
+  return state.isPipelineFromOffer
+    ? { ...withChoices(cleared, { pipeline: undefined }), pipeline: [], isPipelineFromOffer: false }
     : cleared;
 }
 

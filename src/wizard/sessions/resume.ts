@@ -94,7 +94,8 @@ export async function readSavedFiles(start: Start, sessionFile: SessionFile, cho
   const locate = (path: string) => (folder ? resolve(folder, path) : path);
 
   const { files: trees, problems } = await readFiles(start.context, choices.files.map(locate));
-  const files = Object.fromEntries(choices.files.map((path) => [path, trees[locate(path)] ?? {}]));
+  const layers = Object.fromEntries(choices.files.map((path) => [path, trees[locate(path)] ?? {}]));
+  const files = { ...start.files, layers };
 
   const pipelinePath = choices.pipeline && locate(choices.pipeline);
   // The pipeline of a flag may come from a pipe, which can be read only once.

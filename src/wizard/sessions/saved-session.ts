@@ -69,7 +69,7 @@ export function withSaving(start: WizardState): WizardState {
     const { context, choices } = state;
     if (choices === start.choices && !saved) return;
     // The values file keeps its own edits, and the home screen offers them again.
-    if (state.editedFile) return;
+    if (state.files.ownPath) return;
     if (changesNothing(state)) {
       if (saved) await deleteSavedAnswers(context, saved);
       return;

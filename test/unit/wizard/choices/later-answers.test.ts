@@ -138,7 +138,10 @@ describe('dropped choices', () => {
   async function answered(answers: Answers, file: Answers = {}): Promise<WizardState> {
     const start = await stateWith(followScript([]).ui);
     const files = { 'mine.yaml': treeOf(file) };
-    return withChoices({ ...start, files }, { answers, files: Object.keys(files) });
+    return withChoices(
+      { ...start, files: { layers: files } },
+      { answers, files: Object.keys(files) },
+    );
   }
 
   const decision = decisionFor(findQuestion('backend'));

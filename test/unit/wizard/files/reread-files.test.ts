@@ -23,7 +23,7 @@ async function startWith(values: Tree, ui: Ui = followScript([]).ui) {
   const path = join(empty.context.workingDirectory, 'team.yaml');
   const state: WizardState = {
     ...withChoices(empty, { files: [path] }),
-    files: { [path]: values },
+    files: { layers: { [path]: values } },
   };
   return { state, path };
 }
@@ -129,7 +129,7 @@ const withEditor: Ui = { ...followScript([]).ui, openEditor: async () => ({}) };
 test.skipIf(process.platform === 'win32')('a named pipe is never opened again', async () => {
   const { state, path } = await startWith(first, withEditor);
   await runCommand('mkfifo', [path]);
-  expect((await withCurrentFiles(state)).state.files[path]).toEqual(first);
+  expect((await withCurrentFiles(state)).state.files.layers[path]).toEqual(first);
   expect(await readTopmostFile(state)).toBeUndefined();
   expect(await editablePlaces(state, naming(path))).toEqual([]);
 });

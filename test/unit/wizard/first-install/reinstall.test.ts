@@ -24,7 +24,10 @@ async function reinstall(opaque: string[], ...steps: Parameters<typeof followScr
     dispatch: { backend: 'redis', redis: { existingSecret: secrets[0] } },
     pipeline: { existingSecret: secrets[1] },
   };
-  const start = { ...withChoices(state, { files: ['kept.yaml'] }), files: { 'kept.yaml': values } };
+  const start = {
+    ...withChoices(state, { files: ['kept.yaml'] }),
+    files: { layers: { 'kept.yaml': values } },
+  };
   return { seen, end: await walk(start, reinstallStops, async (end) => ({ end })) };
 }
 
@@ -57,7 +60,7 @@ test('it offers the user’s own file, of which the uninstall wrote no copy', as
     join(state.context.workingDirectory, 'other.yaml'),
     'name: other\nnodes: {a: {}}',
   );
-  const files = { 'kept.yaml': { pipeline: { existingSecret: secrets[1] } } };
+  const files = { layers: { 'kept.yaml': { pipeline: { existingSecret: secrets[1] } } } };
   const start = { ...withChoices(state, { files: ['kept.yaml'] }), files };
   const end = await walk(start, reinstallStops, async (end) => ({ end }));
   expect(seen.at(-1)?.current).toBe('Orders from ./flow.yaml');
@@ -67,7 +70,7 @@ test('it offers the user’s own file, of which the uninstall wrote no copy', as
 test('it can go on without a pipeline whose file is gone', async () => {
   const { ui } = followScript([[/not in this folder/, '']]);
   const state = await stateWith(ui, { secretNames: { opaque: [], tls: [], registry: [] } });
-  const files = { 'kept.yaml': { pipeline: { existingSecret: secrets[1] } } };
+  const files = { layers: { 'kept.yaml': { pipeline: { existingSecret: secrets[1] } } } };
   const start = { ...withChoices(state, { files: ['kept.yaml'] }), files, isReinstall: true };
   const end = await walk(start, reinstallStops, async (end) => ({ end }));
   expect(end && currentValues(end).values.pipeline.existingSecret).toBe('');

@@ -55,11 +55,12 @@ const hasQuotaWarning = ({ stdout }: Verdict): boolean =>
 /**
  * Upgrades to pods that crash. Without spare room the checks may refuse that, which would leave
  * nothing to roll back. It skips them only then, because a skip could also cover the rollback.
+ * The new pod may then fit on no node, for which the program would wait five minutes.
  */
 async function breakRelease({ run }: Release, ...flags: string[]): Promise<Verdict> {
   let verdict = await run('upgrade', crash, ...flags);
   if (verdict.code === exitCodes.notReady)
-    verdict = await run('upgrade', crash, ...flags, ...skipRoomChecks);
+    verdict = await run('upgrade', crash, ...flags, ...skipRoomChecks, '--timeout=45s');
   if (verdict.code !== exitCodes.applyFailed) throw unexpected(verdict);
   return verdict;
 }

@@ -4,7 +4,7 @@ import type { CommandContext } from '../command-context.ts';
 import { readDescription } from '../plan/input/description.ts';
 import { readSkips } from '../plan/input/skips.ts';
 import { makeRollbackPlan } from '../plan/rollback/rollback.ts';
-import { readSettled } from '../plan/rollback/rollback-state.ts';
+import { readSettled } from '../plan/rollback/rollback-draft.ts';
 import { findUntouchedRevision } from '../plan/rollback/untouched.ts';
 import { openSession } from '../plan/session.ts';
 import type { LiveState } from '../plan/target/live-state.ts';

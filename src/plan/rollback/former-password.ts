@@ -11,19 +11,19 @@ import { getNode } from '../../values/tree.ts';
 /** Warns if a rollback makes XERV log in to its backend as it did before a rotation. */
 export async function describeFormerPassword(
   api: ReadApi,
-  live: Release,
+  newest: Release,
   goal: Release,
   signal: AbortSignal,
 ): Promise<string[]> {
   const server = serverOf(backendOf(goal.manifest.objects));
-  if (!server || server !== backendOf(live.manifest.objects)) return [];
+  if (!server || server !== backendOf(newest.manifest.objects)) return [];
   // A rollback restores a bundled server together with its password.
   if (isBundled(goal.values, server)) return [];
-  const current = sourceOf(live, server);
+  const current = sourceOf(newest, server);
   const former = sourceOf(goal, server);
   if (JSON.stringify(current) === JSON.stringify(former)) return [];
   const [currentLogin, formerLogin] = await Promise.all(
-    [current, former].map((source) => readLogin(api, live.namespace, source, signal)),
+    [current, former].map((source) => readLogin(api, newest.namespace, source, signal)),
   );
   const isKnown = currentLogin !== undefined && formerLogin !== undefined;
   if (isKnown && currentLogin === formerLogin) return [];

@@ -2,21 +2,33 @@ import { DeployError } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { inParallel } from '../../base/in-parallel.ts';
 import { throwIfProblems } from '../../base/refuse.ts';
-import type { ReleaseHistory } from '../../cluster/types.ts';
+import type { ReadApi, ReleaseHistory, StoredRelease } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
+import { changedChoices, type Settings } from '../../questions/describe.ts';
+import {
+  describePipelineChange,
+  type OwnPipeline,
+  pipelineSourceOf,
+  readOwnPipeline,
+} from '../../release/pipelines/own.ts';
 import { notFoundError } from '../../release/pods/read-errors.ts';
 import { adviceFor } from '../../release/record/advice-under-tool.ts';
 import { locateRelease } from '../../release/record/context-namespace.ts';
-import { usersDescription } from '../../release/record/description.ts';
+import { restoredRevision, usersDescription } from '../../release/record/description.ts';
 import type { HistoryEntry } from '../../release/record/history-entry.ts';
 import { noRecordProblem } from '../../release/record/unrecorded.ts';
 import { isHalfway, readRevisions, stateOf } from '../../release/record/working-revisions.ts';
 import type { ReleaseReader } from '../../release/types.ts';
+import { versionIn } from '../../release/xerv-version.ts';
+import { typedValues, withoutOtherShapes } from '../../values/chart-values.ts';
+import { coalesce } from '../../values/merge.ts';
 import { redact } from '../../values/redact.ts';
 import type { Session } from '../session.ts';
-import { describeRevisions } from './describe-revisions.ts';
+import { type Queue, readQueue, withQueue } from '../summary/queue.ts';
+import { settingsOf } from '../summary/settings.ts';
+import { otherValues } from '../values/other-values.ts';
 
-/** How many of helm's records to read at a time. */
+/** How many records or Secrets to read at a time. */
 const parallelReads = 5;
 
 type Reader = Pick<ReleaseReader, 'api' | 'releases' | 'now'>;
@@ -77,4 +89,91 @@ export async function findHistory({ signal, showOnStderr }: CommandContext, sess
   throwIfProblems(exitCodes.notReady, state.problems);
   if (state.history?.newest.chartName !== 'xerv') throw notFoundError(target, 'XERV revisions');
   return { target, history: state.history, fitAdvice: adviceFor(found) };
+}
+
+interface Revision extends StoredRelease {
+  readonly pipeline: OwnPipeline | undefined;
+  readonly queue: Queue | undefined;
+}
+
+/**
+ * Describes what each revision changed.
+ * @param records helm's records, oldest first. A record that cannot be read is undefined.
+ */
+export async function describeRevisions(
+  api: ReadApi,
+  records: readonly (StoredRelease | undefined)[],
+  signal: AbortSignal,
+): Promise<readonly (string | undefined)[]> {
+  const revisions = await inParallel(records, parallelReads, async (record) => {
+    if (!record) return undefined;
+    const source = pipelineSourceOf(record.manifest.objects);
+    const { namespace, chartValues, values } = record;
+    const typed = typedValues(withoutOtherShapes(coalesce(chartValues, values)));
+    return {
+      ...record,
+      pipeline: await readOwnPipeline(api, namespace, source, signal),
+      queue: await readQueue(typed, { api, namespace, signal }),
+    };
+  });
+  return revisions.map(
+    (revision, index) => revision && describeRevision(revision, revisions[index - 1]),
+  );
+}
+
+const versionOf = ({ manifest, appVersion }: StoredRelease) =>
+  versionIn(manifest.objects) ?? appVersion;
+
+function describeRevision(record: Revision, before: Revision | undefined): string {
+  const { chartVersion, revision } = record;
+  const restored = restoredRevision(record);
+  if (restored !== undefined) return `back to revision ${restored}`;
+  if (revision === 1) return 'the first install';
+  if (!before) return `unknown without the record of revision ${revision - 1}`;
+
+  const chart = { reference: 'xerv', bundled: true };
+  const chartDefaults = record.chartValues;
+  const effective = coalesce(chartDefaults, record.values);
+  const changesQueue = record.queue?.text !== before.queue?.text;
+  const settingsIn = ({ values, manifest: { objects }, queue }: Revision) => {
+    const settings = settingsOf(chart, {
+      effective: coalesce(chartDefaults, values),
+      objects,
+    });
+    return changesQueue ? withQueue(settings, queue) : settings;
+  };
+  const newSettings = settingsIn(record);
+  const oldSettings = settingsIn(before);
+
+  const isNewVersion = versionOf(record) !== versionOf(before);
+  // A new version implies a new image, so the image is named only if its repository changes, too.
+  const hidesImage =
+    isNewVersion && newSettings.values.image.repository === oldSettings.values.image.repository;
+  const shown = ({ values, texts }: Settings) => ({
+    values,
+    texts: { ...texts, ...(hidesImage && { image: undefined }) },
+  });
+
+  const changes = [
+    ...(isNewVersion ? [`XERV ${versionOf(record)}`] : []),
+    ...(chartVersion === before.chartVersion ? [] : [`chart ${chartVersion}`]),
+    ...changedChoices(shown(newSettings), shown(oldSettings)),
+    ...describePipeline(before.pipeline, record.pipeline),
+    ...otherValues({ chart, chartDefaults, effective, live: before, layers: [] }),
+  ];
+  return changes.join(', ') || 'the same values';
+}
+
+function describePipeline(
+  before: OwnPipeline | undefined,
+  after: OwnPipeline | undefined,
+): string[] {
+  if (before?.secret === after?.secret) return [];
+  const isUnread = [before, after].some(
+    (pipeline) => pipeline && pipeline.definition === undefined,
+  );
+  if (isUnread) return [after ? 'a new pipeline' : 'the pipeline is removed'];
+  return [
+    `pipeline ${before ? describePipelineChange(before, after, true) : `${after?.name} is added`}`,
+  ];
 }

@@ -34,10 +34,10 @@ export async function readKeptSize(
   const claim = adjustableClaim(draft, goal);
   if (!claim) return undefined;
   const path = `${paths.claims(draft.session.target.namespace)}/${claim.metadata.name}`;
-  const live = await draft.api.get(path, persistentVolumeClaim, signal);
+  const liveClaim = await draft.api.get(path, persistentVolumeClaim, signal);
   // XV-903 reports a PVC that cannot be read.
-  if (!live.ok) return undefined;
-  const size = sizeOf(live.value);
+  if (!liveClaim.ok) return undefined;
+  const size = sizeOf(liveClaim.value);
   return isSmaller(sizeOf(claim), size) ? { persistence: { size } } : undefined;
 }
 

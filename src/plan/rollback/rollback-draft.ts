@@ -1,26 +1,62 @@
 import { withReplicas } from '../../apply/steps/hand-over-replicas.ts';
+import { DeployError } from '../../base/errors.ts';
+import { exitCodes } from '../../base/exit-codes.ts';
+import { throwIfProblems } from '../../base/refuse.ts';
 import { type Hook, hooksToRun } from '../../cluster/helm/hooks.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
+import type { ManualChoice } from '../../facts/check-input.ts';
+import { readRunning } from '../../release/record/read-running.ts';
+import { isInstalled, isPending } from '../../release/record/release-state.ts';
+import { type Revisions, readRevisions } from '../../release/record/working-revisions.ts';
 import { typedValues } from '../../values/chart-values.ts';
 import { coalesce } from '../../values/merge.ts';
 import { isScaledExternally } from '../../values/scale.ts';
+import type { Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
+import type { Skips } from '../input/skips.ts';
+import type { Plan } from '../plan.ts';
 import type { Session } from '../session.ts';
+import { type LiveState, readLiveState } from '../target/live-state.ts';
+import { notInstalledProblem } from '../target/record-problems.ts';
 import { planGeneratedSecrets } from '../values/generated-secrets.ts';
-import { type KeptRevision, keepInRevision } from './kept-revision.ts';
-import type { RollbackRequest } from './rollback-request.ts';
-import type { RollbackState } from './rollback-state.ts';
+import { type KeptRevision, keepInRevision, keepsChanges } from './kept-revision.ts';
+import { readRollbackRevision, withLeftObjects } from './rollback-revision.ts';
 
-/** What a rollback restores. */
+export interface RollbackRequest {
+  /** What happens to manual changes that the rollback would revert. Without a choice, they stop it. */
+  readonly manualChanges?: ManualChoice | undefined;
+  /** The revision to roll back to. The default is the last earlier revision that ran. */
+  readonly revision: number | undefined;
+  readonly skips: Skips;
+  readonly description?: string | undefined;
+  /** Called once if the plan has to wait for a running helm, for up to a minute. */
+  readonly onWait?: (message: string) => void;
+  /** The result of `readSettled`, if the caller has just read it. */
+  readonly liveState?: LiveState | undefined;
+  /** False if the user's own files take the place of the values file. */
+  readonly writesValuesFile?: boolean;
+  /** Set for `--rollback-on-failure`: what the failed change had planned. */
+  readonly failed?: Pick<Plan['change'], 'valuesFile' | 'live'> & {
+    readonly kept: Tree | undefined;
+  };
+}
+
+/** What a rollback leaves and restores. `newest`, `live` and `goal` mean the same in this whole folder. */
 export interface RollbackDraft {
+  /** Its `newest` is the revision that the rollback leaves, exactly as helm has recorded it. */
+  readonly history: Revisions;
+  /** `newest`, plus the objects that an unfinished rollback may have left. */
+  readonly live: StoredRelease;
+  /** The revision to restore, with its replicas and the changes to keep. */
+  readonly goal: StoredRelease | KeptRevision;
+  /** The goal in the form that the checks and the review read. */
   readonly draft: Draft;
-  /** The stored revision with its replicas and the manual changes to keep. */
-  readonly goal: StoredRelease & Partial<Pick<KeptRevision, 'renderWarning'>>;
-  /** Set if the goal keeps changes, so that helm has to run an upgrade. */
-  readonly kept: KeptRevision | undefined;
   /** The hooks that helm will run. */
   readonly hooks: readonly Hook[];
+  /** Whether the failed change made no revision. Its steps before helm may still have changed the release. */
+  readonly isGoalNewest: boolean;
+  /** Whether helm restores a record that does not name the goal's number of pods. */
   readonly lacksReplicas: boolean;
 }
 
@@ -30,35 +66,46 @@ type DraftBase = Pick<
   'session' | 'api' | 'state' | 'served' | 'live' | 'current' | 'manualChanges' | 'skips'
 >;
 
-/** Merges the values of the stored revision with the manual changes to keep. */
+/**
+ * Reads the release and the goal, and adds the changes to keep.
+ * @throws DeployError: 3 if there is no such release or revision
+ */
 export async function draftRollback(
   context: CommandContext,
   session: Session,
-  { api, state, served, current, live, stored }: RollbackState,
-  { manualChanges, skips, failed }: RollbackRequest,
+  { revision, onWait, liveState, manualChanges, skips, failed }: RollbackRequest,
 ): Promise<RollbackDraft> {
-  const draftBase = { current, session, api, state, served, live, manualChanges, skips };
-  const storedWithReplicas = {
-    ...stored,
-    manifest: manifestToRestore(stored),
-  };
-  const kept = await keepInRevision(
-    context,
-    toDraft(draftBase, storedWithReplicas),
-    storedWithReplicas,
-    failed?.kept,
-  );
-  const goal = kept ?? storedWithReplicas;
+  const { signal } = context;
+  const { target } = session;
+  const { api, state, served } = liveState ?? (await readSettled(session, signal, onWait));
+  const history = await readInstalledRevisions(context, session, state);
+  const { newest } = history;
 
-  const secrets = await planGeneratedSecrets(api, session.target, goal.values, context.signal);
+  const isGoalNewest = failed !== undefined && revision === newest.revision;
+  const recordedGoal = isGoalNewest
+    ? newest
+    : await readRollbackRevision(session, target, history, revision, signal);
+  const live = await withLeftObjects(session, newest, recordedGoal, signal);
+  const current = await readRunning(api, target, state, signal, live.manifest.objects);
+  const draftBase = { current, session, api, state, served, live, manualChanges, skips };
+
+  const plainGoal = { ...recordedGoal, manifest: manifestToRestore(recordedGoal) };
+  const plainDraft = toDraft(draftBase, plainGoal);
+  const goal = (await keepInRevision(context, plainDraft, plainGoal, failed?.kept)) ?? plainGoal;
+
+  const secrets = await planGeneratedSecrets(api, target, goal.values, signal);
   const draft = {
     ...toDraft(draftBase, goal),
     secrets,
-    ...(kept && { manualValues: kept.manualValues }),
+    ...(keepsChanges(goal) && { manualValues: goal.manualValues }),
   };
-  const lacksReplicas = storedWithReplicas.manifest !== stored.manifest && !kept;
-  const hooks = hooksToRun(goal.hooks, kept ? 'upgrade' : 'rollback', session.hookOptions);
-  return { draft, goal, kept, hooks, lacksReplicas };
+  const lacksReplicas = !keepsChanges(goal) && goal.manifest !== recordedGoal.manifest;
+  const hooks = hooksToRun(
+    goal.hooks,
+    keepsChanges(goal) ? 'upgrade' : 'rollback',
+    session.hookOptions,
+  );
+  return { history, live, goal, draft, hooks, isGoalNewest, lacksReplicas };
 }
 
 /** Returns a revision in the form that the checks and the review read. */
@@ -90,4 +137,49 @@ function manifestToRestore({
 }: StoredRelease): StoredRelease['manifest'] {
   const typed = typedValues(coalesce(chartValues, values));
   return isScaledExternally(typed) ? manifest : withReplicas(manifest, typed.replicaCount);
+}
+
+/**
+ * Reads the revisions of the release.
+ * @throws DeployError: 3 if the release is unreadable or not installed
+ */
+async function readInstalledRevisions(
+  context: CommandContext,
+  session: Session,
+  state: LiveState['state'],
+): Promise<Revisions> {
+  const { signal } = context;
+  throwIfProblems(exitCodes.notReady, state.problems);
+  if (!isInstalled(state.history)) {
+    const problem = await notInstalledProblem(
+      session,
+      session.target,
+      state,
+      'rollback',
+      signal,
+      context,
+    );
+    throw new DeployError(exitCodes.notReady, problem);
+  }
+  return readRevisions(session, state.history, signal);
+}
+
+/** How long to wait for a helm that outlived the program that started it, in milliseconds. */
+const maxOrphanAge = 60_000;
+
+/** Reads the release after a recently started helm had time to end. */
+export async function readSettled(
+  session: Session,
+  signal: AbortSignal,
+  onWait: RollbackRequest['onWait'],
+): Promise<LiveState> {
+  for (let isFirst = true; ; isFirst = false) {
+    const liveState = await readLiveState(session, signal);
+    const newest = liveState.state.history?.newest;
+    const age = session.now() - Date.parse(newest?.updated ?? '');
+    if (!newest || !isPending(newest.status) || !(age < maxOrphanAge)) return liveState;
+    if (isFirst)
+      onWait?.(`Release ${newest.name} is ${newest.status}: waiting for helm to finish.`);
+    await session.sleep(1000, signal);
+  }
 }

@@ -1,9 +1,18 @@
+import { isFinalHelm } from '../../apply/steps/step-kind.ts';
+import { bundledChartVersion } from '../../base/bundled-chart.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { throwIfProblems } from '../../base/refuse.ts';
+import { backupGuide } from '../../base/repository.ts';
+import { isNewer } from '../../base/versions.ts';
+import { catalogue } from '../../checks/catalogue.ts';
+import { chartVersionCheck } from '../../checks/cluster/versions.ts';
 import { keptVolumesOf } from '../../checks/release/kept-volumes.ts';
+import type { Check, Finding } from '../../checks/types.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
+import { describeUnreadableRecord } from '../../facts/unreadable.ts';
 import { restoredRevision } from '../../release/record/description.ts';
+import { describeSkipped, skippedRevisions } from '../../release/record/skipped-revisions.ts';
 import {
   hasYetToRun,
   lastWorkingRevision,
@@ -12,21 +21,40 @@ import {
 } from '../../release/record/working-revisions.ts';
 import { expectedSeconds } from '../../release/rollout/expected-seconds.ts';
 import type { RollbackChange } from '../../release/types.ts';
+import { type ReleaseVersion, serverVersion, versionOf } from '../../release/upgrade-notes.ts';
+import { describeTransition, diffTrees } from '../../values/diff.ts';
 import { withoutLookedUp } from '../../values/looked-up.ts';
 import { areEqual } from '../../values/tree.ts';
-import type { CheckReport } from '../check-draft.ts';
+import { type CheckReport, checkDraft } from '../check-draft.ts';
 import { type Comparison, compareWithLive } from '../compare/compare.ts';
 import { findStillDeleting } from '../compare/still-deleting.ts';
+import type { Draft } from '../draft.ts';
+import { checkNextPods } from '../findings/next-pod.ts';
+import { withoutValueFixes } from '../findings/without-values.ts';
+import { reviewDescription } from '../input/description.ts';
+import { skipFindings } from '../input/skips.ts';
 import { readJobsSeconds } from '../input/target-flags.ts';
 import type { Plan } from '../plan.ts';
 import type { Session } from '../session.ts';
+import { withTerminatingFindings } from '../steps/terminating-claims.ts';
+import { describeChange } from '../summary/change.ts';
+import { findEarlierWarnings } from '../summary/earlier-warnings.ts';
+import { warnOfEarlyHooks } from '../summary/early-hooks.ts';
+import type { Review } from '../summary/review.ts';
 import { ownedProblems } from '../target/owned-release.ts';
-import { checkRollback, completeFindings } from './rollback-checks.ts';
-import { draftRollback, type RollbackDraft } from './rollback-draft.ts';
-import { planRollbackFiles, type RollbackFiles } from './rollback-files.ts';
-import type { RollbackRequest } from './rollback-request.ts';
-import { writeRollbackReview } from './rollback-review.ts';
-import { lookAtRevisions, type RollbackState } from './rollback-state.ts';
+import { describeKeptSize } from '../values/manual-values.ts';
+import { otherValues } from '../values/other-values.ts';
+import { describeCopy } from '../values-file/describe-copy.ts';
+import { comparedReleaseOf } from '../values-file/edits.ts';
+import { changeWithoutFiles } from '../values-file/files-note.ts';
+import type { LeftBehind } from '../values-file/left-behind.ts';
+import { restoreValuesFile } from '../values-file/restored-file.ts';
+import { type PlannedValuesFile, planValuesFile } from '../values-file/values-file.ts';
+import { wantsNoFile } from '../values-file/values-path.ts';
+import { describeFormerPassword } from './former-password.ts';
+import { keepsChanges } from './kept-revision.ts';
+import { withKeptSize } from './larger-claims.ts';
+import { draftRollback, type RollbackDraft, type RollbackRequest } from './rollback-draft.ts';
 
 /**
  * Plans a rollback, for the command and the wizard. Writes nothing.
@@ -37,18 +65,16 @@ export async function makeRollbackPlan(
   session: Session,
   request: RollbackRequest,
 ): Promise<Plan> {
-  const release = await lookAtRevisions(context, session, request);
-  const restored = await draftRollback(context, session, release, request);
-  const report = await checkRollback(context, restored);
-  const files = await planRollbackFiles(context, restored.draft, release.live, request);
-  const checked = { session, request, release, restored, report, files };
+  const drafted = await draftRollback(context, session, request);
+  const report = await checkRollback(context, drafted);
+  const files = await planRollbackFiles(context, drafted, request);
+  const checked: CheckedRollback = { ...drafted, request, report, files };
 
   const rollback = toRollbackChange(context, checked);
   const compared = await compare(checked, rollback, context.signal);
-  const findings = completeFindings(release, restored, report, compared, request.skips);
+  const findings = completeFindings(checked, compared);
+  const review = await writeRollbackReview(context, checked, rollback, compared, findings);
 
-  const planned = { ...restored, ...files, history: release.history, rollback, compared, findings };
-  const review = await writeRollbackReview(context, planned);
   const { steps, preview } = compared;
   const change = {
     ...rollback,
@@ -68,11 +94,8 @@ export async function makeRollbackPlan(
 }
 
 /** What is known before the comparison with the live objects. */
-interface CheckedRollback {
-  readonly session: Session;
+interface CheckedRollback extends RollbackDraft {
   readonly request: RollbackRequest;
-  readonly release: RollbackState;
-  readonly restored: RollbackDraft;
   readonly report: CheckReport;
   readonly files: RollbackFiles;
 }
@@ -80,10 +103,9 @@ interface CheckedRollback {
 /** Collects what `apply/` needs to know, except for the steps. */
 function toRollbackChange(
   context: CommandContext,
-  { session, request, release, restored, report, files }: CheckedRollback,
+  { history, live, goal, draft, hooks, lacksReplicas, request, report, files }: CheckedRollback,
 ): RollbackChange {
-  const { history, live, stored, current } = release;
-  const { draft, goal, kept, hooks, lacksReplicas } = restored;
+  const { session } = draft;
   const { written, filesNote, leftBehind, withoutFiles } = files;
   const timeoutSeconds = session.timeoutSeconds ?? expectedSeconds(goal.manifest.objects, true);
 
@@ -95,18 +117,18 @@ function toRollbackChange(
     values: draft.values,
     followsUnfinished: live !== history.newest,
     description: request.description,
-    ...(kept && {
+    ...(keepsChanges(goal) && {
       changed: {
-        chart: kept.chart,
+        chart: goal.chart,
         values: draft.values,
-        description: `Rollback to ${goal.revision}${kept.hasManualChanges ? ', with manual changes' : ''}`,
+        description: `Rollback to ${goal.revision}${goal.hasManualChanges ? ', with manual changes' : ''}`,
       },
     }),
     target: session.target,
     createNamespace: false,
     secrets: draft.secrets,
     live,
-    ...current,
+    ...draft.current,
     workingRevision: lastWorkingRevision(history),
     manifest: goal.manifest,
     lacksReplicas,
@@ -116,19 +138,18 @@ function toRollbackChange(
     jobsSeconds: request.failed ? undefined : readJobsSeconds(context.flags, timeoutSeconds),
     valuesFile: written.file,
     filesNote,
-    chartNote: stored.chartNote,
+    chartNote: goal.chartNote,
     notes: { editFiles: written.editFiles, leftBehind, withoutFiles },
   };
 }
 
 /** Compares the revision with the live objects, and chooses the steps. */
 async function compare(
-  { session, request, release, restored, report }: CheckedRollback,
+  { history, goal, draft, isGoalNewest, request, report }: CheckedRollback,
   rollback: RollbackChange,
   signal: AbortSignal,
 ): Promise<Comparison> {
-  const { api, history, isCurrent } = release;
-  const { draft, goal } = restored;
+  const { session, api } = draft;
   const { dryRuns, serverSide } = report;
 
   const compared = await compareWithLive(
@@ -139,7 +160,7 @@ async function compare(
       serverSide,
       isRetry: hasYetToRun(history),
       // The user asked for this revision, so restore it even if nothing differs, but only once.
-      changesValues: !isCurrent && !isRestored(history, goal),
+      changesValues: !isGoalNewest && !isRestored(history, goal),
     },
     signal,
   );
@@ -160,4 +181,182 @@ function isRestored(history: Revisions, { revision, values }: StoredRelease): bo
     (stateOf(history, newest.revision) === 'ran' || history.isHeld === true) &&
     areEqual(newest.values, values)
   );
+}
+
+/**
+ * A rollback is urgent, and its revision ran before. So beside `checkNextPods`, only those checks run that
+ * find what stops helm or that need consent. XV-209 runs, too, because the Raft members' volumes may have
+ * become stale since. `checkServerDowngrade` replaces XV-904.
+ */
+const rollbackChecks: readonly Check[] = catalogue
+  .filter(({ nextPod }) => !nextPod)
+  .filter(
+    (check) =>
+      check.stopsHelm ||
+      check.id === 'XV-209' ||
+      (check.needsTypedName && check !== chartVersionCheck),
+  );
+
+/** Sends the revision as a dry run, and runs the checks of a rollback. */
+async function checkRollback(
+  context: CommandContext,
+  { draft, goal, hooks }: RollbackDraft,
+): Promise<CheckReport> {
+  const report = await checkDraft(context, draft, 'rollback', {
+    checks: rollbackChecks,
+    revision: goal,
+    dueHooks: hooks,
+  });
+  const nextPods = await checkNextPods(report.input, report.cluster);
+  return { ...report, findings: [...nextPods, ...report.findings] };
+}
+
+/** Adds the findings that depend on the comparison, and applies the user's skips. */
+function completeFindings(
+  { history, live, goal, report, request }: CheckedRollback,
+  compared: Comparison,
+): Finding[] {
+  const findings = withTerminatingFindings(report.findings, compared.findings);
+  const { objects } = goal.manifest;
+  return [
+    ...skipFindings(findings, request.skips).map(withoutValueFixes),
+    ...(usesLiveData(history, compared) ? checkServerDowngrade(versionOf(live), { objects }) : []),
+  ];
+}
+
+/** Whether the rollback uses volumes that the newest revision may have written to. */
+function usesLiveData(history: Revisions, { preview }: Comparison): boolean {
+  const hasRun =
+    stateOf(history, history.newest.revision) === 'ran' ||
+    (history.isUnfinished === false && history.serving === undefined);
+  return hasRun && preview.data.some(({ fate }) => fate === 'used');
+}
+
+/** Stands in for check XV-904 in a rollback: an older server may not read the data of a newer one. */
+function checkServerDowngrade(
+  live: Pick<ReleaseVersion, 'objects'>,
+  goal: Pick<ReleaseVersion, 'objects'>,
+): Finding[] {
+  const newer = serverVersion(live);
+  const older = serverVersion(goal);
+  if (!newer || !older || !isNewer(newer, older)) return [];
+  const { id, category, title } = chartVersionCheck;
+  const message = `XERV ${older} may not read the data that XERV ${newer} has written.`;
+  const remedies = [{ text: `Back up the volumes first. ${backupGuide}` }];
+  return [{ check: id, category, title, status: 'warn', message, remedies }];
+}
+
+/** What a rollback does to the values file, and says about the user's own files. */
+interface RollbackFiles extends LeftBehind {
+  readonly written: PlannedValuesFile;
+  readonly filesNote: RollbackChange['filesNote'];
+}
+
+/** @throws DeployError: 2 if the values file belongs to another release */
+async function planRollbackFiles(
+  context: CommandContext,
+  { draft, live }: RollbackDraft,
+  request: RollbackRequest,
+): Promise<RollbackFiles> {
+  const { failed } = request;
+  const written = await planWrittenFile(context, draft, live, request);
+  // After a failed change, the user's files are as far ahead or behind as they were before it.
+  if (failed) return { written, filesNote: failed.live?.filesNote, leftBehind: [] };
+  return { written, ...(await changeWithoutFiles(context, draft)) };
+}
+
+async function planWrittenFile(
+  context: CommandContext,
+  { session: { target, releases }, values, manualValues }: Draft,
+  live: StoredRelease,
+  { writesValuesFile, failed }: RollbackRequest,
+): Promise<PlannedValuesFile> {
+  if (writesValuesFile === false || wantsNoFile(context))
+    return { file: undefined, notices: [], editFiles: [] };
+  const input = { topmostFile: undefined };
+  const { problems, ...usual } = await planValuesFile(context, target, input, values, {
+    live: comparedReleaseOf(releases, live, context.signal),
+    policy: failed ? 'update' : 'rollback',
+  });
+  throwIfProblems(exitCodes.usage, problems);
+
+  const planned = failed
+    ? restoreValuesFile(failed.valuesFile, usual, live.revision, (text) =>
+        withKeptSize(context, text, manualValues),
+      )
+    : usual;
+  const copy = await describeCopy(context, planned.file);
+  return { ...planned, notices: [...planned.notices, ...copy] };
+}
+
+/** Writes what the user reads before agreeing to the rollback. */
+async function writeRollbackReview(
+  context: CommandContext,
+  { draft, goal, history, files }: CheckedRollback,
+  rollback: RollbackChange,
+  compared: Comparison,
+  findings: readonly Finding[],
+): Promise<Review> {
+  const { signal } = context;
+  const { api } = draft;
+  const { steps, preview } = compared;
+  const { objects } = goal.manifest;
+  const { newest } = history;
+
+  const { risks, ...settings } = await describeChange(draft, rollback, preview, signal);
+  const makesRevision = steps.some(isFinalHelm);
+  const description = reviewDescription(rollback.description, makesRevision);
+
+  return {
+    choices: [revisionLine(goal), ...description.rows],
+    ...settings,
+    otherValues: otherValues(draft, describeTransition),
+    earlierWarnings: await findEarlierWarnings(context, draft, { objects }, { findings, preview }),
+    valueChanges: diffTrees(newest.values, draft.values),
+    notices: [
+      ...risks,
+      ...compared.notices,
+      ...(makesRevision ? warnOfEarlyHooks(context.invocation, rollback) : []),
+      ...(keepsChanges(goal) && goal.renderWarning ? [goal.renderWarning] : []),
+      ...describeGoal(goal, history),
+      ...describeKeptSize(draft.manualValues),
+      ...describeUnreadableRecord([...newest.manifest.objects, ...objects]),
+      ...(await describeFormerPassword(api, newest, goal, signal)),
+      ...compared.pipelines.notices,
+      ...files.leftBehind,
+      ...files.written.notices,
+      ...description.notices,
+    ],
+  };
+}
+
+function revisionLine({ revision, updated, chartVersion }: StoredRelease) {
+  const date = updated.slice(0, 16).replace('T', ' ');
+  return { label: 'Revision', text: `${revision}, of ${date}, with chart ${chartVersion}` };
+}
+
+function describeGoal(goal: StoredRelease, history: Revisions): string[] {
+  const { newest, isUnfinished } = history;
+  const state = stateOf(history, goal.revision);
+  const { revision, chartVersion } = goal;
+  return [
+    ...(state === 'ran'
+      ? []
+      : [`Revision ${revision} ${state === 'failed' ? 'failed' : 'is not known to have run'}.`]),
+    ...(history.undoneRevisions?.includes(revision)
+      ? [`Revision ${revision} failed after its pods were ready, and was rolled back.`]
+      : []),
+    ...describeSkipped(skippedRevisions(history, revision)),
+    ...(isUnfinished && stateOf(history, newest.revision) === 'unknown'
+      ? [`The rollout of revision ${newest.revision} is not finished. This rollback replaces it.`]
+      : []),
+    ...(isNewer(newest.chartVersion, chartVersion)
+      ? [`This takes the release back from chart ${newest.chartVersion} to ${chartVersion}.`]
+      : []),
+    ...(!goal.chartNote && isNewer(chartVersion, bundledChartVersion)
+      ? [
+          `Revision ${revision} has chart ${chartVersion}, which is newer than chart ${bundledChartVersion} of this program. Make later changes with the newest version of this program.`,
+        ]
+      : []),
+  ];
 }

@@ -39,13 +39,13 @@ export async function findUntouchedRevision(
   if ((requested ?? revision) !== revision) return undefined;
 
   const shape = releaseShape(manifest.objects);
-  const live = await readSnapshot(liveState.api, target.namespace, shape, signal);
-  if (!live.ok) return undefined;
-  const [main] = xervWorkloads(live.value);
+  const snapshot = await readSnapshot(liveState.api, target.namespace, shape, signal);
+  if (!snapshot.ok) return undefined;
+  const [main] = xervWorkloads(snapshot.value);
   if (!main || (main.replicas > 0 && !main.pods.some(isPodReady))) return undefined;
 
   const [revisions, fault] = await Promise.all([
-    readRevisions(session, history, signal, live.value),
+    readRevisions(session, history, signal, snapshot.value),
     findFault(session, liveState, signal),
   ]);
   const previous = revisionBefore(revisions);

@@ -1,16 +1,36 @@
 import { findDamage, unservedProblems } from '../../apply/repair.ts';
 import { reservationsOf } from '../../apply/reserve-secrets.ts';
 import { adviseOnRecords, recordsStay } from '../../apply/uninstall/messages.ts';
-import { ownClaims, type UninstallPlan } from '../../apply/uninstall/uninstall-plan.ts';
+import {
+  doomedClaims,
+  ownClaims,
+  type UninstallPlan,
+} from '../../apply/uninstall/uninstall-plan.ts';
 import type { Problem } from '../../base/errors.ts';
+import { terminatingNotices } from '../../checks/shared/terminating-claims.ts';
 import { describeHook } from '../../cluster/helm/describe-hook.ts';
 import { noticeGaps } from '../../cluster/hiccups/complete-reads.ts';
-import { findAtRisk, readPosted } from '../../release/pipelines/forgotten.ts';
+import { stayingBehind } from '../../cluster/objects/current-objects.ts';
+import { describeObject } from '../../cluster/objects/identity.ts';
+import type { Owner } from '../../cluster/objects/object-owner.ts';
+import { describeOwner } from '../../cluster/objects/owner.ts';
+import type { Release } from '../../cluster/types.ts';
+import { describeUnreadableRecord } from '../../facts/unreadable.ts';
+import {
+  describeAtRisk,
+  findAtRisk,
+  listIds,
+  readPosted,
+} from '../../release/pipelines/forgotten.ts';
 import { pipelineSourceOf, readOwnPipeline } from '../../release/pipelines/own.ts';
-import { stashName } from '../../release/pipelines/stash.ts';
+import { describeUnreadable, stashName } from '../../release/pipelines/stash.ts';
 import { fallbackNamespace } from '../../release/record/context-namespace.ts';
 import { findOtherReleases } from '../../release/record/find-other-releases.ts';
-import { nothingInstalled, releaseStateProblems } from '../../release/record/release-state.ts';
+import {
+  isPending,
+  nothingInstalled,
+  releaseStateProblems,
+} from '../../release/record/release-state.ts';
 import { skippedRevisions } from '../../release/record/skipped-revisions.ts';
 import { readTargetState, type TargetState } from '../../release/record/target-state.ts';
 import {
@@ -21,11 +41,11 @@ import {
 } from '../../release/record/working-revisions.ts';
 import type { Target } from '../../release/target.ts';
 import type { ReleaseReader } from '../../release/types.ts';
-import { describeFate, type ReleaseClaim } from '../../release/volumes/claims.ts';
+import { describeFate, namespaceEnding, type ReleaseClaim } from '../../release/volumes/claims.ts';
+import { warnOfClaimHooks } from '../../release/volumes/holders.ts';
 import { planRemoval } from './plan-removal.ts';
 import { type Affected, readAffected, readPods } from './read-affected.ts';
 import { stillRunsProblem } from './still-running.ts';
-import { warnOfUninstall } from './uninstall-warnings.ts';
 
 /** Reads the release and everything that its removal affects. Writes nothing. */
 export async function planUninstall(
@@ -59,7 +79,7 @@ async function readPlan(
     ...summarise(target, affected),
     failure: await readFailure(deps, state, affected, signal),
     claims: removal.claims.map((claim) => withEndingNamespace(claim, emptyPlan)),
-    warnings: warnOfUninstall(target, state, affected),
+    warnings: describeRisks(target, state, affected),
     problems: affected.problems,
   };
 
@@ -197,4 +217,68 @@ async function withNothingInstalled(
 function withEndingNamespace(claim: ReleaseClaim, { namespaceEnds }: UninstallPlan): ReleaseClaim {
   if (!namespaceEnds || claim.namespace) return claim;
   return { ...claim, onKeep: `${describeFate(claim.volume)}: its namespace is being deleted` };
+}
+
+/** Says what the uninstall endangers or leaves behind, whether or not it deletes the data. */
+function describeRisks(
+  target: Target,
+  state: TargetState,
+  { release, manifest, currentObjects, claims, hooks, atRisk, stash }: Affected,
+): string[] {
+  const namespaceEnds = state.namespace === 'terminating';
+  const staying = stayingBehind(currentObjects, manifest)
+    .map((object) => describeObject(object, target.namespace))
+    .join(', ');
+
+  return [
+    ...terminatingNotices(doomedClaims({ claims, namespaceEnds }), target),
+    ...(state.owner ? describeReturn(state.owner, target) : []),
+    ...(release ? describeUnfinished(release) : []),
+    ...warnOfClaimHooks(hooks, target.namespace),
+    ...describeUnreadableRecord(manifest),
+    ...(release || state.workloads.ok ? [] : [mayStillRun]),
+    ...(staying ? [`These objects stay, because helm’s record lacks them: ${staying}.`] : []),
+    ...describePipelineRisks({ atRisk, stashed: stash.pipelines }),
+    ...describeUnreadable(target, stash),
+    ...(namespaceEnds ? [namespaceEnding(target, claims)] : []),
+  ];
+}
+
+/** Warns that the tool which manages the release would bring it back. */
+function describeReturn(owner: Owner, target: Target): string[] {
+  const { message, next } = describeOwner(owner, target);
+  return [
+    message,
+    'If it applies XERV again, the pods lack the Secrets that this uninstall deletes, such as the API key.',
+    next,
+  ];
+}
+
+const mayStillRun =
+  'Could not list the workloads, so XERV may still run here without a helm record. Its new pods cannot start without the Secrets that they use.';
+
+function describePipelineRisks({
+  atRisk,
+  stashed,
+}: Pick<UninstallPlan, 'atRisk' | 'stashed'>): string[] {
+  const warnings: string[] = [];
+  if (atRisk)
+    warnings.push(
+      describeAtRisk(atRisk, 'all', 'They are saved to files first, unless you delete the data.'),
+    );
+  if (stashed.length > 0)
+    warnings.push(
+      `An unfinished change has saved ${listIds(stashed)}. Saved pipelines are written to files, unless you delete the data.`,
+    );
+  return warnings;
+}
+
+function describeUnfinished({ status, name, updated }: Release): string[] {
+  if (isPending(status))
+    return [
+      `Release ${name} has been ${status} since ${updated}: if helm is still running for it, let that finish first.`,
+    ];
+  if (status === 'uninstalling')
+    return [`Release ${name} is partly removed: an earlier uninstall did not finish.`];
+  return [];
 }

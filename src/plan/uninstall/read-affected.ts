@@ -1,10 +1,13 @@
 import { listOurSecrets } from '../../apply/secrets.ts';
+import type { UninstallPlan } from '../../apply/uninstall/uninstall-plan.ts';
+import type { Problem } from '../../base/errors.ts';
 import { uninstallPermissionProblems } from '../../checks/cluster/permissions.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
-import { hooksToRun } from '../../cluster/helm/hooks.ts';
+import { type Hook, hooksToRun } from '../../cluster/helm/hooks.ts';
+import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
 import { allWorkloadsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
-import type { ReadApi, Release } from '../../cluster/types.ts';
+import type { ObjectMetadata, ReadApi, Release, StoredRelease } from '../../cluster/types.ts';
 import { findAtRisk, readPosted } from '../../release/pipelines/forgotten.ts';
 import {
   type OwnPipeline,
@@ -12,7 +15,7 @@ import {
   readOwnPipeline,
   sourceOfPod,
 } from '../../release/pipelines/own.ts';
-import { readStash } from '../../release/pipelines/stash.ts';
+import { readStash, type Stash } from '../../release/pipelines/stash.ts';
 import { readRunningPods } from '../../release/pods/running-pods.ts';
 import { listTrialPods } from '../../release/pods/trial-pods.ts';
 import { readRunning } from '../../release/record/read-running.ts';
@@ -23,21 +26,35 @@ import type { ReleaseReader } from '../../release/types.ts';
 import { readReleaseClaims } from '../../release/volumes/claims.ts';
 import { isPipelineSecret, pipelineKey } from '../../values/pipeline.ts';
 
-export type Affected = Awaited<ReturnType<typeof readAffected>>;
+/** Everything that the removal of a release affects. */
+export interface Affected
+  extends Pick<UninstallPlan, 'manifest' | 'pods' | 'claims' | 'ownPipelines' | 'atRisk'> {
+  /** The newest revision; undefined if nothing is installed. */
+  readonly release: StoredRelease | undefined;
+  readonly currentObjects: CurrentObjects;
+  readonly trialPods: readonly Pod[];
+  /** The Secrets that this program has created for the release. */
+  readonly secrets: readonly ObjectMetadata[];
+  /** The pipelines that an unfinished change has saved. */
+  readonly stash: Stash;
+  /** The hooks that helm will run. */
+  readonly hooks: readonly Hook[];
+  /** What the user cannot read or delete. */
+  readonly problems: readonly Problem[];
+}
 
-/** Reads everything that the removal affects. `problems` say what the user cannot read or delete. */
 export async function readAffected(
   deps: ReleaseReader,
   target: Target,
   state: TargetState,
   signal: AbortSignal,
-) {
+): Promise<Affected> {
   const { api, access } = deps;
   const release = isInstalled(state.history) ? state.history.newest : undefined;
   const manifest = release?.manifest.objects ?? [];
 
   const pods = await readPods(api, target, manifest, signal);
-  const [claims, secrets, stash, posted, forbidden, trialPods, current] = await Promise.all([
+  const [claims, secrets, stash, posted, forbidden, trialPods, currentObjects] = await Promise.all([
     state.keptData ?? readReleaseClaims(api, target, release ? manifest : undefined, signal),
     listOurSecrets(api, target, signal),
     readStash(api, target, signal),
@@ -56,7 +73,7 @@ export async function readAffected(
   return {
     release,
     manifest,
-    current,
+    currentObjects,
     pods: pods ?? [],
     trialPods,
     claims: claims.ok ? claims.value : [],

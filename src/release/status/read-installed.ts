@@ -1,51 +1,86 @@
 import { bundledChartVersion } from '../../base/bundled-chart.ts';
 import { isNewer } from '../../base/versions.ts';
-import { stayingBehind } from '../../cluster/objects/current-objects.ts';
-import { backendOf } from '../../cluster/objects/manifest.ts';
+import { type CurrentObjects, stayingBehind } from '../../cluster/objects/current-objects.ts';
+import { backendOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { describeOwner } from '../../cluster/objects/owner.ts';
-import type { Release, StoredRelease } from '../../cluster/types.ts';
+import type { ApiFailure, Release, StoredRelease } from '../../cluster/types.ts';
+import type { Exposure } from '../../facts/access/exposures.ts';
 import { findLeftRoutes } from '../../facts/access/left-routes.ts';
 import { describeUnreadableRecord } from '../../facts/unreadable.ts';
-import { readAddresses } from '../addresses/read-addresses.ts';
+import { type Addresses, readAddresses } from '../addresses/read-addresses.ts';
 import { readOutsideAutoscalers } from '../autoscalers/outside-autoscalers.ts';
 import { describeEditedFile, pipelineSourceOf, readOwnPipeline } from '../pipelines/own.ts';
 import { describeWaitingPipelines } from '../pipelines/stash.ts';
-import { askXerv } from '../pods/ask-xerv.ts';
-import { readObjectStates } from '../record/object-states.ts';
+import { askXerv, type XervAnswer } from '../pods/ask-xerv.ts';
+import { type ObjectState, readObjectStates } from '../record/object-states.ts';
 import { readRunning } from '../record/read-running.ts';
 import { meshOf } from '../record/selected-mesh.ts';
 import type { TargetState } from '../record/target-state.ts';
-import { readRevisions } from '../record/working-revisions.ts';
+import { type Revisions, readRevisions } from '../record/working-revisions.ts';
 import { addDetails, looksWrong, readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
 import type { Snapshot } from '../rollout/snapshot.ts';
 import { compareInputs } from '../start-inputs/compare.ts';
-import { describeInput, findOutdated, missingInputs } from '../start-inputs/outdated.ts';
+import {
+  describeInput,
+  findOutdated,
+  missingInputs,
+  type Outdated,
+} from '../start-inputs/outdated.ts';
 import type { Target } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
 import { readReleaseClaims } from '../volumes/claims.ts';
 import { versionIn } from '../xerv-version.ts';
 import type { ReleaseStatus } from './release-status.ts';
-import { podsOf, readLeftWorkloads } from './status-pods.ts';
+import { type LeftWorkloads, podsOf, readLeftWorkloads } from './status-pods.ts';
 import { autoscalerOf } from './status-setup.ts';
 
-type InstalledObjects = Awaited<ReturnType<typeof readObjects>>;
-
 /** Everything that was read of an installed release. */
-export type Installed = Awaited<ReturnType<typeof readDetails>>;
+export interface Installed {
+  readonly target: Target;
+  readonly targetState: TargetState;
+  /** The part of the status that needs no pods. */
+  readonly baseStatus: ReleaseStatus;
+  /** The newest revision. Like `revisions`, it is undefined without helm's record. */
+  readonly newest: StoredRelease | undefined;
+  readonly revisions: Revisions | undefined;
+  /** The objects in helm's record, or else those that run. */
+  readonly objects: readonly ManifestObject[];
+  /** What has become of each recorded object in the cluster. */
+  readonly objectStates: readonly ObjectState[];
+  readonly currentObjects: CurrentObjects;
+  /** The workloads and their pods, with details if any looks wrong. */
+  readonly snapshot: Snapshot;
+  /** The time by which the snapshot is judged, in milliseconds. */
+  readonly now: number;
+  readonly xerv: readonly XervAnswer[];
+  readonly addresses: Addresses;
+  /** What has changed or gone since the pods read it. */
+  readonly outdated: Pick<Outdated, 'notices' | 'missing' | 'movingTags'>;
+  /** Notices of saved pipelines that wait to be restored. */
+  readonly stashNotices: readonly string[];
+  /** Routes that still exist, but are not among `objects`. */
+  readonly leftRoutes: readonly Exposure[];
+  readonly leftWorkloads: LeftWorkloads;
+}
 
-/** Reads the release's objects and pods. `known` is the part of the status that needs no pods. */
-export async function readObjects(
+/** What is known of a release whose pods cannot be read. */
+export interface UnreadPods extends Pick<Installed, 'baseStatus'> {
+  readonly failure: ApiFailure;
+}
+
+/** Reads the objects and pods, and then what XERV, helm's history and the objects around the pods say. */
+export async function readInstalled(
   deps: ReleaseReader,
   empty: ReleaseStatus,
   state: TargetState,
   signal: AbortSignal | undefined,
-) {
+): Promise<Installed | UnreadPods> {
   const { target } = empty;
   const { history, workloads } = state;
   const newest = history?.newest;
   const recorded = newest?.manifest.objects;
   const shape = releaseShape(recorded ?? (workloads.ok ? workloads.value : []));
-  const [read, states, allClaims, current, outside] = await Promise.all([
+  const [podsRead, objectStates, allClaims, currentObjects, outside] = await Promise.all([
     readSnapshot(deps.api, target.namespace, shape, signal),
     readObjectStates(deps.api, target, recorded ?? [], signal),
     readReleaseClaims(deps.api, target, recorded, signal),
@@ -53,8 +88,8 @@ export async function readObjects(
     readOutsideAutoscalers(deps.api, target, recorded ?? [], signal),
   ]);
 
-  const objects = recorded ?? current.running;
-  const known: ReleaseStatus = {
+  const objects = recorded ?? currentObjects.running;
+  const baseStatus: ReleaseStatus = {
     ...empty,
     version: versionIn(objects),
     backend: backendOf(objects),
@@ -62,63 +97,50 @@ export async function readObjects(
     ...(newest && describeRecord(target, newest, state)),
     ...(recorded && { autoscaler: autoscalerOf(recorded, outside) }),
   };
-  return { known, read, objects, states, current };
-}
+  if (!podsRead.ok) return { baseStatus, failure: podsRead.failure };
 
-/** Adds what XERV, helm's history and the objects around the pods say. */
-export async function readDetails(
-  deps: ReleaseReader,
-  state: TargetState,
-  { known, objects, states, current }: InstalledObjects,
-  pods: Snapshot,
-  signal: AbortSignal | undefined,
-) {
-  const { target } = known;
-  const { history } = state;
-  const newest = history?.newest;
-  const leftRoutes = findLeftRoutes(current, objects);
+  const pods = podsRead.value;
+  const leftRoutes = findLeftRoutes(currentObjects, objects);
   const routes = leftRoutes.map(({ object }) => object);
-
   const now = deps.now();
-  const [snapshot, xerv, revisions, addresses, outdated, waiting, left] = await Promise.all([
-    looksWrong(pods, now) ? addDetails(deps.api, target.namespace, pods, signal) : pods,
-    askXerv(deps, target.namespace, podsOf(pods), signal),
-    history && readRevisions(deps, history, signal, pods),
-    readAddresses(deps.api, target.namespace, [...objects, ...routes], signal),
-    readOutdated(deps, target, newest, pods, signal),
-    newest ? describeWaitingPipelines(deps.api, target, signal) : [],
-    readLeftWorkloads(deps, target, stayingBehind(current, objects), signal),
-  ]);
+  const [snapshot, xerv, revisions, addresses, outdated, stashNotices, leftWorkloads] =
+    await Promise.all([
+      looksWrong(pods, now) ? addDetails(deps.api, target.namespace, pods, signal) : pods,
+      askXerv(deps, target.namespace, podsOf(pods), signal),
+      history && readRevisions(deps, history, signal, pods),
+      readAddresses(deps.api, target.namespace, [...objects, ...routes], signal),
+      readOutdated(deps, target, newest, pods, signal),
+      newest ? describeWaitingPipelines(deps.api, target, signal) : [],
+      readLeftWorkloads(deps, target, stayingBehind(currentObjects, objects), signal),
+    ]);
 
   return {
     target,
-    state,
+    targetState: state,
     newest,
-    known,
+    baseStatus,
     objects,
-    states,
-    current,
+    objectStates,
+    currentObjects,
     leftRoutes,
-    routes,
     now,
     snapshot,
     xerv,
     revisions,
     addresses,
     outdated,
-    waiting,
-    left,
+    stashNotices,
+    leftWorkloads,
   };
 }
 
-/** Finds what has changed or gone since the pods read it. */
 async function readOutdated(
   { api }: ReleaseReader,
   target: Target,
   newest: Release | undefined,
   { workloads }: Snapshot,
   signal: AbortSignal | undefined,
-) {
+): Promise<Installed['outdated']> {
   if (newest) {
     const [outdated, own] = await Promise.all([
       findOutdated(api, target, newest, signal, workloads),

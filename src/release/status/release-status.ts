@@ -14,6 +14,7 @@ import type { OutsideAccess } from './outside-access.ts';
 import type { WorkloadStatus } from './status-pods.ts';
 import type { RevisionStatus } from './status-revision.ts';
 
+// These keys are symbols, so that their fields stay out of the JSON. `ReleaseStatus` explains each.
 export const otherWorkload = Symbol('otherWorkload');
 export const faults = Symbol('faults');
 export const isInDoubt = Symbol('isInDoubt');

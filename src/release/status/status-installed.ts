@@ -1,23 +1,37 @@
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { describeName, idOf, objectName } from '../../cluster/objects/identity.ts';
-import type { ApiFailure } from '../../cluster/types.ts';
+import { claimsOf } from '../../cluster/objects/manifest.ts';
 import { describeLeftRoute } from '../../facts/access/left-routes.ts';
 import { callersOf, liveObjectsOf, readSurroundings } from '../addresses/callers.ts';
+import { describeAutoscalerFault } from '../autoscalers/autoscaler-faults.ts';
+import { findShortfall } from '../autoscalers/autoscaler-minimum.ts';
 import { hasPipelines } from '../pods/ask-xerv.ts';
 import { describeState, recoveryCommands } from '../record/describe-state.ts';
-import type { ObjectState } from '../record/object-states.ts';
-import { releaseStateProblems } from '../record/release-state.ts';
+import { isOneOfClaims, type ObjectState, objectProblems } from '../record/object-states.ts';
+import { isPending, releaseStateProblems } from '../record/release-state.ts';
 import { meshProviderOf } from '../record/selected-mesh.ts';
 import type { TargetState } from '../record/target-state.ts';
-import type { Revisions } from '../record/working-revisions.ts';
+import { unfinishedProblems } from '../record/unfinished-change.ts';
+import {
+  lastWorkingRevision,
+  type Revisions,
+  readRevision,
+  stateOf,
+} from '../record/working-revisions.ts';
+import type { PossibleCause } from '../rollout/causes/possible-cause.ts';
+import { findPossibleCauses } from '../rollout/diagnose.ts';
+import { withoutPause } from '../rollout/pauses.ts';
+import { looksWrong } from '../rollout/read-snapshot.ts';
+import { type RolloutState, rolloutState } from '../rollout/rollout-state.ts';
 import type { Target } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
 import { sizeNotices } from '../volumes/claim-sizes.ts';
 import { namespaceEnding } from '../volumes/claims.ts';
-import { findDataFaults } from './data-faults.ts';
-import { sortFaults } from './fault.ts';
-import { type Judgement, judgeInstalled } from './judge-installed.ts';
-import { type Installed, readDetails, readObjects } from './read-installed.ts';
+import { findTerminating } from '../volumes/terminating.ts';
+import { type Fault, findDataFaults, sortFaults } from './fault.ts';
+import { type Health, judgeHealth, type ReleaseHealth } from './health.ts';
+import { excuseFaults, findOtherWorkload, type OtherWorkload } from './other-workload.ts';
+import { type Installed, readInstalled, type UnreadPods } from './read-installed.ts';
 import { describeRecentEnds } from './recent-ends.ts';
 import {
   faults,
@@ -27,8 +41,11 @@ import {
   type ReleaseStatus,
   reported,
 } from './release-status.ts';
-import { runningSpecs } from './status-pods.ts';
-import { describeRunning } from './status-running.ts';
+import { findScaledDown, findStoppedServers } from './scaled-down.ts';
+import { findEmptyService, findMissingServices } from './service-faults.ts';
+import { describeHiddenFailure, describeRollout, runningSpecs } from './status-pods.ts';
+import { type JudgedRevision, judgeRevision } from './status-revision.ts';
+import { describeRunning, type Running } from './status-running.ts';
 
 /**
  * Reads the status of a release that is installed. Without helm's record, the live objects stand in
@@ -40,37 +57,178 @@ export async function readInstalledRelease(
   state: TargetState,
   signal: AbortSignal | undefined,
 ): Promise<ReleaseStatus> {
-  const objects = await readObjects(deps, empty, state, signal);
-  const { known, read: pods } = objects;
-  if (!pods.ok) return describeUnreadPods(deps, known, state, pods.failure);
+  const installed = await readInstalled(deps, empty, state, signal);
+  if ('failure' in installed) return describeUnreadPods(deps, state, installed);
 
-  const installed = await readDetails(deps, state, objects, pods.value, signal);
   const judged = await judgeInstalled(deps, installed, signal);
   const running = await describePodsAndAccess(deps, installed, judged, signal);
   return summarise(installed, judged, running);
 }
 
-type Running = ReturnType<typeof describeRunning>;
+/** What the workloads and their pods show. */
+interface PodJudgement {
+  readonly rollout: RolloutState;
+  readonly podHealth: ReleaseHealth;
+  readonly possibleCauses: readonly PossibleCause[];
+  /** What is wrong with the number of pods. */
+  readonly scaling: Pick<ReleaseJudgement, 'faults' | 'notices'>;
+  /** Set if another workload serves in XERV's place. */
+  readonly otherWorkload: OtherWorkload | undefined;
+}
+
+/** What follows for the whole release. Fields that `ReleaseStatus` also has are explained there. */
+interface ReleaseJudgement extends Pick<ReleaseStatus, 'health' | 'summary' | 'problems'> {
+  readonly podSummary?: string | undefined;
+  readonly faults: readonly Fault[];
+  /** The texts of the faults that may be intended, and so only warn. */
+  readonly notices: readonly string[];
+  /** The changed fields that the faults and notices name. */
+  readonly fields: readonly string[];
+  /** The verdict on the newest revision; absent without helm's record. */
+  readonly newestVerdict?: JudgedRevision;
+}
+
+type Judgement = PodJudgement & ReleaseJudgement;
+
+/** Judges the rollout, the number of pods and their health, and then the whole release. */
+async function judgeInstalled(
+  deps: ReleaseReader,
+  installed: Installed,
+  signal: AbortSignal | undefined,
+): Promise<Judgement> {
+  const { target, newest, currentObjects, snapshot, revisions, now } = installed;
+  const { namespace } = target;
+
+  // Once a revision has run, a pod that comes back or is added has nothing left to prove.
+  const hasRun = revisions && stateOf(revisions, revisions.newest.revision) === 'ran';
+  const progress = hasRun ? withoutPause(snapshot) : snapshot;
+  const rollout = rolloutState(progress, now);
+  const scaling = await judgeScaling(deps, installed, rollout, signal);
+  const other = await findOtherWorkload(deps.api, namespace, currentObjects, snapshot, signal);
+
+  const possibleCauses = await diagnosePods(deps, installed, signal);
+  const podHealth = judgeHealth(
+    newest ?? { status: 'deployed', updated: '' },
+    progress,
+    possibleCauses,
+    now,
+  );
+
+  const judged = { rollout, podHealth, possibleCauses, scaling, otherWorkload: other };
+  return { ...judged, ...judgeRelease(installed, judged) };
+}
+
+/** Finds why pods may fail. If any looks wrong, the values are compared with the last ones that ran. */
+async function diagnosePods(
+  deps: ReleaseReader,
+  { target, newest, snapshot, revisions, now }: Installed,
+  signal: AbortSignal | undefined,
+): Promise<PossibleCause[]> {
+  const hasFault = looksWrong(snapshot, now);
+  const ran =
+    newest && revisions && hasFault
+      ? await readRevision(deps, newest, lastWorkingRevision(revisions), signal)
+      : newest;
+  const failure = newest && { failing: { values: newest.values, ran } };
+  return findPossibleCauses(snapshot, { target, now, ...failure });
+}
+
+/** Says the worst that is wrong with the number of pods. The lesser findings would only repeat it. */
+async function judgeScaling(
+  { api }: ReleaseReader,
+  { target, targetState: { owner }, newest, snapshot, now }: Installed,
+  rollout: RolloutState,
+  signal: AbortSignal | undefined,
+): Promise<PodJudgement['scaling']> {
+  const scaledDown = await findScaledDown(api, target, { snapshot, record: newest, owner }, signal);
+  if (scaledDown.length > 0) return { faults: scaledDown, notices: [] };
+
+  const objects = newest?.manifest.objects;
+  const shortfall =
+    objects && (await findShortfall(api, target, objects, { ...rollout, now }, signal));
+  const notices =
+    shortfall && shortfall.state !== 'scaling'
+      ? [shortfall.message]
+      : await describeAutoscalerFault(api, target, snapshot, now, signal);
+  return { faults: [], notices };
+}
+
+/** Judges the whole release: its pods, its other objects, its namespace and its latest revision. */
+function judgeRelease(installed: Installed, judged: PodJudgement): ReleaseJudgement {
+  const { target, targetState, newest, revisions, snapshot, currentObjects, objectStates } =
+    installed;
+  const { ledger } = installed.baseStatus;
+  const { podHealth, rollout, scaling } = judged;
+
+  const isChanging = newest !== undefined && isPending(newest.status);
+  const recordedClaims = claimsOf(currentObjects.recorded).map(({ metadata }) => metadata.name);
+  const allFaults = [
+    ...findDataFaults(target, targetState, ledger, recordedClaims),
+    ...scaling.faults,
+    ...findStoppedServers(snapshot, target),
+    ...(newest ? [] : findMissingServices(target, currentObjects, snapshot)),
+    ...(isChanging ? [] : findEmptyService(target, currentObjects, snapshot, rollout)),
+  ];
+  const found = sortFaults(excuseFaults(allFaults, judged.otherWorkload));
+  const terminating = findTerminating(ledger);
+  const failures = [
+    ...found.faults.map(({ problem }) => problem),
+    ...objectProblems(
+      objectStates.filter((one) => !isOneOfClaims(one, terminating, target)),
+      target,
+    ),
+  ];
+
+  const hidden = isChanging ? undefined : describeHiddenFailure(rollout, podHealth);
+  const pods = `${describeRollout(rollout, podHealth)}.`;
+  let health: Health = failures.length > 0 ? 'failing' : podHealth.health;
+  if (!newest || !revisions)
+    return { health, summary: hidden ?? pods, ...found, problems: failures };
+
+  const unfinishedChanges = unfinishedProblems(
+    newest,
+    target,
+    (name) => snapshot.workloads.find((workload) => workload.name === name)?.live,
+  );
+  const newestVerdict = judgeRevision(revisions, podHealth.health, target);
+  if (newestVerdict.isFailing) health = 'failing';
+  else if (health === 'healthy' && unfinishedChanges.length > 0) health = 'progressing';
+
+  // The summary of a failed revision or an unfinished uninstall names its fault already.
+  const isNamed =
+    ['failed', 'uninstalling'].includes(newest.status) ||
+    (newestVerdict.isFailing && newestVerdict.rollout.state === 'failed');
+  const fault = isNamed ? undefined : (failures[0]?.message ?? hidden);
+  const summary = fault ?? `${newestVerdict.summary} ${pods}`;
+  const isOnlyDeployed =
+    newest.status === 'deployed' && !isNamed && newestVerdict.rollout.serving === undefined;
+  const podSummary = isOnlyDeployed && !fault ? pods : undefined;
+  const problems = [...failures, ...unfinishedChanges];
+  return { health, summary, podSummary, newestVerdict, ...found, problems };
+}
 
 /** Describes what runs, and who can reach it. */
 async function describePodsAndAccess(
   deps: ReleaseReader,
-  { target, newest, objects, routes, states, current, snapshot, left, addresses, xerv }: Installed,
+  installed: Installed,
   { rollout, possibleCauses }: Judgement,
   signal: AbortSignal | undefined,
 ): Promise<Running> {
-  const surroundings = await readSurroundings(deps.api, [...objects, ...routes], current, signal);
+  const { target, newest, objects, objectStates, currentObjects, snapshot, xerv } = installed;
+  const routes = installed.leftRoutes.map(({ object }) => object);
+  const withRoutes = [...objects, ...routes];
+  const surroundings = await readSurroundings(deps.api, withRoutes, currentObjects, signal);
   const callers = callersOf(
-    newest ? [...liveObjectsOf(states), ...routes] : objects,
-    [...runningSpecs(snapshot), ...left.specs],
+    newest ? [...liveObjectsOf(objectStates), ...routes] : objects,
+    [...runningSpecs(snapshot), ...installed.leftWorkloads.specs],
     { ...surroundings, lacksRecord: !newest },
   );
 
   return describeRunning(target, {
-    objects: [...objects, ...routes],
+    objects: withRoutes,
     snapshot,
     rollout,
-    addresses,
+    addresses: installed.addresses,
     callers,
     // The command that adds a pipeline needs the record.
     hasPipelines: !newest || hasPipelines(xerv),
@@ -80,25 +238,25 @@ async function describePodsAndAccess(
 }
 
 function summarise(installed: Installed, judged: Judgement, running: Running): ReleaseStatus {
-  const { target, newest, known, states, left, outdated, xerv } = installed;
+  const { target, newest, baseStatus, objectStates, leftWorkloads, outdated, xerv } = installed;
   return {
-    ...known,
+    ...baseStatus,
     ...running,
-    workloads: [...running.workloads, ...left.workloads],
-    pods: [...running.pods, ...left.pods],
+    workloads: [...running.workloads, ...leftWorkloads.workloads],
+    pods: [...running.pods, ...leftWorkloads.pods],
     health: judged.health,
     summary: judged.summary,
     [podSummary]: judged.podSummary,
-    ...(judged.latest && { rollout: judged.latest.rollout }),
+    ...(judged.newestVerdict && { rollout: judged.newestVerdict.rollout }),
     outdated: outdated.notices,
-    ...describeMissing(states, target.namespace, [
+    ...describeMissing(objectStates, target.namespace, [
       ...running[reported],
       ...outdated.missing,
       ...judged.fields,
     ]),
     [faults]: judged.faults,
     [isInDoubt]: !newest && judged.health === 'healthy' && judged.notices.length > 0,
-    [otherWorkload]: judged.other,
+    [otherWorkload]: judged.otherWorkload,
     xerv,
     problems: judged.problems,
     notices: listNotices(installed, judged, running),
@@ -107,17 +265,17 @@ function summarise(installed: Installed, judged: Judgement, running: Running): R
 
 /** Lists the notices in the order in which the user reads them. */
 function listNotices(installed: Installed, judged: Judgement, running: Running): string[] {
-  const { target, newest, known, objects, snapshot, revisions, outdated, now } = installed;
+  const { target, newest, baseStatus, objects, snapshot, revisions, outdated, now } = installed;
   return [
-    ...known.notices,
+    ...baseStatus.notices,
     ...judged.notices,
     ...(revisions ? recoveryNotices(revisions, target, now) : []),
-    ...(judged.latest?.notices ?? []),
+    ...(judged.newestVerdict?.notices ?? []),
     ...describeRecentEnds(snapshot, target, now),
-    ...installed.left.notices,
+    ...installed.leftWorkloads.notices,
     ...installed.leftRoutes.map(describeLeftRoute),
-    ...judged.scalingNotices,
-    ...installed.waiting,
+    ...judged.scaling.notices,
+    ...installed.stashNotices,
     ...outdated.notices,
     ...outdated.movingTags,
     ...(newest ? sizeNotices(target, objects, judged.rollout.claims) : []),
@@ -127,17 +285,16 @@ function listNotices(installed: Installed, judged: Judgement, running: Running):
 
 function describeUnreadPods(
   { access, now }: ReleaseReader,
-  known: ReleaseStatus,
   { history, namespace }: TargetState,
-  failure: ApiFailure,
+  { baseStatus, failure }: UnreadPods,
 ): ReleaseStatus {
-  const { target, ledger } = known;
+  const { target, ledger } = baseStatus;
   const doing = `read the pods of release ${target.release}`;
   const unread = describeApiFailure(failure, { doing, access });
   if (!history) {
     const found = sortFaults(findDataFaults(target, { namespace }, ledger));
     return {
-      ...known,
+      ...baseStatus,
       ...(found.faults.length > 0 && { health: 'failing' }),
       summary: 'The state of its pods is unknown.',
       notices: found.notices,
@@ -147,11 +304,11 @@ function describeUnreadPods(
   }
 
   return {
-    ...known,
+    ...baseStatus,
     summary: describeState(history, target),
     notices: [
       ...(namespace === 'terminating' ? [namespaceEnding(target, ledger)] : []),
-      ...known.notices,
+      ...baseStatus.notices,
       ...recoveryNotices(history, target, now()),
     ],
     problems: [unread],
@@ -160,12 +317,12 @@ function describeUnreadPods(
 
 /** @param covered what other parts of the status have reported */
 function describeMissing(
-  states: readonly ObjectState[],
+  objectStates: readonly ObjectState[],
   namespace: string,
   covered: readonly string[],
 ) {
-  const all = states.map(({ object }) => idOf(object, namespace));
-  const names = states
+  const all = objectStates.map(({ object }) => idOf(object, namespace));
+  const names = objectStates
     .filter(({ state }) => state === 'missing')
     .map(({ object }) => objectName(idOf(object, namespace), namespace, all));
   return {

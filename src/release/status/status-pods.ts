@@ -2,9 +2,10 @@
 
 import { counted } from '../../base/text.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { Pod } from '../../cluster/objects/objects.ts';
 import { describeLeftovers } from '../pods/leftovers.ts';
 import { apiPodsOf } from '../pods/running-pods.ts';
-import { describePod } from '../rollout/pod-state.ts';
+import { describePod, type PodState } from '../rollout/pod-state.ts';
 import { readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
 import { countPods, type RolloutState } from '../rollout/rollout-state.ts';
 import { type Snapshot, type WorkloadSnapshot, xervWorkloads } from '../rollout/snapshot.ts';
@@ -66,13 +67,21 @@ export function toWorkloadStatus({ kind, name, live, replicas }: WorkloadSnapsho
 export const runningSpecs = ({ workloads }: Snapshot) =>
   apiPodsOf(workloads).flatMap(({ spec, status }) => (status.phase === 'Running' ? spec : []));
 
-/** Reads the workloads that an unfinished change or a take-over has left. They do not count for the health. */
+/** The workloads that an unfinished change or a take-over has left. They do not count for the health. */
+export interface LeftWorkloads {
+  readonly workloads: readonly WorkloadStatus[];
+  readonly pods: readonly PodState[];
+  /** The specs of their running pods that serve the API. */
+  readonly specs: readonly Pod['spec'][];
+  readonly notices: readonly string[];
+}
+
 export async function readLeftWorkloads(
   { api, now }: ReleaseReader,
   { namespace }: Target,
   left: readonly ManifestObject[],
   signal: AbortSignal | undefined,
-) {
+): Promise<LeftWorkloads> {
   const shape = releaseShape(left);
   const read = await readSnapshot(api, namespace, shape, signal);
   const workloads = read.ok ? read.value.workloads.filter(({ pods }) => pods.length > 0) : [];

@@ -18,7 +18,7 @@ export interface RevisionStatus {
   readonly ranBefore: number | undefined;
 }
 
-interface JudgedRevision {
+export interface JudgedRevision {
   readonly rollout: RevisionStatus;
   readonly isFailing: boolean;
   readonly summary: string;

@@ -4,7 +4,7 @@ import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Callers } from '../addresses/callers.ts';
 import { describeMeshRefusals } from '../addresses/mesh-refusals.ts';
 import { describeAddresses, firstCommands, row } from '../addresses/next-steps.ts';
-import type { readAddresses } from '../addresses/read-addresses.ts';
+import type { Addresses } from '../addresses/read-addresses.ts';
 import { uncordon } from '../events.ts';
 import { describeMissingProxies } from '../pods/missing-proxies.ts';
 import type { PossibleCause } from '../rollout/causes/possible-cause.ts';
@@ -23,7 +23,7 @@ interface Seen {
   readonly objects: readonly ManifestObject[];
   readonly snapshot: Snapshot;
   readonly rollout: RolloutState;
-  readonly addresses: Awaited<ReturnType<typeof readAddresses>>;
+  readonly addresses: Addresses;
   readonly callers: Callers;
   /** If false, the first commands include the one that adds a pipeline. */
   readonly hasPipelines: boolean;
@@ -32,7 +32,11 @@ interface Seen {
   readonly meshProvider?: string | undefined;
 }
 
-/** Describes what runs, and how to reach it. */
+/** The part of a status about what runs, and how to reach it. */
+export type Running = Pick<ReleaseStatus, 'workloads' | 'pods' | 'claims' | 'diagnoses'> &
+  Pick<ReleaseStatus, 'version' | 'images' | 'mesh' | 'callers' | 'outside'> &
+  Required<Pick<ReleaseStatus, 'notices' | 'next' | typeof reported>>;
+
 export function describeRunning(
   target: Target,
   {
@@ -45,7 +49,7 @@ export function describeRunning(
     possibleCauses,
     meshProvider,
   }: Seen,
-) {
+): Running {
   const callersRow = [callers.protection, callers.advice].filter(Boolean).join('. ');
   const wanted = rollout.done ? objects : [];
   const missingProxies = describeMissingProxies(podsOf(snapshot), wanted, meshProvider, target);
@@ -78,5 +82,5 @@ export function describeRunning(
           ...firstCommands(objects, target, { addresses, hasPipelines }),
         ]
       : [],
-  } satisfies Partial<ReleaseStatus>;
+  };
 }

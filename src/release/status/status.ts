@@ -1,19 +1,20 @@
+import { ownCommand } from '../../cli/own-command.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { findNamespaceHolders } from '../../cluster/objects/ending-namespace.ts';
+import { gitOpsToolOf, isHelmEntry } from '../../cluster/objects/helm-fields.ts';
+import { allWorkloadsOf, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { withoutLookedUp } from '../../values/looked-up.ts';
 import { adviceFor } from '../record/advice-under-tool.ts';
 import { type LocatedRelease, locateRelease } from '../record/context-namespace.ts';
 import { findOtherReleases } from '../record/find-other-releases.ts';
-import { isInstalled, nothingInstalled } from '../record/release-state.ts';
-import { reusableVolumes, type TargetState } from '../record/target-state.ts';
-import { adviseChange } from '../record/unrecorded.ts';
+import { commandsFor, isInstalled, nothingInstalled } from '../record/release-state.ts';
+import { isRecordForbidden, reusableVolumes, type TargetState } from '../record/target-state.ts';
+import { adviseChange, describeUnrecorded } from '../record/unrecorded.ts';
 import type { Target } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
 import { namespaceEnding, type ReleaseClaim } from '../volumes/claims.ts';
-import { handOverNotice } from './hand-over-notice.ts';
-import type { ReleaseStatus } from './release-status.ts';
+import { faults, type ReleaseStatus } from './release-status.ts';
 import { readInstalledRelease } from './status-installed.ts';
-import { readUnreadableRelease, readUnrecordedRelease } from './status-without-record.ts';
 
 /**
  * Reads the state of a release: helm's record, workloads, pods, PVCs, and the causes of problems.
@@ -131,4 +132,62 @@ async function readAbsentRelease(
     notices: ends ? [namespaceEnding(target, left)] : [],
     problems: [problem, ...held],
   };
+}
+
+/** The status of a release that has no helm record: who manages it, and how its pods are. */
+async function readUnrecordedRelease(
+  deps: ReleaseReader,
+  empty: ReleaseStatus,
+  state: TargetState,
+  signal: AbortSignal | undefined,
+): Promise<ReleaseStatus> {
+  // A history that an uninstall has kept says nothing about what runs now.
+  const read = await readInstalledRelease(deps, empty, { ...state, history: undefined }, signal);
+  const seen = { ...read, problems: [...read.problems, ...empty.problems] };
+  const origin = describeUnrecorded(state, empty.target);
+  const [fault] = seen[faults] ?? [];
+  return fault
+    ? { ...seen, summary: fault.problem.message, notices: [...seen.notices, origin] }
+    : { ...seen, summary: `${origin} ${seen.summary}` };
+}
+
+/** Shows the pods of a release whose record cannot be read. Its health stays unknown. */
+async function readUnreadableRelease(
+  deps: ReleaseReader,
+  empty: ReleaseStatus,
+  state: TargetState,
+  signal: AbortSignal | undefined,
+): Promise<ReleaseStatus> {
+  const { workloads } = state;
+  if (!workloads.ok || workloadsOf(workloads.value).length === 0) {
+    const others = isRecordForbidden(state)
+      ? await findOtherReleases(deps, empty.target, signal)
+      : [];
+    const lines = [
+      'XERV is installed elsewhere on this cluster.',
+      ...commandsFor(others, empty.target, 'status'),
+    ];
+    return others.length > 0 ? { ...empty, notices: [lines.join('\n')] } : empty;
+  }
+  const seen = await readInstalledRelease(deps, empty, state, signal);
+  return {
+    ...seen,
+    health: 'unknown',
+    summary: `${empty.summary} ${seen.summary}`,
+    problems: [...empty.problems, ...seen.problems],
+    next: [],
+  };
+}
+
+/** Asks for a hand-over while Flux or Argo CD shares the workloads with helm. */
+function handOverNotice({ kind, owner, workloads }: TargetState, target: Target): string[] {
+  if (kind === 'copy' || !gitOpsToolOf(owner) || !workloads.ok) return [];
+  const entries = allWorkloadsOf(workloads.value).flatMap(
+    ({ object }) => object.metadata.managedFields,
+  );
+  if (!entries.some(isHelmEntry)) return [];
+  const step = owner?.mayHaveGone ? `If ${owner.name} still syncs XERV, make` : 'Make';
+  return [
+    `helm still owns fields of XERV, so what you remove in Git stays in the cluster.\n${step} helm let go: ${ownCommand(target, 'hand-over')}`,
+  ];
 }

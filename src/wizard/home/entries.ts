@@ -1,5 +1,5 @@
 import type { ManualChoice } from '../../facts/check-input.ts';
-import { manualChoicesOf } from '../../plan/status/status-findings.ts';
+import { manualChoicesOf } from '../../plan/status/status-manual-changes.ts';
 import { isPending } from '../../release/record/release-state.ts';
 import { faults } from '../../release/status/release-status.ts';
 import { isApiKeyEnabled } from '../../values/api-key.ts';

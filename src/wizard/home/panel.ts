@@ -8,7 +8,7 @@ import { adviceForKeys } from '../../cli/own-command.ts';
 import { describeName, describeObject } from '../../cluster/objects/identity.ts';
 import type { Line, Sign } from '../../plain/line.ts';
 import { formatAge, podSigns } from '../../plain/rollout-lines.ts';
-import { listedChangesOf } from '../../plan/status/status-findings.ts';
+import { listedChangesOf } from '../../plan/status/status-manual-changes.ts';
 import type { OutsideAddress } from '../../release/addresses/next-steps.ts';
 import { uncordon } from '../../release/events.ts';
 import { defines } from '../../release/pipelines/definition.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { Manifest } from '../../../../src/cluster/objects/manifest.ts';
 import type { Draft } from '../../../../src/plan/draft.ts';
-import { describeRevisions } from '../../../../src/plan/rollback/describe-revisions.ts';
+import { describeRevisions } from '../../../../src/plan/rollback/history.ts';
 import { describeChange } from '../../../../src/plan/summary/change.ts';
 import {
   changedRows,

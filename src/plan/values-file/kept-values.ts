@@ -16,8 +16,15 @@ import { checksumsOf, compareValues, valuesThatRan } from '../../values/file/dri
 import { noChecksums, parseChecksums, parseHeader, withHeader } from '../../values/file/header.ts';
 import { coalesce } from '../../values/merge.ts';
 import { parsePath } from '../../values/path.ts';
-import { onlyFileFor, pipelineSecretPath } from '../../values/pipeline.ts';
-import { areEqual, deleteNode, getNode, type Tree, type TreeNode } from '../../values/tree.ts';
+import { isPipelineSecret, onlyFileFor, pipelineSecretPath } from '../../values/pipeline.ts';
+import {
+  areEqual,
+  deleteNode,
+  getNode,
+  hasNode,
+  type Tree,
+  type TreeNode,
+} from '../../values/tree.ts';
 import { findPipelines } from '../input/find-pipelines.ts';
 import type { ValuesInput } from '../input/values-input.ts';
 import { type Notice, notesIn, warningsIn } from '../summary/notice.ts';
@@ -25,6 +32,7 @@ import { fileText, headerFor, losesComments } from './file-text.ts';
 import { isStream } from './given-files.ts';
 import { listPaths } from './list-paths.ts';
 import { describeOutdated, describeSuspected, findNewPasswords } from './passwords.ts';
+import { readUserFiles } from './user-files.ts';
 import { choosePath, describeOtherOwner, fileNameWith } from './values-path.ts';
 import { readWritten } from './written-file.ts';
 
@@ -45,8 +53,7 @@ export async function planKeptValues(
   if (!release) return findKeptValues(context, target);
 
   if (userFiles.length > 0) {
-    const changed = release.filesNote?.changed ?? [];
-    const lacking = listPaths(changed.map((name) => ({ path: parsePath(name) ?? [name] })));
+    const lacking = await listLacking(context, { ...plan, release }, userFiles);
     return {
       userFiles,
       // If the files lack the backend or the volume, the printed command must name both.
@@ -77,7 +84,7 @@ export async function planKeptValues(
     readCandidate(context, target, pathBeside(usual.path, target, `revision-${revision}`));
   const fitsData = areEqual(storageOf(ran.release), storageOf(release));
   const copy = await planRanValues(
-    { ...plan, release: ran.release },
+    { ...plan, release: ran.release, namesPipeline: true },
     fitsData ? spare : await fileOf(ran.release),
   );
   if (!copy.valuesFile) return { ...kept, ran: { ...ran, ...copy, fitsData } };
@@ -86,19 +93,35 @@ export async function planKeptValues(
     kept.valuesFile === copy.valuesFile
       ? await planFile(installed, holdsValues(installed, usual) ? usual : await fileOf(release))
       : kept;
+  const hasSamePipeline = ran.pipeline?.secret === plan.ownPipelines[0]?.secret;
   return {
     ...failed,
-    // The copy names no pipeline's Secret, so the wizard would not find the user's own file.
-    pipelineFile: undefined,
+    pipelineFile: hasSamePipeline ? failed.pipelineFile : undefined,
     warnings: [...(failed.warnings ?? []), ...(copy.warnings ?? [])],
     ran: { ...ran, ...copy, fitsData },
   };
 }
 
 /** A plan whose `release` is the revision to save. */
-type RevisionPlan = UninstallPlan & { readonly release: Release };
+interface RevisionPlan extends UninstallPlan {
+  readonly release: Release;
+  /** Keeps the name of the pipeline's deleted Secret, by which `status` finds the pipeline's file. */
+  readonly namesPipeline?: true;
+}
 
 type Candidate = Awaited<ReturnType<typeof readCandidate>>;
+
+/** Lists the values that have changed without the user's files, unless those have them by now. */
+async function listLacking(
+  context: CommandContext,
+  { target, release: { values, filesNote } }: RevisionPlan,
+  userFiles: readonly string[],
+): Promise<string> {
+  const deployed = { target, values, chartDefaults, isBundledChart: true };
+  const { differs } = await readUserFiles(context, deployed, userFiles);
+  const changed = (filesNote?.changed ?? []).map((name) => ({ path: parsePath(name) ?? [name] }));
+  return listPaths(changed.filter(({ path }) => hasNode(values, path) && differs(path)));
+}
 
 async function planNewestValues(
   context: CommandContext,
@@ -171,7 +194,9 @@ async function planFile(
 
 function valuesToSave(plan: RevisionPlan): Tree {
   const stored = plan.release.values;
-  return removesPipeline(plan) ? deleteNode(stored, pipelineSecretPath) : stored;
+  return removesPipeline(plan) && !plan.namesPipeline
+    ? deleteNode(stored, pipelineSecretPath)
+    : stored;
 }
 
 const holdsValues = (plan: RevisionPlan, { hasOtherOwner, document }: Candidate): boolean =>
@@ -243,8 +268,8 @@ export async function adviseSavedValues(
   return adviseReinstall(target, answersToMount({ name: target.release, volumes }, values), {
     files: valuesFile ? [valuesFile] : undefined,
     pipeline:
-      typeof secret === 'string'
-        ? onlyFileFor(secret, target.release, await findPipelines(context))
+      typeof secret === 'string' && isPipelineSecret(secret)
+        ? (onlyFileFor(secret, target.release, await findPipelines(context)) ?? 'FILE')
         : undefined,
   });
 }

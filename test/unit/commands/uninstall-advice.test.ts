@@ -6,6 +6,7 @@ import { cacheLab } from '../../support/cached-lab.ts';
 import { editRecord } from '../../support/memory/helm.ts';
 import { type Lab, openLab, unpullable } from '../../support/memory/lab.ts';
 import { statusOfPod } from '../../support/memory/workloads.ts';
+import { pipeline } from '../../support/pipeline.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 
 const install = 'install --persistence';
@@ -150,8 +151,38 @@ describe('an uninstall after a failed upgrade', () => {
     }
     const { text } = await lab.run('uninstall --yes');
     expect(adviceIn(text)).toMatch(/--pipeline \S+good-pipeline\.yaml/);
-    expect(await read(lab, copy)).not.toContain('existingSecret');
   });
+
+  test.each([
+    { flags: '', file: './flow.yaml' },
+    { flags: '--pipeline edited.yaml', file: 'FILE' },
+  ])('status does not lead back without the pipeline: $file', async ({ flags, file }) => {
+    const lab = await openTrustingLab();
+    await writeFile(join(lab.directory, 'flow.yaml'), pipeline);
+    if (flags) await writeFile(join(lab.directory, 'edited.yaml'), `${pipeline}description: new`);
+    await lab.run(`${install} --pipeline flow.yaml --yes`);
+    await lab.run(`${upgrade} ${flags}`);
+    await lab.run('uninstall --yes');
+    expect(adviceIn((await lab.run('status')).text)).toContain(`${copy} --pipeline ${file}`);
+  });
+});
+
+test('the wizard’s uninstall names only the values that the files still lack', async () => {
+  const { directory, run, wizard } = await openLab();
+  const save = (rest: string) =>
+    writeFile(join(directory, 'prod.yaml'), `persistence: {enabled: true}\n${rest}`);
+  await save('podLabels: {removed: a}');
+  for (const line of [
+    'install -f prod.yaml',
+    'install --persistence --set podLabels.copied=a,podLabels.lacking=b',
+    'upgrade --set podLabels.undone=c',
+    'rollback',
+  ])
+    await run(`${line} --yes --values-out /dev/null`);
+  await save('podLabels: {removed: a, copied: a}');
+
+  const { last } = await wizard(['Uninstall', 'Keep 1 volume', 'y'], '--context lab');
+  expect(last?.text).toContain('your files lack podLabels.lacking.');
 });
 
 test.each([

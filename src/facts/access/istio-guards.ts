@@ -60,7 +60,7 @@ export function isPolicyFor(policy: ManifestObject, objects: readonly ManifestOb
   );
 }
 
-const hasSidecar = ({ containers, initContainers = [] }: RunningPod): boolean =>
+export const hasSidecar = ({ containers, initContainers = [] }: RunningPod): boolean =>
   [...containers, ...initContainers].some(({ name }) => name === 'istio-proxy');
 
 /**

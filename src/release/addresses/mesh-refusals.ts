@@ -7,12 +7,13 @@ import {
 } from '../../checks/shared/strict-mtls.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import { optional } from '../../cluster/api/api-result.ts';
-import { paths } from '../../cluster/api/paths.ts';
+import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import { findById, idOf } from '../../cluster/objects/identity.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
-import { anyObject, namespaceObject } from '../../cluster/objects/objects.ts';
+import { anyObject, namespaceObject, pod } from '../../cluster/objects/objects.ts';
 import { readFields } from '../../cluster/objects/read-fields.ts';
 import type { Exposure } from '../../facts/access/exposures.ts';
+import { hasSidecar } from '../../facts/access/istio-guards.ts';
 import { defaultRoot, requestedRevision } from '../../facts/reads/istio.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { apiPortOf } from '../pods/xerv-address.ts';
@@ -57,9 +58,13 @@ async function isInIstio(
   const found = await api.get(paths.namespace(namespace), namespaceObject, signal);
   if (!found.ok) return false;
   const defaults = found.value.metadata.labels;
-  if (requestedRevision(defaults) && (labels[inject] ?? annotations[inject]) !== 'false')
-    return true;
-  return (labels[mode] ?? defaults[mode]) === 'ambient';
+  if ((labels[mode] ?? defaults[mode]) === 'ambient') return true;
+  if (!requestedRevision(defaults) || (labels[inject] ?? annotations[inject]) === 'false')
+    return false;
+
+  // A pod that is older than the namespace's label has no sidecar, so it refuses nobody.
+  const pods = await api.list(paths.pods(namespace) + labelQuery(labels), pod, signal);
+  return !pods.ok || pods.value.length === 0 || pods.value.some(({ spec }) => hasSidecar(spec));
 }
 
 /** Falls back to helm's record if the live policy cannot be read. */

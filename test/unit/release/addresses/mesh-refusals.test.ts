@@ -26,8 +26,10 @@ interface Row {
   readonly when: string;
   readonly exposure?: ManifestObject;
   readonly controller?: string;
-  readonly labels?: Tree;
+  readonly labels?: Readonly<Record<string, string>>;
   readonly namespaceLabels?: Readonly<Record<string, string>>;
+  /** The containers of a running pod. */
+  readonly running?: readonly Tree[];
   /** The PeerAuthentications of others, by namespace. */
   readonly others?: Readonly<Record<string, Tree>>;
   /** The live PeerAuthentication. helm's record always has a strict one. */
@@ -40,6 +42,7 @@ async function statusOf({
   labels = { 'sidecar.istio.io/inject': 'true' },
   policy = strict,
   namespaceLabels,
+  running,
   others = {},
 }: Row) {
   const status = {
@@ -57,6 +60,12 @@ async function statusOf({
       metadata: { name: 'own' },
       spec: { controller },
     },
+    ...(running && {
+      '/api/v1/namespaces/xerv/pods/xerv-0': {
+        metadata: { name: 'xerv-0', labels },
+        spec: { containers: running },
+      },
+    }),
     ...(namespaceLabels && {
       '/api/v1/namespaces/xerv': { metadata: { name: 'xerv', labels: namespaceLabels } },
     }),
@@ -107,6 +116,11 @@ test.each<Row>([
   { ...byNamespace, when: 'the namespace brings a strict mesh' },
   {
     ...byNamespace,
+    when: 'the pod has its sidecar',
+    running: [...containers, { name: 'istio-proxy' }],
+  },
+  {
+    ...byNamespace,
     when: 'the namespace is ambient and strict',
     namespaceLabels: { 'istio.io/dataplane-mode': 'ambient' },
     others: { xerv: strict },
@@ -132,6 +146,7 @@ test.each<Row>([
     when: 'the API port is permissive',
     policy: { ...strict, portLevelMtls: { 8080: { mode: 'PERMISSIVE' } } },
   },
+  { ...byNamespace, when: 'the pod is older than the namespace’s label', running: containers },
   { ...byNamespace, when: 'the pods opt out', labels: { 'sidecar.istio.io/inject': 'false' } },
   {
     ...byNamespace,

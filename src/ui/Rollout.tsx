@@ -114,16 +114,16 @@ function withTrouble(steps: readonly Line[], { diagnosis, wait }: Trouble, rows:
   const advice = adviceForKeys(diagnosis.next)
     .split('\n')
     .filter(Boolean)
-    .map((text) => ({ text }));
-  const linesWith = (...details: readonly Line[]): Line[] => [
-    { text: diagnosis.message, sign: 'warning' },
-    ...details,
-    { text: wait, tone: 'strong' },
+    .map((text, index) => ({ text: index === 0 ? `If it stays: ${text}` : text }));
+  const cause: Line = { text: diagnosis.message, sign: 'warning' };
+  const quote: Line = { text: withoutMiddle(said), tone: 'faint' };
+  const limit: Line = { text: wait, tone: 'strong' };
+  const forms = [
+    [cause, quote, limit, ...advice],
+    [cause, limit, ...advice],
   ];
-  const lines =
-    [linesWith({ text: withoutMiddle(said), tone: 'faint' }, ...advice), linesWith(...advice)].find(
-      (form) => countRows(form) <= rows,
-    ) ?? linesWith(...advice.slice(0, 1));
+  const shortest = [cause, limit, ...advice.slice(0, 1)];
+  const lines = forms.find((form) => countRows(form) <= rows) ?? shortest;
 
   // The trouble says more than the notices of earlier waits.
   const others = steps.filter(({ sign }) => sign !== 'waiting');

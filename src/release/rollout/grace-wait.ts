@@ -126,11 +126,12 @@ export function createGraceWait(timeLimit: TimeLimit, announced: AnnouncedWaits)
 
 function describeTrouble(diagnosis: Diagnosis, wait: string, isNews: boolean): NoticeEvent {
   const { message, evidence, next } = diagnosis;
-  const details = isNews ? [...evidence.map((line) => `| ${line}`), next] : [];
+  const quotes = evidence.map((line) => `| ${line}`);
+  const details = isNews ? [...quotes, wait, next && `If it stays: ${next}`] : [wait];
   return {
     type: 'notice',
     level: isNews ? 'warning' : 'info',
-    message: [`${withoutFullStop(message)}.`, ...details, wait].filter(Boolean).join('\n'),
+    message: [`${withoutFullStop(message)}.`, ...details].filter(Boolean).join('\n'),
     brief: { life: 'passing', trouble: { diagnosis, wait } },
   };
 }

@@ -226,7 +226,7 @@ test('a trouble fits beside five pods, and leaves the screen when it ends', asyn
     yield { type: 'rollout', ready: 0, wanted: 5, pods, claims: [], elapsedSeconds: 30 };
     yield { ...notice, brief: { life: 'passing', trouble: { diagnosis, wait: 'Five minutes.' } } };
     await untilDrawn('Five minutes.');
-    expect(rowsDrawn(/step 11|xerv-\d|no-address|Add nodes/)).toHaveLength(9);
+    expect(rowsDrawn(/step 11|xerv-\d|no-address|If it stays: Add nodes/)).toHaveLength(9);
 
     yield { ...notice, brief: { life: 'passing', endsTrouble: true } };
     await untilDrawn('It is over.');

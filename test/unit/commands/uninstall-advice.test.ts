@@ -156,18 +156,24 @@ describe('an uninstall after a failed upgrade', () => {
   test.each([
     { flags: '', file: './flow.yaml' },
     { flags: '--pipeline edited.yaml', file: 'FILE' },
-  ])('status does not lead back without the pipeline: $file', async ({ flags, file }) => {
-    const lab = await openTrustingLab();
-    await writeFile(join(lab.directory, 'flow.yaml'), pipeline);
-    if (flags) await writeFile(join(lab.directory, 'edited.yaml'), `${pipeline}description: new`);
-    await lab.run(`${install} --pipeline flow.yaml --yes`);
-    await lab.run(`${upgrade} ${flags}`);
-    await lab.run('uninstall --yes');
-    expect(adviceIn((await lab.run('status')).text)).toContain(`${copy} --pipeline ${file}`);
-  });
+  ])(
+    'status does not lead back without the pipeline: $file',
+    { tags: 'slow' },
+    async ({ flags, file }) => {
+      const lab = await openTrustingLab();
+      await writeFile(join(lab.directory, 'flow.yaml'), pipeline);
+      if (flags) await writeFile(join(lab.directory, 'edited.yaml'), `${pipeline}description: new`);
+      await lab.run(`${install} --pipeline flow.yaml --yes`);
+      await lab.run(`${upgrade} ${flags}`);
+      await lab.run('uninstall --yes');
+      expect(adviceIn((await lab.run('status')).text)).toContain(`${copy} --pipeline ${file}`);
+    },
+  );
 });
 
-test('the wizard’s uninstall names only the values that the files still lack', async () => {
+test('the wizard’s uninstall names only the values that the files still lack', {
+  tags: 'slow',
+}, async () => {
   const { directory, run, wizard } = await openLab();
   const save = (rest: string) =>
     writeFile(join(directory, 'prod.yaml'), `persistence: {enabled: true}\n${rest}`);

@@ -252,6 +252,7 @@ const exposed = '--set service.type=LoadBalancer,service.loadBalancerSourceRange
 
 test.each(['upgrade --no-require-api-key', `upgrade xerv xerv/xerv ${exposed}`, 'rollback'])(
   '%s needs the typed name to turn off the key of an exposed API',
+  { tags: 'slow' },
   async (line) => {
     const { run } = await openLab(`install ${exposed}`, 'upgrade --require-api-key');
     const refused = await run(`${line} --yes`);

@@ -57,18 +57,22 @@ test.each([
   { keys: ['Review my changes'], seconds: 601, said: 'the review was over ten minutes old' },
   { keys: ['Restart'], seconds: 61, said: 'the cluster changed' },
   { keys: ['Roll back', 'enter'], seconds: 61, said: 'the cluster changed' },
-])('after $keys, the wizard reviews anew because $said', async ({ keys, seconds, said }) => {
-  const { api, wizard } = await openLab(...history);
-  const left = [...keys, 'y'];
+])(
+  'after $keys, the wizard reviews anew because $said',
+  { tags: 'slow' },
+  async ({ keys, seconds, said }) => {
+    const { api, wizard } = await openLab(...history);
+    const left = [...keys, 'y'];
 
-  const { writes, last } = await wizard(() => {
-    if (left.length === 1) {
-      failMember(api);
-      pass(seconds);
-    }
-    return left.shift();
-  }, '--log-level warn');
+    const { writes, last } = await wizard(() => {
+      if (left.length === 1) {
+        failMember(api);
+        pass(seconds);
+      }
+      return left.shift();
+    }, '--log-level warn');
 
-  expect(writes).toEqual([]);
-  expect(last?.text).toMatch(new RegExp(`^Not started, because ${said}.*\nRaft would have no`));
-});
+    expect(writes).toEqual([]);
+    expect(last?.text).toMatch(new RegExp(`^Not started, because ${said}.*\nRaft would have no`));
+  },
+);

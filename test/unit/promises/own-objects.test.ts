@@ -64,23 +64,29 @@ test('status and list count only XERV’s pods', async () => {
 test.each([
   ['with', /^$/],
   ['without', /secrets/],
-])('logs reads the worker’s pods, too, %s the right to read helm’s record', async (_, refused) => {
-  const { api, run } = await openLab(install);
-  api.refuse(refused);
-  const { text } = await run('logs');
-  // The lab has no logs, so the error names each pod that was asked.
-  expect(text).toContain('log of xerv-');
-  expect(text.match(/log of job-/g)).toHaveLength(2);
-});
+])(
+  'logs reads the worker’s pods, too, %s the right to read helm’s record',
+  { tags: 'slow' },
+  async (_, refused) => {
+    const { api, run } = await openLab(install);
+    api.refuse(refused);
+    const { text } = await run('logs');
+    // The lab has no logs, so the error names each pod that was asked.
+    expect(text).toContain('log of xerv-');
+    expect(text.match(/log of job-/g)).toHaveLength(2);
+  },
+);
 
-test('logs --previous reads the crash of a worker', async () => {
+test('logs --previous reads the crash of a worker', { tags: 'slow' }, async () => {
   const { api, run } = await openLab(install);
   const [container] = workerPod(api).status.containerStatuses;
   container.lastState = { terminated: { exitCode: 1, containerID: 'crashed' } };
   expect((await run('logs --previous')).text).toContain('log of job-');
 });
 
-test('logs reads a worker without the chart’s labels, but no stranger with its labels', async () => {
+test('logs reads a worker without the chart’s labels, but no stranger with its labels', {
+  tags: 'slow',
+}, async () => {
   const { api, run } = await openLab(`install ${extra(plainWorker())}`);
   addStranger(api);
   const { text } = await run('logs -c w');
@@ -95,7 +101,9 @@ test('port-forward never leads to a worker', async () => {
   expect((await run('port-forward 0')).text).toContain('No XERV pod of release xerv is ready');
 });
 
-test('an uninstall waits for the pod of a worker without the chart’s labels', async () => {
+test('an uninstall waits for the pod of a worker without the chart’s labels', {
+  tags: 'slow',
+}, async () => {
   const { api, run } = await openLab(`install ${extra(plainWorker())}`);
   // The lab removes only the pods that have this mark.
   delete workerPod(api).workload;
@@ -105,13 +113,15 @@ test('an uninstall waits for the pod of a worker without the chart’s labels', 
 test.each([
   ['a stranger with the worker’s labels', {}],
   ['a worker that helm keeps', { 'helm.sh/resource-policy': 'keep' }],
-])('an uninstall does not wait for %s', async (_, annotations) => {
+])('an uninstall does not wait for %s', { tags: 'slow' }, async (_, annotations) => {
   const { api, run } = await openLab(`install ${extra(plainWorker(annotations))}`);
   addStranger(api);
   expect((await run('uninstall --confirm=xerv')).code).toBe(0);
 });
 
-test('logs reads a copy of XERV, such as the pod of an Argo Rollout', async () => {
+test('logs reads a copy of XERV, such as the pod of an Argo Rollout', {
+  tags: 'slow',
+}, async () => {
   const { api, run } = await openLab(install);
   const pod = api.all('Pod').find(({ metadata }) => metadata.name.startsWith('xerv-'));
   const ownerReferences = [{ kind: 'ReplicaSet', name: 'rollout-abc', uid: 'rollout' }];
@@ -155,7 +165,9 @@ test('Raft’s volumes are the release’s own', async () => {
   expect(api.names('PersistentVolumeClaim')).toEqual([]);
 });
 
-test('status shows neither the worker’s autoscaler nor its Ingress as XERV’s', async () => {
+test('status shows neither the worker’s autoscaler nor its Ingress as XERV’s', {
+  tags: 'slow',
+}, async () => {
   const metadata = { name: 'job' };
   const scaleTargetRef = { kind: 'Deployment', name: 'job' };
   const hpa = {
@@ -176,7 +188,9 @@ test('status shows neither the worker’s autoscaler nor its Ingress as XERV’s
   expect(text).not.toMatch(/HPA|HorizontalPodAutoscaler|From outside/);
 });
 
-test('the review names the new size of XERV’s volume, beside a PVC of the user’s', async () => {
+test('the review names the new size of XERV’s volume, beside a PVC of the user’s', {
+  tags: 'slow',
+}, async () => {
   const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
   const claim = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'a' }, spec };
   const { run } = await openLab(`install --persistence --persistence-size 5Gi ${extra(claim)}`);

@@ -67,7 +67,9 @@ test("a plan, a log and the values file may lie in the chart's folder", async ()
   expect(code, text).toBe(0);
 });
 
-test('an older plan, which has hashed the whole folder, works until the folder changes', async () => {
+test('an older plan, which has hashed the whole folder, works until the folder changes', {
+  tags: 'slow',
+}, async () => {
   const { run, chart, directory, addTemplate } = await openInChart();
   const path = join(directory, 'plan.json');
   await run(`plan --chart ${chart} --out ../plan.json`);

@@ -101,14 +101,16 @@ describe('a typed flag in the wizard', () => {
     expect(values.ingress).toEqual({ enabled: true, hosts: ['a.test'] });
   });
 
-  test('is not asked for again after a resume', async () => {
+  test('is not asked for again after a resume', { tags: 'slow' }, async () => {
     const { wizard } = await openLab();
     await wizard(['Production Raft cluster', 'enter'], `--context lab ${ingress}`);
     const { last } = await wizard(['tab'], '--context lab --resume');
     expect(last?.title).toBe('Install XERV on lab?');
   });
 
-  test('loses to a later choice, also after a resume, and wins if it is typed again', async () => {
+  test('loses to a later choice, also after a resume, and wins if it is typed again', {
+    tags: 'slow',
+  }, async () => {
     for (const again of ['', ingress]) {
       const lab = await openLab();
       await lab.wizard(['Evaluation', ...noAccess], `--context lab ${ingress}`);
@@ -183,7 +185,9 @@ describe('a change of mind', () => {
     expect('podAntiAffinity' in saved.values).toBe(preset !== 'nats');
   });
 
-  test('turns off the fallback of the KEDA preset with the answer CPU', async () => {
+  test('turns off the fallback of the KEDA preset with the answer CPU', {
+    tags: 'slow',
+  }, async () => {
     const keys = [
       'tab',
       'e',

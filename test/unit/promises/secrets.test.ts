@@ -66,13 +66,17 @@ test.each([
   { flags: '' },
   { flags: '--history-max 1' },
   { flags: '', refused: /^GET secrets\/.*v1$/ },
-])('the Secret of a stored revision stays with $flags and $refused', async ({ flags, refused }) => {
-  const { api, run } = await openLab(redis, `upgrade ${url('second-password')}`);
-  if (refused) api.refuse(refused);
-  const { code, text } = await run(`${upgrade} ${flags}`);
-  expect([code, urlSecrets(api).length]).toEqual([0, 2]);
-  expect(text).not.toMatch(/✓ (delete|removed) Secret/);
-});
+])(
+  'the Secret of a stored revision stays with $flags and $refused',
+  { tags: 'slow' },
+  async ({ flags, refused }) => {
+    const { api, run } = await openLab(redis, `upgrade ${url('second-password')}`);
+    if (refused) api.refuse(refused);
+    const { code, text } = await run(`${upgrade} ${flags}`);
+    expect([code, urlSecrets(api).length]).toEqual([0, 2]);
+    expect(text).not.toMatch(/✓ (delete|removed) Secret/);
+  },
+);
 
 test.each([
   { before: [], line: redis },
@@ -99,12 +103,16 @@ test.each<{ when: string; line?: string; arrange?: (api: MemoryApi) => unknown; 
       }),
     secrets: 2,
   },
-])('the URL has $secrets Secrets if $when', async ({ line = redis, arrange, secrets }) => {
-  const { api, run } = await openLab(redis);
-  arrange?.(api);
-  expect(await run(`${line} --yes`)).toMatchObject({ code: 0 });
-  expect(urlSecrets(api)).toHaveLength(secrets);
-});
+])(
+  'the URL has $secrets Secrets if $when',
+  { tags: 'slow' },
+  async ({ line = redis, arrange, secrets }) => {
+    const { api, run } = await openLab(redis);
+    arrange?.(api);
+    expect(await run(`${line} --yes`)).toMatchObject({ code: 0 });
+    expect(urlSecrets(api)).toHaveLength(secrets);
+  },
+);
 
 test('a password and the API key reach only their Secrets', async () => {
   const { api, run, directory } = await openLab();

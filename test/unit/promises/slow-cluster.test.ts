@@ -51,16 +51,20 @@ test.each([
   { history: [raft, label], line: 'rollback' },
   { history: [`${raft} --set updateStrategy.type=OnDelete`], line: 'restart' },
   { history: [raft], line: 'upgrade --replicas 5' },
-])('$line outlasts two minutes of a busy registry, with one warning', async ({ history, line }) => {
-  const lab = await openLab(...history);
-  disturb(lab, busyRegistry, 120);
+])(
+  '$line outlasts two minutes of a busy registry, with one warning',
+  { tags: 'slow' },
+  async ({ history, line }) => {
+    const lab = await openLab(...history);
+    disturb(lab, busyRegistry, 120);
 
-  const { code, text } = await lab.run(`${line} --confirm=xerv -o json`);
+    const { code, text } = await lab.run(`${line} --confirm=xerv -o json`);
 
-  expect(code, text).toBe(0);
-  expect(text.match(/"level":"warning".*503.*Waiting up to 5 minutes/g)).toHaveLength(1);
-  expect(text).not.toContain('Check the value');
-});
+    expect(code, text).toBe(0);
+    expect(text.match(/"level":"warning".*503.*Waiting up to 5 minutes/g)).toHaveLength(1);
+    expect(text).not.toContain('Check the value');
+  },
+);
 
 test.each([
   { history: [raft], line: `${label} --timeout 7m`, trouble: taint, seconds: 420 },

@@ -128,24 +128,28 @@ test.each([
 test.each([
   ['{name: shipper, image: own/shipper:2}', ['xerv', 'own/shipper:2']],
   ['', ['xerv']],
-])('the wizard edits the value that has failed: "%s"', async (typed, expected) => {
-  const lab = await openWith(keepsDying);
-  await lab.run(upgrade);
-  const failure = await lab.wizard(['Correct the values', typed, 'y'], '--context lab');
+])(
+  'the wizard edits the value that has failed: "%s"',
+  { tags: 'slow' },
+  async (typed, expected) => {
+    const lab = await openWith(keepsDying);
+    await lab.run(upgrade);
+    const failure = await lab.wizard(['Correct the values', typed, 'y'], '--context lab');
 
-  const [home, field] = failure.screens;
-  expect(home?.panel?.notes.map(({ text }) => text)).toContain(
-    'Check the value extraContainers[0].',
-  );
-  expect(field).toMatchObject({
-    title: 'Edit extraContainers[0]',
-    value: expect.stringContaining('shipper:1'),
-  });
-  const { containers } = lab.api.find('Deployment', 'xerv')?.spec.template.spec ?? {};
-  expect(containers.map(({ name, image }: Stored) => (name === 'xerv' ? name : image))).toEqual(
-    expected,
-  );
-});
+    const [home, field] = failure.screens;
+    expect(home?.panel?.notes.map(({ text }) => text)).toContain(
+      'Check the value extraContainers[0].',
+    );
+    expect(field).toMatchObject({
+      title: 'Edit extraContainers[0]',
+      value: expect.stringContaining('shipper:1'),
+    });
+    const { containers } = lab.api.find('Deployment', 'xerv')?.spec.template.spec ?? {};
+    expect(containers.map(({ name, image }: Stored) => (name === 'xerv' ? name : image))).toEqual(
+      expected,
+    );
+  },
+);
 
 test('logs names the init container at which a pod waits', async () => {
   const { api, run } = await openLab('install');

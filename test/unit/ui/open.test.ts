@@ -132,18 +132,22 @@ test.each([
   { keys: 'j', later: 'j', expected: { value: 'url' } },
   { keys: 'j', later: 'kong', expected: { value: 'other', typed: 'kong' } },
   { keys: '2', later: '0.0.0.5', expected: { value: 'other', typed: '20.0.0.5' } },
-])('after $keys and a pause on a field, a list takes $later', async ({ keys, later, expected }) => {
-  const { ui, stdin, untilDrawn } = openScreens();
-  const reply = ui.choose({ title: 'Where?', options: servers });
-  await untilDrawn('Where?');
+])(
+  'after $keys and a pause on a field, a list takes $later',
+  { tags: 'slow' },
+  async ({ keys, later, expected }) => {
+    const { ui, stdin, untilDrawn } = openScreens();
+    const reply = ui.choose({ title: 'Where?', options: servers });
+    await untilDrawn('Where?');
 
-  stdin.write(keys);
-  await untilDrawn(keys === 'jj' ? '❯ URL' : '❯ Other');
-  await setTimeout(600);
-  stdin.write(`${later}\r`);
+    stdin.write(keys);
+    await untilDrawn(keys === 'jj' ? '❯ URL' : '❯ Other');
+    await setTimeout(600);
+    stdin.write(`${later}\r`);
 
-  expect(await reply).toEqual({ kind: 'chosen', ...expected });
-});
+    expect(await reply).toEqual({ kind: 'chosen', ...expected });
+  },
+);
 
 test('a password stays masked if its URL follows the digit of a row', async () => {
   const { ui, stdin, untilDrawn, rowsDrawn } = openScreens();

@@ -119,7 +119,7 @@ test('lines that the user has copied are not asked for, even after Ctrl+C', asyn
   expect(stdout).not.toContain('tag:');
 });
 
-test('the last screen never asks for a version that failed', async () => {
+test('the last screen never asks for a version that failed', { tags: 'slow' }, async () => {
   const lab = await openWithFile();
   // Without a trial pod, the failure reaches the release.
   lab.api.refuse(/^POST pods/);
@@ -176,27 +176,35 @@ test.each([
   ['--replicas 3', true],
   ['--replicas 0', false],
   ['--replicas 3 --set storage.retentionPolicy.whenScaled=Delete', false],
-])('after upgrade %s, the outcome names unused PVCs: %s', async (flags, isNamed) => {
-  const { run } = await openLab(fiveMembers);
-  const { code, stdout } = await run(`upgrade ${flags} --confirm=xerv`);
-  expect([code, stdout.includes('no longer uses PVC'), deletion.test(stdout)]).toEqual([
-    0,
-    isNamed,
-    isNamed,
-  ]);
-});
+])(
+  'after upgrade %s, the outcome names unused PVCs: %s',
+  { tags: 'slow' },
+  async (flags, isNamed) => {
+    const { run } = await openLab(fiveMembers);
+    const { code, stdout } = await run(`upgrade ${flags} --confirm=xerv`);
+    expect([code, stdout.includes('no longer uses PVC'), deletion.test(stdout)]).toEqual([
+      0,
+      isNamed,
+      isNamed,
+    ]);
+  },
+);
 
 test.each([
   { later: ['Restart', 'y'], ends: 'Restarted', isNamed: true },
   { later: rollBack, ends: 'is restored', isNamed: false },
   { later: ['Uninstall', 'enter', 'y'], ends: 'is removed', isNamed: false },
-])('after $later.0, the last screen names them: $isNamed', async ({ later, ends, isNamed }) => {
-  const lab = await openLab(fiveMembers);
-  const { stdout } = await walk(lab, [...applyFlags, ...later, 'esc'], '--replicas 3');
-  expect(stdout).toContain('✓ Scaled to 3 replicas.\n');
-  expect(stdout).toContain(ends);
-  expect(deletion.test(stdout), stdout).toBe(isNamed);
-});
+])(
+  'after $later.0, the last screen names them: $isNamed',
+  { tags: 'slow' },
+  async ({ later, ends, isNamed }) => {
+    const lab = await openLab(fiveMembers);
+    const { stdout } = await walk(lab, [...applyFlags, ...later, 'esc'], '--replicas 3');
+    expect(stdout).toContain('✓ Scaled to 3 replicas.\n');
+    expect(stdout).toContain(ends);
+    expect(deletion.test(stdout), stdout).toBe(isNamed);
+  },
+);
 
 test('the last screen leaves out a PVC that the user has deleted meanwhile', async () => {
   const lab = await openLab(fiveMembers);

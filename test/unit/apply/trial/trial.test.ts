@@ -213,6 +213,7 @@ test.each([
   { when: 'the pod ends', later: { phase: 'Failed', reason: 'Evicted' }, code: 4, seconds: 120 },
 ])(
   'a failed pull extends the trial, which exits with $code if $when',
+  { tags: 'slow' },
   async ({ later, code, seconds }) => {
     const result = await upgrade((_, time) => (time < 120 ? busy : later));
 

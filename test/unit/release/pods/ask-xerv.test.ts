@@ -56,7 +56,7 @@ test.each([
   ]);
 });
 
-test('on Windows, waits for a kubectl that starts slowly', async () => {
+test('on Windows, waits for a kubectl that starts slowly', { tags: 'slow' }, async () => {
   pretendWindows();
   const status = { uptime_seconds: 74, pipelines: { ids: [] } };
   const fast = fakeTransport(() => ({ json: status }));
@@ -71,7 +71,7 @@ test('on Windows, waits for a kubectl that starts slowly', async () => {
   ]);
 });
 
-test('keeps its time limits through a garbage collection', async () => {
+test('keeps its time limits through a garbage collection', { tags: 'slow' }, async () => {
   setFlagsFromString('--expose-gc');
   const collectGarbage: () => void = runInNewContext('gc');
   const fast = fakeTransport(() => ({ json: {} }));

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { openLab } from '../../../support/memory/lab.ts';
 import type { Seen } from '../../../support/memory/user.ts';

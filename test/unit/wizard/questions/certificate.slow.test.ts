@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { askOption } from '../../../../src/wizard/questions/ask-option.ts';
 import { decisionOn, findQuestion } from '../../../../src/wizard/questions/path.ts';

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { placeReasons } from '../../../src/ui/place-reasons.ts';
 import { openLab } from '../../support/memory/lab.ts';

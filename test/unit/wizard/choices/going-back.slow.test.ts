@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from 'vitest';
 import { openLabWithAddOns } from '../../../support/memory/add-on-lab.ts';
 import { deployedValues } from '../../../support/memory/helm.ts';

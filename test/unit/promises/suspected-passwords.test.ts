@@ -30,73 +30,69 @@ async function readSessions(home: string): Promise<string[]> {
   return Promise.all(names.map((name) => readFile(join(home, name), 'utf8')));
 }
 
-test(
-  'suspected passwords show in no output, and scripts keep working',
-  { tags: 'slow' },
-  async () => {
-    const { api, run, wizard, directory, env } = await openLab();
-    const read = (name: string) => readFile(join(directory, name), 'utf8');
-    const masked = async (line: string, expected = 0) => {
-      const { code, text } = await run(line);
-      expect(code, text).toBe(expected);
-      expectNoSecret(text, 'hunter');
-      return text;
-    };
+test('suspected passwords show in no output, and scripts keep working', {
+  tags: 'slow',
+  timeout: 120_000,
+}, async () => {
+  const { api, run, wizard, directory, env } = await openLab();
+  const read = (name: string) => readFile(join(directory, name), 'utf8');
+  const masked = async (line: string, expected = 0) => {
+    const { code, text } = await run(line);
+    expect(code, text).toBe(expected);
+    expectNoSecret(text, 'hunter');
+    return text;
+  };
 
-    const keys = ['d'];
-    const { screens, pages, text } = await wizard(
-      ({ verb }) => (verb ? keys.pop() : 'tab'),
-      `--context lab --tracing-endpoint https://hunter0@host.test:4318 ${setAll('hunter0')}`,
-    );
-    const sessions = await readSessions(env.HOME ?? '');
-    expect(sessions.join()).toContain('extraEnv');
-    expect(pages.join()).toMatch(/--set-json.*Manifests:/s);
-    expectNoSecret([screens.map((screen) => screen.text), pages, text, sessions], 'hunter');
+  const keys = ['d'];
+  const { screens, pages, text } = await wizard(
+    ({ verb }) => (verb ? keys.pop() : 'tab'),
+    `--context lab --tracing-endpoint https://hunter0@host.test:4318 ${setAll('hunter0')}`,
+  );
+  const sessions = await readSessions(env.HOME ?? '');
+  expect(sessions.join()).toContain('extraEnv');
+  expect(pages.join()).toMatch(/--set-json.*Manifests:/s);
+  expectNoSecret([screens.map((screen) => screen.text), pages, text, sessions], 'hunter');
 
-    const first = `${setAll('hunter1')} --set persistence.enabled=true --tracing-endpoint https://hunter1@host.test:4318`;
-    expect(await masked(`plan ${first} -o json --out plan.json`)).toMatch(warning('plan'));
-    const installed = await masked('install --plan plan.json --yes -o json');
-    expect(installed).toContain('XV-207');
-    expect(installed).toMatch(warning('xerv-values.yaml'));
-    const rendered = await run(`render ${first} --values-out out.yaml`);
-    expect(rendered.stderr).toMatch(warning('out.yaml'));
-    const usable = [
-      rendered.stdout,
-      (await run('get values')).stdout,
-      (await run('get manifest')).stdout,
-      await read('xerv-values.yaml'),
-      await read('out.yaml'),
-    ];
-    for (const output of usable)
-      for (const { value } of variables('hunter1')) expect(output).toContain(value);
+  const first = `${setAll('hunter1')} --set persistence.enabled=true --tracing-endpoint https://hunter1@host.test:4318`;
+  expect(await masked(`plan ${first} -o json --out plan.json`)).toMatch(warning('plan'));
+  const installed = await masked('install --plan plan.json --yes -o json');
+  expect(installed).toContain('XV-207');
+  expect(installed).toMatch(warning('xerv-values.yaml'));
+  const rendered = await run(`render ${first} --values-out out.yaml`);
+  expect(rendered.stderr).toMatch(warning('out.yaml'));
+  const usable = [
+    rendered.stdout,
+    (await run('get values')).stdout,
+    (await run('get manifest')).stdout,
+    await read('xerv-values.yaml'),
+    await read('out.yaml'),
+  ];
+  for (const output of usable)
+    for (const { value } of variables('hunter1')) expect(output).toContain(value);
 
-    await masked(`plan --reuse-values ${setAll('hunter2')}`);
-    await masked(`upgrade ${setAll('hunter2')} --description DB_PASS=hunter2 --yes`);
-    await masked('history');
-    await masked('history -o json');
-    await masked('rollback --yes -o json');
-    await masked(`upgrade ${setAll('hunter3')} ${unpullable} --atomic --yes`, 4);
+  await masked(`plan --reuse-values ${setAll('hunter2')}`);
+  await masked(`upgrade ${setAll('hunter2')} --description DB_PASS=hunter2 --yes`);
+  await masked('history');
+  await masked('history -o json');
+  await masked('rollback --yes -o json');
+  await masked(`upgrade ${setAll('hunter3')} ${unpullable} --atomic --yes`, 4);
 
-    const live = api.find('Deployment', 'xerv')?.spec.template.spec.containers[0].env;
-    live.splice(-8, 8, ...variables('hunter4'));
-    const path = ['f:spec', 'f:template', 'f:spec', 'f:containers', 'k:{"name":"xerv"}', 'f:env'];
-    const fields = variables('').map(({ name }) => [`k:{"name":"${name}"}`, { 'f:value': {} }]);
-    const fieldsV1 = setNode({}, path, Object.fromEntries(fields));
-    const managedFields = [{ manager: 'kubectl-set', operation: 'Update', fieldsV1 }];
-    api.patch('Deployment', 'xerv', { metadata: { managedFields } });
-    expect(await masked('upgrade --log-level warn --yes', 3)).toContain('XV-907');
-    expect(await masked('upgrade --log-level warn --manual-changes keep --yes')).toContain(
-      'XV-207',
-    );
-    expect(JSON.parse((await run('get values -o json')).stdout).extraEnv).toEqual(
-      variables('hunter4'),
-    );
+  const live = api.find('Deployment', 'xerv')?.spec.template.spec.containers[0].env;
+  live.splice(-8, 8, ...variables('hunter4'));
+  const path = ['f:spec', 'f:template', 'f:spec', 'f:containers', 'k:{"name":"xerv"}', 'f:env'];
+  const fields = variables('').map(({ name }) => [`k:{"name":"${name}"}`, { 'f:value': {} }]);
+  const fieldsV1 = setNode({}, path, Object.fromEntries(fields));
+  const managedFields = [{ manager: 'kubectl-set', operation: 'Update', fieldsV1 }];
+  api.patch('Deployment', 'xerv', { metadata: { managedFields } });
+  expect(await masked('upgrade --log-level warn --yes', 3)).toContain('XV-907');
+  expect(await masked('upgrade --log-level warn --manual-changes keep --yes')).toContain('XV-207');
+  expect(JSON.parse((await run('get values -o json')).stdout).extraEnv).toEqual(
+    variables('hunter4'),
+  );
 
-    await writeFile(join(directory, 'xerv-values.yaml'), '');
-    expect(await masked('uninstall --yes')).toMatch(warning('yaml'));
-  },
-  120_000,
-);
+  await writeFile(join(directory, 'xerv-values.yaml'), '');
+  expect(await masked('uninstall --yes')).toMatch(warning('yaml'));
+});
 
 test('advice masks a new value for a variable that only the release names', async () => {
   const { run } = await openLab('install --set extraEnv[0].name=DB_PASSWORD,extraEnv[0].value=old');

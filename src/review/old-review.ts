@@ -3,6 +3,7 @@
 import type { Problem } from '../base/errors.ts';
 import { collect } from '../base/refuse.ts';
 import { byCause } from '../checks/causes.ts';
+import { paths } from '../cluster/api/paths.ts';
 import { refuseGaps } from '../cluster/hiccups/complete-reads.ts';
 import { findingProblems } from '../plan/findings/finding-problems.ts';
 import type { Plan } from '../plan/plan.ts';
@@ -23,7 +24,7 @@ interface Objection {
 /** Plans again, and returns what now speaks against the reviewed plan. The new plan is never applied. */
 export async function findObjection(reviewed: Plan): Promise<Objection | undefined> {
   const problems: Problem[] = [];
-  const current = await collect(() => refuseGaps(reviewed.session, reviewed.planAgain), problems);
+  const current = await collect(() => checkAgain(reviewed), problems);
   if (!current) return { reason: 'the plan could not be checked again', problems };
 
   // The user may have agreed to a lost majority, because the change is its repair.
@@ -40,6 +41,13 @@ export async function findObjection(reviewed: Plan): Promise<Objection | undefin
   );
   const reason = 'the cluster changed while the review was open';
   return problems.length > 0 ? { reason, problems } : undefined;
+}
+
+/** Like the first plan, this one may do without an optional read. But without the server, its checks have seen nothing. */
+async function checkAgain({ session, planAgain }: Plan): Promise<Plan> {
+  const current = await planAgain(session);
+  await refuseGaps(session, ({ api }) => api.text(paths.version));
+  return current;
 }
 
 const newSecretsOf = ({ change }: Plan): PlannedSecret[] =>

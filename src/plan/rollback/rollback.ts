@@ -27,7 +27,7 @@ import { withoutLookedUp } from '../../values/looked-up.ts';
 import { areEqual } from '../../values/tree.ts';
 import { type CheckReport, checkDraft } from '../check-draft.ts';
 import { type Comparison, compareWithLive } from '../compare/compare.ts';
-import { findStillDeleting } from '../compare/still-deleting.ts';
+import { findStillDeleting, isClaim, warnOfStillDeleting } from '../compare/still-deleting.ts';
 import type { Draft } from '../draft.ts';
 import { checkNextPods } from '../findings/next-pod.ts';
 import { withoutValueFixes } from '../findings/without-values.ts';
@@ -168,7 +168,7 @@ async function compare(
   throwIfProblems(exitCodes.notReady, ownedProblems(draft, compared.steps));
   // An automatic rollback may end an outage, and nobody is there to try it again.
   if (!request.failed)
-    throwIfProblems(exitCodes.notReady, findStillDeleting(rollback, compared.liveObjects));
+    throwIfProblems(exitCodes.notReady, findStillDeleting(rollback, compared.liveObjects, isClaim));
   return compared;
 }
 
@@ -316,6 +316,7 @@ async function writeRollbackReview(
     notices: [
       ...risks,
       ...compared.notices,
+      ...warnOfStillDeleting(rollback, compared.liveObjects),
       ...(makesRevision ? warnOfEarlyHooks(context.invocation, rollback) : []),
       ...(keepsChanges(goal) && goal.renderWarning ? [goal.renderWarning] : []),
       ...describeGoal(goal, history),

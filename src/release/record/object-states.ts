@@ -141,6 +141,14 @@ export function objectProblems(states: readonly ObjectState[], target: CommandTa
       : []),
     ...lasting
       .filter(({ state }) => state === 'deleting')
-      .map((state) => describeDeleting(state, target)),
+      .map((state) => describeLeaving(state, target)),
   ];
+}
+
+/** The release still needs this object. A PVC has advice of its own, because a new one would be empty. */
+function describeLeaving(state: ObjectState, target: CommandTarget): Problem {
+  const problem = describeDeleting(state, target);
+  if (state.object.kind === 'PersistentVolumeClaim') return problem;
+  const again = advise('Once it is gone, create it again', ownCommand(target, 'upgrade'));
+  return { ...problem, next: `${problem.next}\n${again}` };
 }

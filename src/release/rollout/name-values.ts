@@ -58,13 +58,22 @@ export function nameValues(found: PossibleCause, context: CauseContext): Possibl
   return { ...found, diagnosis: { ...diagnosis, next: advice.filter(Boolean).join('\n') } };
 }
 
-type ValuesContext = Pick<CauseContext, 'snapshot' | 'failing'>;
+export type ValuesContext = Pick<CauseContext, 'snapshot' | 'failing'>;
 
 /** Whether a value behind the fields that have failed differs from the last revision that ran. */
 export function namesChangedValue({ suspect }: PossibleCause, context: ValuesContext): boolean {
   if (!suspect || suspect.isBlameless) return false;
   const paths = suspect.fields.flatMap((field) => valuesOfField(suspect.pod, field, context));
   return paths.length > 0 && paths.some(compareWithLastRun(context.failing).has);
+}
+
+/** Whether one of these values differs from the last revision that ran. */
+export function changesAny(
+  failing: FailingValues | undefined,
+  paths: readonly Path[] = [],
+): boolean {
+  const changed = paths.length > 0 ? compareWithLastRun(failing).paths : [];
+  return changed.some((one) => paths.some((path) => overlap(one, path)));
 }
 
 /** Leaves out an empty value, for which the chart fills the field itself, as with the command of Raft's members. */

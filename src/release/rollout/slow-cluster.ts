@@ -7,9 +7,9 @@ import {
   type ManifestObject,
   workloadsOf,
 } from '../../cluster/objects/manifest.ts';
-import { getNode } from '../../values/tree.ts';
+import { getNode, type Path } from '../../values/tree.ts';
 import type { AdviceContext, PossibleCause } from './causes/possible-cause.ts';
-import { namesChangedValue } from './name-values.ts';
+import { changesAny, namesChangedValue, type ValuesContext } from './name-values.ts';
 import { allContainersOf } from './pod-state.ts';
 import { readyXervPods, type Snapshot } from './snapshot.ts';
 
@@ -48,15 +48,38 @@ function givesUpEarly(
   if (hasMajority(staying, ready)) return true;
   if (!upgrade) return false;
 
-  // The change is the likely cause. But a new image is not the reason why its registry fails.
-  const { unpulledContainer } = cause;
-  if (!unpulledContainer && namesChangedValue(cause, { snapshot, failing })) return true;
+  if (blamesChange(cause, { snapshot, failing })) return true;
 
   // Each second prolongs an outage that a rollback may end.
-  const differs = (read: (objects: Objects) => unknown) =>
+  if (!wasUp || ready.length > 0) return false;
+  const differs = (read: (objects: Objects) => unknown[]) =>
     !isDeepStrictEqual(read(upgrade.before), read(upgrade.after));
-  const isDown = Boolean(wasUp) && ready.length === 0;
-  return isDown && (differs(demandsOf) || differs((all) => imagesOf(all, unpulledContainer)));
+  return (
+    differs(demandsOf) ||
+    differs((objects) => imagesOf(objects, cause.unpulledContainer)) ||
+    changesAny(failing, valuesThatCanCause(cause, upgrade.after))
+  );
+}
+
+/** Whether the change is the likely cause of a trouble. A new image is not the reason why its registry fails. */
+function blamesChange(cause: PossibleCause, context: ValuesContext): boolean {
+  if (cause.unpulledContainer) return false;
+  return namesChangedValue(cause, context) || changesAny(context.failing, cause.decidingValues);
+}
+
+/** Webhooks and network plugins act on these. */
+const podMetadata = [['serviceMesh'], ['podLabels'], ['commonLabels'], ['podAnnotations']];
+const registryLogin = [['serviceAccount'], ['imagePullSecrets'], ['global', 'imagePullSecrets']];
+
+/** The values that can cause a trouble without showing in its diagnosis. */
+function valuesThatCanCause(
+  { diagnosis: { cause }, unpulledContainer }: PossibleCause,
+  objects: Objects,
+): Path[] {
+  if (cause === 'no-sandbox' || cause === 'pods-refused') return podMetadata;
+  if (cause !== 'image-pull') return [];
+  const isInjected = imagesOf(objects, unpulledContainer).length === 0;
+  return [...registryLogin, ...(isInjected ? podMetadata : [])];
 }
 
 export const hasMajority = (members: readonly string[], ready: readonly string[]): boolean =>
@@ -73,7 +96,7 @@ const placementFields = [
 ];
 
 /** What XERV's pods demand of a node and of the storage. */
-function demandsOf(objects: Objects): unknown {
+function demandsOf(objects: Objects): unknown[] {
   return workloadsOf(objects).map(({ object: { spec } }) => {
     const pod = spec.template?.spec;
     return {
@@ -85,7 +108,7 @@ function demandsOf(objects: Objects): unknown {
 }
 
 /** Reads the manifest instead of the pod, because webhooks rewrite images and add containers. */
-function imagesOf(objects: Objects, container: string | undefined): unknown {
+function imagesOf(objects: Objects, container: string | undefined): unknown[] {
   return allWorkloadsOf(objects)
     .flatMap(({ object: { spec } }) => (spec.template ? allContainersOf(spec.template.spec) : []))
     .filter(({ name }) => name === container)

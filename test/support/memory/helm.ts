@@ -222,7 +222,11 @@ export function addRevision(api: MemoryApi, record: Stored): void {
       'meta.helm.sh/release-name': name,
       'meta.helm.sh/release-namespace': namespace,
     };
-    const marked = { ...object, metadata: { ...object.metadata, annotations } };
+    // No write ends a deletion.
+    const { deletionTimestamp, finalizers } =
+      api.find(object.kind, object.metadata.name)?.metadata ?? {};
+    const deletion = deletionTimestamp && { deletionTimestamp, finalizers };
+    const marked = { ...object, metadata: { ...object.metadata, annotations, ...deletion } };
     if (object.kind === 'PersistentVolumeClaim') applyClaim(api, marked);
     else if (object.apiVersion === 'apps/v1') rollOut(api, api.put(marked));
     else api.put(marked);

@@ -52,6 +52,26 @@ test.each([
   expect([code, text.includes('Checking again')], text).toEqual([0, row.checksAgain]);
 });
 
+test('a late yes does without an optional read that is slow', async () => {
+  const { api, run, onPrompt } = await openLab();
+  api.onRequest = (request) => request === 'GET resourcequotas' && 504;
+  onPrompt(() => pass(61));
+
+  const { code, text } = await run('install', ['y']);
+
+  expect([code, text.includes('Checking again')], text).toEqual([0, true]);
+});
+
+test('a late yes to a first install stops if the API server is away', async () => {
+  const { api, run, onPrompt } = await openLab();
+  onPrompt(() => {
+    api.before(/^GET nodes/, () => goAway(api));
+    pass(61);
+  });
+
+  expect(await run('install', ['y'])).toMatchObject({ code: 3, writes: [] });
+});
+
 test.each([
   { keys: ['Review my changes'], seconds: 61, said: 'the cluster changed' },
   { keys: ['Review my changes'], seconds: 601, said: 'the review was over ten minutes old' },

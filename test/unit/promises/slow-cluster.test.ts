@@ -11,11 +11,15 @@ afterEach(() => void vi.useRealTimers());
 
 const waiting = { reason: 'ErrImagePull', message: 'unexpected status: 503 Service Unavailable' };
 const busyRegistry = { containerStatuses: [{ name: 'xerv', ready: false, state: { waiting } }] };
+const busyProxyRegistry = {
+  containerStatuses: [{ name: 'istio-proxy', ready: false, state: { waiting } }],
+};
 const unscheduled = (message: string) => ({
   conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }],
 });
 const taint = unscheduled('had untolerated taint(s)');
 const noRoom = unscheduled('Insufficient cpu');
+const taintOrLabels = unscheduled("1 had untolerated taint(s), 4 didn't match node selector");
 
 /** Keeps new pods pending until the next command has waited this long. By default, two Raft members stay ready. */
 function disturb(
@@ -44,6 +48,8 @@ function disturb(
 const label = 'upgrade --set podLabels.team=a';
 const newImage = 'upgrade --xerv-version 0.1.1';
 const moreCpu = 'upgrade --set resources.requests.cpu=300m';
+const toleration = 'upgrade --set tolerations[0].key=a';
+const selector = 'upgrade --set nodeSelector.kubernetes\\.io/os=linux';
 
 test.each([
   { history: [], line: raft },
@@ -73,13 +79,24 @@ test.each([
   { history: [raft], line: moreCpu, trouble: taint, seconds: 300 },
   { history: [raft, moreCpu], line: label, trouble: noRoom, seconds: 300 },
   { history: [raft, moreCpu], line: 'rollback', trouble: noRoom, seconds: 300 },
+  { history: [raft], line: toleration, trouble: taint, seconds: 20 },
+  {
+    history: [raft, toleration],
+    line: 'upgrade --set tolerations=null',
+    trouble: taint,
+    seconds: 20,
+  },
+  { history: [raft], line: selector, trouble: taintOrLabels, seconds: 20 },
+  { history: [raft], line: selector, trouble: taint, seconds: 300 },
+  { history: [raft, selector], line: label, trouble: taintOrLabels, seconds: 300 },
   // The only pod has stopped. That shortens the wait only if a rollback may help.
   { history: ['install'], line: newImage, trouble: busyRegistry, seconds: 20 },
   { history: ['install'], line: moreCpu, trouble: taint, seconds: 20 },
-  { history: ['install'], line: 'upgrade --set tolerations[0].key=a', trouble: taint, seconds: 20 },
+  { history: ['install'], line: toleration, trouble: taint, seconds: 20 },
   { history: ['install'], line: 'upgrade --persistence', trouble: taint, seconds: 20 },
   { history: ['install'], line: newImage, trouble: taint, seconds: 300 },
   { history: ['install'], line: label, trouble: busyRegistry, seconds: 300 },
+  { history: ['install'], line: label, trouble: busyProxyRegistry, seconds: 20 },
 ])(
   'after $history, $line gives up after $seconds s',
   { tags: 'slow' },

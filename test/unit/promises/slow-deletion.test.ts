@@ -147,15 +147,35 @@ describe('an object that is still being deleted', () => {
   const dropAccount = 'upgrade --reuse-values --set serviceAccount.create=false';
   const account = { kind: 'ServiceAccount', name: 'xerv', shown: 'ServiceAccount xerv' };
 
-  test.each(['rollback', dropAccount.replace('false', 'true')])(
-    'stops %s, which adds it again',
-    async (command) => {
-      const { run } = await openHeld(account);
-      await run(`${dropAccount} --yes`);
-      const text = expect.stringContaining(`${account.shown} is still being deleted.`);
-      expect(await run(`${command} --yes`)).toMatchObject({ code: 3, text, writes: [] });
-    },
-  );
+  test('stops an upgrade that adds it again', async () => {
+    const { run } = await openHeld(account);
+    await run(`${dropAccount} --yes`);
+    const text = expect.stringContaining(`${account.shown} is still being deleted.`);
+    const addAccount = dropAccount.replace('false', 'true');
+    expect(await run(`${addAccount} --yes`)).toMatchObject({ code: 3, text, writes: [] });
+  });
+
+  test('does not stop a rollback, whose outcome says how to get it back', async () => {
+    const { api, run } = await openHeld(account);
+    await run(`${dropAccount} --yes`);
+
+    const { code, text, writes } = await run('rollback --yes');
+
+    expect([code, writes], text).toEqual([4, expect.arrayContaining(['helm rollback xerv 1'])]);
+    expect(text).toContain(`${account.shown} is still being deleted.`);
+    expect(text).toMatch(/Once it is gone, create it again:\s+\S+ upgrade/);
+
+    api.remove(account.kind, account.name);
+    expect(await run('upgrade --yes')).toMatchObject({ code: 0 });
+    expect(api.find(account.kind, account.name)).toBeDefined();
+  });
+
+  test('stops a rollback if it is a PVC', async () => {
+    const { api, run } = await openLab(install, 'upgrade --no-persistence');
+    api.patch(claim.kind, claim.name, deleted);
+    const text = expect.stringContaining('xerv-data is still being deleted.');
+    expect(await run('rollback --confirm=xerv')).toMatchObject({ code: 3, text, writes: [] });
+  });
 
   test('does not stop an automatic rollback', async () => {
     const { api, run } = await openHeld(account);

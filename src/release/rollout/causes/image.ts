@@ -71,6 +71,7 @@ const wrongPlatform =
   /no match for platform|no matching manifest for|no image found in .* for architecture|exec format/i;
 const neverPulled = /ErrImageNeverPull/;
 const unsigned = /SignatureValidationFailed/;
+const ambiguous = /short name mode is enforcing/;
 
 /**
  * The node did not get an answer from the registry: nothing is wrong with the image. Messages of
@@ -88,7 +89,16 @@ const wrongSetups = [/no such host/, /\btls: /, badCertificate, plainHttp];
 
 export const defaultImage = `${defaultRepository}:${bundledServerVersion}`;
 
-/** On AKS, a node that finds no image tries again without its login, and reports both answers. */
+/**
+ * Leaves only the answer of the registry to the node's login. CRI-O quotes its mirrors before that.
+ * On AKS, the kubelet adds a try without a login, which a private registry always refuses.
+ */
+const ownAnswer = (message: string): string =>
+  message
+    .replace(/\(Mirrors also failed: .*?\]\): /gs, '')
+    .replace(/(\[.*), (?:(?!, ).)*anonymous token.*/s, '$1');
+
+/** A node with several logins reports the answer to each. One that finds no image has been let in. */
 const isRefused = (said: string): boolean =>
   refused.test(said) && !said.includes('code = NotFound');
 
@@ -132,10 +142,16 @@ const architectureOf = ({ spec }: Pod, { snapshot }: CauseContext): string | und
 const withPullSecret = (context: CauseContext): Command =>
   upgradeWithFlag(context, 'image-pull-secret', 'NAME');
 
-function adviseImage(step: string, pod: Pod, container: string, context: CauseContext): string {
+function adviseImage(
+  step: string,
+  pod: Pod,
+  container: string,
+  context: CauseContext,
+  image = 'REPOSITORY:TAG',
+): string {
   const values = valuesOfContainer(pod, container, context);
   return values
-    ? advise(step, upgradeWithImage(context, values, 'REPOSITORY:TAG'))
+    ? advise(step, upgradeWithImage(context, values, image))
     : adviseWithoutValues(pod, container, 'image', context);
 }
 
@@ -163,7 +179,9 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
       pod.metadata,
       /^(?:Failed|InspectFailed|BackOff)$/,
     ).filter(({ message }) => message?.includes(image) || /image|pull/i.test(message ?? ''));
-    const said = [waiting, ...events].map(({ reason, message }) => `${reason}: ${message ?? ''}`);
+    const said = [waiting, ...events].map(
+      ({ reason, message }) => `${reason}: ${ownAnswer(message ?? '')}`,
+    );
     const own = waiting.message ? [`${waiting.reason}: ${oneLine(waiting.message)}`] : [];
     // The kubelet reports one failure several times; the longest report has all of it.
     const [longest] = [...own, ...events.map(quoteEvent)].sort((a, b) => b.length - a.length);
@@ -245,6 +263,8 @@ function classify(pull: FailedPull): ImageFailure {
   const { said, pod, container } = pull;
   if (isLocalImage(pull) && !wrongPlatform.test(said)) return explainLocalImage(pull);
 
+  if (ambiguous.test(said)) return explainShortName(pull);
+
   const connectionFailure = explainRegistryConnection(pull);
   if (connectionFailure) return connectionFailure;
 
@@ -285,6 +305,16 @@ function explainLocalImage(pull: FailedPull): ImageFailure {
     message: (image) => `its node does not have the image ${image}`,
     next: (context) =>
       [adviseOwnBuild(pull, context), ...localImageNotes(context.target)].join('\n'),
+  };
+}
+
+/** CRI-O refuses a name without a registry if its node searches several. */
+function explainShortName({ pod, container, image }: FailedPull): ImageFailure {
+  const step = 'Use the full name, with a registry such as docker.io';
+  return {
+    final: true,
+    message: () => `its node refuses the image ${image}, because that name has no registry`,
+    next: (context) => adviseImage(step, pod, container, context, `REGISTRY/${image}`),
   };
 }
 
@@ -372,7 +402,8 @@ function explainRegistryAnswer(pull: FailedPull): ImageFailure {
     return {
       final: true,
       message: (image) => `the registry has no image ${image}`,
-      next: chooseImage,
+      next: (context) =>
+        `${chooseImage(context)}\nIf the image exists, check the pull Secret: a mirror can hide a refusal.`,
     };
   if (malformed.test(said))
     return {

@@ -91,6 +91,8 @@ export interface PossibleCause {
   readonly isTrouble?: boolean | undefined;
   /** How long the change waits for that trouble. The end of the grace period then only brings a warning. */
   readonly extendedSeconds?: number;
+  /** Values whose change makes the trouble a likely mistake, although the diagnosis does not name them. */
+  readonly decidingValues?: readonly Path[] | undefined;
   /** The container whose image cannot be pulled. */
   readonly unpulledContainer?: string;
   /** The workload in which the pod may only be waiting for its turn: see `movement.ts`. */

@@ -86,6 +86,7 @@ export function findSchedulingCauses(
     why,
     next,
     fields = [],
+    decidingValues,
     cordonAdvice,
   }: Obstacle = lost
     ? { why: describeLostVolume(lost), next: replaceVolume(lost, workload, pod, context) }
@@ -98,6 +99,7 @@ export function findSchedulingCauses(
       group: `unschedulable ${said.replace(/\d+/g, '#')}${cordonAdvice ? why : ''}`,
       settles: isScalingUp ? 'never' : gracePeriod,
       isTrouble: !lost && !noFreeVolume.test(said),
+      decidingValues: cordonAdvice ? undefined : decidingValues,
       queuesIn: lost || suitsNoNode(said) ? undefined : workload,
       ...(fields.length > 0 && {
         suspect: {
@@ -137,7 +139,7 @@ function replaceVolume(
     .join('\n');
 }
 
-interface Obstacle {
+interface Obstacle extends Pick<PossibleCause, 'decidingValues'> {
   readonly why?: string;
   readonly next: string;
   /** The fields of the pod's specification that ask for what no node has. */
@@ -261,7 +263,11 @@ function findObstacle(said: string, pod: Pod, context: CauseContext): Obstacle {
   if (late) return late;
   if (hadTaints.test(said)) {
     const next = adviseOnTaints(said, pod, context);
-    return next ? { why: 'free nodes have taints that it does not tolerate', next } : missingLabels;
+    if (!next) return missingLabels;
+    // One tainted node, such as a control plane, must not hide that the others lack the pod's labels.
+    const labels = lacksLabels.test(said) ? [['nodeSelector'], ['affinity', 'nodeAffinity']] : [];
+    const decidingValues = [['tolerations'], ...labels];
+    return { why: 'free nodes have taints that it does not tolerate', next, decidingValues };
   }
   if (lacksLabels.test(said)) return missingLabels;
 

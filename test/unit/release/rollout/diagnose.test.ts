@@ -115,6 +115,45 @@ describe('images', () => {
     expect(diagnosis.next).toMatch(next);
   });
 
+  const onAks = (answer: string) =>
+    `[${answer}, failed to pull and unpack image "a.example/xerv:1": failed to authorize: failed to fetch anonymous token: unexpected status: 401 Unauthorized]`;
+  const behindMirrors = (answer: string) =>
+    `(Mirrors also failed: [a.example/xerv:1: manifest unknown]\n[b.example/xerv:1: denied]): ${answer}`;
+  const pullOf = (said: string, name = 'a.example/xerv:1') => {
+    const spec = { containers: [{ name: 'xerv', image: name }] };
+    return only(
+      makeSnapshot({ pods: [makePod('xerv-0', { ...waiting('ErrImagePull', said), spec })] }),
+    );
+  };
+
+  describe.each([onAks, behindMirrors])('the registry’s own answer counts %o', (wrap) => {
+    test.each(['unexpected status: 503 Service Unavailable', 'failed to copy: unexpected EOF'])(
+      '“%s” may pass',
+      (answer) => {
+        expect(pullOf(wrap(answer))).toMatchObject({ settles: 'image', isTrouble: true });
+      },
+    );
+
+    test.each([
+      ['xerv:1: not found', 'has no image'],
+      ['failed to fetch oauth token: unexpected status: 401 Unauthorized', 'denies access'],
+    ])('“%s” is final', (answer, expected) => {
+      const diagnosis = { message: expect.stringContaining(expected) };
+      expect(pullOf(wrap(answer))).toMatchObject({ settles: 'now', diagnosis });
+    });
+  });
+
+  test('mentions the pull Secret after “not found”, because a mirror can hide a refusal', () => {
+    expect(pullOf('not found').diagnosis.next).toMatch(/exists.*\nIf .* check the pull Secret/s);
+  });
+
+  test('advises the full name if CRI-O refuses a short one', () => {
+    const said = 'short name mode is enforcing, but image name acme/xerv:1 returns ambiguous list';
+    const { settles, diagnosis } = pullOf(said, 'acme/xerv:1');
+    expect(settles).toBe('now');
+    expect(diagnosis.next).toContain('--image REGISTRY/acme/xerv:1');
+  });
+
   test('does not suggest adding credentials if the registry rejected them', () => {
     const spec = {
       imagePullSecrets: [{ name: 'login' }],

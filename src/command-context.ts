@@ -6,6 +6,7 @@ import type { DebugLog } from './cluster/debug-log.ts';
 import type { Writes } from './cluster/writes.ts';
 import type { Cleanup } from './files/cleanup.ts';
 import type { Ask } from './plain/ask.ts';
+import type { LiveLine } from './plain/live-line.ts';
 import type { Palette } from './plain/palette.ts';
 
 /** Everything that a command works with: the invocation, and the outside world. */
@@ -38,6 +39,8 @@ export interface CommandContext {
   /** Text for people on standard error, for warnings beside data. */
   readonly showOnStderr: (text: string) => void;
   readonly ask: Ask;
+  /** Only for a command with text output on a terminal that draws. */
+  readonly live?: LiveLine;
   /** Aborts on Ctrl+C, SIGTERM and SIGHUP. */
   readonly signal: AbortSignal;
   /** Removes temporary files and child processes, however the process ends. */

@@ -48,7 +48,9 @@ async function main(proc: NodeJS.Process): Promise<void> {
   const usesWizard = opensWizard(parsed, output.terminal);
   const invocation: Invocation = usesWizard ? withWizard(parsed) : withoutWizard(parsed);
   // This comes before the signal handlers, so that Ctrl+C during the start ends the process at once.
-  const command = await loadCommand(invocation, usesWizard);
+  const command = usesWizard
+    ? (await import('./wizard/wizard.ts')).wizard
+    : await loadCommand(invocation, output.terminal, proc.stdout);
   const cancellation = listenForSignals(proc);
   for (const notice of [...warnings, ...invocation.notices]) output.showOnStderr(`${notice}\n`);
 
@@ -169,13 +171,25 @@ async function openUi(
   return openInkUi({ ...common, stdout, unicode: terminal.unicode, shell: terminal.shell });
 }
 
-/** Loads on demand, so that help, `--version` and completion start without the commands and the wizard. */
-async function loadCommand({ command }: Invocation, usesWizard: boolean): Promise<Command> {
-  if (usesWizard) return (await import('./wizard/wizard.ts')).wizard;
-  if (command === 'completion') return (await import('./commands/completion.ts')).completion;
+/** Loads a command, and gives it a live line if a person reads its text at a terminal. */
+async function loadCommand(
+  { command: name, flags }: Invocation,
+  { draws }: CommandContext['terminal'],
+  stdout: NodeJS.WriteStream,
+): Promise<Command> {
+  const command = await importCommand(name);
+  // The lines of --debug come from everywhere, and would run into the live line.
+  if (!draws || (flags.text('output') ?? 'text') !== 'text' || flags.isOn('debug')) return command;
+  const { withLiveLine } = await import('./commands/with-live-line.ts');
+  return (context) => withLiveLine(context, stdout, command);
+}
+
+/** Loads on demand, so that help, `--version` and completion start without the commands. */
+async function importCommand(name: Invocation['command']) {
+  if (name === 'completion') return (await import('./commands/completion.ts')).completion;
   // Scripts run `check` often, and it starts faster without the other commands.
-  if (command === 'check') return (await import('./commands/check.ts')).check;
-  return (await import('./commands/catalogue.ts')).commands[command];
+  if (name === 'check') return (await import('./commands/check.ts')).check;
+  return (await import('./commands/catalogue.ts')).commands[name];
 }
 
 /** Resolves once the stream has flushed or failed. */

@@ -142,7 +142,7 @@ async function* runStep(
   const conflict = step.writes && !isDeployed(attempt) && (await findConflictAfterWait(attempt));
   if (conflict) return { kind: 'conflict-after-wait', conflict };
 
-  yield stepEvent(step.name, 'started');
+  yield stepEvent(step.name, 'started', step.runningText);
   if (reachesPods(step)) attempt.progress.reachedPods = true;
   const running = step.run({ ...attempt, deps });
   const result = running instanceof Promise ? await running : yield* running;

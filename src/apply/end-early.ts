@@ -61,11 +61,12 @@ async function* cancelBeforeHelm(attempt: Attempt): Ending {
   });
 }
 
-function cancelHalfway({ change: { target }, progress }: Attempt): Ending {
+function cancelHalfway({ change: { target, notes }, progress }: Attempt): Ending {
   return concludeCancelled({
     message: 'Stopped before all pods were added.',
     state: `Release ${target.release} is deployed at revision ${progress.halfwayRevision}.`,
-    next: [`Finish it: ${ownCommand(target, 'upgrade')}`],
+    next: [...(notes.leftBehind ?? []), `Finish it: ${ownCommand(target, 'upgrade')}`],
+    brief: { isDeployed: true },
   });
 }
 

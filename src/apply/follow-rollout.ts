@@ -1,7 +1,13 @@
 import { ownCommand } from '../cli/own-command.ts';
 import type { RevisionMark, RevisionName } from '../cluster/types.ts';
 import type { ReleaseEvent } from '../release/events.ts';
-import { concludeCancelled, concludeFailed, notice, type Outcome } from '../release/outcome.ts';
+import {
+  concludeCancelled,
+  concludeFailed,
+  notice,
+  type Outcome,
+  progressNews,
+} from '../release/outcome.ts';
 import { askXerv } from '../release/pods/ask-xerv.ts';
 import { finishRollback, rollBackTo } from '../release/record/describe-state.ts';
 import type { AdviceContext } from '../release/rollout/causes/possible-cause.ts';
@@ -26,7 +32,7 @@ import {
   type StepResult,
   unfinished,
 } from './steps/step.ts';
-import { mustStayUp, readAdviceContext, troubleRuleOf } from './watched-pods.ts';
+import { countChangedPods, mustStayUp, readAdviceContext, troubleRuleOf } from './watched-pods.ts';
 
 interface WaitOptions extends Pick<WatchOptions, 'act'> {
   /**
@@ -61,6 +67,7 @@ export async function* awaitReadyPods(
       troubleRule: troubleRuleOf(attempt, adviceContext),
       announcedWaits: progress.announcedWaits,
       act,
+      countPods: (snapshot) => countChangedPods(attempt, snapshot),
       mustStayUp: (pod, status) => isLast && mustStayUp(attempt, pod, status),
       isReplaced: async (snapshot) => {
         replacement = await findReplacementIn(snapshot);
@@ -92,6 +99,7 @@ async function* confirmRevisionRuns(
 ): StepRun {
   const { deps, change, signal, progress } = attempt;
 
+  if (xervPods.length > 0) yield progressNews({ activity: 'testing XERV' });
   // XERV is asked in parallel with the volume probe, because a pod that does not answer costs seconds.
   const answers = askXerv(deps, change.target.namespace, pods, signal);
   let [probe, replacement] = await Promise.all([
@@ -134,7 +142,8 @@ async function* concludeUnready(
       return yield* concludeCancelled({
         message: 'Stopped watching; the rollout continues in the cluster.',
         state: `Release ${target.release} is deployed. ${describeServing(result.state)}`,
-        next: [status],
+        next: [...(change.notes.leftBehind ?? []), status],
+        brief: { isDeployed: true },
       });
     case 'unwatchable':
       return yield* concludeFailed(deps.writes.any(), {

@@ -3,16 +3,26 @@
 import { counted, joinWithAnd } from '../base/text.ts';
 import { slowClusterSeconds } from '../base/time-limit.ts';
 import { labelQuery, paths } from '../cluster/api/paths.ts';
+import { workloadsOf } from '../cluster/objects/manifest.ts';
 import { type ContainerStatus, type Pod, pod } from '../cluster/objects/objects.ts';
 import { releaseLabel, xervContainer } from '../cluster/objects/xerv-workloads.ts';
+import type { PodCount } from '../release/events.ts';
 import { readRevision } from '../release/record/working-revisions.ts';
 import type { AdviceContext, FailingValues } from '../release/rollout/causes/possible-cause.ts';
 import { containersOf } from '../release/rollout/pod-state.ts';
 import type { TroubleRule } from '../release/rollout/slow-cluster.ts';
-import { isPodReady } from '../release/rollout/snapshot.ts';
+import {
+  isObserved,
+  isPodReady,
+  readyNewPods,
+  readyXervPods,
+  type Snapshot,
+  xervWorkloads,
+} from '../release/rollout/snapshot.ts';
 import { isBetweenCrashes } from '../release/rollout/staying-up.ts';
 import type { Change, ReleaseReader } from '../release/types.ts';
 import type { Attempt } from './steps/step.ts';
+import { isFinalHelm } from './steps/step-kind.ts';
 
 /** Reads the release's pods. A pod that cannot be read counts as new, and so gets watched. */
 export async function readEarlierPods(
@@ -33,6 +43,33 @@ export function mustStayUp(attempt: Attempt, pod: Pod, status: ContainerStatus):
   const { workingRevision, live } = attempt.change;
   const hasYetToRun = workingRevision !== live?.revision;
   return isNewPod(attempt, pod) || (hasYetToRun && isBetweenCrashes(status, attempt.deps.now()));
+}
+
+/**
+ * Counts XERV's ready pods that have this change, against the number that the whole change ends with.
+ * @returns undefined while the change starts none of them
+ */
+export function countChangedPods(attempt: Attempt, snapshot: Snapshot): PodCount | undefined {
+  const { change, steps, progress } = attempt;
+  // Until helm has run, even the newest pods are old ones.
+  if (steps.some(isFinalHelm) && !progress.startedHelm) return undefined;
+  const workloads = xervWorkloads(snapshot);
+  if (!workloads.every(({ live }) => live && isObserved(live))) return undefined;
+
+  // The first of two revisions has fewer pods than the change.
+  const planned =
+    progress.halfwayRevision === undefined ? [] : workloadsOf(change.manifest.objects);
+  const wanted = Math.max(
+    workloads.reduce((sum, { replicas }) => sum + replicas, 0),
+    planned.reduce((sum, { object }) => sum + (object.spec.replicas ?? 0), 0),
+  );
+  const updated = workloads.flatMap(readyNewPods);
+  if (updated.length >= wanted && !updated.some((pod) => isNewPod(attempt, pod))) return undefined;
+  return {
+    updated: Math.min(updated.length, wanted),
+    ready: Math.min(readyXervPods(snapshot).length, wanted),
+    wanted,
+  };
 }
 
 /** Returns what the diagnoses of a change need to name its values, and the commands that correct them. */

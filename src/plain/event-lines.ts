@@ -5,6 +5,7 @@ import { describeValues } from '../release/rollout/name-values.ts';
 import type { Target } from '../release/target.ts';
 import { briefEvidence } from './brief-evidence.ts';
 import { hanging, indented } from './indented.ts';
+import { besideProgress, formatClock } from './live-progress.ts';
 import type { Palette } from './palette.ts';
 import { formatProblems } from './problems.ts';
 import { createRolloutFormatter } from './rollout-lines.ts';
@@ -13,17 +14,23 @@ import { summariseXerv } from './xerv-lines.ts';
 /** The events whose lines begin with the time. The first of them starts the clock. */
 const timed: readonly ReleaseEvent['type'][] = ['step', 'rollout', 'removed', 'kept'];
 
-/**
- * Turns events into lines to append, each of which says something new.
- * @param now milliseconds since any fixed moment
- */
+interface FormatOptions {
+  /** Whether a live line below shows the waits, and the pods that start or stop. */
+  readonly hasLiveLine?: boolean;
+  /** Milliseconds since any fixed moment. */
+  readonly now?: () => number;
+}
+
+/** Turns events into lines to append, each of which says something new. */
 export function createEventFormatter(
   palette: Palette,
-  now = () => performance.now(),
+  { hasLiveLine = false, now = () => performance.now() }: FormatOptions = {},
 ): (event: ReleaseEvent) => string[] {
-  const formatRollout = createRolloutFormatter(palette);
+  const formatRollout = createRolloutFormatter(palette, hasLiveLine);
   let start: number | undefined;
-  return (event) => {
+  return (given) => {
+    const event = hasLiveLine && given.type === 'notice' ? besideProgress(given) : given;
+    if (!event) return [];
     if (timed.includes(event.type)) start ??= now();
     const seconds = start === undefined ? 0 : Math.round((now() - start) / 1000);
     const lines =
@@ -33,11 +40,6 @@ export function createEventFormatter(
   };
 }
 
-/** Minutes and seconds, such as `1:07`. */
-function formatClock(seconds: number): string {
-  return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
-}
-
 /**
  * Formats the events of a run that has nothing to change. While all is well, it says only that.
  * @param aside one more line, for the end
@@ -45,8 +47,9 @@ function formatClock(seconds: number): string {
 export function createQuietFormatter(
   palette: Palette,
   aside = '',
+  options: FormatOptions = {},
 ): (event: ReleaseEvent) => string[] {
-  const format = createEventFormatter(palette);
+  const format = createEventFormatter(palette, options);
   let isWatching = false;
   let hasWaited = false;
   return (event) => {
@@ -82,6 +85,8 @@ function formatEvent(
     case 'target':
     case 'plan':
       // The review has shown them already.
+      return [];
+    case 'progress':
       return [];
     case 'notice':
       return hanging(

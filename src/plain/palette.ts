@@ -7,6 +7,7 @@ export interface Palette {
   readonly good: (text: string) => string;
   readonly bad: (text: string) => string;
   readonly careful: (text: string) => string;
+  readonly accent: (text: string) => string;
   readonly signs: Signs;
 }
 
@@ -55,6 +56,7 @@ export function createPalette({
     good: style(32, 39),
     bad: style(31, 39),
     careful: style(33, 39),
+    accent: style(36, 39),
     signs: unicode ? unicodeSigns : asciiSigns,
   };
 }

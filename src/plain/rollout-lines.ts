@@ -19,9 +19,11 @@ type Rollout = Extract<ReleaseEvent, { type: 'rollout' }>;
  *   ● xerv-0       starting  node-a  container starting
  *   ✓ xerv-0       ready     node-a  7s
  * ```
+ * @param showsOnlyResults whether only the pods that are ready or failing get a line
  */
 export function createRolloutFormatter(
   palette: Palette,
+  showsOnlyResults: boolean,
 ): (rollout: Rollout, seconds: number) => string[] {
   const seenClaims = new Map<string, ClaimState>();
   const seenPods = new Map<string, PodState>();
@@ -29,9 +31,10 @@ export function createRolloutFormatter(
     const width = Math.max(...[...claims, ...pods].map(({ name }) => name.length), 0);
     const lines = [
       ...claims
-        .filter((claim) => hasClaimChanged(claim, seenClaims.get(claim.name)))
+        .filter((claim) => !showsOnlyResults && hasClaimChanged(claim, seenClaims.get(claim.name)))
         .map((claim) => formatClaim(claim, palette, width)),
       ...pods
+        .filter(({ state }) => !showsOnlyResults || state === 'ready' || state === 'failing')
         .filter((pod) => hasPodChanged(pod, seenPods.get(pod.name), seconds))
         .map((pod) => formatPod(pod, palette, width)),
     ];

@@ -1,7 +1,7 @@
 import type { Problem } from '../base/errors.ts';
 import { isOutdated, type PodState } from '../release/rollout/pod-state.ts';
 import type { ReleaseStatus } from '../release/status/release-status.ts';
-import { isInDoubt } from '../release/status/release-status.ts';
+import { isInDoubt, onlyWaits } from '../release/status/release-status.ts';
 import { describeTarget, formatDiagnosis } from './event-lines.ts';
 import { formatFinding } from './finding-lines.ts';
 import { hanging, indented } from './indented.ts';
@@ -121,7 +121,7 @@ function describeSetup({ images = [], mesh, autoscaler }: ReleaseStatus): readon
 
 function headline(status: ReleaseStatus, { good, bad, careful, signs }: Palette) {
   const { health, summary } = status;
-  if (status[isInDoubt]) return careful(`${signs.warning} ${summary}`);
+  if (status[isInDoubt] || status[onlyWaits]) return careful(`${signs.warning} ${summary}`);
   switch (health) {
     case 'healthy':
       return good(`${signs.done} ${summary}`);

@@ -63,7 +63,7 @@ export async function openSession(
   context: CommandContext,
   earlier: readonly Problem[],
 ): Promise<Session> {
-  const { flags, invocation, env, signal, cleanup, debug } = context;
+  const { flags, invocation, env, signal, cleanup, debug, live } = context;
   const { targetFlags, helmPath, kubectl, resolved } = await findAccess(context, earlier);
   const { namespace, release, timeoutSeconds, historyMax } = targetFlags;
   const { access } = resolved;
@@ -90,10 +90,9 @@ export async function openSession(
       access.context === undefined
         ? { ...flagTarget, flags: { ...flagTarget.flags, context: [] } }
         : flagTarget;
-    const [version, identity] = await Promise.all([
-      helm.version({ signal }),
-      identify(printedTarget),
-    ]);
+    const connect = () => Promise.all([helm.version({ signal }), identify(printedTarget)]);
+    const [version, identity] = await (live?.during('Connecting to the cluster', connect) ??
+      connect());
     signal.throwIfAborted();
 
     const reader = { api, access, releases: openReleaseStorage(api, helmDependencies) };

@@ -105,11 +105,34 @@ export type StepState = 'started' | 'done' | 'unfinished';
 /** How long a notice holds. Unless it says otherwise, a warning is `lasting`, and any other notice is `passing`. */
 export type NoticeLife = 'passing' | 'until-next-change' | 'lasting';
 
-/** A problem of the cluster that a change waits out. */
-export interface Trouble {
-  readonly diagnosis: Diagnosis;
-  /** Says how long the change waits. */
-  readonly wait: string;
+/** XERV's pods during a change. */
+export interface PodCount {
+  /** The ready pods that have the change. */
+  readonly updated: number;
+  /** All ready pods, old ones included. */
+  readonly ready: number;
+  /** How many pods the whole change ends with. */
+  readonly wanted: number;
+}
+
+/** A wait that gives up unless its cause passes. */
+export interface Wait {
+  /** Such as `Waiting for Pod xerv-1 to fit on a node`. */
+  readonly text: string;
+  /** The time until the first limit that ends it. */
+  readonly milliseconds: number;
+  /** Ends the wait as if it had run out. Only the wait for a trouble has it, whose end fails the change. */
+  readonly giveUp?: () => void;
+}
+
+/** News for the screens that redraw. A key that is present replaces its earlier value, until the step ends. */
+export interface ProgressNews {
+  readonly count?: PodCount;
+  /** Such as `testing XERV`. */
+  readonly activity?: string | undefined;
+  readonly wait?: Wait | undefined;
+  /** A problem of the cluster that the change waits out. */
+  readonly trouble?: Diagnosis | undefined;
 }
 
 export interface NoticeEvent {
@@ -119,9 +142,10 @@ export interface NoticeEvent {
   readonly copy?: FileCopy;
   readonly brief?: {
     readonly life: NoticeLife;
-    /** The parts of the message. A screen shows them until the step or the trouble ends. */
-    readonly trouble?: Trouble;
-    readonly endsTrouble?: true;
+    /** What is left of the message beside a live line, which counts its time limit down. It may be empty. */
+    readonly besideProgress?: string;
+    /** Set if the message explains the trouble of {@link ProgressNews}. */
+    readonly isTrouble?: true;
   };
 }
 
@@ -137,6 +161,8 @@ export type ReleaseEvent =
       readonly plan: Preview;
     }
   | NoticeEvent
+  /** It has only a brief, so NDJSON has no line for it. */
+  | { readonly type: 'progress'; readonly brief: ProgressNews }
   | {
       readonly type: 'step';
       readonly step: string;
@@ -189,6 +215,8 @@ export type ReleaseEvent =
         readonly addresses?: readonly string[];
         /** The texts in `next` that the next change of the release outdates. */
         readonly untilNextChange?: readonly string[];
+        /** Set if helm had succeeded when the user stopped watching. */
+        readonly isDeployed?: true;
         /** The PVCs of the Raft members that the change has removed. */
         readonly unusedClaims?: readonly string[];
       };

@@ -1,6 +1,6 @@
 import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
-import type { Diagnosis, NoticeLife, ReleaseEvent, StepState } from './events.ts';
+import type { Diagnosis, NoticeLife, ProgressNews, ReleaseEvent, StepState } from './events.ts';
 import type { XervAnswer } from './pods/ask-xerv.ts';
 
 export type OutcomeEvent = Extract<ReleaseEvent, { type: 'outcome' }>;
@@ -105,6 +105,17 @@ export function notice(
 ): ReleaseEvent {
   return { type: 'notice', level, message, ...(life && { brief: { life } }) };
 }
+
+/** Announces a wait to the outputs that only append lines. The others show its progress instead. */
+export function waitNotice(
+  message: string,
+  besideProgress = '',
+  level: 'info' | 'warning' = 'info',
+): ReleaseEvent {
+  return { type: 'notice', level, message, brief: { life: 'passing', besideProgress } };
+}
+
+export const progressNews = (brief: ProgressNews): ReleaseEvent => ({ type: 'progress', brief });
 
 export function step(name: string, state: StepState, brief?: string): ReleaseEvent {
   return { type: 'step', step: name, state, ...(brief && { brief }) };

@@ -20,7 +20,9 @@ export async function confirmAndApply(context: CommandContext, plan: Plan): Prom
   const { session, change, findings, preview } = plan;
   const isIdle = !writesToCluster(change.steps);
   const quietFormatter = isIdle
-    ? createQuietFormatter(context.palette, describeIdleRun(context, plan))
+    ? createQuietFormatter(context.palette, describeIdleRun(context, plan), {
+        hasLiveLine: context.live !== undefined,
+      })
     : undefined;
   const reporter = createReporter(context, quietFormatter);
   showPlan(context, reporter, plan);

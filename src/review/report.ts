@@ -1,6 +1,6 @@
 import type { ExitCode } from '../base/exit-codes.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
-import { describeTarget, formatCause } from '../plain/event-lines.ts';
+import { createEventFormatter, describeTarget, formatCause } from '../plain/event-lines.ts';
 import { formatLines, type Line } from '../plain/line.ts';
 import { createJsonReporter, createTextReporter, type Reporter } from '../plain/reporter.ts';
 import type { Action, ReleaseEvent } from '../release/events.ts';
@@ -14,13 +14,13 @@ import type { Target } from '../release/target.ts';
  */
 export function createReporter(
   context: CommandContext,
-  format?: (event: ReleaseEvent) => string[],
+  format = createEventFormatter(context.palette, { hasLiveLine: context.live !== undefined }),
 ): Reporter {
   const usesStderr = !wantsJson(context) && context.flags.text('values-out') === '-';
   const write = usesStderr ? context.showOnStderr : context.show;
   const reporter = wantsJson(context)
     ? createJsonReporter(context.print)
-    : createTextReporter(write, context.palette, format);
+    : createTextReporter(write, format, context.live);
   return {
     event: (event) => {
       reporter.event(forTour(context, event));

@@ -1,9 +1,10 @@
 import { Box, useAnimation } from 'ink';
+import { useContext } from 'react';
+import { drawSpinner, spinnerMilliseconds } from '../plain/live-progress.ts';
 import { Lines } from './Lines.tsx';
+import { Look } from './Look.ts';
 import { Screen } from './Screen.tsx';
 import { Text } from './Text.tsx';
-
-const frames = ['⠋', '⠙', '⠹', '⠸', '⠼', '⠴', '⠦', '⠧', '⠇', '⠏'];
 
 /** Shown while the program works; `messages` holds what a login plugin printed. */
 export function Busy({
@@ -25,6 +26,6 @@ export function Busy({
 }
 
 export function Spinner() {
-  const { frame } = useAnimation({ interval: 80 });
-  return <Text color="cyan">{frames[frame % frames.length]}</Text>;
+  const { frame } = useAnimation({ interval: spinnerMilliseconds });
+  return <Text color="cyan">{drawSpinner(frame, useContext(Look).unicode)}</Text>;
 }

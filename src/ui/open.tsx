@@ -1,5 +1,8 @@
 import { type AppProps, Box, render, useApp } from 'ink';
 import { createRef, type ReactNode, type Ref, useImperativeHandle } from 'react';
+import { clock } from '../base/clock.ts';
+import { timeAwake } from '../base/heartbeat.ts';
+import { advance, type LiveProgress } from '../plain/live-progress.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { notice } from '../release/outcome.ts';
 import type { Shell } from '../shell/dialects.ts';
@@ -99,10 +102,15 @@ export function openInkUi(options: InkUiOptions): Ui {
     review: (screen) => ask((onReply) => <Confirmation screen={screen} onReply={onReply} />),
     follow: async (title, events) => {
       const seen: ReleaseEvent[] = [];
+      let progress: LiveProgress = { startedAt: timeAwake(clock), pods: [] };
+      const draw = () =>
+        app.rerender(frame(<Rollout title={title} events={[...seen]} progress={progress} />));
       const show = (event: ReleaseEvent) => {
-        seen.push(event);
-        app.rerender(frame(<Rollout title={title} events={[...seen]} />));
+        if (event.type !== 'progress' && event.type !== 'rollout') seen.push(event);
+        progress = advance(progress, event, timeAwake(clock)) ?? progress;
+        draw();
       };
+      draw();
       for (;;) {
         showEvent = show;
         const next = await events.next().finally(() => {

@@ -4,6 +4,7 @@ import { createEventFormatter } from '../plain/event-lines.ts';
 import { formatLines, type Line, type Sign } from '../plain/line.ts';
 import { type LineInput, openLineReader } from '../plain/line-reader.ts';
 import type { Palette } from '../plain/palette.ts';
+import { createTextReporter } from '../plain/reporter.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { completeFilePath, expandHome, type Folders } from '../wizard/files/paths.ts';
 import { explainWords } from '../wizard/questions/glossary.ts';
@@ -66,14 +67,17 @@ export function openPlainUi(options: PlainUiOptions): Ui {
     follow: async (title, events) => {
       say(`\n${palette.strong(title)}\n`);
       const format = createEventFormatter(palette);
+      // The next screen, or the end, shows the outcome.
+      const reporter = createTextReporter(say, (one) =>
+        one.type === 'outcome' ? [] : format(one),
+      );
       let event: Extract<ReleaseEvent, { type: 'outcome' }> | undefined;
       for (;;) {
         const next = await events.next();
         if (next.done && event) return { outcome: next.value, event };
         if (next.done) throw new Error('a change ended without an outcome');
-        // The next screen, or the end, shows the outcome.
         if (next.value.type === 'outcome') event = next.value;
-        else for (const line of format(next.value)) say(`${line}\n`);
+        reporter.event(next.value);
       }
     },
     read: async (title, text) => say(`\n${palette.strong(title)}\n${text}\n`),

@@ -6,9 +6,11 @@ import { claimsInUse } from '../release/volumes/claim-sizes.ts';
 import { hasTouchedRelease, replaceAdvice } from './kept-notices.ts';
 import type { Followed } from './ui.ts';
 
-const isDone = ({ event }: Followed): boolean => event.outcome === 'done';
+/** A rollout continues after Ctrl+C, so its change counts, too. */
+const isApplied = ({ event }: Followed): boolean =>
+  event.outcome === 'done' || event.brief?.isDeployed === true;
 
-/** Gives each release's advice once, below its last successful change. It reads only local files. */
+/** Gives each release's advice once, below its last applied change. It reads only local files. */
 export function withCurrentAdvice(all: readonly Followed[]): Promise<Followed[]> {
   const updates = all.map(async (followed): Promise<Followed> => {
     const { change, event, place } = followed;
@@ -20,7 +22,7 @@ export function withCurrentAdvice(all: readonly Followed[]): Promise<Followed[]>
 
     const changes = all.filter((one) => one.place === place && hasTouchedRelease(one));
     const isAdvised =
-      followed === changes.findLast(isDone) && followed.since?.last.health !== 'absent';
+      followed === changes.findLast(isApplied) && followed.since?.last.health !== 'absent';
     const current = isAdvised
       ? [
           ...(await adviseOnFiles(changes)),
@@ -38,7 +40,7 @@ async function adviseOnFiles(all: readonly Followed[]): Promise<string[]> {
   const lastReset = all.findLastIndex(({ change }) => change?.notes.forgottenAdvice);
   const changes = all.slice(Math.max(lastReset, 0));
   const noted = changes.flatMap(({ change }) => change?.notes.withoutFiles ?? []);
-  const applied = changes.findLast((one) => isDone(one) && one.change?.notes.withoutFiles);
+  const applied = changes.findLast((one) => isApplied(one) && one.change?.notes.withoutFiles);
   const last = applied?.change?.notes.withoutFiles;
   if (!applied?.context || !last) return [];
 

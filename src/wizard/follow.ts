@@ -3,9 +3,10 @@ import { describeForcedExit } from '../commands/report-failure.ts';
 import { deleteSavedAnswers } from '../files/session-files.ts';
 import { createEventFormatter } from '../plain/event-lines.ts';
 import { formatLines } from '../plain/line.ts';
+import { advance, type LiveProgress } from '../plain/live-progress.ts';
 import type { NoticeEvent, ReleaseEvent } from '../release/events.ts';
 import { describeCopies, withCopies } from '../release/file-copies.ts';
-import type { Outcome } from '../release/outcome.ts';
+import { mapEvents, type Outcome } from '../release/outcome.ts';
 import type { Change } from '../release/types.ts';
 import { withCurrentAdvice } from './current-advice.ts';
 import { keepNotices, noticeLines, outcomeWithNotices, withoutOutdated } from './kept-notices.ts';
@@ -33,7 +34,7 @@ export async function follow(
 
   const notices: NoticeEvent[] = [];
   const { outcome, event } = await ui
-    .follow(title, keepNotices(withCopies(events), notices))
+    .follow(title, keepNotices(withCopies(keepTrouble(events, context)), notices))
     .finally(withdraw);
   const followed = { outcome, event, notices, place: placeOf(state), change, context };
   ended.push(followed);
@@ -51,6 +52,20 @@ export async function follow(
       skippedRevisions: change?.notes.skippedRevisions,
     };
   return endingOf(followed);
+}
+
+/** The screen of a rollout vanishes with Ctrl+C, so the outcome takes over the trouble that it showed. */
+function keepTrouble(
+  events: AsyncGenerator<ReleaseEvent, Outcome>,
+  { signal, terminal }: WizardState['context'],
+): AsyncGenerator<ReleaseEvent, Outcome> {
+  let progress: LiveProgress | undefined;
+  return mapEvents(events, (event) => {
+    if (!signal.aborted) progress = advance(progress, event, 0);
+    const trouble = terminal.draws && progress?.trouble;
+    if (event.type !== 'outcome' || event.outcome !== 'cancelled' || !trouble) return event;
+    return { ...event, diagnoses: [trouble] };
+  });
 }
 
 /** Ends with the exit code of a change. `completeEnding` prints its outcome. */

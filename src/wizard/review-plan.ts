@@ -11,7 +11,7 @@ import type { Session } from '../plan/session.ts';
 import { notesIn } from '../plan/summary/notice.ts';
 import { typedNameFor } from '../plan/summary/typed-name.ts';
 import { writesToCluster } from '../release/preview.ts';
-import { imageIn } from '../release/xerv-version.ts';
+import { imageIn, versionIn } from '../release/xerv-version.ts';
 import { consentGiven } from '../review/consent.ts';
 import { reviewScreen } from '../review/layout.ts';
 import { noteLines } from '../review/rows.ts';
@@ -183,12 +183,17 @@ async function applyPlan(state: WizardState, plan: DraftPlan): Promise<Ending | 
   };
   const writer = session.withConsent(consentGiven);
   const events = applyRelease(writer, change, state.context.signal, noteWrite);
-  const title = change.action === 'install' ? 'Installing XERV' : 'Upgrading XERV';
-  const result = await follow(state, title, events, change);
+  const result = await follow(state, titleOf(change), events, change);
   if (result.kind === 'ended') return result;
 
   const recovery = await recover(await afterFailure(state, change.valuesFile, wroteFile), result);
   return recovery.kind === 'ended' ? recovery : replan(recovery.state);
+}
+
+function titleOf({ action, manifest, running }: DraftPlan['change']): string {
+  if (action === 'install') return 'Installing XERV';
+  const version = versionIn(manifest.objects);
+  return `Upgrading XERV${version && version !== versionIn(running) ? ` to ${version}` : ''}`;
 }
 
 async function handleKey(

@@ -30,7 +30,7 @@ describeCluster('the wizard on an installed release', (cluster) => {
     await wizard.on(/Which image\?[\s\S]*❯ ghcr/, 'ctrl-u', crashing, 'enter');
     await wizard.on(/Upgrade XERV on[\s\S]*crash-loop[\s\S]*\by upgrade/, 'y');
     const failure = await wizard.on(
-      /Upgrading XERV failed[\s\S]*❯ Roll back to revision 1/,
+      /Upgrading XERV.* failed[\s\S]*❯ Roll back to revision 1/,
       'enter',
     );
     expect(failure).toMatch(/2 of 3 pods run the previous revision/);

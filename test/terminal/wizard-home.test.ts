@@ -61,7 +61,7 @@ describeCluster('the home of a running release', (cluster) => {
     await wizard.open('Review my changes');
     await wizard.on(/\by upgrade/, 'y');
     const failure = await wizard.on(
-      /Upgrading XERV failed[\s\S]*Leave it/,
+      /Upgrading XERV.* failed[\s\S]*Leave it/,
       ...Array(4).fill('down'),
     );
     expect(failure).toMatch(error);
@@ -70,7 +70,7 @@ describeCluster('the home of a running release', (cluster) => {
     await wizard.on(/❯ Logs/, 'up', 'enter');
     // The same values get another try, and no tick.
     await wizard.on(/\by upgrade/, 'y');
-    await wizard.on(/Upgrading XERV failed/, 'escape');
+    await wizard.on(/Upgrading XERV.* failed/, 'escape');
 
     await wizard.on(/✗ xerv runs XERV 0\.1\.0 [\s\S]*ERROR xerv[\s\S]*x discard/, 'x');
     expect(await wizard.until(/d details +r check\s+(pgdn more\s+)?esc quit/)).toContain(

@@ -4,8 +4,10 @@ import { optional } from '../../cluster/api/api-result.ts';
 import { collectionOf, paths } from '../../cluster/api/paths.ts';
 import { timeWithoutOutages } from '../../cluster/hiccups/patience.ts';
 import { anyObject, type Pod, pod as podSchema } from '../../cluster/objects/objects.ts';
+import { xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
 import type { ApiFailure } from '../../cluster/types.ts';
 import type { Diagnosis, ReleaseEvent } from '../../release/events.ts';
+import { progressNews } from '../../release/outcome.ts';
 import { askXerv } from '../../release/pods/ask-xerv.ts';
 import { ordinalOfPod } from '../../release/pods/running-pods.ts';
 import {
@@ -18,10 +20,12 @@ import { createGraceWait } from '../../release/rollout/grace-wait.ts';
 import { createNodeWait } from '../../release/rollout/node-wait.ts';
 import {
   createTimeLimit,
+  describePauses,
   pauseSecondsOf,
   type TimeLimit,
   timeReadiness,
 } from '../../release/rollout/pauses.ts';
+import { describePod } from '../../release/rollout/pod-state.ts';
 import { restartedAt } from '../../release/rollout/pod-template.ts';
 import { addDetails, readSnapshot, releaseShape } from '../../release/rollout/read-snapshot.ts';
 import { extendWaits } from '../../release/rollout/slow-cluster.ts';
@@ -58,7 +62,11 @@ export async function* restartWorkload(
   const { deps, change } = attempt;
   const { kind, name, pods } = workload;
   if (!rollsByItself(workload)) {
-    for (const pod of inEvictionOrder(pods)) {
+    const order = inEvictionOrder(pods);
+    for (const [updated, pod] of order.entries()) {
+      const ready = updated + order.slice(updated + 1).filter(isPodReady).length;
+      if (xervContainerOf(pod.spec))
+        yield progressNews({ count: { updated, ready, wanted: pods.length } });
       const end = yield* restartPod(attempt, pod);
       if (end) return end;
     }
@@ -100,6 +108,11 @@ export async function* restartPod(
     progress.announcedWaits,
   );
   if (signal.aborted) return unfinished;
+  yield progressNews({
+    activity: `waiting to evict ${metadata.name}`,
+    wait: undefined,
+    trouble: undefined,
+  });
   for await (const _ of poll(deps, { pauseMilliseconds, limit: timeLimit.isOver, signal })) {
     const evicted = await evict(attempt, metadata);
     if (evicted.ok || ['not-found', 'conflict'].includes(evicted.failure.kind))
@@ -147,7 +160,11 @@ async function* awaitReplacement(
       if (pod && hasStayedReady(pod, owner, timeWithoutOutages(deps)))
         return await askAgain(attempt, pod);
       wasReady ||= pod !== undefined;
-      yield* timeLimit.allowFor(pod ? [{ pod, seconds: pauseSecondsOf(owner) }] : [], time);
+      const pauses = pod ? [{ pod, seconds: pauseSecondsOf(owner) }] : [];
+      yield* timeLimit.allowFor(pauses, time);
+      yield progressNews({
+        activity: describePauses(pauses) ?? describeState(name, current.value),
+      });
 
       const snapshot = await addDetails(api, namespace, read.value, signal);
       const now = deps.now();
@@ -169,6 +186,9 @@ async function* awaitReplacement(
     : `is not ready after ${change.timeoutSeconds} s`;
   return explainTimeout(attempt, name, problem, context);
 }
+
+const describeState = (name: string, pod: Pod | undefined): string =>
+  `${name}: ${pod ? describePod(pod, true, 0).reason : 'not created yet'}`;
 
 /** Leaves out the causes of other pods, which may be broken until their turn. */
 const aboutPod = (name: string, causes: readonly PossibleCause[]): PossibleCause[] =>

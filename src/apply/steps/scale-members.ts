@@ -19,7 +19,7 @@ import { watchRollout } from '../../release/rollout/watch.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { disownFields, freeReplicas, ownFields } from '../field-manager.ts';
 import { loseSight } from '../lose-sight.ts';
-import { readAdviceContext, troubleRuleOf } from '../watched-pods.ts';
+import { countChangedPods, readAdviceContext, troubleRuleOf } from '../watched-pods.ts';
 import { stepFailure } from './prepare.ts';
 import { type Attempt, type StepEnd, type StepResult, stepFailed, unfinished } from './step.ts';
 
@@ -179,6 +179,7 @@ async function* awaitMembers(
       timeoutSeconds,
       troubleRule: { ...troubleRuleOf(attempt, await readAdviceContext(attempt)), staying },
       announcedWaits: progress.announcedWaits,
+      countPods: (snapshot) => countChangedPods(attempt, snapshot),
       ...(staying.length > 0 && { isEnough }),
     },
     signal,

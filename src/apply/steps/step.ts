@@ -166,6 +166,8 @@ export interface Step extends Omit<PlanStep, 'step'> {
   readonly members?: MemberEffect | undefined;
   /** Our existing Secrets that the change needs. They are reserved before this step starts. */
   readonly reserves?: readonly string[];
+  /** The text for the running step, if its name says more than a screen needs then. */
+  readonly runningText?: string;
   /** The text for the finished step, if the step's name would then mislead. */
   readonly doneText?: string;
   /**

@@ -1,7 +1,7 @@
 import { describeLimit, joinWithAnd } from '../../base/text.ts';
 import { timeWithoutOutages } from '../../cluster/hiccups/patience.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
-import { notice } from '../../release/outcome.ts';
+import { progressNews, waitNotice } from '../../release/outcome.ts';
 import { type Poller, poll } from '../poll.ts';
 
 /** Kubernetes deletes an object within this time, unless a controller has to clean up first. */
@@ -50,13 +50,16 @@ export function startDeletionWait(
       // The extension outlasts a failed read, but soon ends for an object that stays unreadable.
       extendedTo = Math.min(elapsed() + promptSeconds, slowSeconds);
 
-      if (isAnnounced || !isLate() || elapsed() >= slowSeconds) return;
+      if (!isLate() || elapsed() >= slowSeconds) return;
+      const milliseconds = (slowSeconds - elapsed()) * 1000;
+      yield progressNews({ wait: { text: 'Waiting for the deletion', milliseconds } });
+
+      if (isAnnounced) return;
       isAnnounced = true;
-      yield notice(
-        `${describeOngoing(names)} Waiting up to ${describeLimit(slowSeconds)}. Ctrl+C stops waiting, and the deletion continues.`,
-        'warning',
-        'passing',
-      );
+      const ongoing = describeOngoing(names);
+      const stop = 'Ctrl+C stops waiting, and the deletion continues.';
+      const limit = `Waiting up to ${describeLimit(slowSeconds)}.`;
+      yield waitNotice(`${ongoing} ${limit} ${stop}`, `${ongoing} ${stop}`, 'warning');
     },
   };
 }

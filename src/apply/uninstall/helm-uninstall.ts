@@ -55,7 +55,11 @@ export async function* waitForRemoval(
 
 /** The step is done only when {@link waitForRemoval} has seen every object go. */
 export const removalStep = ({ removes }: UninstallPlan, state: StepState): ReleaseEvent =>
-  step(`${removes.length} objects removed by helm`, state);
+  step(
+    `${removes.length} objects removed by helm`,
+    state,
+    state === 'started' ? 'helm uninstall' : undefined,
+  );
 
 /** Finds what someone else has done while the uninstall waited for the API server. */
 async function findConflictAfterWait(

@@ -8,6 +8,7 @@ import {
   concludeFailed,
   notice,
   type Outcome,
+  progressNews,
 } from '../../release/outcome.ts';
 import { findNewPipeline } from '../../release/pipelines/forgotten.ts';
 import { describeState } from '../../release/record/describe-state.ts';
@@ -100,6 +101,7 @@ async function* runUninstall(
   }
   if (signal.aborted) return yield* concludeCancelledUninstall(deps, plan, choices);
 
+  yield progressNews({ activity: 'waiting for the pods to stop' });
   const stopped = yield* waitForPodsToStop(deps, plan, choices.timeoutSeconds, signal);
   if (signal.aborted) return yield* concludeCancelledUninstall(deps, plan, choices);
   if (stopped.kind !== 'gone')
@@ -110,11 +112,13 @@ async function* runUninstall(
       next: finishSteps(plan, choices),
     });
 
+  if (choices.deleteData) yield progressNews({ activity: 'deleting the data' });
   const erasure = choices.deleteData
     ? yield* eraseData(deps, plan, choices.timeoutSeconds, signal)
     : { deletions: [], lingering: [], problems: [] };
   if (signal.aborted)
     return yield* concludeCancelledUninstall(deps, plan, choices, erasure.deletions);
+  yield progressNews({ activity: 'cleaning up', wait: undefined });
   yield* removeSecrets(deps, plan, choices);
   const lingering = yield* waitForLingering(deps, plan, removal, erasure, signal);
 

@@ -79,9 +79,11 @@ function* twoRevisionSteps(
   };
 
   yield* replacePodsSteps(input);
+  const watchFirst = `watch ${replicas === 1 ? 'this pod' : `these ${replicas} pods`}`;
   yield {
     kind: 'watch',
-    name: `watch ${replicas === 1 ? 'this pod' : `these ${replicas} pods`} (time limit: ${describeSeconds(change.timeoutSeconds)})`,
+    name: `${watchFirst} (time limit: ${describeSeconds(change.timeoutSeconds)})`,
+    runningText: watchFirst,
     why: 'others join only when all are ready',
     doneText: replicas === 1 ? 'this pod is ready' : `these ${replicas} pods are ready`,
     writes: false,
@@ -260,6 +262,7 @@ function* waitingSteps(input: RolloutInput): Iterable<Step> {
 export const watchStep = (seconds: number): Step => ({
   kind: 'watch',
   name: `watch the pods (time limit: ${describeSeconds(seconds)})`,
+  runningText: 'watch the pods',
   why: 'only ready pods show that it worked',
   doneText: 'the rollout is complete',
   writes: false,

@@ -1,6 +1,6 @@
 import { joinWithAnd } from '../../base/text.ts';
 import type { ReleaseEvent } from '../events.ts';
-import { notice } from '../outcome.ts';
+import { notice, waitNotice } from '../outcome.ts';
 import { finalRestarts } from './causes/possible-cause.ts';
 import type { LivenessCheck } from './liveness.ts';
 import type { AnnouncedWaits, TimeLimit } from './pauses.ts';
@@ -33,7 +33,7 @@ export async function* findAwaitedContainers(
 
   function* waitFor(kind: 'stay-up' | 'liveness', unproven: readonly Unproven[], goal: string) {
     const waitingFor = `${nameContainers(unproven)} to ${goal}`;
-    if (!announced.has(kind)) yield notice(`Waiting for ${waitingFor}.`);
+    if (!announced.has(kind)) yield waitNotice(`Waiting for ${waitingFor}.`);
     announced.add(kind);
     return { unproven, waitingFor };
   }

@@ -1,6 +1,6 @@
 import { describeLimit, withoutFullStop } from '../../base/text.ts';
-import type { Diagnosis, NoticeEvent, ReleaseEvent } from '../events.ts';
-import { notice } from '../outcome.ts';
+import type { Diagnosis, NoticeEvent, ReleaseEvent, Wait } from '../events.ts';
+import { notice, progressNews, waitNotice } from '../outcome.ts';
 import type { CauseContext, GracePeriods, PossibleCause } from './causes/possible-cause.ts';
 import { createTurnWait, withPodsAhead } from './movement.ts';
 import { nameValues } from './name-values.ts';
@@ -27,20 +27,26 @@ export type GraceWait = (
   round: Round,
 ) => Generator<ReleaseEvent, PossibleCause[]>;
 
-/** What an object must do within each grace period. `createNodeWait` announces the wait for a node. */
-const goals: Readonly<Record<Exclude<keyof GracePeriods, 'newNode'>, string>> = {
+/** What an object must do within each grace period. */
+const goals: Readonly<Record<keyof GracePeriods, string>> = {
   image: 'pull its image',
   crash: 'recover from a failed start',
   config: 'create its containers',
   controller: 'get its Secret or ConfigMap',
   preparation: 'start on its node',
   unschedulable: 'fit on a node',
+  newNode: 'get a new node',
   claim: 'get a volume',
   refused: 'retry a refused pod',
   backOff: 'retry a refused pod',
   blocked: 'make way for a new pod',
   gone: 'exist again',
 };
+
+const describeGoal = ({ settles, diagnosis }: PossibleCause): string | undefined =>
+  settles === 'now' || settles === 'never'
+    ? undefined
+    : `Waiting for ${diagnosis.object} to ${goals[settles]}`;
 
 /**
  * Gives each cause its grace period. It announces each period once, so that users do not give up first.
@@ -52,6 +58,12 @@ export function createGraceWait(timeLimit: TimeLimit, announced: AnnouncedWaits)
   /** The troubles that have outlasted their grace period, by key. */
   const lasting = new Map<string, PossibleCause>();
   let troubleSeenAt = 0;
+  let shownTrouble: PossibleCause | undefined;
+  let isCountingDown = false;
+  let hasGivenUp = false;
+  const giveUp = () => {
+    hasGivenUp = true;
+  };
 
   function waitOf(cause: PossibleCause, { time, gracePeriods }: Round) {
     const start = graceStart(cause, sightings) ?? time;
@@ -60,7 +72,8 @@ export function createGraceWait(timeLimit: TimeLimit, announced: AnnouncedWaits)
   }
 
   function* announce(cause: PossibleCause, round: Round) {
-    const { settles, diagnosis } = cause;
+    const { settles } = cause;
+    // `createNodeWait` announces the wait for a node.
     if (settles === 'now' || settles === 'never' || settles === 'newNode') return;
     const { start, seconds, end } = waitOf(cause, round);
     if (round.time - start < noticeMilliseconds || announced.has(settles)) return;
@@ -69,7 +82,7 @@ export function createGraceWait(timeLimit: TimeLimit, announced: AnnouncedWaits)
     const when = timeLimit.isOver(end)
       ? 'at the time limit'
       : `after ${seconds} s without progress`;
-    yield notice(`Waiting for ${diagnosis.object} to ${goals[settles]}. Giving up ${when}.`);
+    yield waitNotice(`${describeGoal(cause)}. Giving up ${when}.`);
   }
 
   function* explain(cause: PossibleCause, round: Round) {
@@ -84,22 +97,40 @@ export function createGraceWait(timeLimit: TimeLimit, announced: AnnouncedWaits)
     const limit = timeLimit.isOver(end)
       ? `until the time limit of ${describeLimit(timeLimit.seconds)}`
       : `up to ${describeLimit(seconds)}`;
-    const stop = round.context.isTrial
-      ? 'stops watching, and cancels the upgrade'
-      : 'stops watching';
-    const wait = `Waiting ${limit} for this to pass. Ctrl+C ${stop}.`;
-    yield describeTrouble(nameValues(cause, round.context).diagnosis, wait, isNews);
+    const stop = `Ctrl+C stops watching${round.context.isTrial ? ', and cancels the upgrade' : ''}.`;
+    const { diagnosis } = nameValues(cause, round.context);
+    yield describeTrouble(diagnosis, { wait: `Waiting ${limit} for this to pass.`, stop }, isNews);
   }
 
-  function* noteRecovery(
-    causes: readonly PossibleCause[],
-    { time }: Round,
-  ): Generator<NoticeEvent> {
+  function* noteRecovery(causes: readonly PossibleCause[], { time }: Round) {
     if (causes.some(({ isTrouble }) => isTrouble)) troubleSeenAt = time;
     if (lasting.size === 0 || time - troubleSeenAt <= sightingExpiryMilliseconds) return;
     lasting.clear();
-    const message = 'The cluster no longer reports the problem.';
-    yield { type: 'notice', level: 'info', message, brief: { life: 'passing', endsTrouble: true } };
+    shownTrouble = undefined;
+    yield progressNews({ trouble: undefined });
+    yield notice('The cluster no longer reports the problem.');
+  }
+
+  /** Tells the screens the most important trouble, and the time until the first limit ends the wait. */
+  function* countDown(
+    causes: readonly PossibleCause[],
+    trouble: PossibleCause | undefined,
+    round: Round,
+  ) {
+    if (trouble && trouble.diagnosis.message !== shownTrouble?.diagnosis.message) {
+      shownTrouble = trouble;
+      yield progressNews({ trouble: nameValues(trouble, round.context).diagnosis });
+    }
+
+    const waits = causes.map((cause) => ({ text: describeGoal(cause), ...waitOf(cause, round) }));
+    const end = Math.min(timeLimit.endsAt(), ...waits.map((one) => one.end));
+    const { text } =
+      waits.find((one) => one.text && round.time - one.start >= noticeMilliseconds) ?? {};
+    const wait: Wait | undefined = text
+      ? { text, milliseconds: end - round.time, ...(trouble && { giveUp }) }
+      : undefined;
+    if (wait || isCountingDown) yield progressNews({ wait });
+    isCountingDown = wait !== undefined;
   }
 
   return function* (possibleCauses, round) {
@@ -110,28 +141,43 @@ export function createGraceWait(timeLimit: TimeLimit, announced: AnnouncedWaits)
     );
 
     const confirmed = confirmedCauses(causes, sightings, time, gracePeriods);
+    const troubles = confirmed.filter(({ extendedSeconds }) => extendedSeconds);
     const over = confirmed.filter(
       (one) => timeLimit.isOver(time) || time >= waitOf(one, round).end,
     );
-    const final = confirmed.filter(({ group }) => over.some((one) => one.group === group));
+    const overdue = confirmed.filter(({ group }) => over.some((one) => one.group === group));
+    // A trouble may be out of sight for a round, as during a retry.
+    const givenUp = troubles.length > 0 ? troubles : [...lasting.values()];
+    const final = hasGivenUp && overdue.length === 0 ? givenUp : overdue;
     if (final.length > 0)
       return withPodsAhead(final, causes).map((cause) => nameValues(cause, context));
 
     for (const cause of causes) yield* announce(cause, round);
-    for (const cause of confirmed) if (cause.extendedSeconds) yield* explain(cause, round);
+    for (const cause of troubles) yield* explain(cause, round);
     yield* noteRecovery(causes, round);
+    yield* countDown(causes, troubles[0], round);
     return [];
   };
 }
 
-function describeTrouble(diagnosis: Diagnosis, wait: string, isNews: boolean): NoticeEvent {
-  const { message, evidence, next } = diagnosis;
-  const quotes = evidence.map((line) => `| ${line}`);
-  const details = isNews ? [...quotes, wait, next && `If it stays: ${next}`] : [wait];
+function describeTrouble(
+  { message, evidence, next }: Diagnosis,
+  { wait, stop }: Record<'wait' | 'stop', string>,
+  isNews: boolean,
+): NoticeEvent {
+  const textWith = (limit: string) => {
+    const quotes = evidence.map((line) => `| ${line}`);
+    const details = isNews ? [...quotes, limit, next && `If it stays: ${next}`] : [limit];
+    return [`${withoutFullStop(message)}.`, ...details].filter(Boolean).join('\n');
+  };
   return {
     type: 'notice',
     level: isNews ? 'warning' : 'info',
-    message: [`${withoutFullStop(message)}.`, ...details].filter(Boolean).join('\n'),
-    brief: { life: 'passing', trouble: { diagnosis, wait } },
+    message: textWith(`${wait} ${stop}`),
+    brief: {
+      life: 'passing',
+      isTrouble: true,
+      besideProgress: textWith(`Waiting for this to pass. ${stop}`),
+    },
   };
 }

@@ -2,7 +2,7 @@ import { describeLimit } from '../../base/text.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { findNodeSource } from '../../facts/reads/node-source.ts';
 import type { ReleaseEvent } from '../events.ts';
-import { notice } from '../outcome.ts';
+import { waitNotice } from '../outcome.ts';
 import { defaultGracePeriods, type PossibleCause } from './causes/possible-cause.ts';
 import { scaleUpReasons } from './causes/scheduling.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -30,9 +30,8 @@ export function createNodeWait(api: ReadApi, timeoutSeconds: number): NodeWait {
       const isScalingUp = events.some(({ reason }) => scaleUpReasons.test(reason ?? ''));
       if (!source && !isScalingUp) return causes;
       isWaiting = true;
-      yield notice(
-        `${pending.diagnosis.object} fits on no node yet, but ${source ?? 'an autoscaler'} may add one. ${describeWait(pending, timeoutSeconds)}`,
-      );
+      const hope = `${pending.diagnosis.object} fits on no node yet, but ${source ?? 'an autoscaler'} may add one.`;
+      yield waitNotice(`${hope} ${describeWait(pending, timeoutSeconds)}`, hope);
     }
     return causes.map((cause) => (cause.mayGetNode ? { ...cause, settles: 'newNode' } : cause));
   };

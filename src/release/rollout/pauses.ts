@@ -2,7 +2,7 @@
 
 import type { Pod } from '../../cluster/objects/objects.ts';
 import type { ReleaseEvent } from '../events.ts';
-import { notice } from '../outcome.ts';
+import { waitNotice } from '../outcome.ts';
 import type { GracePeriods } from './causes/possible-cause.ts';
 import { conditionTime, containersOf, secondsSince } from './pod-state.ts';
 import {
@@ -38,6 +38,12 @@ export const findPauses = ({ workloads }: Snapshot): Pause[] =>
     .flatMap((workload) =>
       readyNewPods(workload).map((pod) => ({ pod, seconds: pauseSecondsOf(workload) })),
     );
+
+/** Says for how long the pods must stay ready. Undefined without a pause. */
+export function describePauses(pauses: readonly Pause[]): string | undefined {
+  const seconds = Math.max(0, ...pauses.map((pause) => pause.seconds));
+  return seconds > 0 ? `new pods must stay ready for ${seconds} s` : undefined;
+}
 
 /** Whether the rollout pauses for this ready pod. A controller that backs off may not count it for minutes. */
 export const isInPause = (workload: WorkloadSnapshot, pod: Pod, now: number): boolean =>
@@ -84,6 +90,8 @@ export interface TimeLimit {
   /** Takes the pauses of each round of a wait, and announces the first one that lasts. */
   readonly allowFor: (pauses: readonly Pause[], now: number) => Generator<ReleaseEvent, void>;
   readonly isOver: (now: number) => boolean;
+  /** Each pause moves it. */
+  readonly endsAt: () => number;
   readonly spentSeconds: (now: number) => number;
 }
 
@@ -108,6 +116,7 @@ export function createTimeLimit(
   return {
     seconds: timeoutSeconds,
     isOver: (now) => now >= deadline,
+    endsAt: () => deadline,
     spentSeconds: (now) => timeoutSeconds - (deadline - now) / 1000,
     *allowFor(pauses, now) {
       deadline += Math.max(0, ...pauses.map((pause) => spend(pause, now - lastRoundAt)));
@@ -117,7 +126,9 @@ export function createTimeLimit(
       pausedSince = seconds > 0 ? (pausedSince ?? now) : undefined;
       if (now - (pausedSince ?? now) < noticeMilliseconds || announced.has('pause')) return;
       announced.add('pause');
-      yield notice(`Waiting for each new pod to stay ready for ${seconds} s (minReadySeconds).`);
+      yield waitNotice(
+        `Waiting for each new pod to stay ready for ${seconds} s (minReadySeconds).`,
+      );
     },
   };
 }

@@ -48,7 +48,8 @@ function givesUpEarly(
   if (hasMajority(staying, ready)) return true;
   if (!upgrade) return false;
 
-  if (blamesChange(cause, { snapshot, failing })) return true;
+  // The change is the likely cause. But a new image is not the reason why its registry fails.
+  if (!cause.unpulledContainer && blamesChange(cause, { snapshot, failing })) return true;
 
   // Each second prolongs an outage that a rollback may end.
   if (!wasUp || ready.length > 0) return false;
@@ -61,11 +62,9 @@ function givesUpEarly(
   );
 }
 
-/** Whether the change is the likely cause of a trouble. A new image is not the reason why its registry fails. */
-function blamesChange(cause: PossibleCause, context: ValuesContext): boolean {
-  if (cause.unpulledContainer) return false;
-  return namesChangedValue(cause, context) || changesAny(context.failing, cause.decidingValues);
-}
+/** Whether a cause points to a value that differs from the last revision that ran. */
+export const blamesChange = (cause: PossibleCause, context: ValuesContext): boolean =>
+  namesChangedValue(cause, context) || changesAny(context.failing, cause.decidingValues);
 
 /** Webhooks and network plugins act on these. */
 const podMetadata = [['serviceMesh'], ['podLabels'], ['commonLabels'], ['podAnnotations']];

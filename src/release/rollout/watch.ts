@@ -1,9 +1,10 @@
+import { isDeepStrictEqual } from 'node:util';
 import { timeAwake } from '../../base/heartbeat.ts';
 import { patienceSeconds } from '../../cluster/hiccups/patience.ts';
 import type { ContainerStatus, Pod } from '../../cluster/objects/objects.ts';
 import type { ApiFailure, ReadApi } from '../../cluster/types.ts';
-import type { Diagnosis, ReleaseEvent } from '../events.ts';
-import { notice } from '../outcome.ts';
+import type { Diagnosis, PodCount, ProgressNews, ReleaseEvent } from '../events.ts';
+import { notice, progressNews } from '../outcome.ts';
 import type { ReleaseWriter } from '../types.ts';
 import { isNearlyComplete, withoutAddedPods } from './added-pods.ts';
 import {
@@ -22,7 +23,7 @@ import {
 import { createGraceWait, type GraceWait } from './grace-wait.ts';
 import { createLivenessCheck } from './liveness.ts';
 import { createNodeWait, type NodeWait } from './node-wait.ts';
-import { type AnnouncedWaits, createTimeLimit, findPauses } from './pauses.ts';
+import { type AnnouncedWaits, createTimeLimit, describePauses, findPauses } from './pauses.ts';
 import type { PodState } from './pod-state.ts';
 import {
   addDetails,
@@ -55,6 +56,8 @@ export interface WatchOptions extends AdviceContext {
   readonly announcedWaits?: AnnouncedWaits;
   /** Whether a container must show that it stays up before the rollout counts as complete. */
   readonly mustStayUp?: ((pod: Pod, status: ContainerStatus) => boolean) | undefined;
+  /** Counts the pods for the progress bar. Undefined while none of them starts. */
+  readonly countPods?: (snapshot: Snapshot) => PodCount | undefined;
   /** Whether there is nothing left to wait for, though the rollout is not complete. */
   readonly isEnough?: (state: RolloutState) => boolean;
   /** Acts on each snapshot. @returns whether that is enough, as with `isEnough` */
@@ -112,6 +115,8 @@ interface Watching {
   readonly kind: 'watching';
   /** The state that the last snapshot showed. */
   readonly state: RolloutState | undefined;
+  /** What the screens have heard last. */
+  readonly news: ProgressNews;
   /** Whether that state was the same as before, with no verdict close at hand. */
   readonly mayRest: boolean;
   /** When the API server last answered. */
@@ -168,6 +173,7 @@ export async function* watchRollout(
   let watching: Watching = {
     kind: 'watching',
     state: undefined,
+    news: { activity: undefined },
     mayRest: false,
     answeredAt: timeAwake(deps),
     hasReportedOutage: false,
@@ -183,7 +189,11 @@ export async function* watchRollout(
     const result: Watching | WatchResult = read.ok
       ? yield* handleSnapshot(watch, watching, read.value, { time, now: now() })
       : yield* handleFailedRead(watch, watching, read.failure, time);
-    if (result.kind !== 'watching') return result;
+    if (result.kind !== 'watching') {
+      // The step may continue with another wait.
+      yield progressNews({ activity: undefined, wait: undefined, trouble: undefined });
+      return result;
+    }
     watching = result;
     pause = Math.min(pause, watching.mayRest ? restingPause : maxPause);
     await sleep(pause, signal).catch(() => {});
@@ -240,6 +250,14 @@ async function* handleSnapshot(
   const { done, waitingFor, held } = rolloutState(judged, now);
   const containers = watch.timeContainers(judged, time);
   const awaited = done ? yield* findAwaitedContainers(watch, containers, time) : undefined;
+  const count = options.countPods?.(judged);
+  const isOnlyPausing = state.pods.every((pod) => pod.state === 'ready');
+  const activity = awaited
+    ? `waiting for ${awaited.waitingFor}`
+    : describePauses(isOnlyPausing ? pauses : []);
+  const news = { ...(count && { count }), activity };
+  if (!isDeepStrictEqual(news, before.news)) yield progressNews(news);
+
   const isComplete = done && !awaited;
   if (isComplete || options.isEnough?.(state) || (options.act && (yield* options.act(snapshot)))) {
     const pods = podsOf(snapshot).filter((pod) => isPodReady(pod) || podsOf(judged).includes(pod));
@@ -259,6 +277,7 @@ async function* handleSnapshot(
   const answered = {
     ...before,
     state,
+    news,
     mayRest: !hasChanged && !isVerdictNear,
     answeredAt: time,
     hasReportedOutage: false,

@@ -18,6 +18,7 @@ import type { RevisionStatus } from './status-revision.ts';
 export const otherWorkload = Symbol('otherWorkload');
 export const faults = Symbol('faults');
 export const isInDoubt = Symbol('isInDoubt');
+export const onlyWaits = Symbol('onlyWaits');
 export const reported = Symbol('reported');
 export const podSummary = Symbol('podSummary');
 
@@ -79,6 +80,8 @@ export interface ReleaseStatus {
   readonly [faults]?: readonly Fault[];
   /** Set if a release without a record has a fault that may be intended. It keeps its exit code, but gets no tick. */
   readonly [isInDoubt]?: boolean;
+  /** Set if the newest revision only waits for a trouble of the cluster. It keeps its exit code, but is not shown as failed. */
+  readonly [onlyWaits]?: boolean | undefined;
   /** Set if another workload serves in XERV's place. */
   readonly [otherWorkload]?: OtherWorkload | undefined;
 }

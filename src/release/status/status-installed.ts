@@ -5,6 +5,7 @@ import { describeLeftRoute } from '../../facts/access/left-routes.ts';
 import { callersOf, liveObjectsOf, readSurroundings } from '../addresses/callers.ts';
 import { describeAutoscalerFault } from '../autoscalers/autoscaler-faults.ts';
 import { findShortfall } from '../autoscalers/autoscaler-minimum.ts';
+import type { Diagnosis } from '../events.ts';
 import { hasPipelines } from '../pods/ask-xerv.ts';
 import { describeState, recoveryCommands } from '../record/describe-state.ts';
 import { isOneOfClaims, type ObjectState, objectProblems } from '../record/object-states.ts';
@@ -23,6 +24,7 @@ import { findPossibleCauses } from '../rollout/diagnose.ts';
 import { withoutPause } from '../rollout/pauses.ts';
 import { looksWrong } from '../rollout/read-snapshot.ts';
 import { type RolloutState, rolloutState } from '../rollout/rollout-state.ts';
+import { blamesChange } from '../rollout/slow-cluster.ts';
 import type { Target } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
 import { sizeNotices } from '../volumes/claim-sizes.ts';
@@ -36,6 +38,7 @@ import { describeRecentEnds } from './recent-ends.ts';
 import {
   faults,
   isInDoubt,
+  onlyWaits,
   otherWorkload,
   podSummary,
   type ReleaseStatus,
@@ -70,6 +73,8 @@ interface PodJudgement {
   readonly rollout: RolloutState;
   readonly podHealth: ReleaseHealth;
   readonly possibleCauses: readonly PossibleCause[];
+  /** The main cause, if all causes are troubles of the cluster that name no changed value. */
+  readonly trouble: Diagnosis | undefined;
   /** What is wrong with the number of pods. */
   readonly scaling: Pick<ReleaseJudgement, 'faults' | 'notices'>;
   /** Set if another workload serves in XERV's place. */
@@ -106,7 +111,7 @@ async function judgeInstalled(
   const scaling = await judgeScaling(deps, installed, rollout, signal);
   const other = await findOtherWorkload(deps.api, namespace, currentObjects, snapshot, signal);
 
-  const possibleCauses = await diagnosePods(deps, installed, signal);
+  const { possibleCauses, trouble } = await diagnosePods(deps, installed, signal);
   const podHealth = judgeHealth(
     newest ?? { status: 'deployed', updated: '' },
     progress,
@@ -114,7 +119,7 @@ async function judgeInstalled(
     now,
   );
 
-  const judged = { rollout, podHealth, possibleCauses, scaling, otherWorkload: other };
+  const judged = { rollout, podHealth, possibleCauses, trouble, scaling, otherWorkload: other };
   return { ...judged, ...judgeRelease(installed, judged) };
 }
 
@@ -123,14 +128,18 @@ async function diagnosePods(
   deps: ReleaseReader,
   { target, newest, snapshot, revisions, now }: Installed,
   signal: AbortSignal | undefined,
-): Promise<PossibleCause[]> {
+): Promise<Pick<PodJudgement, 'possibleCauses' | 'trouble'>> {
   const hasFault = looksWrong(snapshot, now);
   const ran =
     newest && revisions && hasFault
       ? await readRevision(deps, newest, lastWorkingRevision(revisions), signal)
       : newest;
   const failure = newest && { failing: { values: newest.values, ran } };
-  return findPossibleCauses(snapshot, { target, now, ...failure });
+  const possibleCauses = findPossibleCauses(snapshot, { target, now, ...failure });
+  const mayPass = possibleCauses.every(
+    (cause) => cause.isTrouble && !blamesChange(cause, { snapshot, ...failure }),
+  );
+  return { possibleCauses, trouble: mayPass ? possibleCauses[0]?.diagnosis : undefined };
 }
 
 /** Says the worst that is wrong with the number of pods. The lesser findings would only repeat it. */
@@ -190,7 +199,7 @@ function judgeRelease(installed: Installed, judged: PodJudgement): ReleaseJudgem
     target,
     (name) => snapshot.workloads.find((workload) => workload.name === name)?.live,
   );
-  const newestVerdict = judgeRevision(revisions, podHealth.health, target);
+  const newestVerdict = judgeRevision(revisions, podHealth.health, target, judged.trouble);
   if (newestVerdict.isFailing) health = 'failing';
   else if (health === 'healthy' && unfinishedChanges.length > 0) health = 'progressing';
 
@@ -256,6 +265,7 @@ function summarise(installed: Installed, judged: Judgement, running: Running): R
     ]),
     [faults]: judged.faults,
     [isInDoubt]: !newest && judged.health === 'healthy' && judged.notices.length > 0,
+    [onlyWaits]: judged.newestVerdict?.isWaiting && judged.problems.length === 0,
     [otherWorkload]: judged.otherWorkload,
     xerv,
     problems: judged.problems,

@@ -1,4 +1,5 @@
 import { describeHook } from '../../cluster/helm/describe-hook.ts';
+import type { Diagnosis } from '../events.ts';
 import { describeFailure, describeState, rollBackTo } from '../record/describe-state.ts';
 import { skippedRevisions } from '../record/skipped-revisions.ts';
 import {
@@ -21,15 +22,30 @@ export interface RevisionStatus {
 export interface JudgedRevision {
   readonly rollout: RevisionStatus;
   readonly isFailing: boolean;
+  /** Set if it only waits for a trouble of the cluster to pass. Scripts still see a failure. */
+  readonly isWaiting?: true;
   readonly summary: string;
   readonly notices: readonly string[];
 }
 
-/** What `status` says about the newest revision, given the health of its pods. */
+/** What the pods lack during each kind of trouble. */
+const awaited: Readonly<Partial<Record<Diagnosis['cause'], string>>> = {
+  unschedulable: 'a node',
+  'image-pull': 'an image',
+  'unbound-claim': 'a volume',
+  'unmounted-volume': 'a volume',
+  'no-sandbox': 'a pod’s sandbox',
+};
+
+/**
+ * What `status` says about the newest revision, given the health of its pods.
+ * @param trouble the main cause, if all causes are troubles of the cluster that name no changed value
+ */
 export function judgeRevision(
   revisions: Revisions,
   health: Health,
   target: Target,
+  trouble?: Diagnosis,
 ): JudgedRevision {
   const { newest, serving, isUnfinished = false } = revisions;
   const back = ranBefore(revisions);
@@ -55,6 +71,15 @@ export function judgeRevision(
       summary: `${recorded}${serves}`,
       notices: nameFailedHooks(revisions),
     };
+  }
+  if (trouble && failsNow && stateOf(revisions, newest.revision) !== 'failed') {
+    const goal = awaited[trouble.cause] ?? 'the cluster to accept its pods';
+    const summary = `Revision ${newest.revision} waits for ${goal}; revision ${serving} still serves.`;
+    const notice = [
+      'The rollout continues by itself once the cause is gone.',
+      ...undoAdvice.map((advice) => `If the cause stays: ${advice}`),
+    ];
+    return { rollout, isFailing: true, isWaiting: true, summary, notices: [notice.join('\n')] };
   }
   if (isUnfinished || serving !== undefined)
     return { rollout, isFailing: true, summary: describeFailure(revisions), notices: undoAdvice };

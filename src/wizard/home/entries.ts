@@ -1,7 +1,7 @@
 import type { ManualChoice } from '../../facts/check-input.ts';
 import { manualChoicesOf } from '../../plan/status/status-manual-changes.ts';
 import { isPending } from '../../release/record/release-state.ts';
-import { faults } from '../../release/status/release-status.ts';
+import { faults, onlyWaits } from '../../release/status/release-status.ts';
 import { isApiKeyEnabled } from '../../values/api-key.ts';
 import { awaitsUncordon, repairs } from '../failure/rollout-fixes.ts';
 import { askCallers, opensApi } from '../questions/ask-callers.ts';
@@ -337,7 +337,8 @@ function hasOtherCause(situation: Situation): boolean {
 /** Puts the user's changes first, and then what the failure screen offered. */
 function inOrder(situation: Situation): readonly Entry[] {
   if (situation.isScripted) return entries;
-  const mayUndo = !isStopped(situation) && !awaitsUncordon(situation.status.diagnoses);
+  const { status } = situation;
+  const mayUndo = !isStopped(situation) && !awaitsUncordon(status.diagnoses) && !status[onlyWaits];
   const labels = [draftLabel, finishLabel, mayUndo && suggestedRepair(situation)];
   const first = entries.filter(
     (entry) => labels.includes(entry.label) || repairEntries.includes(entry),

@@ -10,27 +10,36 @@ import type { Line, Sign } from '../../plain/line.ts';
 import { formatAge, podSigns } from '../../plain/rollout-lines.ts';
 import { listedChangesOf } from '../../plan/status/status-manual-changes.ts';
 import type { OutsideAddress } from '../../release/addresses/next-steps.ts';
-import { uncordon } from '../../release/events.ts';
+import { type Diagnosis, uncordon } from '../../release/events.ts';
 import { defines } from '../../release/pipelines/definition.ts';
 import { recoveryCommands } from '../../release/record/describe-state.ts';
 import { isPending } from '../../release/record/release-state.ts';
 import { describeValues } from '../../release/rollout/name-values.ts';
 import { countRestarts, describeReason, type PodState } from '../../release/rollout/pod-state.ts';
 import type { Health } from '../../release/status/health.ts';
-import { faults, podSummary, type ReleaseStatus } from '../../release/status/release-status.ts';
+import {
+  faults,
+  isInDoubt,
+  onlyWaits,
+  podSummary,
+  type ReleaseStatus,
+} from '../../release/status/release-status.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import { errorLineOf } from '../failure/evidence.ts';
 import type { Note, Panel, PodRow } from '../ui.ts';
 import { hasUnnamedFile } from './merge-files.ts';
 import { isStopped, needsLogin, type ReleaseOverview, skippedByAdvice } from './overview.ts';
 
-export const healthSigns: Readonly<Record<Health, Sign>> = {
+const healthSigns: Readonly<Record<Health, Sign>> = {
   healthy: 'done',
   progressing: 'running',
   failing: 'failed',
   absent: 'waiting',
   unknown: 'warning',
 };
+
+export const signOf = (status: ReleaseStatus): Sign =>
+  status[isInDoubt] || status[onlyWaits] ? 'warning' : healthSigns[status.health];
 
 /** Whether the status describes the live objects, although it has no record to compare them with. */
 const isSeenWithoutRecord = ({ release, workloads }: ReleaseStatus): boolean =>
@@ -187,8 +196,7 @@ function noteOf(
 
 /** Stands where there is no note. It is calm only if everything was checked, and works. */
 function lastWord({ status, checkAnswer, outside }: ReleaseOverview): Line {
-  if (status.health !== 'healthy')
-    return { text: status.summary, sign: healthSigns[status.health] };
+  if (status.health !== 'healthy') return { text: status.summary, sign: signOf(status) };
   if (!checkAnswer) return { text: 'Checking…', tone: 'faint' };
   if (checkAnswer.isOutdated)
     return { text: 'The release has changed. Press r to check it.', tone: 'faint' };
@@ -237,12 +245,11 @@ function faultsOf(status: ReleaseStatus, suspects: readonly Note[]): readonly No
     ...diagnoses.flatMap((diagnosis): Note[] => {
       const error = errorLineOf(diagnosis);
       // A pod that is still starting is not a fault.
-      const sign = health === 'healthy' ? 'running' : healthSigns[health];
+      const sign = health === 'healthy' ? 'running' : signOf(status);
       return [
         { text: diagnosis.message, sign, givesWay: error !== undefined },
         ...(error ? [{ text: `│ ${error}` }] : []),
-        ...(diagnosis[uncordon] ? [{ text: diagnosis[uncordon] }] : []),
-        ...describeValues(diagnosis).map((line) => ({ text: line })),
+        ...adviceOn(diagnosis, status).map((text) => ({ text })),
       ];
     }),
     ...problems.flatMap(({ message }): Line[] => [
@@ -251,8 +258,15 @@ function faultsOf(status: ReleaseStatus, suspects: readonly Note[]): readonly No
       ...(needsCommand(status, message) ? [{ text: 'Press d to see the repair.' }] : []),
     ]),
     ...suspects,
-    ...(isAlreadyShown ? [] : [{ text: status[podSummary] ?? summary, sign: healthSigns[health] }]),
+    ...(isAlreadyShown ? [] : [{ text: status[podSummary] ?? summary, sign: signOf(status) }]),
   ];
+}
+
+/** The menu repairs a failed revision. But one that only waits needs a fix in the cluster. */
+function adviceOn(diagnosis: Diagnosis, status: ReleaseStatus): string[] {
+  const values = describeValues(diagnosis);
+  const [fix = ''] = status[onlyWaits] ? diagnosis.next.split('\n').slice(values.length) : [];
+  return [diagnosis[uncordon] ?? fix, ...values].filter(Boolean);
 }
 
 /** Whether a problem is a fault that the menu cannot be sure to repair. */

@@ -1,6 +1,5 @@
 import { basename } from 'node:path';
 import type { Line } from '../../plain/line.ts';
-import { isInDoubt } from '../../release/status/release-status.ts';
 import type { SessionOffer } from '../sessions/offer.ts';
 import { hasChoices } from '../sessions/resume.ts';
 import { isScripted, placeOf, type WizardState } from '../state.ts';
@@ -16,7 +15,7 @@ import {
   refreshOverview,
   watchOverview,
 } from './overview.ts';
-import { describeRelease, hasMovedOn, healthSigns, panelOf } from './panel.ts';
+import { describeRelease, hasMovedOn, panelOf, signOf } from './panel.ts';
 
 export const discardKey: KeyAction = { id: 'discard', key: 'x', label: 'discard' };
 export const refreshKey: KeyAction = { id: 'refresh', key: 'r', label: 'refresh' };
@@ -68,7 +67,7 @@ export async function showHome(
     layOut(addAnswerToOverview(overview, checkAnswer), news);
   const layOut = (overview: ReleaseOverview, news: readonly Line[]): ChoiceScreen => ({
     title: describeRelease(overview.status),
-    sign: overview.status[isInDoubt] ? 'warning' : healthSigns[overview.status.health],
+    sign: signOf(overview.status),
     panel: panelOf(overview, news, loginOutput.lines),
     options: [...offers.map(({ option }) => option), ...menuOptions({ ...overview, ...local })],
     actions: [

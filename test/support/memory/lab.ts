@@ -27,7 +27,7 @@ import { foldersWith } from '../folders.ts';
 import { printed } from '../printed.ts';
 import { gatewayWords, MemoryApi, type Stored } from './api.ts';
 import { memoryHelm } from './helm.ts';
-import { actAs, type User } from './user.ts';
+import { actAs, type User, type Watcher } from './user.ts';
 import { reconcile, statusOfPod, xervIn } from './workloads.ts';
 
 // Tables of our own decisions run whole commands in this process, on objects in memory. They prove
@@ -161,8 +161,8 @@ export async function openLab(...history: readonly string[]) {
     pressCtrlC: () => cancel.abort(),
     /** @param answers the lines that the user types; without them, there is no terminal */
     run: (line: string, answers?: readonly string[]) => start(line, answers),
-    wizard: async (keys: User, line = '') => {
-      const user = actAs(keys, () => cancel);
+    wizard: async (keys: User, line = '', watch?: Watcher) => {
+      const user = actAs(keys, () => cancel, watch);
       return {
         ...(await start(line, [], user)),
         screens: user.screens,

@@ -1,3 +1,5 @@
+import { clock } from '../../../src/base/clock.ts';
+import { advance, type LiveProgress } from '../../../src/plain/live-progress.ts';
 import { holdOutcome } from '../../../src/release/outcome.ts';
 import {
   type ChoiceScreen,
@@ -24,7 +26,10 @@ export type Seen = Partial<ChoiceScreen & TextScreen & ReviewScreen> & {
  */
 export type User = readonly string[] | ((screen: Seen) => string | undefined);
 
-export function actAs(user: User, cancellation: () => AbortController) {
+/** Looks at the screen of a running change after each event. */
+export type Watcher = (progress: LiveProgress) => void;
+
+export function actAs(user: User, cancellation: () => AbortController, watch?: Watcher) {
   const screens: Seen[] = [];
   /** The long texts that the user has opened, such as the review's details. */
   const pages: string[] = [];
@@ -70,8 +75,12 @@ export function actAs(user: User, cancellation: () => AbortController) {
     review: ask,
     follow: async (_, events) => {
       const held = holdOutcome(events);
+      let progress: LiveProgress | undefined;
       let next = await held.next();
-      while (!next.done) next = await held.next();
+      for (; !next.done; next = await held.next()) {
+        progress = advance(progress, next.value, clock.now());
+        if (progress) watch?.(progress);
+      }
       const { event, exitCode } = next.value;
       return { event, outcome: { outcome: event.outcome, exitCode } };
     },

@@ -59,7 +59,7 @@ describe('createEventFormatter', () => {
 
   it('appends only what changed, with the time since the first step', () => {
     let now = 0;
-    const format = createEventFormatter(palette, () => now);
+    const format = createEventFormatter(palette, { now: () => now });
     format({ type: 'notice', level: 'info', message: 'A prompt follows.' });
     now = 30_000;
     format({ type: 'step', step: 'helm install', state: 'started' });

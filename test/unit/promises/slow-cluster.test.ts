@@ -1,49 +1,20 @@
 // Whole commands meet a trouble of the cluster. `../release/rollout/grace-periods.test.ts` has each kind.
 
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { Stored } from '../../support/memory/api.ts';
-import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
-import { statusOfPod } from '../../support/memory/workloads.ts';
+import { openLab, raft } from '../../support/memory/lab.ts';
+import {
+  busyProxyRegistry,
+  busyRegistry,
+  disturb,
+  noRoom,
+  taint,
+  taintOrLabels,
+  waiting,
+} from '../../support/memory/troubles.ts';
 
 // Only the waits move the clock, so a busy machine changes no result.
 beforeEach(() => void vi.setSystemTime('2026-03-03T10:00:00Z'));
 afterEach(() => void vi.useRealTimers());
-
-const waiting = { reason: 'ErrImagePull', message: 'unexpected status: 503 Service Unavailable' };
-const busyRegistry = { containerStatuses: [{ name: 'xerv', ready: false, state: { waiting } }] };
-const busyProxyRegistry = {
-  containerStatuses: [{ name: 'istio-proxy', ready: false, state: { waiting } }],
-};
-const unscheduled = (message: string) => ({
-  conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }],
-});
-const taint = unscheduled('had untolerated taint(s)');
-const noRoom = unscheduled('Insufficient cpu');
-const taintOrLabels = unscheduled("1 had untolerated taint(s), 4 didn't match node selector");
-
-/** Keeps new pods pending until the next command has waited this long. By default, two Raft members stay ready. */
-function disturb(
-  { api, waited }: Lab,
-  status: Stored,
-  until = Infinity,
-  pods = /^xerv-(?:2|\w+-0)$/,
-) {
-  const old = api.all('Pod').map(({ metadata }) => metadata.uid);
-  api.onRequest = (request) => {
-    const evicted = api.find('Pod', /^POST pods\/([^/]+)/.exec(request)?.[1] ?? '');
-    if (evicted) evicted.metadata.uid += '-successor';
-    for (const pod of api.all('Pod')) {
-      if (!pods.test(pod.metadata.name) || old.includes(pod.metadata.uid)) continue;
-      pod.status = waited() < until ? { phase: 'Pending', ...status } : statusOfPod(pod.spec);
-      if (status.conditions) delete pod.spec.nodeName;
-    }
-    const ready = api
-      .all('Pod')
-      .filter((pod) => pod.workload && pod.status.phase === 'Running').length;
-    for (const workload of [...api.all('StatefulSet'), ...api.all('Deployment')])
-      workload.status = { ...workload.status, readyReplicas: ready, availableReplicas: ready };
-  };
-}
 
 const label = 'upgrade --set podLabels.team=a';
 const newImage = 'upgrade --xerv-version 0.1.1';

@@ -3,7 +3,7 @@ import { setImmediate, setTimeout } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { withoutColours } from '../../../src/base/printable.ts';
 import type { Diagnosis, ReleaseEvent } from '../../../src/release/events.ts';
-import { concludeDone, type Outcome, step } from '../../../src/release/outcome.ts';
+import { concludeDone, type Outcome, progressNews, step } from '../../../src/release/outcome.ts';
 import { describePod } from '../../../src/release/rollout/pod-state.ts';
 import { openInkUi } from '../../../src/ui/open.tsx';
 import { keepingInput } from '../../../src/wizard/questions/keep-input.ts';
@@ -213,33 +213,47 @@ test.each([
   },
 );
 
-test('a trouble fits beside five pods, and leaves the screen when it ends', async () => {
-  const { ui, untilDrawn, rowsDrawn } = openScreens();
-  const pods = [0, 1, 2, 3, 4].map((n) => describePod(makePod(`xerv-${n}`), true, 0));
-  const diagnosis: Diagnosis = {
-    cause: 'no-sandbox',
-    object: 'Pod xerv-4',
-    message: 'xerv-4 cannot start',
-    evidence: [`${'rpc error: '.repeat(40)}no-address`],
-    next: 'Add nodes.',
-  };
-  const notice = { type: 'notice', level: 'info', message: 'It is over.' } as const;
+test.each([5, 50])(
+  'the bar, a trouble and the unready pods stay in sight beside %i pods',
+  async (wanted) => {
+    const { ui, stdin, untilDrawn, rowsDrawn } = openScreens();
+    const pods = Array.from({ length: wanted }, (_, n) =>
+      describePod(makePod(`xerv-${n}`, { ready: n < wanted - 2 }), true, 0),
+    );
+    const trouble: Diagnosis = {
+      cause: 'no-sandbox',
+      object: 'Pod xerv-4',
+      message: 'xerv-4 cannot start',
+      evidence: [`${'rpc error: '.repeat(40)}no-address`],
+      next: 'Add nodes.',
+    };
+    const giveUp = vi.fn();
 
-  async function* change(): AsyncGenerator<ReleaseEvent, Outcome> {
-    for (let n = 0; n < 12; n += 1) yield step(`step ${n}`, 'done');
-    yield { type: 'rollout', ready: 0, wanted: 5, pods, claims: [], elapsedSeconds: 30 };
-    yield { ...notice, brief: { life: 'passing', trouble: { diagnosis, wait: 'Five minutes.' } } };
-    await untilDrawn('Five minutes.');
-    expect(rowsDrawn(/step 11|xerv-\d|no-address|If it stays: Add nodes/)).toHaveLength(9);
+    async function* change(): AsyncGenerator<ReleaseEvent, Outcome> {
+      for (let n = 0; n < 12; n += 1) yield step(`step ${n}`, 'done');
+      yield step('watch the pods', 'started');
+      yield { type: 'rollout', ready: 0, wanted, pods, claims: [], elapsedSeconds: 30 };
+      const count = { updated: 2, ready: wanted - 2, wanted };
+      yield progressNews({ count, trouble, wait: { text: '', milliseconds: 299_000, giveUp } });
+      await untilDrawn('xerv-4 cannot start. Giving up in 4:');
+      const bar = new RegExp(`━─+ +2 of ${wanted} updated, ${wanted - 2} ready +0:`);
+      expect(rowsDrawn(bar)).toHaveLength(1);
+      expect(rowsDrawn(/step 11|starting|no-address|If it stays: Add nodes/)).toHaveLength(5);
+      expect(rowsDrawn(/more lines?/)).toEqual([]);
+      expect(rowsDrawn(/esc stop waiting/)).toHaveLength(1);
 
-    yield { ...notice, brief: { life: 'passing', endsTrouble: true } };
-    await untilDrawn('It is over.');
-    expect(rowsDrawn(/cannot start/)).toEqual([]);
-    return yield* concludeDone({ message: '', state: '' });
-  }
+      stdin.write('\u001b');
+      await vi.waitFor(() => expect(giveUp).toHaveBeenCalledOnce());
 
-  await ui.follow('Upgrading', change());
-});
+      yield progressNews({ trouble: undefined, wait: undefined, activity: 'testing XERV' });
+      await untilDrawn('watch the pods: testing XERV');
+      expect(rowsDrawn(/cannot start|esc/)).toEqual([]);
+      return yield* concludeDone({ message: '', state: '' });
+    }
+
+    await ui.follow('Upgrading', change());
+  },
+);
 
 test('the row below a cut review says how much follows', async () => {
   const { ui, untilDrawn } = openScreens();

@@ -80,7 +80,7 @@ const watch = async (
   for (;;) {
     const next = await run.next();
     if (next.done) return { events, result: next.value };
-    events.push(next.value);
+    if (next.value.type !== 'progress') events.push(next.value);
   }
 };
 

@@ -1,0 +1,134 @@
+// One line below a command's output shows that the command is at work.
+//
+// The cursor rests at the start of that line, and erasing clears everything below the cursor. Ink and
+// the spinner libraries count rows upwards instead, and so leave a piece behind when the window narrows.
+
+import type { WriteStream } from 'node:tty';
+import { clock } from '../base/clock.ts';
+import { timeAwake } from '../base/heartbeat.ts';
+import { toAscii, toTerminal, widthOf } from '../base/printable.ts';
+import { truncate } from '../base/text.ts';
+import { describeReason } from '../release/rollout/pod-state.ts';
+import {
+  describeTimeLeft,
+  describeWaiting,
+  drawBar,
+  drawSpinner,
+  elapsedTime,
+  findAwaitedPod,
+  type LiveProgress,
+  spinnerMilliseconds,
+} from './live-progress.ts';
+import type { Palette } from './palette.ts';
+
+export interface LiveLine {
+  /** Call this before any other output. The line returns by itself. */
+  readonly erase: () => void;
+  readonly show: (progress: LiveProgress | undefined) => void;
+  /** Names the work while no change runs, once the user has waited for a second. */
+  readonly during: <T>(text: string, work: () => Promise<T>) => Promise<T>;
+  /** Leaves the terminal to a question. */
+  readonly aside: <T>(question: () => Promise<T>) => Promise<T>;
+  readonly close: () => void;
+}
+
+interface Look {
+  readonly palette: Palette;
+  readonly unicode: boolean;
+}
+
+/** Work that ends sooner needs no line. */
+const quietMilliseconds = 1000;
+
+export function openLiveLine(stream: WriteStream, look: Look): LiveLine {
+  const now = () => timeAwake(clock);
+  const tasks: string[] = [];
+  let change: LiveProgress | undefined;
+  let waitingSince = now();
+  let isAsking = false;
+  let isDrawn = false;
+
+  function erase(): void {
+    if (!isDrawn) return;
+    // The terminal echoes Ctrl+C, which moves the cursor.
+    stream.cursorTo(0);
+    stream.clearScreenDown();
+    isDrawn = false;
+  }
+
+  function draw(): void {
+    const step = now() - waitingSince >= quietMilliseconds ? tasks.at(-1) : undefined;
+    const progress = change ?? (step && { startedAt: waitingSince, step, pods: [] });
+    if (!progress || isAsking) {
+      erase();
+      return;
+    }
+    // One write replaces the line, so that it does not flicker.
+    stream.write(`\r${formatLiveLine(progress, now(), stream.columns || 80, look)}\u001b[J\r`);
+    isDrawn = true;
+  }
+
+  const timer = setInterval(draw, spinnerMilliseconds).unref();
+
+  return {
+    erase,
+    show: (progress) => {
+      change = progress;
+    },
+    during: (text, work) => {
+      tasks.push(text);
+      return work().finally(() => tasks.pop());
+    },
+    aside: (question) => {
+      erase();
+      isAsking = true;
+      return question().finally(() => {
+        isAsking = false;
+        waitingSince = now();
+      });
+    },
+    close: () => {
+      clearInterval(timer);
+      erase();
+    },
+  };
+}
+
+const barWidth = 10;
+
+/** Such as ` ⠇ watch the pods  ━━━━━━──── 3 of 5  xerv-1: waiting for a node  1:12`. It never fills its row. */
+export function formatLiveLine(
+  progress: LiveProgress,
+  time: number,
+  columns: number,
+  { palette, unicode }: Look,
+): string {
+  const { count, step = '' } = progress;
+  const spinner = palette.accent(drawSpinner(Math.floor(time / spinnerMilliseconds), unicode));
+  const [filled = '', empty = ''] = count ? drawBar(count, barWidth, unicode) : [];
+  const bar =
+    count && `${palette.good(filled)}${palette.faint(empty)} ${count.updated} of ${count.wanted}`;
+  const timeLeft = describeTimeLeft(progress, time);
+  const times = [timeLeft && palette.careful(timeLeft), palette.faint(elapsedTime(progress, time))];
+
+  const lineWith = (name: string, detail: string) => {
+    const parts = [name, bar, detail.replace(/\s+/g, ' '), ...times].filter(Boolean);
+    const line = ` ${spinner} ${parts.join('  ')}`;
+    return toTerminal(unicode ? line : toAscii(line));
+  };
+  const excess = (line: string) => widthOf(line) - columns + 1;
+
+  // In a narrow window, the pod's name goes first, then the step, and then the end of the text.
+  const pod = findAwaitedPod(progress);
+  const reason = progress.activity ?? (pod && describeReason(pod));
+  const shortest = (text: string) => (reason ? lineWith('', text) : lineWith(text, ''));
+  const text = reason ?? step;
+  const room = text.length - excess(shortest(text)) - (unicode ? 0 : '..'.length);
+  const forms = [
+    lineWith(step, describeWaiting(progress) ?? ''),
+    lineWith(step, reason ?? ''),
+    shortest(text),
+    shortest(room > 1 ? truncate(text, room) : ''),
+  ];
+  return forms.find((line) => excess(line) <= 0) ?? toTerminal(` ${spinner}`);
+}

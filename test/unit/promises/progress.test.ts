@@ -1,0 +1,182 @@
+// What the user sees while a change runs, and how the user ends a wait.
+
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { describeCount, type LiveProgress } from '../../../src/plain/live-progress.ts';
+import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
+import { busyRegistry, disturb, taint, waiting } from '../../support/memory/troubles.ts';
+
+// Only the waits move the clock, so a busy machine changes no result.
+beforeEach(() => void vi.setSystemTime('2026-03-03T10:00:00Z'));
+afterEach(() => void vi.useRealTimers());
+
+const label = '--set podLabels.team=a';
+const fiveMembers = 'install --backend raft --replicas 5';
+
+/** Starts a change from the home screen, agrees to it, and quits on the next screen. */
+async function change(lab: Lab, line: string, watch: (progress: LiveProgress) => void) {
+  const keys = [line ? 'Review my changes' : 'Restart'];
+  let hasAgreed = false;
+  return lab.wizard(
+    ({ verb, typed }) => {
+      if (!verb || hasAgreed) return keys.shift();
+      hasAgreed = true;
+      return typed?.word ?? 'y';
+    },
+    line,
+    watch,
+  );
+}
+
+/** Each different bar of a change, with the first word of its step. */
+async function barsOf(lab: Lab, line: string): Promise<string[]> {
+  const bars = new Set<string>();
+  await change(lab, line, ({ step, count }) => {
+    if (step && count) bars.add(`${step.split(' ')[0]}: ${describeCount(count)}`);
+  });
+  return [...bars];
+}
+
+describe('the bar', () => {
+  test('counts the new pods that are ready', async () => {
+    const lab = await openLab(raft);
+    disturb(lab, taint, 10);
+    expect(await barsOf(lab, label)).toEqual(['watch: 2 of 3 ready', 'watch: 3 of 3 ready']);
+  });
+
+  test('is not filled by old members while others leave', async () => {
+    const bars = await barsOf(await openLab(fiveMembers), '--replicas 3');
+    expect(bars.filter((bar) => !bar.startsWith('watch'))).toEqual([]);
+  });
+
+  test('counts towards the final number of members in a guided upgrade', async () => {
+    const bars = await barsOf(await openLab(raft), '--replicas 5 --log-level debug');
+    expect(bars).toContain('watch: 3 of 5 ready');
+    expect(bars.join()).not.toContain('of 3');
+  });
+
+  test('stays away if no pod starts', async () => {
+    const lab = await openLab(raft);
+    // The lab makes new pods for every revision, so they get their old uids back.
+    const uids = lab.api.all('Pod').map(({ metadata }) => metadata.uid);
+    lab.api.onRequest = () => {
+      for (const [index, pod] of lab.api.all('Pod').entries()) pod.metadata.uid = uids[index];
+    };
+    expect(await barsOf(lab, '--set service.annotations.team=a')).toEqual([]);
+  });
+});
+
+test.each([
+  { timeout: '', seconds: 300 },
+  { timeout: '--timeout 45s', seconds: 45 },
+])('a trouble counts down to the second at which the wait ends: $seconds', async (row) => {
+  const lab = await openLab(raft);
+  disturb(lab, taint);
+  const ends = new Set<number>();
+
+  await change(lab, `${label} ${row.timeout}`, ({ wait }) => {
+    if (wait) ends.add(Math.round((wait.endsAt - Date.now()) / 1000));
+  });
+
+  expect([...ends]).toEqual([expect.closeTo(row.seconds, -0.5)]);
+  expect(lab.waited()).toBeCloseTo(row.seconds, -1);
+});
+
+const onDelete = `${raft} --set updateStrategy.type=OnDelete`;
+
+test.each([
+  { during: 'a rollout', before: raft, line: label, helm: true },
+  { during: 'the trial', before: raft, line: '--xerv-version 0.1.1', pods: /trial/ },
+  { during: 'Raft 5 → 3', before: fiveMembers, line: '--replicas 3', pods: /^xerv-[012]$/ },
+  { during: 'a restart by eviction', before: onDelete, line: '' },
+])('Esc during $during fails the step, and no later one runs', async (row) => {
+  const lab = await openLab(row.before);
+  disturb(lab, busyRegistry, Infinity, row.pods);
+  let writesAtEsc: string[] | undefined;
+
+  const { last, writes } = await change(lab, row.line, ({ wait }) => {
+    if (!wait?.giveUp) return;
+    writesAtEsc ??= [...lab.api.writes];
+    wait.giveUp();
+  });
+
+  expect(last?.title).toMatch(/ failed$/);
+  expect(last?.text).toContain('cannot be pulled');
+  expect(lab.waited()).toBeLessThan(30);
+  const later = writes.slice(writesAtEsc?.length);
+  expect(later.filter((write) => !/secrets\/sh\.helm|^DELETE pods\/.*trial/.test(write))).toEqual(
+    [],
+  );
+  expect(writes.includes('helm upgrade xerv')).toBe(row.helm ?? false);
+});
+
+test('Esc is not offered where the end of the wait lets the change continue', async () => {
+  const lab = await openLab(fiveMembers);
+  disturb(lab, taint, 120, /^xerv-2$/);
+  const steps = new Set<string | undefined>();
+
+  await change(lab, '--replicas 3', ({ step, wait }) => {
+    if (wait?.giveUp) steps.add(step);
+  });
+
+  expect([...steps]).toEqual(['watch the pods']);
+});
+
+test('after Ctrl+C, the last screen has the trouble and the lines that the user’s file lacks', async () => {
+  const lab = await openLab();
+  await writeFile(
+    join(lab.directory, 'prod.yaml'),
+    'replicaCount: 3\ndispatch:\n  backend: raft\n',
+  );
+  await lab.run('install -f prod.yaml --yes');
+  disturb(lab, busyRegistry);
+
+  const { code, text } = await change(lab, label, ({ trouble }) => trouble && lab.pressCtrlC());
+
+  expect(code).toBe(130);
+  expect(text).toMatch(/Stopped watching.*cannot be pulled.*is busy or down.*prod\.yaml.*team: a/s);
+});
+
+describe('a revision whose pod does not start', () => {
+  /** Upgrades without a trial to an image that only the last member tries. */
+  async function openWaiting(message: string, pressesCtrlC: boolean): Promise<Lab> {
+    const lab = await openLab(raft);
+    lab.api.onRequest = (request) => {
+      const [status] = lab.api.find('Pod', 'xerv-2')?.status.containerStatuses ?? [];
+      if (status?.state.waiting) status.state.waiting.message = message;
+      if (pressesCtrlC && lab.waited() > 5) lab.pressCtrlC();
+      return request.startsWith('POST pods') && 403;
+    };
+    await lab.run(`upgrade ${unpullable} --yes`);
+    return lab;
+  }
+
+  test('only waits for a busy registry, and the fix comes before the rollback', async () => {
+    const lab = await openWaiting(waiting.message, true);
+
+    const { code, text } = await lab.run('status');
+    expect(text).toMatch(
+      /! Revision 2 waits for an image; revision 1 still serves.*busy.*Roll back/s,
+    );
+    const json = JSON.parse((await lab.run('status -o json')).stdout);
+    expect([code, json.health, json.rollout.state]).toEqual([1, 'failing', 'failed']);
+
+    const { last } = await lab.wizard([]);
+    expect(JSON.stringify(last?.panel?.notes)).toMatch(/is busy or down.*Revision 2 waits/);
+    expect([last?.sign, last?.cursor === 'Roll back']).toEqual(['warning', false]);
+  });
+
+  test.each([
+    { why: 'our wait has run out', message: waiting.message, pressesCtrlC: false },
+    {
+      why: 'the cause names a changed value',
+      message: 'dial tcp: i/o timeout',
+      pressesCtrlC: true,
+    },
+    { why: 'the cause is no trouble', message: 'x509: unknown authority', pressesCtrlC: true },
+  ])('has failed if $why', async ({ message, pressesCtrlC }) => {
+    const { run } = await openWaiting(message, pressesCtrlC);
+    expect((await run('status')).text).toContain('✗ Revision 2 failed; revision 1 still serves.');
+  });
+});

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
+import { clock } from '../../../src/base/clock.ts';
 import { createEventFormatter } from '../../../src/plain/event-lines.ts';
 import { formatLiveLine } from '../../../src/plain/live-line.ts';
 import { advance, drawBar, type LiveProgress } from '../../../src/plain/live-progress.ts';
@@ -109,10 +110,11 @@ describe('the live line', () => {
 });
 
 describe('without a live line', () => {
-  afterEach(() => void vi.useRealTimers());
+  afterEach(() => void vi.useRealTimers().restoreAllMocks());
 
   test('text gets a reminder after each silent minute, until the outcome', () => {
     vi.useFakeTimers();
+    vi.spyOn(clock, 'asleep').mockReturnValue(0);
     const lines: string[] = [];
     const reporter = createTextReporter(
       (line) => line.includes('Still') && lines.push(line),

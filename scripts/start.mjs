@@ -23,8 +23,7 @@ const stepsAfterTour = `
 
 // Only the wizard knows which release it has changed or removed, so it prints the commands for that.
 const stepsAfterWizard = `
-  Open the wizard    npm start
-  See a failure      choose the image ${unpullable} there`;
+  See a failure      npm start, then upgrade to ${unpullable}`;
 
 const playgroundSteps = `
   See a check fail   npm start -s -- check --preset linkerd

@@ -1,4 +1,4 @@
-import { ownCommand } from '../cli/own-command.ts';
+import { ownCommand, wizardCommand } from '../cli/own-command.ts';
 import { findXervExposures } from '../facts/access/exposures.ts';
 import { withLeftRoutes } from '../facts/access/left-routes.ts';
 import { describeCallers, liveObjectsOf, readSurroundings } from '../release/addresses/callers.ts';
@@ -8,6 +8,7 @@ import {
   firstRequest,
   newAddresses,
   printApiKey,
+  reachApi,
   row,
 } from '../release/addresses/next-steps.ts';
 import { type Addresses, readAddresses } from '../release/addresses/read-addresses.ts';
@@ -123,7 +124,9 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
     xerv: progress.xervAnswers,
     warnings: [...describeHeldPods(held, target), ...warnOfMissingProxies(attempt)],
     brief: {
-      ...briefOutcome(change, addresses, deployed, newCallers, notices),
+      ...(briefOutcome(change, addresses, deployed, newCallers, notices) ?? {
+        nextInWizard: [...notices, ...nextStepsInWizard(attempt, addresses)],
+      }),
       result: result.join(' '),
       ...(held && { pastResult: `The ${change.action} is applied.` }),
       untilNextChange,
@@ -236,6 +239,19 @@ function nextSteps(
     ...startCommands.slice(0, maxCommands - standardCommands.length),
     ...testAddress(change),
     ...standardCommands,
+  ];
+}
+
+/** The wizard's home screen has an entry for each of the other commands. */
+function nextStepsInWizard({ change, progress }: Attempt, addresses: Addresses): string[] {
+  const { target, manifest } = change;
+  const reachability = { closed: change.notes.blockedPaths, addresses };
+  return [
+    ...describeAddresses(manifest.objects, target, reachability),
+    ...printApiKey(manifest.objects, target),
+    ...(progress.rollout?.wanted ? reachApi(manifest.objects, target, reachability).slice(-1) : []),
+    row('Open the wizard', wizardCommand(target)),
+    ...afterAnEdit(change),
   ];
 }
 

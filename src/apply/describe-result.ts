@@ -1,6 +1,6 @@
 import { counted, joinWithAnd } from '../base/text.ts';
 import { isNewer } from '../base/versions.ts';
-import type { ChangedRow, Switch } from '../questions/describe.ts';
+import { type ChangedRow, describeSides, type Switch } from '../questions/describe.ts';
 import { pipelineSourceOf } from '../release/pipelines/own.ts';
 import type { HeldPods } from '../release/rollout/held-pods.ts';
 import type { Change, InstallChange } from '../release/types.ts';
@@ -48,12 +48,8 @@ function describeUpgrade(change: InstallChange): readonly string[] {
     ({ id }) => !version || (id !== 'version' && id !== 'image'),
   );
   const switches = rows.filter(({ switched }) => switched);
-  const topics = new Set(
-    rows
-      .filter((row) => !describeRow(row) && !switches.some((main) => isPartOf(main, row)))
-      .map(({ id, label }) =>
-        id === 'volumes' && change.notes.keptVolumes?.length ? 'new volumes' : label.toLowerCase(),
-      ),
+  const others = rows.filter(
+    (row) => !describeRow(row) && !switches.some((main) => isPartOf(main, row)),
   );
 
   // The largest change comes first.
@@ -62,7 +58,7 @@ function describeUpgrade(change: InstallChange): readonly string[] {
     version,
     ...rows.filter(({ id }) => id !== 'chart').map(describeRow),
     describePipeline(change),
-    topics.size > 0 && `Changed the settings for ${joinWithAnd(topics)}.`,
+    describeOthers(others, change),
     ...rows.filter(({ id }) => id === 'chart').map(describeRow),
   ].filter((sentence) => typeof sentence === 'string');
   const changes = sentences.length > 0 ? sentences : describeValues(change);
@@ -74,6 +70,17 @@ function describeUpgrade(change: InstallChange): readonly string[] {
   return live && (live.status === 'failed' || (workingRevision ?? live.revision) !== live.revision)
     ? [`Finished the change of revision ${live.revision}.`]
     : ['Applied the current settings again.'];
+}
+
+/** Shows one changed setting as the review does. Otherwise it names only the topics. */
+function describeOthers(rows: readonly ChangedRow[], { notes }: Change): string | undefined {
+  const topicOf = ({ id, label }: ChangedRow) =>
+    id === 'volumes' && notes.keptVolumes?.length ? 'New volumes' : label;
+  const [first, ...more] = rows;
+  if (!first) return undefined;
+  if (more.length === 0 && first.before && first.after)
+    return `${topicOf(first)}: ${describeSides(first)}.`;
+  return `Changed ${joinWithAnd(new Set(rows.map((row) => topicOf(row).toLowerCase())))}.`;
 }
 
 /** The sentence about a switch covers the rest of its topic. An autoscaler also covers the replicas. */

@@ -1,4 +1,5 @@
 import { exitCodeMeanings } from '../base/exit-codes.ts';
+import { questionFlag } from '../base/question-id.ts';
 import { capitalise } from '../base/text.ts';
 import type { CommandName } from '../shell/typed-command.ts';
 import {
@@ -83,6 +84,22 @@ const commonFlags: readonly FlagName[] = [
   'output',
 ];
 
+/** The flags of backend, replicas, mesh, autoscaling and observability. */
+const mainChoices = (
+  [
+    'backend',
+    'replicas',
+    'mesh',
+    'autoscaling',
+    'service-monitor',
+    'alerts',
+    'dashboards',
+    'tracing-endpoint',
+  ] as const
+)
+  .map(questionFlag)
+  .join(', ');
+
 /** A very narrow terminal still gets this many columns for each text. */
 const minTextColumns = 20;
 
@@ -158,6 +175,7 @@ function describeCommonFlags(
   return [
     'Most used flags:',
     ...flags.flatMap((flag) => describeFlag(flag, columns)),
+    ...(groups.includes('questions') ? ['', paragraph(mainChoices, columns, 'Choices: ')] : []),
     '',
     `All flags: create-xerv-deploy ${name} --help`,
     '',

@@ -166,16 +166,23 @@ export function ownCommand(
   command: CommandName,
   ...args: readonly string[]
 ): Command {
-  const { context, release, flags = {}, program } = target;
+  const hooks = finishesOrUndoes(command, args) ? hookFlags(target) : [];
+  const words = [command, ...args, ...hooks.filter((one) => !args.includes(one))];
+  return startedAs(target.program, ...words, ...targetFlags(target, command));
+}
+
+/** Opens the wizard on the same target. Without a command, the program takes the flags of `install`. */
+export const wizardCommand = (target: CommandTarget): Command =>
+  startedAs(target.program, ...targetFlags(target, 'install'));
+
+function targetFlags(target: CommandTarget, command: CommandName): string[] {
+  const { context, release, flags = {} } = target;
   const { groups } = commandTable[command];
   const names = Object.keys(flags).filter((name) =>
     (repeated[name] ?? ['target']).some((group) => groups.includes(group)),
   );
   const hasRelease = flagsOf(groups).some(({ name }) => name === 'release');
-  const words = [
-    command,
-    args,
-    finishesOrUndoes(command, args) ? hookFlags(target).filter((one) => !args.includes(one)) : [],
+  return [
     groups.includes('target') ? flag('context', [context]) : [],
     hasRelease ? namespaceFlag(target) : [],
     !hasRelease || release === defaultRelease ? [] : ['--release', release],
@@ -185,8 +192,7 @@ export function ownCommand(
         flags[name]?.filter((value) => !target.implies?.(name, value)),
       ),
     ),
-  ];
-  return startedAs(program, ...words.flat());
+  ].flat();
 }
 
 const separator = ': ';

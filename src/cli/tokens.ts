@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { suggest } from '../base/suggest.ts';
 import type { CommandName } from '../shell/typed-command.ts';
 import { defaultCommand, parseCommandName } from './command-table.ts';
 import { flagsOf, flagTable } from './flag-table.ts';
@@ -31,6 +32,25 @@ export function readTokens(args: readonly string[]): Tokens {
   return split(args, parseCommandName(word?.value) ?? defaultCommand);
 }
 
+type Token = ReturnType<typeof parseArgs<{ tokens: true; strict: false }>>['tokens'][number];
+
+/** Letters that are not all short flags, as in `-preset`, are one mistake: a long flag with one dash. */
+function asOneFlag(argument: string, tokens: readonly Token[], known: object): readonly Token[] {
+  const letters = tokens.filter((token) => token.kind === 'option');
+  const unknown = letters.find(({ name }) => !Object.hasOwn(known, name));
+  if (letters.length < 2 || !unknown) return tokens;
+
+  // Only the name of a flag is repeated, because any other word may hold a password.
+  const [word = ''] = argument.slice(1).split('=');
+  const isLongFlag = suggest(word, Object.keys(known)) !== undefined;
+  const rawName = isLongFlag ? `-${word}` : unknown.rawName;
+  const name = isLongFlag ? rawName : unknown.name;
+  return [
+    { kind: 'option', index: 0, name, rawName, value: undefined, inlineValue: undefined },
+    ...tokens.filter(({ kind }) => kind === 'positional'),
+  ];
+}
+
 function split(args: readonly string[], command: CommandName): Tokens {
   const options: Record<string, { type: 'boolean' | 'string'; short?: string }> = {};
   const helms = helmFlagsOf(command);
@@ -57,13 +77,17 @@ function split(args: readonly string[], command: CommandName): Tokens {
     const [flag = '', word = ''] = part;
     const name = flag.replace(/^--/, '');
     const isValue = helms.some((one) => one.names.includes(name) && one.takesWord?.test(word));
-    return parseArgs({
+    const { tokens } = parseArgs({
       args: part,
       options: isValue ? { ...options, [name]: { type: 'string' } } : options,
       strict: false,
       allowPositionals: true,
       tokens: true,
-    }).tokens.map((token) => ({ ...token, index: start + token.index }));
+    });
+    return asOneFlag(flag, tokens, options).map((token) => ({
+      ...token,
+      index: start + token.index,
+    }));
   });
 
   const flags = tokens.filter((token) => token.kind === 'option');

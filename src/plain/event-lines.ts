@@ -89,6 +89,8 @@ function formatEvent(
     case 'progress':
       return [];
     case 'notice':
+      // The outcome names the copy, however the change ends.
+      if (event.copy) return [];
       return hanging(
         event.level === 'warning'
           ? ` ${palette.careful(`${signs.warning} Warning:`)}`
@@ -96,7 +98,7 @@ function formatEvent(
         event.message,
       );
     case 'step':
-      return event.state === 'done'
+      return event.state === 'done' && event.brief !== ''
         ? [` ${palette.good(signs.done)} ${event.brief ?? event.step}`]
         : [];
     case 'removed':

@@ -9,7 +9,8 @@ export interface Line {
   readonly text: string;
   readonly label?: string;
   readonly sign?: Sign;
-  readonly tone?: 'strong' | 'faint';
+  /** `change` emphasises the new value of `old → new`. */
+  readonly tone?: 'strong' | 'faint' | 'change';
   /** The key that does what the text says. The text then begins with a verb. */
   readonly key?: string;
   /** Marks the empty line of a review below which the lines stay in sight while the rest scrolls. */
@@ -57,19 +58,32 @@ export function formatLines(lines: readonly Line[], palette: Palette): string[] 
   );
 }
 
+/** Splits `old → new` before the new value. A text without an arrow has none. */
+export function splitChange(text: string): readonly [old: string, value: string] {
+  const arrow = text.lastIndexOf(' → ');
+  const start = arrow === -1 ? text.length : arrow + ' → '.length;
+  return [text.slice(0, start), text.slice(start)];
+}
+
 function formatLine({ text, label, sign, tone }: Line, palette: Palette): string[] {
   const [first = '', ...others] = text.split('\n');
-  if (label !== undefined)
+  const shown = withTone(first, tone, palette);
+  if (label !== undefined) {
+    const padding = ' '.repeat(labelColumnWidth(label) - label.length);
     return [
-      `  ${label.padEnd(labelColumnWidth(label))}${first}`,
+      `  ${label && palette.faint(label)}${padding}${shown}`,
       ...others.map((line) => `  ${' '.repeat(labelWidth)}${line}`),
     ];
-  const style = sign === undefined ? (shown: string) => shown : styleOf(sign, palette);
-  const lead = sign === undefined ? '' : ` ${style(palette.signs[sign])} `;
-  const tones = { strong: palette.strong, faint: palette.faint };
-  const shown = tone ? tones[tone](first) : first;
+  }
+  const lead = sign === undefined ? '' : ` ${styleOf(sign, palette)(palette.signs[sign])} `;
   const indent = sign === undefined ? '' : '   ';
   return [`${lead}${shown}`, ...others.map((line) => (line === '' ? '' : `${indent}${line}`))];
+}
+
+function withTone(text: string, tone: Line['tone'], palette: Palette): string {
+  if (tone !== 'change') return tone ? palette[tone](text) : text;
+  const [old, value] = splitChange(text);
+  return old + (value && palette.strong(palette.accent(value)));
 }
 
 function styleOf(sign: Sign, { good, bad, careful, faint }: Palette): (text: string) => string {

@@ -18,14 +18,14 @@ export function summariseXerv(answers: readonly XervAnswer[]): string[] {
     ...(answered.length > 0 ? [`XERV answers${where} (${uptime}). ${deployed}`] : []),
     ...[...new Set(silent.map(({ why }) => why))].map((why) => {
       const pods = silent.filter((one) => one.why === why).map(({ pod }) => pod);
-      return `XERV was not asked in ${pods.join(', ')}: ${why}.`;
+      return `Could not check XERV in ${pods.join(', ')}: ${why}.`;
     }),
   ];
 }
 
 /** What XERV in one pod says, for the end of that pod's line. */
 export function describeAnswer(answer: XervAnswer): string {
-  if (!answer.answered) return `not asked: ${answer.why}`;
+  if (!answer.answered) return `not checked: ${answer.why}`;
   return answer.pipelines.length > 0 ? `pipelines: ${answer.pipelines.join(', ')}` : 'no pipelines';
 }
 

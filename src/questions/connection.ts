@@ -18,7 +18,7 @@ import {
 /** Says why XERV cannot use the bundled server. Returns undefined if it can. */
 export const bundledLimit = (server: ServerName, image?: Values['image']): string | undefined =>
   server === 'nats' && !hasFeature('natsLogin', image)
-    ? 'XERV cannot log in to this NATS yet, so it cannot use it'
+    ? 'This NATS stays idle until XERV supports its login'
     : undefined;
 
 /** Merging the layers clears an earlier address: see `withoutReplacedServer`. */

@@ -211,6 +211,8 @@ export type ReleaseEvent =
         readonly diagnoses?: readonly Diagnosis[];
         readonly problems?: readonly Problem[];
         readonly next?: readonly string[];
+        /** Replaces `next` on the wizard's last screen, after a first install. */
+        readonly nextInWizard?: readonly string[];
         /** The lines of `next` that say how to reach XERV. A later change may outdate them. */
         readonly addresses?: readonly string[];
         /** The texts in `next` that the next change of the release outdates. */

@@ -118,5 +118,5 @@ export function waitNotice(
 export const progressNews = (brief: ProgressNews): ReleaseEvent => ({ type: 'progress', brief });
 
 export function step(name: string, state: StepState, brief?: string): ReleaseEvent {
-  return { type: 'step', step: name, state, ...(brief && { brief }) };
+  return { type: 'step', step: name, state, ...(brief !== undefined && { brief }) };
 }

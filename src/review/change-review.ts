@@ -102,9 +102,12 @@ function settingLines(plan: Plan, max?: number): readonly Line[] {
     ...summary.map((row, index) => ({
       label: row.label === summary[index - 1]?.label ? '' : row.label,
       text: describeSides(row) + (isForNewVolumes(row) ? ', for new volumes only' : ''),
+      tone: 'change' as const,
     })),
     ...labelled('Pipeline', pipeline && !keepsPipeline(plan) ? [pipeline] : []),
-    ...labelled('Values', cutForScreen(otherValues, max)),
+    ...labelled('Values', cutForScreen(otherValues, max)).map(
+      (line): Line => ({ ...line, tone: 'change' }),
+    ),
     ...labelled('Files', merge ? [mergeNote(merge)] : []),
     ...dataLines(plan),
     ...labelled(
@@ -165,7 +168,7 @@ function podLines(plan: Plan, { showsSteps }: { showsSteps: boolean }): readonly
   ];
   const { recorded, target } = plan.change;
   const where = workloadsElsewhere(recorded).length > 0 ? ` in namespace ${target.namespace}` : '';
-  return labelled('Pods', texts.length > 0 ? texts : [`none stops${where}`]);
+  return labelled('Pods', texts.length > 0 ? texts : [`no restarts${where}`]);
 }
 
 function nameStoppingPods({ disruption, steps }: Preview, showsSteps: boolean): string[] {

@@ -1,7 +1,10 @@
 import { counted } from '../base/text.ts';
 import { describeTakenSettings } from '../checks/release/take-over.ts';
+import { describeName, idOf, objectName } from '../cluster/objects/identity.ts';
+import { backendOf, extraObjectsOf } from '../cluster/objects/manifest.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
+import { workloadOf } from '../plan/summary/settings.ts';
 import type { ReviewRow } from '../questions/describe.ts';
 import { describeStaying } from '../release/preview.ts';
 import { type FixKeys, findingOnScreen } from './finding-on-screen.ts';
@@ -27,8 +30,8 @@ export interface ScreenOptions {
 }
 
 /**
- * The wizard's review of an install: a count of the warnings, the table, then the warnings.
- * Long lists are cut here, and complete in the details.
+ * The wizard's review of an install: a count of the warnings, then what the user has chosen, what that
+ * needs and what gets written, and then the warnings. Long lists are cut here, and complete in the details.
  */
 export function installScreen(
   plan: Plan,
@@ -39,18 +42,19 @@ export function installScreen(
   // The choices name the volumes, which is enough if all of them are new.
   const isAllNew =
     review.choices.length > 0 && preview.data.every(({ fate }) => fate === 'created');
-  const table = [
-    ...effectLines(plan),
-    ...foldUnused(review.choices),
-    ...pipelineLines(plan),
-    ...valueLines(plan, maxOnScreen),
-    ...noteLines(review.notices),
-    ...labelled('In total', review.totals ?? []),
-    ...limitLines(hasSeenLimits ? review.chosenLimits : review.limits),
-    ...objectLines(plan, maxOnScreen),
-    ...(isAllNew ? [] : dataLines(plan)),
-    ...briefStepLines(plan),
-  ];
+  const groups = [
+    [
+      ...effectLines(plan),
+      ...foldUnused(shownChoices(plan)).map(withEmphasis),
+      ...pipelineLines(plan),
+      ...valueLines(plan, maxOnScreen),
+      ...noteLines(review.notices),
+      ...limitLines(hasSeenLimits ? review.chosenLimits : review.limits),
+    ],
+    [...totalLines('Needs', plan), ...review.choices.filter(isResources)],
+    [...writtenLines(plan), ...(isAllNew ? [] : dataLines(plan))],
+  ].filter((group) => group.length > 0);
+  const table = groups.flatMap((group, index) => (index > 0 ? [blank, ...group] : group));
 
   const warnings = [...planWarnings, ...checkLines(plan, (one) => findingOnScreen(one, keys))];
   const count = warnings.filter(({ sign }) => sign === 'warning').length;
@@ -66,21 +70,76 @@ export function installScreen(
   ];
 }
 
-/** Every install runs helm and watches the pods, so one row names the other steps. A take-over lists all. */
-function briefStepLines({ change: { target, steps, running }, preview }: Plan): readonly Line[] {
-  if (running.length > 0) return stepLines(preview.steps);
-  const others = steps.filter(({ kind }) => kind !== 'helm' && kind !== 'watch');
-  const also = others.map(({ name }) => name).join('; ');
-  return [...labelled('Also', also ? [also] : []), ...hookLines(target, preview.steps)];
+const isResources = ({ label }: ReviewRow): boolean => label === 'Resources';
+
+/** Leaves out the row about scaling that only repeats another one. */
+function shownChoices({ review, preview, change: { manifest } }: Plan): readonly ReviewRow[] {
+  const isAutoscaled = workloadOf(manifest.objects).replicas === undefined;
+  const scales = review.choices.some(({ label, isUnused }) => label === 'Autoscaling' && !isUnused);
+  const repeats = ({ label, isUnused }: ReviewRow) =>
+    label === 'Replicas'
+      ? isAutoscaled && scales
+      : label === 'Autoscaling' && isUnused && backendOf(manifest.objects) === 'raft';
+  const createsVolumes = preview.data.some(({ fate }) => fate === 'created');
+  return review.choices
+    .filter((row) => !isResources(row) && !repeats(row))
+    .map((row) =>
+      row.label === 'Volumes' && createsVolumes
+        ? { ...row, text: `${row.text}; class cannot change later` }
+        : row,
+    );
+}
+
+/** The choices that shape a release. */
+const mainTopics = ['Backend', 'Replicas', 'Volumes', 'Mesh', 'Autoscaling', 'Access'];
+
+function withEmphasis(row: ReviewRow): Line {
+  if (row.isUnused) return { ...row, tone: 'faint' };
+  return mainTopics.includes(row.label) ? { ...row, tone: 'strong' } : row;
+}
+
+const totalLines = (label: string, { review: { totals = [] } }: Plan): readonly Line[] =>
+  labelled(label, totals).map((line, index) => ({ ...line, tone: index > 0 ? 'faint' : 'strong' }));
+
+/** Every install runs helm and watches the pods, so the rows name only what else it writes. A take-over lists all. */
+function writtenLines(plan: Plan): readonly Line[] {
+  const { target, steps, running, valuesFile } = plan.change;
+  if (running.length > 0)
+    return [...objectLines(plan, maxOnScreen), ...stepLines(plan.preview.steps)];
+
+  const created = [...describeCreated(plan), ...steps.flatMap(({ creates }) => creates ?? [])];
+  const others = steps.filter(
+    ({ kind, creates }) => !creates && !['helm', 'watch', 'write-values'].includes(kind),
+  );
+  const writesFile = valuesFile && steps.some(({ kind }) => kind === 'write-values');
+  return [
+    ...objectLines(plan, maxOnScreen, ['created']),
+    ...labelled('Creates', created.length > 0 ? [created.join(', ')] : []),
+    ...labelled('Also', others.length > 0 ? [others.map(({ name }) => name).join('; ')] : []),
+    ...hookLines(target, plan.preview.steps),
+    ...labelled('Saves', writesFile ? [valuesFile.shown] : []),
+  ];
+}
+
+/** Counts the chart's own objects, which the details list, and names those of `extraObjects`. */
+function describeCreated({ preview, change: { manifest, target } }: Plan): readonly string[] {
+  const ids = manifest.objects.map((object) => idOf(object, target.namespace));
+  const extra = extraObjectsOf(manifest).map((object) =>
+    describeName(objectName(idOf(object, target.namespace), target.namespace, ids)),
+  );
+  const created = preview.objects.filter(({ action }) => action === 'created').map(describeName);
+  const named = created.filter((name) => extra.includes(name));
+  const own = created.length - named.length;
+  return [...(own > 0 ? [counted(own, 'object')] : []), ...cutForScreen(named, maxOnScreen)];
 }
 
 /** Folds the topics that are turned off into one row. */
-function foldUnused(rows: readonly ReviewRow[]): readonly Line[] {
+function foldUnused(rows: readonly ReviewRow[]): readonly ReviewRow[] {
   const unused = rows.filter(({ isUnused }) => isUnused);
   if (unused.length < 2) return rows;
   const text = unused.map(({ label }) => label.toLowerCase()).join(', ');
   return rows.flatMap((row) => {
-    if (row === unused[0]) return [{ label: 'Not used', text }];
+    if (row === unused[0]) return [{ label: 'Not used', text, isUnused: true }];
     return unused.includes(row) ? [] : [row];
   });
 }
@@ -90,10 +149,10 @@ const limitLines = (limits?: string) => labelled('Limits', limits ? [limits] : [
 /** A command's prompt follows this text, so the most important lines come last. */
 export function installLines(plan: Plan, warnings: readonly Line[]): readonly Line[] {
   return [
-    ...plan.review.choices,
+    ...plan.review.choices.map(withEmphasis),
     ...pipelineLines(plan),
     ...valueLines(plan),
-    ...labelled('In total', plan.review.totals ?? []),
+    ...totalLines('In total', plan),
     ...limitLines(plan.review.limits),
     blank,
     ...objectLines(plan),

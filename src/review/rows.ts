@@ -25,8 +25,13 @@ const verbs: readonly (readonly [ObjectAction, string])[] = [
 ];
 
 /** Lists the objects of a plan, in one row for each action. */
-export function objectLines({ preview }: Plan, max?: number): readonly Line[] {
-  return verbs.flatMap(([action, label]) => {
+export function objectLines(
+  { preview }: Plan,
+  max?: number,
+  leftOut: readonly ObjectAction[] = [],
+): readonly Line[] {
+  const shown = verbs.filter(([action]) => !leftOut.includes(action));
+  return shown.flatMap(([action, label]) => {
     const objects = preview.objects
       .filter((planned) => planned.action === action)
       .map(describeName);

@@ -11,8 +11,8 @@ export function printCommands(text: string, shell: Shell = 'posix'): string {
   );
 }
 
-const unprintable = 'This command does not fit here. Add --plain to see it.';
-const tooWide = 'Widen the window or add --plain to see this command.';
+/** Stands for a command that a screen cannot show so that it can be pasted. `ui/WideCommands.tsx` has the key. */
+export const tooWide = 'Press ctrl+l to see this command, which is too wide to show here.';
 
 /** The indent of a further row, and the continuation at its end. */
 const margin = '  '.length + ' \\'.length;
@@ -25,11 +25,11 @@ export function printCommand(calls: readonly Call[], shell: Shell, columns = Inf
   const dialect = dialects[shell];
   const words = wordsOf(calls, dialect);
   const line = words.join(' ');
-  if (columns < Infinity && /[\n\t]/.test(line)) return unprintable;
+  if (columns < Infinity && /[\n\t]/.test(line)) return tooWide;
   if (widthOf(line) <= columns) return line;
   if (dialect.continuation === undefined) return tooWide;
   const room = columns - margin;
-  if (words.some((word) => widthOf(word) > room)) return unprintable;
+  if (words.some((word) => widthOf(word) > room)) return tooWide;
   const rows: string[] = [];
   for (const word of pairFlags(words, room)) {
     const longer = `${rows.at(-1)} ${word}`;

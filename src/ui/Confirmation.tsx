@@ -100,6 +100,7 @@ export function Confirmation({ screen, onReply }: ConfirmationProps) {
       lines={divider < 0 ? lines : lines.slice(0, divider)}
       pinned={divider < 0 ? undefined : lines.slice(divider + 1)}
       keys={refusal === undefined && !isTyping ? [`y ${verb}`] : []}
+      consent={`y ${verb}`}
       withholdsKeys={!mayAgree}
       actions={actionsBeside(mayAgree ? text : '', actions)}
       hint={isTyping ? undefined : (readOn ?? pressY)}

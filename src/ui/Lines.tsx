@@ -1,9 +1,10 @@
 import { Box, useWindowSize } from 'ink';
 import { useContext } from 'react';
-import { findDetails, type Line, labelColumnWidth, type Sign } from '../plain/line.ts';
+import { findDetails, type Line, labelColumnWidth, type Sign, splitChange } from '../plain/line.ts';
 import { breakCommands } from '../plain/wrap.ts';
 import { Look } from './Look.ts';
 import { Text } from './Text.tsx';
+import { useWideCommands } from './WideCommands.tsx';
 
 /** Each sign with its colour; both say the same. */
 const signs: Readonly<Record<Sign, readonly [string, string]>> = {
@@ -60,6 +61,7 @@ function Row({
     .split(/\s/)
     .some(({ length }) => length > wholeRow - labelColumns && length <= wholeRow - belowIndent);
   const rows = isBelow ? breakCommands(text, wholeRow - belowIndent, shell) : beside;
+  useWideCommands(text, wholeRow - (isBelow ? belowIndent : labelColumns));
 
   return (
     <Box paddingLeft={indent} flexDirection={isBelow ? 'column' : 'row'}>
@@ -85,6 +87,8 @@ function Row({
 function HangingIndent({ line, tone }: { readonly line: string; readonly tone: Line['tone'] }) {
   const [lead = ''] = /^ *(?:\d+\. |│ )?/.exec(line) ?? [];
   const style = { bold: tone === 'strong', dimColor: tone === 'faint' };
+  const text = line.slice(lead.length) || ' ';
+  const [old, value] = tone === 'change' ? splitChange(text) : [text, ''];
   return (
     <Box>
       {lead !== '' && (
@@ -92,7 +96,16 @@ function HangingIndent({ line, tone }: { readonly line: string; readonly tone: L
           <Text {...style}>{lead}</Text>
         </Box>
       )}
-      <Text {...style}>{line.slice(lead.length) || ' '}</Text>
+      {value ? (
+        <Text>
+          {old}
+          <Text bold color="cyan">
+            {value}
+          </Text>
+        </Text>
+      ) : (
+        <Text {...style}>{text}</Text>
+      )}
     </Box>
   );
 }

@@ -6,6 +6,7 @@ import type { Reply } from '../wizard/ui.ts';
 import { Look } from './Look.ts';
 import { Screen } from './Screen.tsx';
 import { useKeys } from './use-keys.ts';
+import { useWideCommands } from './WideCommands.tsx';
 
 interface ReaderProps {
   readonly title: string;
@@ -21,7 +22,10 @@ const frame = { columns: 2, rows: 5 };
 export function Reader({ title, text, from, onReply }: ReaderProps) {
   const { columns, rows } = useWindowSize();
   const [wanted, setTop] = useState(from === 'end' ? Infinity : 0);
-  const lines = breakLines(text, columns - frame.columns, useContext(Look).shell);
+  const { shell } = useContext(Look);
+  const width = columns - frame.columns;
+  const lines = breakLines(text, width, shell);
+  useWideCommands(text, width);
   const room = rows - frame.rows;
   const last = Math.max(0, lines.length - room);
   const top = Math.min(last, wanted);

@@ -6,6 +6,7 @@ import { type Line, type Sign, spellKey } from '../plain/line.ts';
 import { explainWords } from '../wizard/questions/glossary.ts';
 import type { Banner, KeyAction, Trail } from '../wizard/ui.ts';
 import { Help } from './Help.tsx';
+import { Keys } from './Keys.tsx';
 import { keyRows, type ListedKey } from './key-rows.ts';
 import { Lines, Mark } from './Lines.tsx';
 import { Look } from './Look.ts';
@@ -35,6 +36,8 @@ interface ScreenProps {
   readonly below?: ReactNode;
   /** Such as `enter select`. */
   readonly keys?: readonly string[];
+  /** The entry of `keys` with which the user agrees to a change. */
+  readonly consent?: string;
   /** Whether the `keys` do not work yet. They keep their room, so that showing them hides no content. */
   readonly withholdsKeys?: boolean;
   readonly actions?: readonly KeyAction[] | undefined;
@@ -103,7 +106,7 @@ function HelpFrame({
     <Frame
       title="Help"
       lines={words.length > 0 ? [...words, { text: '' }, ...keyHelp] : keyHelp}
-      keys={['any other key closes this']}
+      keys={['esc close']}
       isHelp
     />
   );
@@ -204,7 +207,7 @@ function Frame(props: FrameProps) {
         {bottom}
       </Box>
       <Box flexShrink={0} minHeight={rowsWith(keys).length}>
-        <Text dimColor>{rowsWith(withholdsKeys ? [] : keys).join('\n')}</Text>
+        <Keys rows={rowsWith(withholdsKeys ? [] : keys)} consent={props.consent} />
       </Box>
     </Box>
   );

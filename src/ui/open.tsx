@@ -3,6 +3,8 @@ import { createRef, type ReactNode, type Ref, useImperativeHandle } from 'react'
 import { clock } from '../base/clock.ts';
 import { timeAwake } from '../base/heartbeat.ts';
 import { advance, type LiveProgress } from '../plain/live-progress.ts';
+import { sayOn } from '../plain/output.ts';
+import { untilEnter } from '../plain/pending-input.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { notice } from '../release/outcome.ts';
 import type { Shell } from '../shell/dialects.ts';
@@ -17,6 +19,7 @@ import { Reader } from './Reader.tsx';
 import { Rollout } from './Rollout.tsx';
 import { Typing } from './Typing.tsx';
 import { useKeys } from './use-keys.ts';
+import { WithWideCommands } from './WideCommands.tsx';
 
 interface InkUiOptions {
   readonly stdin: NodeJS.ReadStream;
@@ -43,10 +46,18 @@ export function openInkUi(options: InkUiOptions): Ui {
   let showEvent: ((event: ReleaseEvent) => void) | undefined;
 
   const ink = createRef<AppProps>();
+  const closed = new AbortController();
+  const showWhole = (text: string) =>
+    void ink.current?.suspendTerminal(() => {
+      sayOn(stdout, { unicode, shell })(`\n${text}\n\nPress Enter to return to the wizard.\n`);
+      return untilEnter(stdin, AbortSignal.any([signal, closed.signal]));
+    });
   const frame = (screen: ReactNode) => (
     <Look value={{ place, unicode, shell }}>
       <Keyboard interrupt={interrupt} ref={ink} />
-      <WithHelp>{screen}</WithHelp>
+      <WithHelp>
+        <WithWideCommands onShow={showWhole}>{screen}</WithWideCommands>
+      </WithHelp>
     </Look>
   );
   // Do not set `concurrent`: Ink would then call Promise.withResolvers, which Node.js 20 lacks.
@@ -132,6 +143,7 @@ export function openInkUi(options: InkUiOptions): Ui {
         return lendTerminal(ink.current, stdin, () => runEditor(file));
       }),
     close: async () => {
+      closed.abort();
       app.unmount();
       await app.waitUntilExit();
     },

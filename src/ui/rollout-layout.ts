@@ -7,6 +7,7 @@ import type { Line } from '../plain/line.ts';
 import { besideProgress, describeTimeLeft, type LiveProgress } from '../plain/live-progress.ts';
 import { podSigns } from '../plain/rollout-lines.ts';
 import type { ReleaseEvent } from '../release/events.ts';
+import { adviseOnTrouble } from '../release/rollout/grace-wait.ts';
 import { countRestarts, describeReason, type PodState } from '../release/rollout/pod-state.ts';
 import { countRows } from '../wizard/failure/evidence.ts';
 
@@ -54,11 +55,12 @@ const stepSigns = { done: 'done', unfinished: 'waiting' } as const;
 function pastLines(events: readonly ReleaseEvent[]): Line[] {
   const lines = new Map<string, Line>();
   for (const event of events) {
-    if (event.type === 'step' && event.state !== 'started')
+    if (event.type === 'step' && event.state !== 'started' && event.brief !== '')
       lines.set(event.step, { text: event.brief ?? event.step, sign: stepSigns[event.state] });
     if (event.type === 'removed')
       lines.set(event.object, { text: `removed ${event.object}`, sign: 'done' });
-    const notice = event.type === 'notice' && !event.brief?.isTrouble && besideProgress(event);
+    const notice =
+      event.type === 'notice' && !event.brief?.isTrouble && !event.copy && besideProgress(event);
     if (notice)
       lines.set(notice.message, {
         text: notice.message,
@@ -131,10 +133,10 @@ function troubleLines(progress: LiveProgress, time: number, rows: number): Line[
   const cause: Line = { text: withLimit(trouble.message), sign: 'warning', tone: 'strong' };
   const said = briefEvidence(trouble).toSorted((a, b) => b.length - a.length)[0];
   const quote: Line[] = said ? [{ text: briefQuote(said), tone: 'faint' }] : [];
-  const advice = adviceForKeys(trouble.next)
+  const advice = adviceForKeys(adviseOnTrouble(trouble))
     .split('\n')
     .filter(Boolean)
-    .map((text, index) => ({ text: index === 0 ? `If it stays: ${text}` : text }));
+    .map((text) => ({ text }));
   const forms = [
     [gap, cause, ...quote, ...advice],
     [gap, cause, ...advice],

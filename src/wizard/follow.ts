@@ -33,9 +33,10 @@ export async function follow(
   });
 
   const notices: NoticeEvent[] = [];
-  const { outcome, event } = await ui
+  const { outcome, event: whole } = await ui
     .follow(title, keepNotices(withCopies(keepTrouble(events, context)), notices))
     .finally(withdraw);
+  const event = { ...whole, next: whole.brief?.nextInWizard ?? whole.next };
   const followed = { outcome, event, notices, place: placeOf(state), change, context };
   ended.push(followed);
   context.concluded(outcome.exitCode);

@@ -26,7 +26,7 @@ describeCluster('pipelines', (cluster) => {
     });
     expect(await plan('--set', 'service.type=NodePort')).not.toHaveProperty('forgotten');
     const viewer = await openWorkplace(cluster, namespace, { user: 'viewer' });
-    expect((await viewer.run(['status'])).stdout).toContain('not asked: you have no permission');
+    expect((await viewer.run(['status'])).stdout).toContain('not checked: you have no permission');
 
     const removed = await run(['uninstall', '--yes']);
     const file = /kept pipeline hello@v1 of .*: saved to (.*)/.exec(removed.stdout)?.[1] ?? '';

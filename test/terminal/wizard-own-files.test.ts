@@ -35,10 +35,10 @@ describeCluster('a team’s week in the wizard', (cluster) => {
     expect(install.screen().replace(/\\?\s+/g, ' ')).toContain('-f ./base.yaml -f ./prod.yaml');
 
     const wizard = start();
-    expect(await wizard.on(/revision 1[\s\S]*esc quit/)).not.toContain('Merge my files');
+    expect(await wizard.on(/revision 1[\s\S]*esc quit/)).not.toContain('Apply my files');
     await write('prod.yaml', 'podLabels: {tier: [gold\n');
     await wizard.on(/There is an error in \.\/prod\.yaml/);
-    await wizard.open('Merge my files');
+    await wizard.open('Apply my files');
     await wizard.on(/Cannot continue[\s\S]*prod\.yaml/, 'down');
     await write('prod.yaml', 'podLabels: {tier: gold}\n');
     await wizard.on(/❯ Try again/, 'enter');
@@ -47,7 +47,7 @@ describeCluster('a team’s week in the wizard', (cluster) => {
     expect(review).toMatch(
       /keeps 1 value that your files lack[\s\S]*podLabels\.debug[\s\S]*Your usual install/,
     );
-    expect(await wizard.on(/revision 2[\s\S]*esc quit/)).not.toContain('Merge my files');
+    expect(await wizard.on(/revision 2[\s\S]*esc quit/)).not.toContain('Apply my files');
 
     await wizard.open('Upgrade');
     await wizard.on(/Which version\?/, ...'0.1.1', 'enter');

@@ -41,7 +41,8 @@ export function replaceBrokenPods(broken: readonly Pod[], stops = broken): Step[
       kind: 'delete-broken-pods',
       name: `delete the unready ${names}, if the StatefulSet waits for ${broken.length === 1 ? 'it' : 'them'}`,
       why: 'a StatefulSet may wait forever for a broken pod; the new pod gets the same volume',
-      doneText: 'no broken pod of the earlier revision is in the way',
+      // A notice names each pod that it has deleted.
+      doneText: '',
       writes: true,
       stops: namesOf(stops),
       run: (attempt) => unblock(attempt, broken),

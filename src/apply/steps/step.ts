@@ -166,9 +166,11 @@ export interface Step extends Omit<PlanStep, 'step'> {
   readonly members?: MemberEffect | undefined;
   /** Our existing Secrets that the change needs. They are reserved before this step starts. */
   readonly reserves?: readonly string[];
+  /** What it creates beside the release's objects, such as `namespace shop`. */
+  readonly creates?: string;
   /** The text for the running step, if its name says more than a screen needs then. */
   readonly runningText?: string;
-  /** The text for the finished step, if the step's name would then mislead. */
+  /** The text for the finished step, if the step's name would then mislead. With an empty one, it gets no line. */
   readonly doneText?: string;
   /**
    * Runs before the first step, after each trial, and after a wait for the API server.

@@ -61,7 +61,7 @@ async function* runTrial(attempt: Attempt, trial: Trial): AsyncGenerator<Release
   if (result.kind === 'cut-off') return stepFailure(attempt, result.failure, 'finish the trial');
   if (result.kind === 'unknown')
     yield notice(
-      `The ${change.action} went ahead without the trial's answer: ${result.why}`,
+      `The trial gave no result, so the ${change.action} continued: ${result.why}`,
       'warning',
       'until-next-change',
     );

@@ -1,4 +1,5 @@
 import { withoutColours } from '../../base/printable.ts';
+import { withoutFullStop } from '../../base/text.ts';
 import { slowClusterSeconds } from '../../base/time-limit.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { type ContainerStatus, type Pod, pod as podSchema } from '../../cluster/objects/objects.ts';
@@ -236,9 +237,10 @@ function describeEnd(pod: Pod, trial: Trial): string {
     ({ name, state }) => isStarted(trial, name) && state.terminated?.exitCode,
   );
   const { exitCode, message } = failed?.state.terminated ?? {};
-  const parts =
-    failed && !pod.status.reason
-      ? [`its container ${failed.name} exited with ${exitCode}`, message]
-      : [`its pod ended (${endReason(pod)})`, pod.status.message];
-  return parts.map(oneLine).filter(Boolean).join(': ');
+  const quote = (...parts: readonly (string | null | undefined)[]) =>
+    parts.map(oneLine).filter(Boolean).join(': ');
+  if (!failed || pod.status.reason)
+    return quote(`its pod ended (${endReason(pod)})`, pod.status.message);
+  const exit = quote(`container ${failed.name} exited with ${exitCode}`, message);
+  return `${withoutFullStop(exit)}. That proves nothing, because a trial has none of your settings or data.`;
 }

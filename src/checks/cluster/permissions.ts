@@ -1,4 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
+import { joinWithAnd, unique } from '../../base/text.ts';
 import {
   checkPermissions,
   describePermission,
@@ -9,8 +10,9 @@ import { objectsNotIn } from '../../cluster/objects/identity.ts';
 import { isKeptOnUninstall, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
-import { orPass, report, skip, unanswered } from '../results.ts';
-import type { Check, CheckResult } from '../types.ts';
+import { getNode, type Path } from '../../values/tree.ts';
+import { orElse, orPass, report, skip, unanswered } from '../results.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 
 /** Objects that helm handles alike, and the permissions that it needs for them. */
 interface ObjectOperation {
@@ -37,6 +39,11 @@ function ownPermissions(namespace: string): Permission[] {
   ];
 }
 
+interface MissingPermissions {
+  readonly problem: Problem;
+  readonly missing: readonly Permission[];
+}
+
 interface PermissionInput {
   readonly namespace: string;
   readonly action: 'install' | 'upgrade' | 'uninstall';
@@ -51,7 +58,7 @@ async function permissionProblems(
   api: ReadApi,
   { namespace, action, work }: PermissionInput,
   signal?: AbortSignal,
-): Promise<{ readonly problems: Problem[]; readonly unseen: CheckResult[] }> {
+): Promise<{ readonly problems: MissingPermissions[]; readonly unseen: CheckResult[] }> {
   const allObjects = work.flatMap(({ objects }) => objects);
   const namespaceOf = ({ metadata }: ManifestObject) => metadata.namespace || namespace;
   const namespaces = [...new Set([namespace, ...allObjects.map(namespaceOf)])];
@@ -91,15 +98,57 @@ async function permissionProblems(
   const problems = namespaces.flatMap((one) => {
     const there = missing.filter((permission) => (permission.namespace ?? namespace) === one);
     if (there.length === 0) return [];
-    const otherWay =
-      one === namespace ? ' If you have a namespace of your own, name it with -n.' : '';
-    return {
+    const problem = {
       message: `You lack ${there.length === 1 ? 'a permission' : 'permissions'} that this ${action} needs in namespace ${one}.`,
       why: `Not allowed: ${there.map((permission) => describePermission({ ...permission, namespace: '' })).join(', ')}.`,
-      next: `Ask a cluster admin for the ClusterRole “admin” or “edit” in this namespace, or act as someone else with --as or --context.${otherWay}`,
+      next: adviseOn(there, one === namespace),
     };
+    return { problem, missing: there };
   });
   return { problems, unseen };
+}
+
+/** Most clusters do not add these groups to the roles “admin” and “edit”. */
+const isOfAddOn = ({ group }: Permission): boolean =>
+  group.includes('.') && (!group.endsWith('.k8s.io') || /^(?:gateway|autoscaling)\./.test(group));
+
+function adviseOn(missing: readonly Permission[], isReleaseNamespace: boolean): string {
+  if (missing.every(isOfAddOn)) {
+    const kinds = unique(missing.map(({ resource, group }) => `${resource}.${group}`));
+    return `Ask a cluster admin for a Role in this namespace that covers ${joinWithAnd(kinds)}.`;
+  }
+  const otherWay = isReleaseNamespace
+    ? ' If you have a namespace of your own, name it with -n.'
+    : '';
+  return `Ask a cluster admin for the ClusterRole “admin” or “edit” in this namespace, or act as someone else with --as or --context.${otherWay}`;
+}
+
+/** What the chart leaves out without an add-on's kinds, and the value that turns it on. */
+const features: readonly (readonly [kinds: RegExp, name: string, path: Path])[] = [
+  [/\.(?:istio|linkerd|smi-spec)\.io$/, 'a mesh', ['serviceMesh', 'enabled']],
+  [/\.keda\.sh$/, 'KEDA', ['keda', 'enabled']],
+  [/^verticalpodautoscalers\./, 'the vertical autoscaler', ['vpa', 'enabled']],
+  [/^(?:httproutes|healthcheckpolicies)\./, 'the HTTPRoute', ['httpRoute', 'enabled']],
+  [/^servicemonitors\./, 'the ServiceMonitor', ['metrics', 'serviceMonitor', 'enabled']],
+  [/^podmonitors\./, 'the PodMonitor', ['metrics', 'podMonitor', 'enabled']],
+  [/^prometheusrules\./, 'the alerts', ['monitoring', 'alerts', 'enabled']],
+];
+
+/** Offers to turn off what needs the missing permissions, if that is all it takes. */
+function withoutAddOns(missing: readonly Permission[], { values, record }: CheckInput): Remedy[] {
+  // A feature that already runs cannot go without the permission to delete its objects.
+  const isNew = (path: Path) => getNode(values, path) === true && !getNode(record?.values, path);
+  const found = missing.map(({ resource, group }) =>
+    features.find(([kinds, , path]) => kinds.test(`${resource}.${group}`) && isNew(path)),
+  );
+  if (found.includes(undefined)) return [];
+  const needed = features.filter((feature) => found.includes(feature));
+  return [
+    {
+      ...orElse(`go without ${joinWithAnd(needed.map(([, name]) => name))}.`),
+      changes: needed.map(([, , path]) => ({ path, value: false })),
+    },
+  ];
 }
 
 /** Like {@link permissionProblems}, for the deletion of a release. */
@@ -113,16 +162,15 @@ export const uninstallPermissionProblems = (
     api,
     { namespace, action: 'uninstall', work: [{ objects, verbs: deleting }] },
     signal,
-  ).then(({ problems }) => problems);
+  ).then(({ problems }) => problems.map(({ problem }) => problem));
 
 function uniquePermissions(permissions: readonly Permission[]): Permission[] {
   return [...new Map(permissions.map((item) => [describePermission(item), item])).values()];
 }
 
-async function judgePermissions(
-  { target: { namespace }, objects, record, serverSide = false }: CheckInput,
-  api: ReadApi,
-): Promise<CheckResult[]> {
+async function judgePermissions(input: CheckInput, api: ReadApi): Promise<CheckResult[]> {
+  const { objects, record, serverSide = false } = input;
+  const { namespace } = input.target;
   if (objects.length === 0) return [skip('There are no rendered objects to check.')];
   const live = record?.status === 'uninstalled' ? undefined : record;
   const former = live?.manifest.objects ?? [];
@@ -138,7 +186,10 @@ async function judgePermissions(
   ];
   const action = live ? 'upgrade' : 'install';
   const { problems, unseen } = await permissionProblems(api, { namespace, action, work });
-  return [...problems.map((problem) => report('fail', problem)), ...unseen];
+  const failures = problems.map(({ problem, missing }) =>
+    report('fail', problem, withoutAddOns(missing, input)),
+  );
+  return [...failures, ...unseen];
 }
 
 export const permissionCheck: Check = {

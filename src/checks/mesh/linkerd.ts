@@ -17,10 +17,13 @@ type Linkerd = ValueOf<typeof linkerd>;
 
 /** @param served the cluster's APIs; undefined if unknown */
 function installLinkerd(served: readonly string[] | undefined): Remedy {
+  const lacksApi = served && !hasGatewayApi(served);
   return {
-    text: served ? 'Install Linkerd.' : 'Install Linkerd. It needs the Gateway API.',
+    text: lacksApi
+      ? 'Install the Gateway API, and then Linkerd.'
+      : `Install Linkerd.${served ? '' : ' It needs the Gateway API.'}`,
     command: inTurn(
-      ...(served && !hasGatewayApi(served) ? [installGatewayApi(['Linkerd']).command] : []),
+      ...(lacksApi ? [installGatewayApi(['Linkerd']).command] : []),
       chain(cmd`linkerd install --crds`, '|', cmd`kubectl apply -f -`),
       chain(cmd`linkerd install`, '|', cmd`kubectl apply -f -`),
       cmd`linkerd check`,

@@ -34,7 +34,7 @@ export const changeFlags = [
     kind: 'text',
     placeholder: 'DURATION',
     group: 'rollout',
-    help: 'how long to watch the pods, such as 90s or 10m, not counting minReadySeconds (default: from probes and replicas). A trouble of the cluster or a deletion gets as long (default: 5m), but a mistake in the change fails early. Above 5m, each hook gets as long',
+    help: 'how long to watch the pods, such as 90s or 10m, not counting minReadySeconds (default: from probes and replicas). A temporary problem of the cluster or a deletion gets as long (default: 5m), but a mistake in the change fails early. Above 5m, each hook gets as long',
   },
   {
     name: 'wait-for-jobs',

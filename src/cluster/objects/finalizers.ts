@@ -37,9 +37,11 @@ const isBuiltIn = /^(?:foregroundDeletion|orphan|kubernetes(?:\.io\/.*)?)$/;
 /** Says which controller an object's deletion waits for. */
 export function describeFinalizers(finalizers: readonly string[]): string {
   if (finalizers.length === 0) return 'It waits for Kubernetes.';
-  const known = finalizerOwners.find(([pattern]) => finalizers.some((one) => pattern.test(one)));
-  return `It waits for ${known?.[1] ?? 'whoever set it'} (finalizer ${finalizers.join(', ')}).`;
+  return `It waits for ${ownerOf(finalizers) ?? 'a controller'} (finalizer ${finalizers.join(', ')}).`;
 }
+
+const ownerOf = (finalizers: readonly string[]): string | undefined =>
+  finalizerOwners.find(([pattern]) => finalizers.some((one) => pattern.test(one)))?.[1];
 
 /** Explains which controller blocks the deletion of an object, and what to do. */
 export function describeHeld(held: HeldObject, target: CommandTarget): Problem {
@@ -66,7 +68,7 @@ export function describeHeld(held: HeldObject, target: CommandTarget): Problem {
     message,
     why: describeFinalizers(finalizers),
     next: mayForce
-      ? `If it no longer runs in this cluster, remove the finalizer. Anything it would have cleaned up stays:\n${command}`
+      ? `If ${ownerOf(finalizers) ?? 'that controller'} no longer runs in this cluster, remove the finalizer. Anything that it would have cleaned up stays:\n${command}`
       : otherwise,
   };
 }

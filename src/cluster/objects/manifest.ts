@@ -60,6 +60,14 @@ export function parseManifest(text: string): ManifestObject[] {
   return objects;
 }
 
+/** The objects of `extraObjects`. They may copy the chart's labels, but helm names each object's template. */
+export function extraObjectsOf({ text }: Manifest): ManifestObject[] {
+  return text
+    .split(/^---\n(?=# Source: )/m)
+    .filter((document) => /^# Source: \S+\/extra-objects\.yaml\n/.test(document))
+    .flatMap(parseManifest);
+}
+
 /** Returns the object, the items of a `List`, or nothing for an empty document. */
 export function toObjects(data: unknown): ManifestObject[] {
   if (!isTree(data)) return [];

@@ -5,6 +5,9 @@ import type { ClusterAccess, Exec, Swap } from '../types.ts';
 import { kubectlAccessArguments } from './access-arguments.ts';
 import { childEnvironment, type Environment } from './child-environment.ts';
 
+/** Blames nobody, because the API server or the pod may be the silent one. */
+export const requestTimedOut = 'the request timed out';
+
 /** A command for a running container. */
 interface PodCommand {
   readonly namespace: string;
@@ -74,7 +77,7 @@ export function createRunInPod({ kubectl, exec, env, access }: RunInPodDependenc
       return { ran: false, why: 'you may not run commands in its pods', isForbidden: true };
     if (timedOut || cancelled) {
       const stoppedBy = cancelled ? 'signal' : 'time limit';
-      return { ran: false, why: 'the cluster did not answer in time', stoppedBy };
+      return { ran: false, why: requestTimedOut, stoppedBy };
     }
     const why = startFailure?.message ?? redact(stderr.trim());
     return { ran: false, why, ...(tellsOfHiccup(stderr) && { isHiccup: true }) };

@@ -28,7 +28,8 @@ export async function readPreset(
 
 /** The problem of a preset that does not exist. */
 export function unknownPreset(name: string, known: readonly string[]): Problem {
-  const near = suggest(name, known);
+  const part = name.toLowerCase();
+  const near = suggest(name, known) ?? known.find((one) => part.length > 2 && one.includes(part));
   return {
     message: `There is no preset "${name}"${near ? `. Did you mean ${near}?` : ''}`,
     next: `The presets: ${known.join(', ')}`,

@@ -63,6 +63,7 @@ function* preparingSteps(input: StepsInput): Iterable<Step> {
     yield {
       kind: 'supporting',
       name: `create namespace ${change.target.namespace}`,
+      creates: `namespace ${change.target.namespace}`,
       why: 'everything else goes into it; helm never deletes it',
       writes: true,
       run: createNamespace,
@@ -151,10 +152,12 @@ function withReservations(steps: readonly Step[], reserves: readonly string[]): 
 /** Returns the step that creates these Secrets, if there are any. */
 export function secretSteps(secrets: readonly PlannedSecret[]): Step[] {
   if (secrets.length === 0) return [];
+  const creates = secrets.map(describeSecret).join(', ');
   return [
     {
       kind: 'create-secrets',
-      name: `create ${secrets.map(describeSecret).join(', ')}`,
+      name: `create ${creates}`,
+      creates,
       why: 'before the pods that read it',
       writes: true,
       run: makeSecrets,

@@ -2,16 +2,13 @@ import type { CommandContext } from '../../command-context.ts';
 import { shownBackup } from '../../files/shown-path.ts';
 import { nextBackupPath } from '../../files/write-file.ts';
 import type { PlannedFile } from '../../release/types.ts';
+import { diffTrees } from '../../values/diff.ts';
 import type { Notice } from '../summary/notice.ts';
 import { listPaths } from './list-paths.ts';
 import { findNewPasswords } from './passwords.ts';
 import { parseWritten, readWritten } from './written-file.ts';
 
-const wordings = {
-  edit: { short: 'It changes.', verb: 'changes' },
-  removal: { short: 'It loses values.', verb: 'removes values from' },
-  replacement: { short: 'It is replaced.', verb: 'replaces' },
-} as const;
+const verbs = { edit: 'changes', removal: 'removes values from', replacement: 'replaces' } as const;
 
 /** Names, for a review, the numbered copy that writing this file would make. */
 export async function describeCopy(
@@ -24,17 +21,24 @@ export async function describeCopy(
   if (!path) return [];
 
   const copy = shownBackup(file, path);
-  const { short, verb } = wordings[file.kind ?? 'edit'];
+  const kind = file.kind ?? 'edit';
+  const oldValues = old.document?.toTree() ?? {};
+  const newValues = parseWritten(context, file.text)?.toTree();
+  const dropped = diffTrees(oldValues, newValues ?? {}).filter((one) => one.kind === 'removed');
+  const changes = {
+    edit: 'changes',
+    removal: `drops ${listPaths(dropped) || 'values'}`,
+    replacement: 'is replaced',
+  };
   const note = {
     label: 'Values file',
-    text: `${short} Its old text stays in ${copy}.`,
-    fullText: `This ${verb} ${file.shown}. Its old text stays in ${copy}.`,
+    text: `${changes[kind]}; backup in ${copy}`,
+    fullText: `This ${verbs[kind]} ${file.shown}. Its old text stays in ${copy}.`,
     isAboutWrite: true,
   };
 
   // A password that stays in the file has its own warning.
-  const newValues = parseWritten(context, file.text)?.toTree();
-  const passwords = findNewPasswords(old.document?.toTree() ?? {}, newValues);
+  const passwords = findNewPasswords(oldValues, newValues);
   if (passwords.length === 0) return [note];
   return [note, `${copy} will hold a password: ${listPaths(passwords)}. Keep it out of Git.`];
 }

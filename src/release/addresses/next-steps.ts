@@ -128,16 +128,27 @@ export function firstCommands(
   target: CommandTarget,
   { hasPipelines, ...reachability }: Reachability & { readonly hasPipelines: boolean },
 ): string[] {
+  return [
+    ...reachApi(objects, target, reachability),
+    ...(hasPipelines
+      ? []
+      : [row('Add a pipeline', ownCommand(target, 'upgrade', '--pipeline', 'FILE'))]),
+    row('Logs', ownCommand(target, 'logs')),
+  ];
+}
+
+/** The commands that reach the API. The last one is the simplest. */
+export function reachApi(
+  objects: readonly ManifestObject[],
+  target: CommandTarget,
+  reachability: Reachability,
+): string[] {
   const isOpen = findXervExposures(objects).some(
     (one) => addressOf(one, target, reachability).state === 'exists',
   );
   return [
     ...firstRequest(objects, target, reachability),
     ...(isOpen ? [] : [row('Open the API', ownCommand(target, 'port-forward'))]),
-    ...(hasPipelines
-      ? []
-      : [row('Add a pipeline', ownCommand(target, 'upgrade', '--pipeline', 'FILE'))]),
-    row('Logs', ownCommand(target, 'logs')),
   ];
 }
 

@@ -1,3 +1,4 @@
+import { unique } from '../../base/text.ts';
 import { withTimeLimit } from '../../base/time-limit.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { headersUnsupported, promptAnswerSeconds } from '../../cluster/api/transport.ts';
@@ -8,6 +9,7 @@ import {
   xervContainer,
 } from '../../cluster/objects/xerv-workloads.ts';
 import type { RunInPod } from '../../cluster/process/run-in-pod.ts';
+import { requestTimedOut } from '../../cluster/process/run-in-pod.ts';
 import type { ApiFailure, ApiResult, PodHeaders, ReadApi } from '../../cluster/types.ts';
 import { findApiKeyFault, trimApiKey } from '../../values/api-key.ts';
 import { apiKeyHeader } from './request-command.ts';
@@ -165,7 +167,8 @@ const isAnswer = (reply: XervReply): reply is Answer => reply.ok || reply.status
 /** XERV's answer over either transport, or why both failed. */
 function either(proxied: XervReply, inPod: XervReply): XervReply {
   if (isAnswer(inPod)) return inPod;
-  return isAnswer(proxied) ? proxied : { ok: false, why: `${proxied.why}, and ${inPod.why}` };
+  if (isAnswer(proxied)) return proxied;
+  return { ok: false, why: unique([proxied.why, inPod.why]).join(', and ') };
 }
 
 const refused = (status: number): XervReply => ({
@@ -176,7 +179,7 @@ const refused = (status: number): XervReply => ({
 
 function describeFailure({ kind, status, reason }: ApiFailure): string {
   if (reason === headersUnsupported) return 'kubectl cannot send the API key from this machine';
-  if (kind === 'cancelled' || kind === 'timeout') return 'the API server gets no answer in time';
+  if (kind === 'cancelled' || kind === 'timeout') return requestTimedOut;
   // Only the API server gives a reason.
   if (kind === 'forbidden' && reason) return 'you have no permission to get pods/proxy';
   if (kind === 'unreachable' || reason || !status) return 'the API server cannot reach it';

@@ -1,5 +1,11 @@
-import { describeLimit, withoutFullStop } from '../../base/text.ts';
-import type { Diagnosis, NoticeEvent, ReleaseEvent, Wait } from '../events.ts';
+import { describeLimit, lowerFirst, withoutFullStop } from '../../base/text.ts';
+import {
+  type Diagnosis,
+  type NoticeEvent,
+  type ReleaseEvent,
+  uncordon,
+  type Wait,
+} from '../events.ts';
 import { notice, progressNews, waitNotice } from '../outcome.ts';
 import type { CauseContext, GracePeriods, PossibleCause } from './causes/possible-cause.ts';
 import { createTurnWait, withPodsAhead } from './movement.ts';
@@ -160,14 +166,20 @@ export function createGraceWait(timeLimit: TimeLimit, announced: AnnouncedWaits)
   };
 }
 
+/** Most troubles pass by themselves, but a cordon waits for a person. */
+export function adviseOnTrouble({ next, [uncordon]: fix }: Diagnosis): string {
+  return fix ? `To fix: ${lowerFirst(next)}` : next && `If it stays: ${next}`;
+}
+
 function describeTrouble(
-  { message, evidence, next }: Diagnosis,
+  diagnosis: Diagnosis,
   { wait, stop }: Record<'wait' | 'stop', string>,
   isNews: boolean,
 ): NoticeEvent {
+  const { message, evidence } = diagnosis;
   const textWith = (limit: string) => {
     const quotes = evidence.map((line) => `| ${line}`);
-    const details = isNews ? [...quotes, limit, next && `If it stays: ${next}`] : [limit];
+    const details = isNews ? [...quotes, limit, adviseOnTrouble(diagnosis)] : [limit];
     return [`${withoutFullStop(message)}.`, ...details].filter(Boolean).join('\n');
   };
   return {

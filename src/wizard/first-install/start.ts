@@ -4,12 +4,8 @@ import { summarise, topics } from '../questions/topics.ts';
 import { acceptOffer } from '../sessions/offer.ts';
 import { describeUnsaved } from '../sessions/unsaved.ts';
 import { currentValues, isScripted, liveOf, type WizardState, withoutChoices } from '../state.ts';
-import {
-  askName,
-  chooseRelease,
-  openOtherRelease,
-  switchRelease,
-} from '../target/choose-release.ts';
+import { askName } from '../target/ask-name.ts';
+import { chooseRelease, openOtherRelease, switchRelease } from '../target/choose-release.ts';
 import { connect } from '../target/connect.ts';
 import { chooseBesideReleases, hasReleasesKey, releasesKey } from '../target/other-releases.ts';
 import { canSwitchContext, contextKey, switchContext } from '../target/switch-context.ts';

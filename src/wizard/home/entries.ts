@@ -97,7 +97,7 @@ const draftLabel = 'Review my changes';
 const finishLabel = 'Finish the change';
 const undoLabel = 'Undo manual changes';
 const keepLabel = 'Keep manual changes';
-const mergeLabel = 'Merge my files';
+const mergeLabel = 'Apply my files';
 
 const needsRepair = ({ status }: Situation): boolean =>
   status.health === 'failing' && !status.managedBy;
@@ -198,8 +198,10 @@ export const entries: readonly Entry[] = [
   },
   {
     label: mergeLabel,
-    hint: ({ history, folder }) =>
-      `in ${folder}: ${history?.newest.filesNote?.files.join(', then ')}`,
+    hint: ({ history, folder, unmergedFiles }) => {
+      const files = history?.newest.filesNote?.files ?? [];
+      return `${files.join(', then ')} in ${folder}${unmergedFiles?.change ? ` (${unmergedFiles.change})` : ''}`;
+    },
     isOffered: ({ unmergedFiles }) => unmergedFiles !== undefined,
     blocked: (situation) =>
       hasUnnamedFile(situation.history)

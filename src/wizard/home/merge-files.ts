@@ -10,6 +10,7 @@ import { describeOtherOwner } from '../../plan/values-file/values-path.ts';
 import { readWritten } from '../../plan/values-file/written-file.ts';
 import { hasYetToRun, ranBefore, readRevision } from '../../release/record/working-revisions.ts';
 import type { Target } from '../../release/target.ts';
+import { describeTransition } from '../../values/diff.ts';
 import { coalesce } from '../../values/merge.ts';
 import { overlap } from '../../values/path.ts';
 import { areEqual, getNode } from '../../values/tree.ts';
@@ -53,25 +54,34 @@ function withDeployedFiles(state: WizardState): WizardState {
   });
 }
 
+export interface UnmergedFiles {
+  readonly notice: string;
+  /** Such as `replicaCount: 5 → 3`, if only one value differs. */
+  readonly change?: string;
+}
+
 /** Says for the home screen that merging the files of the last deploy would change the release. */
-export async function findUnmergedFiles(start: WizardState): Promise<string | undefined> {
+export async function findUnmergedFiles(start: WizardState): Promise<UnmergedFiles | undefined> {
   const session = start.cluster?.session;
   if (!session || !(await canMerge(start, session.target))) return undefined;
   const { state, problems } = await withCurrentFiles(withDeployedFiles(start));
   const { context, choices } = state;
-  if (problems.length > 0) return `There is an error in ${joinWithAnd(problems.map(whereOf))}.`;
+  if (problems.length > 0)
+    return { notice: `There is an error in ${joinWithAnd(problems.map(whereOf))}.` };
   try {
     // Only a draft knows whether a URL with a password still leads to the release's Secret.
     const request = await planRequest(state);
     const draft = await makeDraft(contextFor(context, choices), session, request);
     const changes = changesOf(draft);
-    if (changes.length === 0) return undefined;
-    return `Your values files differ from the release: ${listPaths(changes)}.`;
+    const [first, ...more] = changes;
+    if (!first) return undefined;
+    const notice = `Your values files differ from the release: ${listPaths(changes)}.`;
+    return { notice, ...(more.length === 0 && { change: describeTransition(first) }) };
   } catch (error) {
     if (!(error instanceof DeployError)) throw error;
     // The status reports a cluster that does not answer.
     return error.exitCode === exitCodes.usage
-      ? 'There is an error in your values files.'
+      ? { notice: 'There is an error in your values files.' }
       : undefined;
   }
 }

@@ -33,7 +33,7 @@ import type { ConnectedCluster, WizardState } from '../state.ts';
 import { findEdits, findFileError } from './apply-edits.ts';
 import { type Denied, findDenied } from './denied.ts';
 import { findLackingValues } from './lacking-values.ts';
-import { findUnmergedFiles, hasUnnamedFile } from './merge-files.ts';
+import { findUnmergedFiles, hasUnnamedFile, type UnmergedFiles } from './merge-files.ts';
 
 /** What the home screen knows of the release. */
 export interface ReleaseOverview {
@@ -58,7 +58,7 @@ export interface ReleaseOverview {
   /** The notice that the values file cannot be read. */
   readonly fileError?: string | undefined;
   /** The notice that the user's own files differ from the release. */
-  readonly unmergedFiles: string | undefined;
+  readonly unmergedFiles: UnmergedFiles | undefined;
   /** The notice that the release has changes which the user's own files lack. */
   readonly lackingValues?: string | undefined;
   /** The notice that uninstalled releases have left data. */

@@ -217,7 +217,7 @@ export function noticesOf({
   history,
 }: ReleaseOverview): readonly string[] {
   // The unnamed file may explain every difference.
-  const differences = hasUnnamedFile(history) ? undefined : unmergedFiles;
+  const differences = hasUnnamedFile(history) ? undefined : unmergedFiles?.notice;
   return [edits, fileError, differences, lackingValues, ...status.notices, keptData].filter(
     (notice) => notice !== undefined,
   );

@@ -102,7 +102,7 @@ function sourceOptions(
     {
       value: 'bundled',
       label: 'Run one for me',
-      hint: bundledLimit(server) ?? 'for evaluation: one pod, no volume',
+      hint: `for evaluation: ${bundledLimit(server) ? 'idle until XERV supports its login' : 'one pod, no volume'}`,
       stays: true,
     },
     {

@@ -9,7 +9,7 @@ import type { Values } from '../../values/schema/index.ts';
 import { withoutLiveAnswers } from '../choices/change-of-mind.ts';
 import { act, fixOf } from '../review/check-fixes.ts';
 import { currentValues, isScripted, type WizardState } from '../state.ts';
-import { askName } from '../target/choose-release.ts';
+import { askName } from '../target/ask-name.ts';
 import { chooseCluster, connect } from '../target/connect.ts';
 import type { Option } from '../ui.ts';
 import { askAnyValue } from './any-value.ts';

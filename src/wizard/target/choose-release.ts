@@ -4,7 +4,6 @@ import { findFolderReleases } from '../../plan/values-file/folder-releases.ts';
 import { describeFileOwner, findOtherRelease } from '../../plan/values-file/values-owner.ts';
 import { describeVolumes, type KeptData } from '../../release/volumes/kept-data.ts';
 import { parseHeader } from '../../values/file/header.ts';
-import { correctName, explainBadName } from '../../values/target-names.ts';
 import {
   isScripted,
   liveOf,
@@ -13,7 +12,7 @@ import {
   withChoices,
   withoutChoices,
 } from '../state.ts';
-import { takeOrAsk } from '../ui.ts';
+import { askName, type NamePart } from './ask-name.ts';
 import { connect } from './connect.ts';
 import { folderOptions, type ReleaseOption } from './folder-options.ts';
 import {
@@ -186,42 +185,4 @@ async function askNewTarget(
     state = partial;
     typed = { ...typed, [first]: undefined };
   }
-}
-
-type NamePart = 'namespace' | 'release';
-
-interface NameOptions {
-  readonly taken?: FoundReleases['releases'];
-  /** The name that the user has already typed on a list. */
-  readonly typed?: string | undefined;
-}
-
-const adviceIfTaken: Readonly<Record<NamePart, string>> = {
-  namespace: 'Choose another namespace, or go back for another name.',
-  release: 'Choose another name, or go back for another namespace.',
-};
-
-/** Asks for the namespace or the name of the release, without connecting to it. */
-export async function askName(
-  state: WizardState,
-  what: NamePart,
-  { taken = [], typed }: NameOptions = {},
-): Promise<WizardState | undefined> {
-  const reply = await takeOrAsk(state.ui, typed, {
-    title: what === 'namespace' ? 'Which namespace?' : 'What is the release called?',
-    value: state.choices[what],
-    check: (text) => {
-      const name = text.trim();
-      const { namespace, release } = withChoices(state, { [what]: name }).choices;
-      if (taken.some((other) => other.namespace === namespace && other.name === release))
-        return {
-          message: `Namespace ${namespace} already has a release called ${release}.`,
-          next: adviceIfTaken[what],
-        };
-      const message = explainBadName(what, name);
-      const valid = correctName(what, name);
-      return message ? { message, ...(valid && { next: `Try ${valid}.` }) } : undefined;
-    },
-  });
-  return reply.kind === 'chosen' ? withChoices(state, { [what]: reply.value.trim() }) : undefined;
 }

@@ -33,7 +33,8 @@ import {
   withChoices,
   withoutChoices,
 } from '../state.ts';
-import type { KeyAction } from '../ui.ts';
+import type { KeyAction, Option } from '../ui.ts';
+import { askName } from './ask-name.ts';
 import { contextFor } from './context-for.ts';
 import {
   chooseBesideReleases,
@@ -125,6 +126,13 @@ interface Refusal {
   readonly session?: Session;
 }
 
+const otherNamespace: Option = {
+  value: 'namespace',
+  label: 'Use another namespace',
+  hint: 'type its name',
+  isNewer: true,
+};
+
 /** @returns the state with which to try again; undefined if the user leaves */
 async function chooseRecovery(
   state: WizardState,
@@ -143,6 +151,7 @@ async function chooseRecovery(
       backLabel,
       lines: problems.flatMap(problemLines),
       options: [
+        ...(session ? [otherNamespace] : []),
         { value: 'retry', label: 'Try again' },
         ...(hasOtherContext ? [{ value: 'other', label: 'Use another cluster' }] : []),
         {
@@ -159,7 +168,10 @@ async function chooseRecovery(
     }
     if (reply.kind !== 'chosen') return undefined;
     if (reply.value === 'offline') return 'offline';
-    const next = reply.value === 'other' ? await chooseCluster(state) : state;
+    if (reply.value === 'retry') return state;
+    const next = await (reply.value === 'other'
+      ? chooseCluster(state)
+      : askName(state, 'namespace'));
     if (next) return next;
   }
 }

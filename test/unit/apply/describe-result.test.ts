@@ -16,7 +16,7 @@ test.each([
   ['Downgraded to 0.1.0.', { manifest: manifestOf('0.1.0') }],
   ['Switched to 0.1.0.', { manifest: manifestOf('0.1.0'), workingRevision: 1 }],
   ['Volumes grew to 80Gi.', row('Volumes', '50Gi', '80Gi', { grows: true })],
-  ['Changed the settings for volumes.', row('Volumes', 'none', '80Gi')],
+  ['Volumes: none → 80Gi.', row('Volumes', 'none', '80Gi')],
   ['Scaled to 5 replicas.', row('Replicas', '3', '5', { replicas: 5 })],
   ['The chart is now 0.6.0.', row('Chart', '0.5.0', '0.6.0')],
   ['Changed priorityClassName.', { values: { priorityClassName: 'high' } }],
@@ -56,7 +56,7 @@ test('does not report a class as changed while the PVCs keep theirs', () => {
     },
   };
   expect(describeResult(change as unknown as InstallChange)).toEqual([
-    'Changed the settings for new volumes.',
+    'Changed new volumes.',
     ...change.notes.keptVolumes,
   ]);
 });

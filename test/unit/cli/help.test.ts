@@ -57,6 +57,12 @@ describe('help', () => {
     expect(helpFor([name, '--help'], 80, true)).toBe(helpOf(name));
   });
 
+  it('names the flags of the five choices with install -h', () => {
+    expect(helpFor(['install', '-h'], 80, true)).toMatch(
+      /Choices: --backend, --replicas, --mesh, --autoscaling, --service-monitor/,
+    );
+  });
+
   it('a flag in two groups is parsed the same way in both', () => {
     for (const flag of flagTable) {
       const twins = flagTable.filter(({ name }) => name === flag.name);

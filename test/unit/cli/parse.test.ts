@@ -41,6 +41,14 @@ describe('parseInvocation', () => {
     ]);
   });
 
+  it('takes a long flag with one dash for one mistake, and repeats no other word', () => {
+    expect(messages('install -preset nats')).toEqual([
+      'There is no flag -preset. Did you mean --preset?',
+    ]);
+    expect(messages('install -yzebra')).toEqual(['There is no flag -z']);
+    expect(messages('install -yn flows')).toEqual([]);
+  });
+
   it('suggests the right flag for one with a long dash, once each', () => {
     expect(messages('install —preset evaluation –-namespace flows –yes —context=lab –n a')).toEqual(
       [

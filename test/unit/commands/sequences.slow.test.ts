@@ -77,7 +77,9 @@ test('helm-style command lines behave as they do in helm', async () => {
 test('the review says that XERV cannot log in to a new bundled NATS', async () => {
   const { run } = await open();
   const nats = '--backend nats --nats-bundled';
-  expect(await run(`install ${nats} --dry-run`)).toContain('XERV cannot log in');
+  expect(await run(`install ${nats} --dry-run`)).toContain(
+    'stays idle until XERV supports its login',
+  );
   await run('install --preset evaluation --yes');
   expect(await run(`upgrade ${nats} --confirm=xerv`)).toContain('requires a login');
   expect(await run('upgrade --log-level warn --dry-run')).not.toContain('requires a login');

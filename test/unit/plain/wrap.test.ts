@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { wrap, wrapForScreen } from '../../../src/plain/wrap.ts';
 import { cmd } from '../../../src/shell/command.ts';
+import { tooWide } from '../../../src/shell/print.ts';
 import { printed } from '../../support/printed.ts';
 
 describe('fold', () => {
@@ -87,12 +88,8 @@ describe('foldRows', () => {
   });
 
   it('shows nothing of a command that it cannot break', () => {
-    expect(wrapForScreen(command, 12, 'posix')).toBe(
-      'This command does not fit here. Add --plain to see it.',
-    );
+    expect(wrapForScreen(command, 12, 'posix')).toBe(tooWide);
     const long = cmd`kubectl apply -f ${`https://example.com/${'releases/'.repeat(9)}a.yaml`}`;
-    expect(wrapForScreen(long, 80, 'posix')).toBe(
-      'This command does not fit here. Add --plain to see it.',
-    );
+    expect(wrapForScreen(long, 80, 'posix')).toBe(tooWide);
   });
 });

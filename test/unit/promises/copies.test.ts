@@ -13,7 +13,7 @@ const here = '--context lab';
 const label = 'podLabels: {team: orders}\n';
 const slip = 'image: {repository: registry.example/unpullable}\n';
 const variable = (name: string) => `extraEnv: [{name: ${name}, value: a}]\n`;
-const inReview = (number = 1) => `Its old text stays in ./${file}.${number}.`;
+const inReview = (number = 1) => `; backup in ./${file}.${number}`;
 const inOutcome = (number = 1) => `The old content of ./${file} is kept in ./${file}.${number}.`;
 const outcomeOf = (stdout: string) => JSON.parse(stdout.trim().split('\n').at(-1) ?? '');
 
@@ -97,7 +97,7 @@ describe('a rollback', () => {
         return outcome === 'failed' ? 500 : undefined;
       };
       const { stdout } = await run('rollback --yes -o json');
-      expect(stdout).toContain(inReview());
+      expect(stdout).toContain(`Its old text stays in ./${file}.1.`);
       const copies = [{ file: `./${file}`, path: `./${file}.1` }];
       expect(outcomeOf(stdout)).toMatchObject({ outcome, copies });
     },
@@ -118,7 +118,7 @@ describe('a rollback', () => {
     await symlink('real.yaml', path);
     const { stdout } = await run('rollback --yes');
     const copy = await realpath(join(directory, 'real.yaml.1'));
-    for (const verb of ['stays', 'is kept']) expect(stdout).toContain(`${verb} in ${copy}.`);
+    for (const verb of ['backup', 'is kept']) expect(stdout).toContain(`${verb} in ${copy}`);
   });
 });
 
@@ -334,7 +334,7 @@ test.each(['text', 'json'])('an uninstall names its copy, as %s', async (format)
   writeFileSync(join(directory, 'xerv-values-lab-xerv-xerv-kept.yaml'), label);
   const { stdout } = await run(`uninstall --yes -o ${format}`);
   expect(stdout).toMatch(
-    /Its old text stays in \S+-kept\.yaml\.1\..*is kept in \S+-kept\.yaml\.1\./s,
+    /(?:backup|stays) in \S+-kept\.yaml\.1\b.*is kept in \S+-kept\.yaml\.1\./s,
   );
 });
 

@@ -64,7 +64,7 @@ describe('a call without values', () => {
     const { run, read, saved } = await installed();
     const { code, stdout, stderr } = await run(`${line} --yes`);
     expect(code).toBe(0);
-    expect(stdout).toContain('Its old text stays in ./xerv-values.yaml.1.');
+    expect(stdout).toMatch(/drops .+; backup in \.\/xerv-values\.yaml\.1/);
     expect(await read('xerv-values.yaml.1')).toBe(saved);
     expect(await read('xerv-values.yaml')).not.toContain('auth:');
     expect(/^.*\n\n.*install has no values/.test(stdout)).toBe(warns);
@@ -130,9 +130,9 @@ describe('--set of one field in a list', () => {
     const { run, directory } = await openLab();
     await run(`${install} --yes`);
     for (const more of ['extraEnv[1].value=b', 'extraEnv[2].name=C,extraEnv[2].value=c'])
-      expect((await run(`${install},${more} --yes`)).text).not.toContain('It loses values');
+      expect((await run(`${install},${more} --yes`)).text).not.toContain('; backup in');
     expect(await readdir(directory)).not.toContain('xerv-values.yaml.1');
-    expect((await run(`${install} --yes`)).text).toContain('It loses values');
+    expect((await run(`${install} --yes`)).text).toContain('drops values; backup in');
     expect(await readdir(directory)).toContain('xerv-values.yaml.1');
   });
 

@@ -36,10 +36,10 @@ test('every command works, and says what it leaves out', async () => {
     [
       `upgrade --yes ${extra(worker('jobs', 'worker:2'))}`,
       unwatched,
-      'none stops in namespace xerv',
+      'no restarts in namespace xerv',
     ],
     ['restart --yes', 'Deployment/worker in namespace jobs does not restart.'],
-    [`upgrade --yes ${extra()}`, 'none stops in namespace xerv'],
+    [`upgrade --yes ${extra()}`, 'no restarts in namespace xerv'],
     ['rollback --yes', unwatched],
     ['uninstall --keep-data --yes'],
   ]) {

@@ -24,10 +24,9 @@ const plan = {
   ],
   change: {
     target: {},
-    steps: [
-      { kind: 'write-values', name: 'write the values' },
-      { kind: 'helm', writes: true },
-    ],
+    steps: [{ kind: 'write-values' }, { kind: 'helm', writes: true }],
+    manifest: { text: '', objects: [] },
+    valuesFile: { shown: 'values.yaml' },
     running: [],
     recorded: [],
     createNamespace: false,
@@ -53,8 +52,9 @@ test('the wizard’s review shows failures, then the table, then the warnings, a
     '7 warnings below',
     'Deployment/xerv: 1 pod to restart',
     ...['Raft', '1, 2, 3, 4, 2 more in the details'],
+    '',
     'Secret/1, Secret/2, Secret/3, Secret/4, 2 more in the details',
-    'write the values',
+    'values.yaml',
     '',
     '1 volume of 1Gi: DELETED with all data (data-0)',
     ...['a notice', 'about XV-1 (XV-1)', 'about XV-2 (XV-2)', 'about XV-3 (XV-3)'],
@@ -79,7 +79,9 @@ test('the wizard’s review folds the topics that are off, and names new volumes
     const shown = reviewScreen({ ...withReview({ choices }), preview } as unknown as Plan);
     return shown.map(({ label, text }) => `${label}: ${text}`).join('\n');
   };
-  expect(rowsWith('created')).toContain('Volumes: 1Gi each\nNot used: mesh, autoscaling\nValues');
+  expect(rowsWith('created')).toContain(
+    'Volumes: 1Gi each; class cannot change later\nNot used: mesh, autoscaling\nValues',
+  );
   expect(rowsWith('created')).not.toContain('Data');
   expect(rowsWith('used')).toContain('Data: 1 volume of 1Gi: already there');
 });

@@ -11,7 +11,7 @@ import { kubectlCommand } from '../../../src/shell/cluster-commands.ts';
 import { cmd, pack, startedAs, unpack } from '../../../src/shell/command.ts';
 import { detectShell } from '../../../src/shell/dialects.ts';
 import { findOwnProgram } from '../../../src/shell/own-program.ts';
-import { printCommands } from '../../../src/shell/print.ts';
+import { printCommands, tooWide } from '../../../src/shell/print.ts';
 import { applySets } from '../../../src/values/set.ts';
 import { setFlag } from '../../../src/values/set-flag.ts';
 import { onWindows } from '../../support/platform.ts';
@@ -76,9 +76,7 @@ test.each(['pwsh-on-windows', 'windows-powershell'] as const)(
     const line = 'kubectl --context playground -n xerv describe pod xerv-0 --show-events';
     const text = `See why: ${cmd`kubectl ${line.split(' ').slice(1)}`}`;
     expect(wrapForScreen(text, line.length, shell)).toBe(`See why:\n${line}`);
-    expect(wrapForScreen(text, line.length - 1, shell)).toBe(
-      'See why: Widen the window or add --plain to see this command.',
-    );
+    expect(wrapForScreen(text, line.length - 1, shell)).toBe(`See why:\n${tooWide}`);
   },
 );
 

@@ -169,8 +169,8 @@ const cases: readonly Case[] = [
   },
   {
     fault: 'repeats: the review asks for consent, but changes nothing',
-    good: review([change, 'Pods           none stops']),
-    bad: review(['Pods           none stops', 'To undo        roll back to revision 3']),
+    good: review([change, 'Pods           no restarts']),
+    bad: review(['Pods           no restarts', 'To undo        roll back to revision 3']),
   },
 ];
 

@@ -1,44 +1,15 @@
-import { PassThrough } from 'node:stream';
 import { setImmediate, setTimeout } from 'node:timers/promises';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { withoutColours } from '../../../src/base/printable.ts';
 import type { Diagnosis, ReleaseEvent } from '../../../src/release/events.ts';
 import { concludeDone, type Outcome, progressNews, step } from '../../../src/release/outcome.ts';
 import { describePod } from '../../../src/release/rollout/pod-state.ts';
-import { openInkUi } from '../../../src/ui/open.tsx';
+import { cmd } from '../../../src/shell/command.ts';
 import { keepingInput } from '../../../src/wizard/questions/keep-input.ts';
 import type { Ui } from '../../../src/wizard/ui.ts';
-import { foldersWith, noFolders } from '../../support/folders.ts';
+import { foldersWith } from '../../support/folders.ts';
+import { openScreens } from '../../support/screens.ts';
 import { makePod } from '../../support/snapshots.ts';
-
-function openScreens(folders = noFolders) {
-  const nothing = () => {};
-  const terminal = { isTTY: true, columns: 80, rows: 24 };
-  const keyboard = { ...terminal, setRawMode: nothing, ref: nothing, unref: nothing };
-  const stdin = Object.assign(new PassThrough(), keyboard);
-  const stdout = Object.assign(new PassThrough(), terminal);
-  let drawn = '';
-  stdout.on('data', (chunk) => {
-    drawn += chunk;
-  });
-  const untilDrawn = (text: string) =>
-    vi.waitFor(() => expect(withoutColours(drawn)).toContain(text), 20_000);
-  const ui = openInkUi({
-    stdin: stdin as unknown as NodeJS.ReadStream,
-    stdout: stdout as unknown as NodeJS.WriteStream,
-    unicode: true,
-    shell: 'posix',
-    folders,
-    signal: new AbortController().signal,
-    interrupt: nothing,
-  });
-  onTestFinished(ui.close);
-  const rowsDrawn = (part: RegExp) =>
-    withoutColours(drawn.slice(drawn.lastIndexOf(' XERV')))
-      .split('\n')
-      .filter((row) => part.test(row));
-  return { ui, stdin, stdout, untilDrawn, rowsDrawn };
-}
 
 test('late output from a login program does not disturb the open question', async () => {
   const { ui, stdin, untilDrawn } = openScreens();
@@ -548,4 +519,21 @@ test('a long text says how many of its lines follow', async () => {
   const { ui, untilDrawn } = openScreens();
   void ui.read('Details', Array(30).fill('line').join('\n'));
   await untilDrawn('↓ 11 more lines');
+});
+
+test('Ctrl+L prints a command that is too wide whole, and Enter returns to the screen', async () => {
+  const { ui, stdin, untilDrawn } = openScreens();
+  const url = `https://example.com/${'long/'.repeat(20)}api.yaml`;
+  const lines = [{ text: 'Install the API.' }, { text: cmd`kubectl apply -f ${url}` }];
+  const reply = ui.choose({ title: 'Missing', lines, options: [{ value: 'ok', label: 'Go' }] });
+  await untilDrawn('Install the API.\n Press ctrl+l to see this command');
+
+  stdin.write('\u000c');
+  await untilDrawn(`\nkubectl apply -f ${url}\n\nPress Enter to return`);
+  stdin.write('\n');
+  await vi.waitFor(() => expect(stdin.readableLength).toBe(0));
+  await setTimeout(100);
+  stdin.write('\r');
+
+  expect(await reply).toEqual({ kind: 'chosen', value: 'ok' });
 });

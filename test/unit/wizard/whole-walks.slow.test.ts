@@ -65,7 +65,7 @@ test('a load balancer with the API key needs no typed name', async () => {
   );
   expect(last?.text).toMatch(/Access +Load balancer, API key required/);
   expect(last?.text).toContain('Without TLS, the API key can be read in transit.');
-  expect(last?.text).toMatch(/In total +1 pod, 125m CPU, 288Mi memory/);
+  expect(last?.text).toMatch(/Needs +1 pod, 125m CPU, 288Mi memory/);
   expect([code, text]).toEqual([0, expect.stringContaining('Callers need the API key.')]);
   expect(deployedValues(api)).toMatchObject({ auth: { enabled: true } });
   expect(JSON.stringify((await wizard([], '--context lab')).last?.panel)).toContain(

@@ -32,7 +32,7 @@ export const reviewChangesSomething: Rule = ({ whole, columns }) => {
     return [];
   const changes = paragraphsOf(whole.body, columns).filter(
     ({ label, text, indent }) =>
-      indent === 1 && label !== '' && label !== 'To undo' && text !== 'none stops',
+      indent === 1 && label !== '' && label !== 'To undo' && text !== 'no restarts',
   );
   return changes.length === 0 ? ['the review asks for consent, but changes nothing'] : [];
 };

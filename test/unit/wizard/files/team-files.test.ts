@@ -46,7 +46,7 @@ test('a merge says how to remove the values that it keeps, without a command', a
   const { wizard, write } = await deployTeamFile('podLabels: {team: a, debug: b}');
   await write('podLabels: {team: c}');
 
-  const { last } = await wizard(['Merge my files'], '--context lab');
+  const { last } = await wizard(['Apply my files'], '--context lab');
 
   expect(last?.text).toContain(
     'Your usual install, with all its files, presets and flags, removes',

@@ -249,7 +249,7 @@ test('one fix makes the KEDA preset scale on CPU', async () => {
   expect(last?.text).not.toMatch(/XV-210|XV-411/);
 });
 
-describe('Merge my files', () => {
+describe('Apply my files', () => {
   async function withFiles(...lines: string[]): Promise<Lab> {
     const lab = await openLab();
     const write = (name: string, text: string) => writeFile(join(lab.directory, name), text);
@@ -265,7 +265,7 @@ describe('Merge my files', () => {
 
   test('is blocked after a deploy with an unnamed file', async () => {
     const { wizard } = await withFiles('install -f base.yaml -f OUTSIDE');
-    const { screens, writes } = await wizard(['Merge my files', 'y'], here);
+    const { screens, writes } = await wizard(['Apply my files', 'y'], here);
     expect(screens[0]?.options?.[0]?.blocked).toBeDefined();
     expect(JSON.stringify(screens[0]?.panel)).not.toContain('differ');
     expect(writes).toEqual([]);
@@ -273,7 +273,7 @@ describe('Merge my files', () => {
 
   test('keeps the order of the last command, names the folder, and is not preselected', async () => {
     const lab = await withFiles('install -f prod.yaml', 'upgrade -f base.yaml -f prod.yaml');
-    const { screens, last } = await lab.wizard(['Merge my files'], here);
+    const { screens, last } = await lab.wizard(['Apply my files'], here);
     expect(screens[0]?.cursor).toBe('Upgrade');
     expect(screens[0]?.options?.[0]?.hint).toContain('base.yaml, then prod.yaml');
     expect(last?.text).toContain(lab.directory);

@@ -67,8 +67,8 @@ dispatch:
     heartbeatIntervalMs: 100
   # Which Redis server to use and how, if the backend is redis.
   redis:
-    # One Redis connection URL (redis://, rediss://). A URL with a password is put into a Secret
-    # of the release.
+    # One Redis connection URL (redis://, rediss://). Use a Redis without cluster mode. A URL
+    # with a password is put into a Secret of the release.
     # Example:
     #   url: redis://redis:6379
     url: ""

@@ -114,7 +114,7 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
       'until-next-change',
     );
 
-  const result = deps.writes.any() ? describeResult(change, held) : upToDate;
+  const result = deps.writes.any() ? describeResult(change, held, progress.xervPods) : upToDate;
   return yield* concludeDone({
     message: [...result, doneMessage(progress.rollout, shortfall) + describeRestarts(attempt)].join(
       ' ',

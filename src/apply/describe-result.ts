@@ -1,8 +1,10 @@
 import { counted, joinWithAnd } from '../base/text.ts';
 import { isNewer } from '../base/versions.ts';
-import { type ChangedRow, describeSides, type Switch } from '../questions/describe.ts';
+import type { Pod } from '../cluster/objects/objects.ts';
+import { type ChangedRow, describeSides } from '../questions/describe.ts';
 import { pipelineSourceOf } from '../release/pipelines/own.ts';
 import type { HeldPods } from '../release/rollout/held-pods.ts';
+import { meshOfPods } from '../release/status/status-setup.ts';
 import type { Change, InstallChange } from '../release/types.ts';
 import { imageIn, versionIn } from '../release/xerv-version.ts';
 import { diffTrees } from '../values/diff.ts';
@@ -11,8 +13,12 @@ import { printPath, summarisePaths } from '../values/path.ts';
 import type { Attempt } from './steps/step.ts';
 
 /** Says what a change has done, in short sentences: `Upgraded to 0.2.0.`, `Volumes grew to 80Gi.` */
-export function describeResult(change: Attempt['change'], held?: HeldPods): readonly string[] {
-  const action = held ? [describeHeld(change, held)] : describeAction(change);
+export function describeResult(
+  change: Attempt['change'],
+  held?: HeldPods,
+  xervPods: readonly Pod[] = [],
+): readonly string[] {
+  const action = held ? [describeHeld(change, held)] : describeAction(change, xervPods);
   return [...action, ...(change.notes.keptVolumes ?? [])];
 }
 
@@ -24,7 +30,7 @@ function describeHeld({ action }: Change, { old }: HeldPods): string {
     : `The ${action} is applied, but ${pods} not run it yet.`;
 }
 
-function describeAction(change: Attempt['change']): readonly string[] {
+function describeAction(change: Attempt['change'], xervPods: readonly Pod[]): readonly string[] {
   switch (change.action) {
     case 'rollback': {
       const [before, after] = versionsOf(change);
@@ -36,11 +42,11 @@ function describeAction(change: Attempt['change']): readonly string[] {
     case 'install':
       return [`Installed ${versionIn(change.manifest.objects) ?? 'the release'}.`];
     case 'upgrade':
-      return describeUpgrade(change);
+      return describeUpgrade(change, xervPods);
   }
 }
 
-function describeUpgrade(change: InstallChange): readonly string[] {
+function describeUpgrade(change: InstallChange, xervPods: readonly Pod[]): readonly string[] {
   if (change.notes.onlyStoresValues) return ['The values are stored, and XERV runs as before.'];
 
   const version = describeVersion(change);
@@ -54,7 +60,7 @@ function describeUpgrade(change: InstallChange): readonly string[] {
 
   // The largest change comes first.
   const sentences = [
-    ...switches.map(({ switched }) => switched && describeSwitch(switched)),
+    ...switches.map((row) => describeSwitch(row, xervPods)),
     version,
     ...rows.filter(({ id }) => id !== 'chart').map(describeRow),
     describePipeline(change),
@@ -87,9 +93,14 @@ function describeOthers(rows: readonly ChangedRow[], { notes }: Change): string 
 const isPartOf = ({ label, ids = [] }: ChangedRow, row: ChangedRow): boolean =>
   row.label === label || (row.id === 'replicas' && ids.includes('autoscaling'));
 
-function describeSwitch({ from, to }: Switch): string {
+function describeSwitch({ switched, ids }: ChangedRow, xervPods: readonly Pod[]): string {
+  const { from, to } = switched ?? {};
   if (from && to) return `Switched from ${from} to ${to}.`;
-  return to ? `Turned on ${to}.` : `Turned off ${from}.`;
+  if (to) return `Turned on ${to}.`;
+  // The namespace can put the pods into a mesh, whatever the values say.
+  return ids?.includes('mesh') && meshOfPods(xervPods)
+    ? `The values no longer select ${from}, but the pods are still in a mesh.`
+    : `Turned off ${from}.`;
 }
 
 const versionsOf = ({ running, manifest }: Change) => [running, manifest.objects].map(versionIn);

@@ -26,6 +26,7 @@ import { ingressCertificateCheck } from './network/ingress-certificate.ts';
 import { keyInTransitCheck } from './network/key-in-transit.ts';
 import { networkChecks } from './network/network.ts';
 import { networkPolicyChecks } from './network/network-policy.ts';
+import { meshPolicyCheck } from './network/network-policy-mesh.ts';
 import { servedHostsCheck } from './network/served-hosts.ts';
 import { servedPathsCheck } from './network/served-paths.ts';
 import { serviceNumbersCheck } from './network/service-numbers.ts';
@@ -131,6 +132,7 @@ export const catalogue: readonly Check[] = [
   ...ingressChecks,
   ingressCertificateCheck,
   ...gatewayChecks,
+  meshPolicyCheck,
   ...networkPolicyChecks,
   ...webhookChecks.map(blameNamedProxy),
   ...capacityChecks.map(blameProxySize),

@@ -1,3 +1,4 @@
+import { findMeshCutOff } from '../checks/network/network-policy-mesh.ts';
 import { keptVolumesOf } from '../checks/release/kept-volumes.ts';
 import { takeOverCheck } from '../checks/release/take-over.ts';
 import { type Hook, hooksToRun } from '../cluster/helm/hooks.ts';
@@ -59,6 +60,7 @@ export function toInstallChange(
       blockedPaths: Object.fromEntries(
         findings.flatMap(({ closes, message }) => (closes ? [[closes, message]] : [])),
       ),
+      meshCutOff: findMeshCutOff(findings),
       leftBehind: files.leftBehind,
       withoutFiles: files.withoutFiles,
       forgottenAdvice: files.forgottenAdvice,

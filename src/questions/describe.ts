@@ -68,7 +68,7 @@ export interface ChangedRow {
 }
 
 /** The names of the old and the new choice, such as `Redis` and `Raft`. Undefined stands for none. */
-export type Switch = Readonly<Record<'from' | 'to', string | undefined>>;
+type Switch = Readonly<Record<'from' | 'to', string | undefined>>;
 
 const mainChoices: readonly QuestionId[] = ['backend', 'mesh', 'autoscaling'];
 

@@ -1,3 +1,4 @@
+import type { Finding } from '../checks/types.ts';
 import type { Hook, HookOptions } from '../cluster/helm/hooks.ts';
 import type { ChartNote } from '../cluster/helm/storage/chart-note.ts';
 import type { FilesNote } from '../cluster/helm/storage/files-note.ts';
@@ -121,6 +122,8 @@ interface ChangeNotes {
   readonly keptVolumes?: readonly string[];
   /** Access paths to the API that will not work, and why. */
   readonly blockedPaths?: BlockedPaths;
+  /** The warning that the NetworkPolicy cuts off the mesh. */
+  readonly meshCutOff?: Finding | undefined;
   /** Says that the pipeline's file has an edit that this change does not deploy. */
   readonly editedPipeline?: readonly string[];
   /** Names the user's `-f` files that lack this change. */

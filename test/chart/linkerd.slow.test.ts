@@ -263,6 +263,9 @@ test.concurrent('TrafficSplit is used only without HTTPRoute', async () => {
 test.concurrent('NOTES show the canary’s share, and warn if all weights are 0', async () => {
   const notes = await renderNotes(split());
   expect(notes).toContain('Canary xerv-canary: 100 of 1000 requests from callers in the mesh.');
+  expect(notes).toContain('until you restart that caller');
+  expect(notes).toContain('proxy-wait-before-exit-seconds: "4" in podAnnotations');
+  expect(notes).toContain('--all-containers');
   expect(notes).not.toContain('WARNING: both weights');
   expect(await renderNotes(split({ stableWeight: 0, canaryWeight: 0 }))).toContain(
     'WARNING: both weights of serviceMesh.linkerd.trafficSplit.canary are 0, so every request fails.',

@@ -1,8 +1,19 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
+import { applyChanges } from '../../src/checks/fixes.ts';
+import { findPodMesh } from '../../src/checks/mesh/pod-mesh.ts';
+import { unnumbered } from '../../src/checks/types.ts';
 import { parseManifest } from '../../src/cluster/objects/manifest.ts';
 import type { Tree } from '../../src/values/tree.ts';
-import { type CheckSituation, fix, type KnownFacts, runCheck } from '../support/check-input.ts';
+import { makePrometheus, operatorWith } from '../support/check-facts.ts';
+import {
+  type CheckSituation,
+  checkInput,
+  clusterOf,
+  fix,
+  type KnownFacts,
+  runCheck,
+} from '../support/check-input.ts';
 import {
   controller,
   istio,
@@ -87,4 +98,81 @@ test.each<[string, boolean, CheckSituation]>([
   const values = { dispatch: { backend: 'redis' }, replicaCount: 3, ...situation.values };
   const [result] = await runCheck('XV-210', { ...situation, values });
   expect(result?.message.includes('ignores session affinity')).toBe(expected);
+});
+
+const trafficChecks = ['XV-504', 'XV-505', 'XV-507', 'XV-522', 'XV-705'] as const;
+const closedIstio = {
+  ...strictIstio,
+  revisions: [revision('default', { outboundPolicy: 'REGISTRY_ONLY', prometheusMerge: false })],
+};
+const closed = { prometheusOperator: operatorWith(makePrometheus()), namespaces: {} };
+const busy = {
+  service: { type: 'LoadBalancer' },
+  serviceMesh: { istio: { serviceEntry: { enabled: false } } },
+  dispatch: { backend: 'redis', redis: { url: 'redis://cache.example.com' } },
+};
+
+async function trafficWarnings(facts: KnownFacts, values: Tree) {
+  const situation = { facts, values, objects: parseManifest((await render(values)).text) };
+  const results = trafficChecks.map(async (check) =>
+    (await runCheck(check, situation)).map((result) => ({ check, ...result })),
+  );
+  return (await Promise.all(results)).flat().filter(({ status }) => status !== 'pass');
+}
+
+test.each<[string, KnownFacts, string[]]>([
+  [
+    'Istio’s sidecar',
+    { ...closed, ...sidecar, istio: closedIstio },
+    ['XV-504', 'XV-505', 'XV-507', 'XV-705'],
+  ],
+  ['ambient mode', { ...closed, ...ambient, istio: closedIstio }, ['XV-504', 'XV-505']],
+  [
+    'Linkerd',
+    {
+      namespace: namespace(),
+      linkerd: linkerd({ injectsNamespace: true, namespaceInboundPolicy: 'deny' }),
+    },
+    ['XV-522', 'XV-705'],
+  ],
+])('%s gets the same warnings from the namespace as from the values', async (_, facts, checks) => {
+  const selection =
+    (await findPodMesh(checkInput({ values: busy }).values, clusterOf({ facts })))?.selection ?? [];
+  const byValues = await trafficWarnings(facts, applyChanges(busy, selection));
+  expect(byValues.map(({ check }) => check)).toEqual(checks);
+
+  // The chart ignores these values while `serviceMesh.enabled` is false.
+  const ignored = { serviceEntry: { enabled: true }, peerAuthentication: { mtls: 'PERMISSIVE' } };
+  const values = { ...busy, serviceMesh: { istio: ignored } };
+  const byNamespace = await trafficWarnings(facts, values);
+  expect(byNamespace.map(({ check }) => check)).toEqual(checks);
+  for (const warning of byNamespace) {
+    expect(warning).toMatchObject({ status: 'warn', [unnumbered]: true });
+    expect(warning.message).toContain('of the namespace asks for');
+    for (const { changes } of warning.remedies ?? [])
+      if (changes) expect(changes.slice(0, selection.length)).toEqual(selection);
+  }
+});
+
+const nats = { backend: 'nats', nats: { url: 'nats://nats.example.com' } };
+const bypass = { 'traffic.sidecar.istio.io/excludeOutboundPorts': '4222' };
+
+test.each<[string, Tree, string]>([
+  ['an outside NATS', { dispatch: nats }, 'warn'],
+  [
+    'no injection by the chart',
+    mesh('istio', { injection: { enabled: false } }, { dispatch: nats }),
+    'warn',
+  ],
+  ['the team’s own annotation', { dispatch: nats, podAnnotations: bypass }, 'skip'],
+  [
+    'the bundled NATS',
+    { dispatch: { backend: 'nats', nats: { bundled: { enabled: true } } } },
+    'pass',
+  ],
+])('with the namespace’s sidecar and %s, XV-542 gives its result', async (_, values, status) => {
+  const [result] = await runCheck('XV-542', { facts: sidecar, values });
+  expect(result?.status).toBe(status);
+  if (status === 'warn')
+    expect((await render(fix(result, values))).text).toContain('excludeOutboundPorts');
 });

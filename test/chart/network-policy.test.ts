@@ -135,3 +135,12 @@ describe('NOTES warn of', () => {
     );
   });
 });
+
+test.concurrent('with Istio’s sidecars, the tunnel admits clients and entrances, but not Prometheus', async () => {
+  const networkPolicy = { enabled: true, clients: { namespaces: ['frontend'] } };
+  const admitted = await letIn({ ...mesh('istio'), networkPolicy, ingress: { enabled: true } });
+  expect(admitted.filter((one) => one.endsWith(':15008'))).toEqual([
+    'frontend:15008',
+    'ingress-nginx:15008',
+  ]);
+});

@@ -28,7 +28,10 @@ Allowed connections to the pods; the user's own rules come last. Kubelet probes 
 {{- if and (.Values.ingress).enabled (has "openshift-ingress" $entrances.namespaces) (not $controller.podLabels) -}}
 {{- $peers = append $peers (dict "namespaceSelector" (dict "matchLabels" (dict "policy-group.network.openshift.io/ingress" ""))) -}}
 {{- end -}}
-{{- include "xerv.networkPolicy.rule" (list "from" $peers (include "xerv.networkPolicy.clientPorts" . | fromJsonArray)) -}}
+{{- $ports := include "xerv.networkPolicy.clientPorts" . | fromJsonArray -}}
+{{- /* Callers in ambient mode reach a sidecar through Istio's tunnel. It leads to the API, so Prometheus gets no such rule. */ -}}
+{{- if eq (include "xerv.network.mesh" .) "sidecar" }}{{ $ports = append $ports (dict "protocol" "TCP" "port" 15008) }}{{ end -}}
+{{- include "xerv.networkPolicy.rule" (list "from" $peers $ports) -}}
 {{- end -}}
 
 {{/* Namespaces of the ingress controllers and Gateways that publish the API, as a JSON list. */}}

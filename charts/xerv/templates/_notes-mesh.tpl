@@ -24,10 +24,15 @@ STRICT: callers outside the mesh are refused{{ with include "xerv.notes.ways" . 
 {{- end -}}
 
 {{- define "xerv.notes.linkerd" -}}
+{{- $wait := "config.alpha.linkerd.io/proxy-wait-before-exit-seconds" -}}
+{{- $delay := int .Values.shutdownDelaySeconds -}}
+{{- if and (gt $delay 1) (not (hasKey (.Values.podAnnotations | default dict) $wait)) }}
+If linkerd-proxy is a container, not an init container, it stops before XERV, and rollouts lose requests. Then set {{ $wait }}: "{{ sub $delay 1 }}" in podAnnotations.
+{{- end }}
 {{- $split := (.Values.serviceMesh.linkerd).trafficSplit | default dict -}}
 {{- if and $split.enabled (not (include "xerv.isRaft" .)) }}
 {{- $all := add (include "xerv.linkerd.stableWeight" .) (include "xerv.linkerd.canaryWeight" .) }}
-Canary {{ include "xerv.canaryName" . }}: {{ include "xerv.linkerd.canaryWeight" . }} of {{ $all }} requests from callers in the mesh.
+Canary {{ include "xerv.canaryName" . }}: {{ include "xerv.linkerd.canaryWeight" . }} of {{ $all }} requests from callers in the mesh. A busy caller sends none to a new canary until you restart that caller.
 {{- end }}
 {{- end -}}
 

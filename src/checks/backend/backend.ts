@@ -9,7 +9,7 @@ import { type Credential, findCredentials, nameSuspected } from '../../values/cr
 import { printPath } from '../../values/path.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
-import { findNamespaceMesh } from '../mesh/mesh-defaults.ts';
+import { findPodMesh } from '../mesh/pod-mesh.ts';
 import { providerOf } from '../mesh/selected-mesh.ts';
 import { fail, orElse, pass, warn } from '../results.ts';
 import { type Check, type CheckResult, subjects } from '../types.ts';
@@ -156,7 +156,7 @@ export const backendChecks: readonly Check[] = [
       const result = describeSeparatePods(values, given);
       const losesAffinity =
         replicaRange(values).max > 1 &&
-        (providerOf(values) ?? (await findNamespaceMesh(values, cluster)));
+        (providerOf(values) ?? (await findPodMesh(values, cluster)));
       if (!losesAffinity) return result;
       return {
         ...result,

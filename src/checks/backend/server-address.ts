@@ -10,6 +10,7 @@ import { secret } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { comingObjects, findMaker } from '../../facts/own-objects.ts';
+import { isRedisCluster } from '../../facts/reads/known-services.ts';
 import { findServerHosts } from '../../facts/reads/server-services.ts';
 import { type ClusterReader, unwrapOptional } from '../../facts/reads.ts';
 import type { ServiceAddress } from '../../values/addresses.ts';
@@ -28,7 +29,7 @@ import { isUnservedLoopback, warnOfLoopback } from '../network/loopback.ts';
 import { withFound } from '../network/service-address.ts';
 import { fail, orElse, orPass, report, skip, unknown, warn } from '../results.ts';
 import { awaited, skipIfLater } from '../shared/coming-later.ts';
-import { asksAddress, type Check, type CheckResult, type Remedy } from '../types.ts';
+import { asksAddress, type Check, type CheckResult, type Remedy, unnumbered } from '../types.ts';
 import { findServices, judgePort } from './named-services.ts';
 import { unsupportedScheme } from './unsupported-scheme.ts';
 import { adviseUrlSecret } from './url-secret.ts';
@@ -143,6 +144,7 @@ export async function serverAddressProblems(
     ...warnOfReference(server, url),
     ...missing.map((service) => judgeMissing(input, server, url, service, remedies)),
     ...warnOfSentinel(name, hosts, existing),
+    ...(server === 'redis' ? warnOfClusterMode(name, hosts, existing) : []),
     ...(isLoopback ? [warnOfLoopback(name, remedies)] : []),
     ...existing.flatMap(({ live, port }) => judgePort(name, live, port ?? defaultPort(server))),
     // The server's answer would quote a part of the URL.
@@ -182,6 +184,25 @@ function warnOfSentinel(
       next: 'Give an address that always leads to the primary.',
     }),
   ];
+}
+
+/** ElastiCache and MemoryDB mark the endpoint of a cluster with the label clustercfg. */
+function warnOfClusterMode(
+  name: string,
+  hosts: string,
+  services: readonly { readonly live: Service }[],
+): CheckResult[] {
+  const hasLabel = /(^|\.)clustercfg\./i.test(hosts);
+  if (!hasLabel && !services.some(({ live }) => isRedisCluster(live))) return [];
+  const sign = hasLabel
+    ? 'The host has the label clustercfg'
+    : 'A chart for cluster mode has made its Service';
+  const warning = report('warn', {
+    message: `${name} probably leads to a Redis in cluster mode.`,
+    why: `${sign}. XERV’s client talks to one server, and gets errors for the keys of other shards.`,
+    next: 'Use a Redis without cluster mode.',
+  });
+  return [{ ...warning, [unnumbered]: true }];
 }
 
 /** @returns undefined if there is none, if the chart makes its Secret, or if XV-202 reports what is missing */
@@ -262,7 +283,7 @@ export const serverAddressCheck: Check = {
   id: 'XV-201',
   category: 'backend',
   title: 'The backend’s address can work',
-  why: 'No pod can reach a Service that does not exist. The addresses in presets and documentation are only examples. If the URL has a password or is in a Secret, a missing Service is only a warning. The check also warns of other addresses that may not work, such as Sentinel or localhost, and of a password like $(NAME), which nothing fills in.',
+  why: 'No pod can reach a Service that does not exist. The addresses in presets and documentation are only examples. If the URL has a password or is in a Secret, a missing Service is only a warning. The check also warns of other addresses that may not work, such as Sentinel, cluster mode or localhost, and of a password like $(NAME), which nothing fills in.',
   fix: 'Give the address of your server, or a Secret that holds it. For evaluation, use --redis-bundled or --nats-bundled. The bundled NATS requires a login, which XERV 0.1.0 cannot send.',
   reads:
     'dispatch.redis.url, dispatch.nats.url, or the URL in the Secret that the values name, whose credentials are never shown; the Service of that name, and its ports; if the host is wrong, the Services that look like the server',

@@ -23,8 +23,8 @@ import {
 } from '../shared/strict-mtls.ts';
 import { type Check, type CheckResult, type Remedy, subjects, unnumbered } from '../types.ts';
 import { istioPath, withRevision } from './istio-traffic.ts';
-import { findNamespaceMesh, selectMesh, withCause } from './mesh-defaults.ts';
-import { isAmbient, isIstioInjected, providerOf } from './selected-mesh.ts';
+import { inMesh, type PodMesh } from './pod-mesh.ts';
+import { providerOf } from './selected-mesh.ts';
 
 /** The mTLS mode that the values set for a port; undefined if they leave it to the mesh. */
 function ownMode({ serviceMesh }: CheckInput['values'], port: number): string | undefined {
@@ -34,29 +34,42 @@ function ownMode({ serviceMesh }: CheckInput['values'], port: number): string | 
 
 /** Whether the port may refuse plaintext, by the values or by the live mesh settings. */
 const mayBeStrict = ({ values }: Pick<CheckInput, 'values'>, port: number) =>
-  (ownMode(values, port) ?? 'STRICT') === 'STRICT';
+  providerOf(values) !== 'istio' || (ownMode(values, port) ?? 'STRICT') === 'STRICT';
 
 /**
  * The setting that makes a port refuse plaintext connections.
  * @returns undefined if it accepts them, null if unknown
  */
 async function strictSetting(
-  values: CheckInput['values'],
+  input: CheckInput,
   port: number,
   cluster: ClusterReader,
+  { cause }: PodMesh,
 ): Promise<string | undefined | null> {
-  const own = ownMode(values, port);
+  if (cause) return strictSettingOfNamespace(input, port, cluster);
+  const own = ownMode(input.values, port);
   if (own !== undefined)
     return own === 'STRICT' ? 'serviceMesh.istio.peerAuthentication.mtls: STRICT' : undefined;
   const peers = (await cluster.ifKnown(istio))?.peers;
   if (!peers) return null;
-  return peers.mode === 'STRICT'
-    ? `PeerAuthentication ${peers.source}: mtls mode STRICT`
-    : undefined;
+  return peers.mode === 'STRICT' ? describeStrict(peers.source) : undefined;
 }
 
-const isMeshed = ({ values }: Pick<CheckInput, 'values'>) =>
-  isIstioInjected(values) || isAmbient(values);
+async function strictSettingOfNamespace(
+  input: CheckInput,
+  port: number,
+  cluster: ClusterReader,
+): Promise<string | undefined | null> {
+  const [local, found] = await awaitAll([readLocalMode(input, port, cluster), cluster.hint(istio)]);
+  const peers = found?.peers;
+  const mode = local ?? peers?.mode;
+  if (mode !== 'STRICT') return mode === undefined ? null : undefined;
+  return describeStrict(
+    peers?.mode === 'STRICT' ? peers.source : `in namespace ${input.target.namespace}`,
+  );
+}
+
+const describeStrict = (source: string) => `PeerAuthentication ${source}: mtls mode STRICT`;
 
 const modeUnseen = unknown('Could not see whether the mesh accepts plaintext connections.', {
   evidence: ['serviceMesh.istio.peerAuthentication leaves this to the mesh'],
@@ -89,14 +102,19 @@ export const istioStrictChecks: readonly Check[] = [
     reads:
       'enablePrometheusMerge of the mesh; serviceMesh.istio.peerAuthentication, and those of the namespace and the mesh; metrics; with ambient the namespaces of Prometheus',
     applies: (input) =>
-      isMeshed(input) &&
-      input.values.metrics.enabled &&
-      mayBeStrict(input, metricsPort(input.values)),
-    run: ({ values }, cluster) => {
+      input.values.metrics.enabled && mayBeStrict(input, metricsPort(input.values)),
+    run: inMesh(['sidecar', 'ambient'], async (input, cluster, mesh) => {
+      const { values } = input;
       const port = metricsPort(values);
-      if (isAmbient(values)) return judgeAmbientScrape(values, port, cluster);
+      if (mesh.mode === 'ambient')
+        return judgeAmbientScrape(
+          values,
+          port,
+          await strictSetting(input, port, cluster, mesh),
+          cluster,
+        );
       return withRevision(values, cluster, async ({ revision, prometheusMerge, controller }) => {
-        const mode = await strictSetting(values, port, cluster);
+        const mode = await strictSetting(input, port, cluster, mesh);
         if (mode === undefined)
           return pass('Plaintext connections are accepted, including those of Prometheus.');
         if (!controller)
@@ -120,7 +138,7 @@ export const istioStrictChecks: readonly Check[] = [
           ],
         });
       });
-    },
+    }),
   },
   {
     id: 'XV-505',
@@ -131,26 +149,24 @@ export const istioStrictChecks: readonly Check[] = [
     reads:
       'serviceMesh.istio.peerAuthentication, and those of the namespace and the mesh; the namespace’s labels; the Service type; Ingress and HTTPRoute, their classes and controllers',
     mayClose: true,
-    applies: (input) =>
-      providerOf(input.values) !== 'istio' || mayBeStrict(input, input.values.server.apiPort),
-    run: async (input, cluster) => {
-      if (!isMeshed(input)) return judgeNamespaceMesh(input, cluster);
+    applies: (input) => mayBeStrict(input, input.values.server.apiPort),
+    run: inMesh(['sidecar', 'ambient'], async (input, cluster, mesh) => {
       const { values, objects } = input;
       const port = values.server.apiPort;
       const exposures = findExposures(objects);
-      if (exposures.length === 0) return pass('Nothing outside the mesh leads to XERV.');
+      if (exposures.length === 0)
+        return mesh.cause ? [] : pass('Nothing outside the mesh leads to XERV.');
 
-      const mode = await strictSetting(values, port, cluster);
-      if (mode === undefined) return pass('Plaintext connections are accepted.');
+      const mode = await strictSetting(input, port, cluster, mesh);
+      if (mode === undefined) return mesh.cause ? [] : pass('Plaintext connections are accepted.');
       if (mode === null) return modeUnseen;
 
+      const where = mesh.cause ? '' : ': serviceMesh.istio.virtualService.gateways and hosts';
       return judgeExposures(exposures, mode, cluster, [
         acceptPlaintext(values, port),
-        orElse(
-          'publish the API through an Istio gateway: serviceMesh.istio.virtualService.gateways and hosts.',
-        ),
+        orElse(`publish the API through an Istio gateway${where}.`),
       ]);
-    },
+    }),
   },
 ];
 
@@ -161,8 +177,8 @@ async function judgeExposures(
   cluster: ClusterReader,
   remedies: readonly Remedy[],
 ): Promise<CheckResult> {
-  const inMesh = await awaitAll(exposures.map((one) => isServedByIstio(one, cluster)));
-  const plain = exposures.filter((_, index) => !inMesh[index]);
+  const areMeshed = await awaitAll(exposures.map((one) => isServedByIstio(one, cluster)));
+  const plain = exposures.filter((_, index) => !areMeshed[index]);
   const closed = exposures.filter(({ kind }) => kind === 'Service');
   if (closed.length > 0)
     return (closed.every(({ onlyWarns }) => onlyWarns) ? warn : fail)(strictRefusals.Service, {
@@ -183,40 +199,10 @@ async function judgeExposures(
   return pass('Nothing outside the mesh leads to XERV.');
 }
 
-/** Only warns, because earlier releases accepted these installs. */
-async function judgeNamespaceMesh(
-  input: CheckInput,
-  cluster: ClusterReader,
-): Promise<CheckResult[]> {
-  const { values, objects } = input;
-  const exposures = findExposures(objects);
-  const mesh = exposures.length > 0 && (await findNamespaceMesh(values, cluster));
-  if (!mesh || mesh.mode === 'linkerd') return [];
-
-  const [local, found] = await awaitAll([readLocalMode(input, cluster), cluster.hint(istio)]);
-  const peers = found?.peers;
-  if ((local ?? peers?.mode) !== 'STRICT') return [];
-  const source = peers?.mode === 'STRICT' ? peers.source : `in namespace ${input.target.namespace}`;
-
-  const { text, changes = [] } = acceptPlaintext(values, values.server.apiPort);
-  const result = await judgeExposures(
-    exposures,
-    `PeerAuthentication ${source}: mtls mode STRICT`,
-    cluster,
-    [
-      { text, changes: [...(await selectMesh(mesh, values, cluster)), ...changes] },
-      orElse('publish the API through an Istio gateway.'),
-    ],
-  );
-  if (result.status === 'pass') return [result];
-  return [
-    { ...result, status: 'warn', message: withCause(result.message, [mesh]), [unnumbered]: true },
-  ];
-}
-
-/** The API port's mode by the policies in the namespace, where a team may have made an exception for XERV. */
+/** A port's mode by the policies in the namespace, where a team may have made an exception for XERV. */
 async function readLocalMode(
-  { values, objects, target }: CheckInput,
+  { objects, target }: CheckInput,
+  port: number,
   cluster: ClusterReader,
 ): Promise<string | undefined> {
   const live = await cluster
@@ -235,16 +221,19 @@ async function readLocalMode(
     .map((object) => readForCheck(peerAuthentication, object));
 
   const labels = textsAt(xervWorkloadsIn(objects)[0], 'spec', 'template', 'metadata', 'labels');
-  return modeForPods([...others, ...own], labels, values.server.apiPort);
+  return modeForPods([...others, ...own], labels, port);
 }
 
-/** No sidecar serves the metrics in ambient mode, so Prometheus itself must be in the mesh. */
+/**
+ * No sidecar serves the metrics in ambient mode, so Prometheus itself must be in the mesh.
+ * @param mode what `strictSetting` has found
+ */
 async function judgeAmbientScrape(
   values: CheckInput['values'],
   port: number,
+  mode: string | undefined | null,
   cluster: ClusterReader,
 ): Promise<CheckResult> {
-  const mode = await strictSetting(values, port, cluster);
   if (mode === undefined)
     return pass('Plaintext connections are accepted, including those of Prometheus.');
   const [{ prometheuses }, labelsOf] = await awaitAll([

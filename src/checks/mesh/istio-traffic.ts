@@ -7,7 +7,8 @@ import { fail, orElse, pass, skip, unknown, warn } from '../results.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 import { isIstioInstalled, notInstalled } from './istio.ts';
 import { injectionOf } from './istio-injector.ts';
-import { isIstioInjected, providerOf } from './selected-mesh.ts';
+import { inMesh } from './pod-mesh.ts';
+import { providerOf } from './selected-mesh.ts';
 
 export const istioPath = (...path: string[]) => ['serviceMesh', 'istio', ...path];
 
@@ -22,12 +23,12 @@ export const istioTrafficChecks: readonly Check[] = [
     reads:
       'outboundTrafficPolicy of the mesh; serviceMesh.istio.serviceEntry; addresses in the values',
     applies: ({ values }) =>
-      isIstioInjected(values) &&
-      (externalEndpoints(values).length > 0 || backendUrlSecret(values) !== undefined),
-    run: ({ values }, cluster) =>
+      externalEndpoints(values).length > 0 || backendUrlSecret(values) !== undefined,
+    run: inMesh(['sidecar'], ({ values }, cluster) =>
       withRevision(values, cluster, ({ revision, outboundPolicy }) =>
         judgeOutboundTraffic(values, revision, outboundPolicy),
       ),
+    ),
   },
   {
     id: 'XV-508',

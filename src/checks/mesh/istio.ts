@@ -5,7 +5,7 @@ import { namespace } from '../../facts/reads/namespace.ts';
 import { webhooks } from '../../facts/reads/webhooks.ts';
 import { awaitAll, type ClusterReader, type ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
-import { describeAbsent, fail, orElse, pass, skip, unknown, warn } from '../results.ts';
+import { describeAbsent, fail, orElse, pass, skip, unknown, unread, warn } from '../results.ts';
 import { controllerText, describeUpgrade, inspectCommand, restore } from '../shared/add-ons.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
 import {
@@ -14,6 +14,7 @@ import {
   revisionInValues,
   revisionsText,
 } from './istio-injector.ts';
+import { warnOfJoining } from './istio-joining.ts';
 import { type MeshedWorkload, nextProxyRules } from './next-proxy.ts';
 import { isAmbient, isIstioInjected, providerOf, withoutMesh } from './selected-mesh.ts';
 
@@ -53,13 +54,18 @@ export const istioChecks: readonly Check[] = [
     id: 'XV-502',
     category: 'mesh',
     title: 'An Istio control plane injects the sidecar',
-    why: 'Labels choose which control plane injects the sidecar, those of the namespace first. A label that disables injection, or names a missing revision, silently means no sidecar; callers in the mesh, which speak TLS to the pods, then get 503.',
-    fix: 'Name an installed revision with --istio-revision, or correct the namespace’s injection labels.',
+    why: 'Labels choose which control plane injects the sidecar, those of the namespace first. A label that disables injection, or names a missing revision, silently means no sidecar; callers in the mesh, which speak TLS to the pods, then get 503. They also get 503 while a running release joins the mesh, if its DestinationRule demands TLS or HTTP/2.',
+    fix: 'Name an installed revision with --istio-revision, or correct the namespace’s injection labels. To join the mesh without lost requests, set the two values that the check names.',
     reads:
-      'labels istio-injection and istio.io/rev of the namespace; serviceMesh.istio.injection.revision; revisions and tags of Istio; in a rollback or restart, the pods’ labels instead of the values',
+      'labels istio-injection and istio.io/rev of the namespace; serviceMesh.istio.injection.revision; revisions and tags of Istio; in an upgrade, the running pods and the DestinationRule; in a rollback or restart, the pods’ labels instead of the values',
     applies: ({ values }) => isIstioInjected(values),
-    run: async (input, cluster) =>
-      (await checkInjection(input, cluster, revisionInValues(input.values))) ?? notInstalled,
+    run: async (input, cluster) => {
+      const [injection, joining] = await awaitAll([
+        checkInjection(input, cluster, revisionInValues(input.values)).catch(unread),
+        warnOfJoining(input, cluster),
+      ]);
+      return [injection ?? notInstalled, ...joining];
+    },
     nextPod: nextProxyRules('istio-proxy', checkTemplateInjection),
   },
 ];

@@ -11,7 +11,8 @@ import { controllerText, inspectCommand, restore } from '../shared/add-ons.ts';
 import { hasGatewayApi, installGatewayApi } from '../shared/gateway-api.ts';
 import { type Check, type CheckResult, type Remedy, unnumbered } from '../types.ts';
 import { nextProxyRules } from './next-proxy.ts';
-import { isLinkerdInjected, providerOf, withoutMesh } from './selected-mesh.ts';
+import { inMesh } from './pod-mesh.ts';
+import { providerOf, withoutMesh } from './selected-mesh.ts';
 
 type Linkerd = ValueOf<typeof linkerd>;
 
@@ -93,16 +94,16 @@ export const linkerdChecks: readonly Check[] = [
   {
     id: 'XV-522',
     category: 'mesh',
-    title: 'Linkerd lets callers in',
-    why: 'A mesh policy can refuse callers that nothing allows, or callers outside the mesh. XERV is then unreachable, or unreachable from outside.',
-    fix: 'Choose an inbound policy that admits your callers, or allow them with a Linkerd Server and AuthorizationPolicy.',
+    title: 'Linkerd’s default policy lets callers in',
+    why: 'Linkerd’s default policy can refuse every caller, or those outside the mesh. XERV is then unreachable, or unreachable from outside, although its probes pass. A Server that selects the pods overrides that policy, and the check reads no Servers.',
+    fix: 'Choose a default policy that admits your callers, or allow them with a Linkerd Server and AuthorizationPolicy.',
     reads:
-      'the inbound policy in podAnnotations, of the namespace and in ConfigMap linkerd-config; access from outside the cluster',
-    applies: ({ values }) => isLinkerdInjected(values),
-    run: async (input, cluster) => {
+      'the default inbound policy in podAnnotations, of the namespace and in ConfigMap linkerd-config; access from outside the cluster',
+    applies: () => true,
+    run: inMesh(['linkerd'], async (input, cluster) => {
       const found = await cluster.read(linkerd);
       return isInstalled(found) ? judgePolicy(input, found) : notInstalled;
-    },
+    }),
   },
 ];
 
@@ -167,11 +168,13 @@ function findPolicy({ values, target }: CheckInput, found: Linkerd) {
   };
 }
 
+const overridden = 'A Server that selects the pods overrides it.';
+
 function judgePolicy(input: CheckInput, found: Linkerd): CheckResult {
   const { policy, source } = findPolicy(input, found);
   const evidence = [source];
   if (policy === 'deny')
-    return warn('Linkerd refuses every caller that none of your policies allows.', {
+    return warn(`Linkerd’s default policy refuses every caller. ${overridden}`, {
       evidence,
       remedies: [
         {
@@ -184,23 +187,29 @@ function judgePolicy(input: CheckInput, found: Linkerd): CheckResult {
 
   const exposures = findExposures(input.objects);
   if (meshOnly.includes(policy) && exposures.length > 0)
-    return warn('Linkerd refuses these requests, unless the caller in front is in the mesh.', {
-      evidence: [...evidence, ...exposures.map(({ text }) => text)],
-      remedies: [openToAll],
-      [unnumbered]: exposures.every(({ onlyWarns }) => onlyWarns),
-    });
+    return warn(
+      `Linkerd’s default policy refuses these requests, unless the caller in front is in the mesh. ${overridden}`,
+      {
+        evidence: [...evidence, ...exposures.map(({ text }) => text)],
+        remedies: [openToAll],
+        [unnumbered]: exposures.every(({ onlyWarns }) => onlyWarns),
+      },
+    );
 
   const direct = exposures.filter(({ object }) => keepsClientAddress(object));
   if (policy === 'cluster-unauthenticated' && direct.length > 0)
-    return warn('Linkerd refuses callers with an address outside the cluster’s networks.', {
-      evidence: [
-        ...evidence,
-        ...direct.map(({ text }) => `${text}, with externalTrafficPolicy: Local`),
-      ],
-      remedies: [openToAll],
-      [unnumbered]: direct.every(({ onlyWarns }) => onlyWarns),
-    });
-  return pass('Callers are let in.', { evidence });
+    return warn(
+      `Linkerd’s default policy refuses callers from outside the cluster’s networks. ${overridden}`,
+      {
+        evidence: [
+          ...evidence,
+          ...direct.map(({ text }) => `${text}, with externalTrafficPolicy: Local`),
+        ],
+        remedies: [openToAll],
+        [unnumbered]: direct.every(({ onlyWarns }) => onlyWarns),
+      },
+    );
+  return pass(`The default policy lets callers in. ${overridden}`, { evidence });
 }
 
 /** Otherwise the request comes from a node, which counts as the cluster. */

@@ -1,19 +1,11 @@
-import { istio, requestedRevision } from '../../facts/reads/istio.ts';
+import { requestedRevision } from '../../facts/reads/istio.ts';
 import { linkerd } from '../../facts/reads/linkerd.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
 import { webhooks } from '../../facts/reads/webhooks.ts';
 import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import type { Values } from '../../values/schema/index.ts';
 import { getNode } from '../../values/tree.ts';
-import type { ValueChange } from '../types.ts';
-import {
-  allowedMeshNamespaces,
-  isAmbient,
-  isInjected,
-  isIstioInjected,
-  isLinkerdInjected,
-  providerOf,
-} from './selected-mesh.ts';
+import { isAmbient, isIstioInjected, isLinkerdInjected } from './selected-mesh.ts';
 
 /** The ways into a mesh, and the label or annotation that keeps a pod out of each. */
 export const meshModes = {
@@ -78,7 +70,8 @@ export async function meshDefaults(cluster: ClusterReader): Promise<readonly Mes
   return defaults;
 }
 
-function ownChoice(values: Values, mode: MeshMode): unknown {
+/** What the values say in the label or annotation that keeps a pod out of this mesh. */
+export function ownChoice(values: Values, mode: MeshMode): unknown {
   const [section, key] = meshModes[mode].optOut.path;
   return (
     values[section][key] ??
@@ -102,65 +95,6 @@ export async function unaskedProxies(
       // In ambient mode the chart refuses the sidecar.
       !(mode === 'sidecar' && isAmbient(values)),
   );
-}
-
-/** The mesh that carries the pods' traffic although the values do not put them into one. */
-export async function findNamespaceMesh(
-  values: Values,
-  cluster: ClusterReader,
-): Promise<MeshDefault | undefined> {
-  if (isInjected(values) || isAmbient(values) || !(await cluster.hint(namespace))) return undefined;
-  const defaults = (await meshDefaults(cluster)).filter(({ mode }) => !optsOut(values, mode));
-  if (defaults.length === 0) return undefined;
-
-  // Istio still honours the older annotation if the pod has no such label.
-  const sidecarChoice =
-    ownChoice(values, 'sidecar') ?? values.podAnnotations['sidecar.istio.io/inject'];
-  // A label has no effect if the part of Istio that it asks for is known to be missing.
-  const found = await cluster.hint(istio);
-  return defaults.find(({ mode, by }) => {
-    if (mode === 'linkerd') return true;
-    if (mode === 'ambient') return found?.ambient !== false;
-    return (
-      String(sidecarChoice) !== 'false' && (by === 'webhook' || found?.injectsNamespace !== '')
-    );
-  });
-}
-
-/** The changes that tell the chart about the namespace's mesh, and leave mTLS and routing as they are. */
-export async function selectMesh(
-  { mode }: MeshDefault,
-  values: Values,
-  cluster: ClusterReader,
-): Promise<ValueChange[]> {
-  const provider = mode === 'linkerd' ? 'linkerd' : 'istio';
-  const withoutOwnRules =
-    provider === 'istio'
-      ? {
-          'serviceMesh.istio.peerAuthentication.mtls': 'UNSET',
-          'serviceMesh.istio.destinationRule.enabled': false,
-          'serviceMesh.istio.virtualService.enabled': false,
-          'serviceMesh.istio.authorizationPolicy.enabled': false,
-        }
-      : { 'serviceMesh.linkerd.serviceProfile.enabled': false };
-
-  const allowed = allowedMeshNamespaces(values, provider);
-  const controllers =
-    provider === 'istio'
-      ? (await cluster.hint(istio))?.revisions.flatMap(({ controller }) => controller ?? [])
-      : (await cluster.hint(linkerd))?.controllers;
-  const needed = new Set([...allowed, ...(controllers ?? []).map((one) => one.namespace)]);
-  const isCutOff = values.networkPolicy.enabled && needed.size > allowed.length;
-
-  return Object.entries({
-    'serviceMesh.enabled': true,
-    'serviceMesh.provider': provider,
-    ...(provider === 'istio' && { 'serviceMesh.istio.ambient.enabled': mode === 'ambient' }),
-    ...(providerOf(values) !== provider && withoutOwnRules),
-    ...(isCutOff && { 'networkPolicy.mesh.namespaces': [...needed] }),
-  })
-    .map(([key, value]) => ({ path: key.split('.'), value }))
-    .filter(({ path, value }) => getNode(values, path) !== value);
 }
 
 /** Adds the cause to the message of a finding. */

@@ -2,7 +2,7 @@ import type { Values } from '../../values/schema/index.ts';
 import { orElse } from '../results.ts';
 import type { Remedy } from '../types.ts';
 
-type Provider = 'istio' | 'linkerd';
+export type Provider = 'istio' | 'linkerd';
 
 /** The mesh that the values select. */
 export function providerOf({ serviceMesh }: Values): Provider | undefined {

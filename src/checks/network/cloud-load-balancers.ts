@@ -6,8 +6,9 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { servedVersion } from '../../facts/reads/served.ts';
 import { type ClusterReader, unwrapOptional } from '../../facts/reads.ts';
 import { getNode } from '../../values/tree.ts';
-import { isInjected, isIstioInjected } from '../mesh/selected-mesh.ts';
-import { warn } from '../results.ts';
+import { findPodMesh, fitToMesh, type PodMesh } from '../mesh/pod-mesh.ts';
+import { isInjected } from '../mesh/selected-mesh.ts';
+import { pass, warn } from '../results.ts';
 import type { CheckResult } from '../types.ts';
 
 const targetType = 'alb.ingress.kubernetes.io/target-type';
@@ -54,36 +55,54 @@ export function judgeAlb(
   );
 }
 
+const negAnnotation = 'cloud.google.com/neg';
+
 /**
  * GKE copies only an HTTP readiness probe on the serving port, and otherwise asks for /.
+ * It refuses a ClusterIP Service without `negAnnotation`, which it adds by itself in most clusters.
  * Source: kubernetes/ingress-gce, pkg/controller/translator/translator.go
  */
-export function judgeGkeIngress(values: CheckInput['values']): CheckResult | undefined {
-  const hasConfig = Object.keys(values.service.annotations).some((key) =>
+export async function judgeGkeIngress(
+  values: CheckInput['values'],
+  cluster: ClusterReader,
+): Promise<CheckResult> {
+  const { type, annotations } = values.service;
+  const needsAnnotation = type === 'ClusterIP' && !(negAnnotation in annotations);
+  const caveat = needsAnnotation
+    ? ` In a Shared VPC, or with GKE’s network policy, add ${negAnnotation}: '{"ingress": true}' to service.annotations.`
+    : '';
+  const hasConfig = Object.keys(annotations).some((key) =>
     /^(beta\.)?cloud\.google\.com\/backend-config$/.test(key),
   );
-  const cause = whyNoHttpProbe(values);
-  if (hasConfig || !cause) return undefined;
-  return warn(
+  const mesh = values.readinessProbe.enabled ? await findPodMesh(values, cluster) : undefined;
+  const cause = whyNoHttpProbe(values, mesh);
+  if (hasConfig || !cause) return pass(`GKE serves it.${caveat}`);
+
+  const warning = warn(
     'GKE’s load balancer probes /, which XERV does not serve, so it finds no healthy pod.',
     {
       evidence: [cause, 'service.annotations: no cloud.google.com/backend-config'],
       remedies: [
         {
-          text: 'Create a BackendConfig with healthCheck.requestPath /api/v1/health, and name it in the Service’s annotation cloud.google.com/backend-config.',
+          text: `Create a BackendConfig with healthCheck.requestPath /api/v1/health, and name it in the Service’s annotation cloud.google.com/backend-config.${caveat}`,
         },
       ],
     },
   );
+  return fitToMesh(warning, mesh);
 }
 
-function whyNoHttpProbe(values: CheckInput['values']): string | undefined {
+function whyNoHttpProbe(
+  values: CheckInput['values'],
+  mesh: PodMesh | undefined,
+): string | undefined {
   if (!values.readinessProbe.enabled) return 'readinessProbe.enabled: false';
+  // The chart changes the probe only for a proxy that the values ask for.
   if (isInjected(values) && !values.auth.enabled)
     return 'readiness probe: only connects, because of the mesh’s sidecar';
   const keepsProbes =
     String(values.podAnnotations['sidecar.istio.io/rewriteAppHTTPProbers']) === 'false';
-  if (isIstioInjected(values) && !keepsProbes)
+  if (mesh?.mode === 'sidecar' && !keepsProbes)
     return 'readiness probe: Istio moves it to its own port';
   return undefined;
 }

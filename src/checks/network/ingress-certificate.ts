@@ -6,6 +6,7 @@ import {
   ingressTls,
   isServedByAlb,
   listenPorts,
+  needsEqualHost,
   tlsEntriesOf,
 } from '../../cluster/objects/ingress-tls.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
@@ -18,7 +19,7 @@ import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { orElse, pass, warn } from '../results.ts';
 import { awaited } from '../shared/coming-later.ts';
-import { type Check, type CheckResult, subjects } from '../types.ts';
+import { type Check, type CheckResult, subjects, unnumbered } from '../types.ts';
 import { controllerOf } from './ingress.ts';
 
 const ingressesOf = ({ objects }: Pick<CheckInput, 'objects'>) =>
@@ -28,7 +29,7 @@ export const ingressCertificateCheck: Check = {
   id: 'XV-703',
   category: 'network',
   title: 'The Ingress has its certificate',
-  why: 'Without a certificate, requests may travel unencrypted, with the passwords and keys in them. Without its Secret the controller serves its own certificate, which no client trusts. Clients also refuse a certificate that has expired, or is for another host. nginx uses a Secret only for the host of a rule. An AWS load balancer reads no Secret.',
+  why: 'Without a certificate, requests may travel unencrypted, with the passwords and keys in them. Without its Secret the controller serves its own certificate, which no client trusts. Clients also refuse a certificate that has expired, or is for another host. nginx uses a Secret only for the host of a rule, and F5’s NGINX only for an equal host. An AWS load balancer reads no Secret.',
   fix: 'Name the certificate’s Secret with --ingress-tls-secret. Create it, or let cert-manager issue it. For the class alb, add one of the annotations that the check names.',
   reads:
     'the hosts and TLS entries of the Ingress; the hosts and the expiry date of the certificates in its Secrets; annotations that name a certificate; the IngressClasses; whether cert-manager is installed',
@@ -64,9 +65,9 @@ async function judgeIngress(
     return judgeSecret({ name, hosts, ingress }, input, cluster);
   });
   const results = await Promise.all(judged);
-  if (plainHosts.length > 0) results.push(uncoveredWarning(plainHosts));
+  if (plainHosts.length > 0) results.push(uncoveredWarning(plainHosts, controller));
   // Other controllers may choose among all certificates by their names.
-  if ((controller ?? ingressClassOf(ingress))?.includes('nginx'))
+  if (!needsEqualHost(controller) && (controller ?? ingressClassOf(ingress))?.includes('nginx'))
     results.push(...[...names].flatMap((name) => warnIfUnusedByNginx(name, ingress)));
 
   const problems = results.filter(({ status }) => status !== 'pass');
@@ -98,10 +99,17 @@ const noEntryWarning = () =>
     remedies: [{ text: 'Name the Secret with your certificate: ingress.tls.' }],
   });
 
-const uncoveredWarning = (hosts: readonly string[]) =>
-  warn(`The Ingress names no certificate for ${hosts.join(', ')}.`, {
-    remedies: [{ text: 'Add each host to the hosts of an entry in ingress.tls.' }],
-  });
+const uncoveredWarning = (hosts: readonly string[], controller: string | undefined) =>
+  warn(
+    `The Ingress names no certificate for ${hosts.map((host) => host || 'a rule without a host').join(', ')}.`,
+    {
+      ...(needsEqualHost(controller) && {
+        evidence: [`${controller} ignores a wildcard: the hosts must be equal`],
+        [unnumbered]: true,
+      }),
+      remedies: [{ text: 'Add each host to the hosts of an entry in ingress.tls.' }],
+    },
+  );
 
 /**
  * nginx takes the Secret of the first entry that names a rule's host. Without such an entry, it tries

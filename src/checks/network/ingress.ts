@@ -58,7 +58,7 @@ export const ingressChecks: readonly Check[] = [
     id: 'XV-702',
     category: 'network',
     title: 'An ingress controller handles the Ingress',
-    why: 'An Ingress with an unknown class is accepted without an error, but leads nowhere. The Kubernetes project’s ingress-nginx controller has received no fixes since March 2026. An AWS load balancer needs annotations to reach the pods and to probe them. GKE’s needs a BackendConfig if the pods have no HTTP readiness probe, as with a mesh’s sidecar.',
+    why: 'An Ingress with an unknown class is accepted without an error, but leads nowhere. The Kubernetes project’s ingress-nginx controller has received no fixes since March 2026. An AWS load balancer needs annotations to reach the pods and to probe them. GKE’s needs a BackendConfig if the pods have no HTTP readiness probe, as with a mesh’s sidecar. In a Shared VPC, or with GKE’s network policy, it also needs the annotation cloud.google.com/neg on the Service.',
     fix: 'Name an installed class with --ingress-class, or install an ingress controller. For the class alb, add the annotations that the check names.',
     reads:
       'ingress.className and annotations; the Service’s type and annotations; the IngressClasses and which of them is the default; on GKE, the mesh and the readiness probe',
@@ -98,8 +98,7 @@ async function judgeIngress(
   const [classes, api] = await awaitAll([cluster.read(ingressClasses), cluster.hint(server)]);
   const legacy = values.ingress.annotations['kubernetes.io/ingress.class'];
   const wanted = classNameOf(values);
-  if (isServedByGke(api?.distribution ?? '', values))
-    return judgeGkeIngress(values) ?? pass('GKE serves it.');
+  if (isServedByGke(api?.distribution ?? '', values)) return judgeGkeIngress(values, cluster);
 
   const found = findClass(classes, wanted);
   const evidence = [

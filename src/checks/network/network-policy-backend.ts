@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { serverOf } from '../../base/backends.ts';
-import { joinWithAnd } from '../../base/text.ts';
+import { capitalise, joinWithAnd } from '../../base/text.ts';
 import { localObjects, xervWorkloadsIn } from '../../cluster/objects/manifest.ts';
 import { listOf } from '../../cluster/objects/parts.ts';
 import { textsAt } from '../../cluster/objects/rendered.ts';
@@ -26,7 +26,12 @@ const peer = z.object({
 const rule = z.object({ to: listOf(peer), ports: listOf(portRange) });
 const policy = z.object({
   spec: z.optional(
-    z.object({ podSelector: labelSelector, ingress: listOf(rule), egress: listOf(rule) }),
+    z.object({
+      podSelector: labelSelector,
+      policyTypes: listOf(z.string()),
+      ingress: listOf(rule),
+      egress: listOf(rule),
+    }),
   ),
 });
 
@@ -70,7 +75,7 @@ async function findTargetPort(
   return typeof target === 'number' ? target : undefined;
 }
 
-/** @returns undefined if no NetworkPolicy of the release selects XERV's pods */
+/** @returns undefined if no NetworkPolicy of the release limits that direction for XERV's pods */
 function readRules(
   objects: CheckInput['objects'],
   direction: Direction,
@@ -81,7 +86,10 @@ function readRules(
       ({ apiVersion, kind }) => kind === 'NetworkPolicy' && apiVersion === 'networking.k8s.io/v1',
     )
     .map((object) => readForCheck(policy, object).spec)
-    .filter((spec) => !spec?.podSelector || selects(spec.podSelector, labels));
+    .filter((spec) => !spec?.podSelector || selects(spec.podSelector, labels))
+    .filter(
+      (spec) => !spec?.policyTypes.length || spec.policyTypes.includes(capitalise(direction)),
+    );
   return specs.length > 0 ? specs.flatMap((spec) => spec?.[direction] ?? []) : undefined;
 }
 

@@ -80,16 +80,25 @@ export async function findForIngress(
   return found ? [found] : [];
 }
 
-async function findForRoute({ values, target }: CheckInput, cluster: ClusterReader) {
+/** The class and the controller of each Gateway that the HTTPRoute names. */
+export async function findParents(
+  { values, target }: CheckInput,
+  cluster: ClusterReader,
+): Promise<{ className: string; controller: string }[]> {
   const found = await cluster.read(gateways);
   const parents = parentsOf(values, target.namespace).map(({ gateway }) => gateway);
   return found.gateways
     .filter(({ namespace, name }) => parents.includes(`${namespace}/${name}`))
-    .flatMap((gateway) => {
-      if (/^gke-l7-(global-|gxlb)/.test(gateway.class)) return gkeGlobal;
-      const own = found.classes.find(({ name }) => name === gateway.class);
-      return loadBalancers.get(own?.controller ?? '') ?? [];
-    });
+    .map(({ class: className }) => ({
+      className,
+      controller: found.classes.find(({ name }) => name === className)?.controller ?? '',
+    }));
+}
+
+async function findForRoute(input: CheckInput, cluster: ClusterReader): Promise<LoadBalancer[]> {
+  return (await findParents(input, cluster)).flatMap(({ className, controller }) =>
+    /^gke-l7-(global-|gxlb)/.test(className) ? gkeGlobal : (loadBalancers.get(controller) ?? []),
+  );
 }
 
 /** Whether one of the user's rules opens the API to addresses. Only the user knows the right ones. */

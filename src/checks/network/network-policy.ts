@@ -1,25 +1,24 @@
 import type { CheckInput } from '../../facts/check-input.ts';
-import { istio } from '../../facts/reads/istio.ts';
 import { keda } from '../../facts/reads/keda.ts';
-import { linkerd } from '../../facts/reads/linkerd.ts';
 import { namespaces } from '../../facts/reads/namespaces.ts';
 import { networkPlugins } from '../../facts/reads/network-plugins.ts';
 import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
-import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader, ReadError } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
-import { findNamespaceMesh, type MeshMode, selectMesh, withCause } from '../mesh/mesh-defaults.ts';
-import { allowedMeshNamespaces, isInjected, isIstioInjected } from '../mesh/selected-mesh.ts';
-import { fail, orPass, pass, skip, unknown, unread, warn } from '../results.ts';
-import { type Check, type CheckResult, unnumbered } from '../types.ts';
+import { orPass, pass, unknown, unread, warn } from '../results.ts';
+import type { Check, CheckResult } from '../types.ts';
 import { backendUrlSecret, endpointsOf, externalEndpoints } from './endpoints.ts';
 import {
-  findClosedPorts,
   findServerPorts,
   judgeOpenPorts,
   judgeServerPorts,
   namePorts,
 } from './network-policy-backend.ts';
-import { admitController, judgeGuessedController } from './network-policy-controller.ts';
+import {
+  admitController,
+  judgeGuessedController,
+  judgeUnguessedControllers,
+} from './network-policy-controller.ts';
 import { judgeLoadBalancers } from './network-policy-load-balancers.ts';
 import { judgeSelectors } from './network-policy-selectors.ts';
 
@@ -28,43 +27,6 @@ const path = (...keys: string[]) => ['networkPolicy', ...keys];
 
 /** The NetworkPolicy, compared with the cluster. */
 export const networkPolicyChecks: readonly Check[] = [
-  {
-    id: 'XV-710',
-    category: 'network',
-    title: 'The NetworkPolicy lets the proxy reach its control plane',
-    why: 'A proxy that cannot reach its control plane gets no certificate and no routes, and its pod never becomes ready. The chart opens a mesh’s ports only if the values select that mesh.',
-    fix: 'Allow the namespace of the mesh’s control plane in networkPolicy. If the namespace brings the mesh, select it with --mesh. For Istio, add --istio-mtls inherit.',
-    reads:
-      'networkPolicy.mesh.namespaces; the namespace of the mesh’s control plane; the mesh that the namespace asks for, and the rendered rules',
-    applies: isOn,
-    run: async (input, cluster) => {
-      const { values } = input;
-      if (!isInjected(values)) return judgeMeshPorts(input, cluster);
-      const isIstio = isIstioInjected(values);
-      const controllers = isIstio
-        ? (await cluster.read(istio)).revisions.flatMap(({ controller }) => controller ?? [])
-        : (await cluster.read(linkerd)).controllers;
-      const real = namespacesOf(controllers);
-      if (real.length === 0) return skip('The mesh has no control plane in this cluster.');
-      const allowed = values.networkPolicy.mesh.namespaces;
-      const names = allowedMeshNamespaces(values, isIstio ? 'istio' : 'linkerd');
-      const missing = real.filter((name) => !names.includes(name));
-      const evidence = [
-        `networkPolicy.mesh.namespaces: ${allowed.join(', ') || `not set (${names.join(', ')})`}`,
-        `control plane in ${real.join(', ')}`,
-      ];
-      if (missing.length === 0) return pass('It does.', { evidence });
-      return fail(`The NetworkPolicy cuts the proxy off from ${missing.join(', ')}.`, {
-        evidence,
-        remedies: [
-          {
-            text: 'Allow the control plane.',
-            changes: [{ path: path('mesh', 'namespaces'), value: [...names, ...missing] }],
-          },
-        ],
-      });
-    },
-  },
   {
     id: 'XV-711',
     category: 'network',
@@ -129,8 +91,8 @@ export const networkPolicyChecks: readonly Check[] = [
     id: 'XV-712',
     category: 'network',
     title: 'The NetworkPolicy lets Prometheus, KEDA and ingress in',
-    why: 'Clients that the NetworkPolicy does not name are silently blocked: no metrics, no scaling, no requests. A cloud’s load balancer is in no namespace, so it needs a rule for its addresses. The chart guesses the ingress controller’s namespace from the class, but k3s, for example, runs Traefik in kube-system. Without ingress.className it guesses ingress-nginx, whatever the default class is.',
-    fix: 'Allow the namespaces in which these clients run in networkPolicy. For a cloud’s load balancer, add an ipBlock to networkPolicy.ingress.',
+    why: 'Clients that the NetworkPolicy does not name are silently blocked: no metrics, no scaling, no requests. A cloud’s load balancer is in no namespace, so it needs a rule for its addresses. The chart guesses the ingress controller’s namespace from the class, but k3s, for example, runs Traefik in kube-system. Without ingress.className it guesses ingress-nginx, whatever the default class is. For other classes it admits no controller. Envoy Gateway’s proxies usually run in envoy-gateway-system, and Cilium’s are in no namespace.',
+    fix: 'Allow the namespaces in which these clients run in networkPolicy. For a cloud’s load balancer, add an ipBlock to networkPolicy.ingress. For Cilium, add a CiliumNetworkPolicy.',
     reads:
       'networkPolicy.prometheus, keda, ingressController and ingress; the namespaces of Prometheus objects and of KEDA; all namespaces; the class of the Ingress or Gateway',
     applies: isOn,
@@ -139,6 +101,8 @@ export const networkPolicyChecks: readonly Check[] = [
         judgePrometheus(input.values, cluster).catch(unread),
         judgeKeda(input.values, cluster).catch(unread),
         judgeLoadBalancers(input, cluster).catch(unread),
+        // The two judges beside it report what cannot be read.
+        judgeUnguessedControllers(input, cluster).catch(ignoreUnread),
         judgeNames(input, cluster).catch(unread),
       ]);
       return results.flat();
@@ -185,34 +149,9 @@ export const networkPolicyChecks: readonly Check[] = [
   },
 ];
 
-/** The ports that a mesh's traffic depends on: its tunnel into the pods, and its control plane. */
-const meshPorts: Readonly<Record<MeshMode, { ingress: number[]; egress: number[] }>> = {
-  sidecar: { ingress: [], egress: [15012] },
-  ambient: { ingress: [15008], egress: [] },
-  linkerd: { ingress: [4143], egress: [8080, 8086, 8090] },
-};
-
-/** Only warns, because a policy outside the release may open the ports of the namespace's mesh. */
-async function judgeMeshPorts(
-  { values, objects }: CheckInput,
-  cluster: ClusterReader,
-): Promise<CheckResult[]> {
-  const mesh = await findNamespaceMesh(values, cluster);
-  if (!mesh) return [];
-  const evidence = (['ingress', 'egress'] as const).flatMap((direction) => {
-    const closed = findClosedPorts(meshPorts[mesh.mode][direction], objects, direction);
-    return closed.length > 0 ? `no ${direction} rule for ${namePorts(closed)}` : [];
-  });
-  if (evidence.length === 0) return [];
-
-  const changes = await selectMesh(mesh, values, cluster);
-  return [
-    warn(withCause('The NetworkPolicy does not open the ports that the mesh needs.', [mesh]), {
-      evidence,
-      remedies: [{ text: 'Select that mesh, so that the chart opens its ports.', changes }],
-      [unnumbered]: true,
-    }),
-  ];
+function ignoreUnread(error: unknown): [] {
+  if (error instanceof ReadError) return [];
+  throw error;
 }
 
 const isAddress = (host: string) => /^\[|^[\d.]+(:\d+)?$/.test(host);

@@ -2,14 +2,14 @@ import * as z from 'zod/mini';
 import { questionFlag } from '../../base/question-id.ts';
 import { helmAnnotations } from '../../cluster/objects/helm-fields.ts';
 import { listOf, objectMetadata } from '../../cluster/objects/parts.ts';
-import { findExposures } from '../../facts/access/exposures.ts';
+import { type Exposure, findExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { selector } from '../../facts/reads/common-schemas.ts';
 import { labelSelector, selects } from '../../facts/reads/selectors.ts';
 import { defineRead, unwrap } from '../../facts/reads.ts';
 import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { commandOf } from '../../shell/command.ts';
-import { isInjected, isIstioInjected } from '../mesh/selected-mesh.ts';
+import { findPodMesh, fitToMesh, type PodMesh } from '../mesh/pod-mesh.ts';
 import { pass, warn } from '../results.ts';
 import type { Check, CheckResult } from '../types.ts';
 
@@ -24,9 +24,15 @@ export const networkChecks: readonly Check[] = [
     why: 'Some images of XERV limit a client address to 20 requests per second, and answer more with 429. Behind a proxy (such as the one for the API key), an ingress controller or a gateway, all clients of a pod share one address.',
     fix: 'Let the proxy preserve client addresses, or run more replicas: each pod counts separately.',
     reads: 'the mesh and its mode; Ingress and HTTPRoute; podAnnotations',
-    applies: ({ values, objects }) =>
-      isInjected(values) || findExposures(objects).some(({ kind }) => kind !== 'Service'),
-    run: ({ values, objects }) => judgeClients(values, objects),
+    applies: () => true,
+    run: async (input, cluster) => {
+      const mesh = await findPodMesh(input.values, cluster);
+      // ztunnel keeps the client's address.
+      const proxied = mesh?.mode === 'ambient' ? undefined : mesh;
+      const exposures = findExposures(input.objects).filter(({ kind }) => kind !== 'Service');
+      if (!proxied && exposures.length === 0) return [];
+      return fitToMesh(judgeClients(input.values, exposures, proxied), proxied);
+    },
   },
   {
     id: 'XV-715',
@@ -124,13 +130,19 @@ const networkPolicy = z.object({
   }),
 });
 
-function judgeClients(values: CheckInput['values'], objects: CheckInput['objects']): CheckResult {
-  const isTransparent =
-    isIstioInjected(values) && values.podAnnotations[interceptionMode] === 'TPROXY';
-  const exposures = findExposures(objects).filter(({ kind }) => kind !== 'Service');
+/** @param mesh set if it puts a proxy into the pods */
+function judgeClients(
+  values: CheckInput['values'],
+  exposures: readonly Exposure[],
+  mesh: PodMesh | undefined,
+): CheckResult {
+  const hasSidecar = mesh?.mode === 'sidecar';
+  const isTransparent = hasSidecar && values.podAnnotations[interceptionMode] === 'TPROXY';
   const evidence = [
-    ...(isInjected(values) && !isTransparent
-      ? [`serviceMesh.provider: ${values.serviceMesh.provider}, with a proxy in the pod`]
+    ...(mesh && !isTransparent
+      ? [
+          `${mesh.cause ? 'mesh' : 'serviceMesh.provider'}: ${mesh.provider}, with a proxy in the pod`,
+        ]
       : []),
     ...exposures.map(({ text }) => text),
     ...(values.auth.enabled ? ['auth.enabled: true, with a proxy in the pod'] : []),
@@ -145,10 +157,7 @@ function judgeClients(values: CheckInput['values'], objects: CheckInput['objects
     {
       evidence,
       remedies: [
-        ...(isIstioInjected(values) &&
-        !isTransparent &&
-        !values.auth.enabled &&
-        exposures.length === 0
+        ...(hasSidecar && !isTransparent && !values.auth.enabled && exposures.length === 0
           ? [
               {
                 text: `Set the pod annotation ${interceptionMode} to TPROXY.`,

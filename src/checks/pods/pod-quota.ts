@@ -20,6 +20,7 @@ import {
   shortageText,
 } from '../shared/quotas.ts';
 import {
+  demandProxySettings,
   fewerReplicas,
   hasPods,
   resourceChanges,
@@ -72,6 +73,10 @@ async function checkPodQuota(
     workloadsWithDefaults(input.objects, cluster),
     rolloutsOf(input, cluster),
   ]);
+  await demandProxySettings(
+    workloads.flatMap(({ pod }) => pod.containers),
+    cluster,
+  );
   const unset = findUnsetResources(quotas, workloads);
   if (unset.length > 0) return describeUnsetResources(unset, input.values.auth.enabled);
 
@@ -204,7 +209,8 @@ export const findUnsetResources = (
       if (!what || !of || of === 'ephemeral-storage') return [];
       return workloads
         .filter((one) => countsPods(quota, one) === true)
-        .flatMap(({ pod }) => pod.containers.filter((one) => one[what][of] === undefined))
+        .flatMap(({ pod }) => pod.containers)
+        .filter((one) => one[what][of] === undefined && !one.mayHaveMore)
         .map(({ name }) => ({ quota: quota.name, resource, container: name }));
     }),
   );

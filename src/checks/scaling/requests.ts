@@ -1,15 +1,17 @@
 import { mapAt } from '../../cluster/objects/rendered.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
-import { linkerd } from '../../facts/reads/linkerd.ts';
-import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
+import type { ClusterReader } from '../../facts/reads.ts';
 import { amountsOf, type Container } from '../../facts/scheduling/pods.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
 import { scalerOf } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
-import { isLinkerdInjected } from '../mesh/selected-mesh.ts';
 import { fail, pass } from '../results.ts';
-import { resourcesPathOf, workloadsWithDefaults } from '../shared/workloads.ts';
+import {
+  demandProxySettings,
+  resourcesPathOf,
+  workloadsWithDefaults,
+} from '../shared/workloads.ts';
 import type { Check, CheckResult, Remedy, ValueChange } from '../types.ts';
 import { scaledResources } from './scaled-resources.ts';
 
@@ -30,7 +32,7 @@ export const requestChecks: readonly Check[] = [
     why: 'CPU and memory utilization is a percentage of the pods’ requests. If any container requests none, even a mesh proxy, there is no percentage, and the autoscaler does nothing or is refused.',
     fix: 'Request that resource in every container, including the mesh’s proxy.',
     reads:
-      'resources; the autoscaler’s CPU and memory targets; every container of the rendered pods, with mesh proxies; limit range defaults',
+      'resources; the autoscaler’s CPU and memory targets; every container of the rendered pods, with mesh proxies; Linkerd’s settings and the namespace’s annotations for its proxy; limit range defaults',
     applies: ({ values }) => scalerOf(values) !== undefined,
     run: async (input, cluster) => {
       const scaled = scaledByPercentage(input);
@@ -49,32 +51,17 @@ export const requestChecks: readonly Check[] = [
 
 /** The pod's long-running containers; if helm has not rendered, XERV's own from the values. */
 async function containersOfPod(
-  { values, effective, objects }: CheckInput,
+  { effective, objects }: CheckInput,
   cluster: ClusterReader,
 ): Promise<readonly Container[]> {
-  const [[main], mesh] = await Promise.all([
-    workloadsWithDefaults(objects, cluster),
-    isLinkerdInjected(values) ? cluster.ifKnown(linkerd) : cluster.hint(linkerd),
-  ]);
+  const [main] = await workloadsWithDefaults(objects, cluster);
   const limits = amountsOf(mapAt(effective, 'resources', 'limits'));
   const requests = { ...limits, ...amountsOf(mapAt(effective, 'resources', 'requests')) };
-  const containers = main?.pod.containers ?? [
+  const containers: readonly Container[] = main?.pod.containers ?? [
     { name: xervContainer, role: 'main' as const, requests, limits },
   ];
-  return containers.filter(({ role }) => role !== 'init').map((one) => withMeshRequests(one, mesh));
-}
-
-/**
- * Adds the mesh's default requests to Linkerd's proxy. If they are unknown, assume that they are
- * set.
- */
-function withMeshRequests(
-  container: Container,
-  mesh: ValueOf<typeof linkerd> | undefined,
-): Container {
-  if (container.name !== 'linkerd-proxy') return container;
-  const given = mesh ? amountsOf(mesh.proxyRequests) : { cpu: 1, memory: 1 };
-  return { ...container, requests: { ...given, ...container.requests } };
+  await demandProxySettings(containers, cluster);
+  return containers.filter(({ role, mayHaveMore }) => role !== 'init' && !mayHaveMore);
 }
 
 interface Missing {

@@ -2,6 +2,7 @@ import { authContainer, xervContainer } from '../../cluster/objects/xerv-workloa
 import type { CheckInput } from '../../facts/check-input.ts';
 import { sidecars } from '../../facts/reads/controllers.ts';
 import { limitRanges } from '../../facts/reads/limit-ranges.ts';
+import { linkerd } from '../../facts/reads/linkerd.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
 import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import { type Amounts, amountsOf, type Container } from '../../facts/scheduling/pods.ts';
@@ -23,10 +24,14 @@ export async function workloadsIn(
   cluster: ClusterReader,
 ): Promise<readonly ScheduledWorkload[]> {
   // Without the namespace's labels, no check that counts the proxies may pass.
-  const [defaults] = await Promise.all([meshDefaults(cluster), cluster.ifKnown(namespace)]);
+  const [defaults, settings] = await Promise.all([
+    meshDefaults(cluster),
+    cluster.hint(linkerd),
+    cluster.ifKnown(namespace),
+  ]);
   const modes = defaults.map(({ mode }) => mode);
   return scheduledWorkloads(objects).map((workload) => {
-    const containers = [...workload.pod.containers, ...proxiesOf(workload, modes)];
+    const containers = [...workload.pod.containers, ...proxiesOf(workload, modes, settings)];
     return { ...workload, pod: { ...workload.pod, containers } };
   });
 }
@@ -97,44 +102,69 @@ export function proxyChanges(proxy: Container): readonly ValueChange[] {
   );
 }
 
-/**
- * Injected proxies, with the default resources of their charts. An installation may use others, so
- * these are estimates.
- * Sources: values.yaml of the charts istiod and linkerd-control-plane
- */
+type Annotations = Readonly<Record<string, string>>;
+
+const amountsIn = (annotations: Annotations, { cpu, memory }: AnnotationKeys): Amounts =>
+  amountsOf({ cpu: annotations[cpu], memory: annotations[memory] });
+
+/** @param settings those of Linkerd; undefined if they cannot be read */
 function proxiesOf(
   { labels, annotations }: ScheduledWorkload,
   byDefault: readonly MeshMode[],
+  settings: ValueOf<typeof linkerd> | undefined,
 ): readonly Container[] {
-  const read = ({ cpu, memory }: AnnotationKeys) =>
-    amountsOf({ cpu: annotations[cpu], memory: annotations[memory] });
-  const { 'istio-proxy': istio, 'linkerd-proxy': linkerd } = proxyAnnotations;
   const wanted = labels['sidecar.istio.io/inject'];
+  const hasSidecar = wanted === undefined ? byDefault.includes('sidecar') : wanted === 'true';
   const inject =
     annotations['linkerd.io/inject'] ?? (byDefault.includes('linkerd') ? 'enabled' : '');
-
   return [
-    ...((wanted === undefined ? byDefault.includes('sidecar') : wanted === 'true')
-      ? [
-          {
-            name: 'istio-proxy',
-            role: 'main' as const,
-            requests: { cpu: 0.1, memory: 128 * 2 ** 20, ...read(istio.requests) },
-            limits: { cpu: 2, memory: 2 ** 30, ...read(istio.limits) },
-          },
-        ]
-      : []),
-    ...(['enabled', 'ingress'].includes(inject)
-      ? [
-          {
-            name: 'linkerd-proxy',
-            role: 'main' as const,
-            requests: read(linkerd.requests),
-            limits: read(linkerd.limits),
-          },
-        ]
-      : []),
+    ...(hasSidecar ? [istioProxy(annotations)] : []),
+    ...(['enabled', 'ingress'].includes(inject) ? [linkerdProxy(annotations, settings)] : []),
   ];
+}
+
+/** The defaults are those of the chart istiod. An installation may use others, so these are estimates. */
+function istioProxy(annotations: Annotations): Container {
+  const keys = proxyAnnotations['istio-proxy'];
+  return {
+    name: 'istio-proxy',
+    role: 'main',
+    requests: { cpu: 0.1, memory: 128 * 2 ** 20, ...amountsIn(annotations, keys.requests) },
+    limits: { cpu: 2, memory: 2 ** 30, ...amountsIn(annotations, keys.limits) },
+  };
+}
+
+/** The pod's annotations win over the namespace's, and those over the mesh's settings. */
+function linkerdProxy(
+  ofPod: Annotations,
+  settings: ValueOf<typeof linkerd> | undefined,
+): Container {
+  const keys = proxyAnnotations['linkerd-proxy'];
+  const annotations = { ...settings?.proxyAnnotations, ...ofPod };
+  const limits = {
+    ...amountsOf(settings?.proxyLimits ?? {}),
+    ...amountsIn(annotations, keys.limits),
+  };
+  const requests = {
+    ...amountsOf(settings?.proxyRequests ?? {}),
+    ...amountsIn(annotations, keys.requests),
+  };
+  return {
+    name: 'linkerd-proxy',
+    role: 'main',
+    // Kubernetes takes the limit for a missing request, but unread settings may have a lower one.
+    requests: { ...(settings && limits), ...requests },
+    limits,
+    ...(!settings && { mayHaveMore: true }),
+  };
+}
+
+/** Keeps a check from passing if it depends on a proxy whose settings cannot be read. */
+export async function demandProxySettings(
+  containers: readonly Container[],
+  cluster: ClusterReader,
+): Promise<void> {
+  if (containers.some(({ mayHaveMore }) => mayHaveMore)) await cluster.ifKnown(linkerd);
 }
 
 export const isMeshProxy = ({ name }: Container): boolean => sidecars.includes(name);

@@ -52,6 +52,10 @@ export function isServedByAlb(ingress: ManifestObject, controller: string | unde
   return controller === undefined ? ingressClassOf(ingress) === 'alb' : albDefaults.has(controller);
 }
 
+/** F5's NGINX serves plain HTTP for a host that no TLS entry names exactly. Source: nginx/kubernetes-ingress, internal/configs/ingress.go */
+export const needsEqualHost = (controller: string | undefined): boolean =>
+  controller === 'nginx.org/ingress-controller';
+
 /**
  * Says how the Ingress gets TLS for a host, and on which port it serves that host.
  * @param host empty for a rule without a host
@@ -61,10 +65,11 @@ export function ingressTls(ingress: ManifestObject, host: string, controller?: s
   const { annotations } = ingress.metadata;
   if (isServedByAlb(ingress, controller)) return albTls(annotations);
   const entries = tlsEntriesOf(ingress);
+  const looseEntries = needsEqualHost(controller) ? [] : entries;
   const entry =
     entries.find(({ hosts }) => hosts.includes(host)) ??
-    entries.find(({ hosts }) => hosts.some((name) => coversHost(name, host))) ??
-    entries.find(({ hosts }) => hosts.length === 0 || host === '');
+    looseEntries.find(({ hosts }) => hosts.some((name) => coversHost(name, host))) ??
+    looseEntries.find(({ hosts }) => hosts.length === 0 || host === '');
   if (entry) return { by: 'entry', secretName: entry.secretName, port: 443 };
   const annotation = Object.keys(annotations).find(
     (key) => certificateAnnotations.test(key) && annotations[key] !== 'false',

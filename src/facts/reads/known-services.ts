@@ -22,13 +22,12 @@ const componentLabel = 'app.kubernetes.io/component';
 
 /**
  * Value of the label app.kubernetes.io/name in common charts: prometheus-community/prometheus;
- * bitnami/redis, redis-cluster and valkey; nats/nats; tempo, jaeger, opentelemetry-collector,
+ * bitnami/redis and valkey; nats/nats; tempo, jaeger, opentelemetry-collector,
  * alloy.
  */
 const products: Readonly<Record<string, KnownService['kind']>> = {
   prometheus: 'prometheus',
   redis: 'redis',
-  'redis-cluster': 'redis',
   valkey: 'redis',
   nats: 'nats',
   tempo: 'otlp',
@@ -36,6 +35,10 @@ const products: Readonly<Record<string, KnownService['kind']>> = {
   'opentelemetry-collector': 'otlp',
   alloy: 'otlp',
 };
+
+/** Whether a chart for cluster mode has made the Service. XERV's client is one for a single server. */
+export const isRedisCluster = ({ metadata }: Pick<Service, 'metadata'>): boolean =>
+  ['redis-cluster', 'valkey-cluster'].includes(metadata.labels[nameLabel] ?? '');
 
 /** Collectors of the OpenTelemetry Operator have arbitrary names, but this component. */
 const queries = [

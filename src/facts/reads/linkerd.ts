@@ -21,6 +21,10 @@ const schema = z.strictObject({
   namespaceInboundPolicy: z.optional(z.string()),
   /** Requests of each proxy (cpu, memory), if set. */
   proxyRequests: labels,
+  /** Its limits, if any are set. Facts files of earlier releases lack them. */
+  proxyLimits: z.optional(labels),
+  /** The namespace's annotations for the proxy's resources, if it has any. */
+  proxyAnnotations: z.optional(labels),
   cni: z.boolean(),
   /** True if the namespace's annotation makes Linkerd inject our pods. */
   injectsNamespace: z.boolean(),
@@ -31,9 +35,10 @@ export const inboundPolicyAnnotation = 'config.linkerd.io/default-inbound-policy
 
 const groups = ['linkerd.io', 'policy.linkerd.io'];
 
-const requested = z.optional(
-  z.nullable(z.object({ request: z.optional(z.nullable(z.union([z.string(), z.number()]))) })),
-);
+const amount = z.nullish(z.union([z.string(), z.number()]));
+const requested = z.nullish(z.object({ request: amount, limit: amount }));
+
+const resourceAnnotation = /^config\.linkerd\.io\/proxy-(cpu|memory)-(request|limit)$/;
 
 /** The values of Linkerd's installation, from the ConfigMap linkerd-config. */
 const linkerdValues = z.object({
@@ -76,6 +81,10 @@ export const linkerd = defineRead({
     const { annotations } = unwrap(namespace);
     const inject = annotations['linkerd.io/inject'] ?? '';
     const ownPolicy = annotations[inboundPolicyAnnotation];
+    const proxyLimits = proxyResourcesOf(values, 'limit');
+    const ownResources = Object.entries(annotations).filter(([key]) =>
+      resourceAnnotation.test(key),
+    );
 
     return {
       served,
@@ -84,7 +93,9 @@ export const linkerd = defineRead({
       opaquePorts: values.proxy.opaquePorts,
       defaultInboundPolicy: values.proxy.defaultInboundPolicy,
       ...(ownPolicy !== undefined && { namespaceInboundPolicy: ownPolicy }),
-      proxyRequests: proxyRequestsOf(values),
+      proxyRequests: proxyResourcesOf(values, 'request'),
+      ...(Object.keys(proxyLimits).length > 0 && { proxyLimits }),
+      ...(ownResources.length > 0 && { proxyAnnotations: Object.fromEntries(ownResources) }),
       cni: cnis.length > 0 || values.cniEnabled === true,
       injectsNamespace: ['enabled', 'ingress'].includes(inject),
     };
@@ -105,14 +116,15 @@ export function parseLinkerdValues(text: string | undefined) {
   return z.parse(linkerdValues, (text && readYaml(text)[0]) || {});
 }
 
-/** Returns the proxy's requests, without empty ones. */
-export function proxyRequestsOf({
-  proxy: { resources },
-}: ReturnType<typeof parseLinkerdValues>): Record<string, string> {
+/** Returns the proxy's requests or limits, without empty ones. */
+export function proxyResourcesOf(
+  { proxy: { resources } }: ReturnType<typeof parseLinkerdValues>,
+  what: 'request' | 'limit',
+): Record<string, string> {
   return Object.fromEntries(
     (['cpu', 'memory'] as const).flatMap((of) => {
-      const amount = resources?.[of]?.request ?? '';
-      return amount === '' ? [] : [[of, String(amount)]];
+      const given = resources?.[of]?.[what] ?? '';
+      return given === '' ? [] : [[of, String(given)]];
     }),
   );
 }

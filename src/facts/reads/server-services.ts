@@ -4,7 +4,7 @@ import { type Service, service } from '../../cluster/objects/objects.ts';
 import type { ServiceAddress } from '../../values/addresses.ts';
 import { sentinelPort } from '../../values/server-url.ts';
 import { type ClusterReader, ReadError } from '../reads.ts';
-import { knownServices } from './known-services.ts';
+import { isRedisCluster, knownServices } from './known-services.ts';
 
 /**
  * The Services that look like this server, as `host:port`: those of the namespace first, then those with
@@ -36,6 +36,7 @@ export async function findServerHosts(
     ...answers
       .flatMap((answer) => (answer.ok ? answer.value : []))
       .filter(({ spec }) => withSentinel || spec.ports.every(({ port }) => port !== sentinelPort))
+      .filter((one) => !isRedisCluster(one))
       .flatMap((one) => asServer(one, server)),
     ...labelled.filter(({ kind }) => kind === server),
   ];

@@ -20,6 +20,8 @@ export interface Container {
   readonly role: 'main' | 'init' | 'sidecar';
   readonly requests: Amounts;
   readonly limits: Amounts;
+  /** Set for a proxy that may get further resources from settings which cannot be read. */
+  readonly mayHaveMore?: true;
 }
 
 export interface Toleration {

@@ -4,6 +4,8 @@ import { brokenMembers, replaceBrokenPods } from '../../apply/steps/replace-brok
 import { rollsByItself } from '../../apply/steps/restart-pods.ts';
 import { type Step, shownSteps } from '../../apply/steps/step.ts';
 import { deleteEndedTrials } from '../../apply/trial/trial.ts';
+import { findMeshCutOff, meshPortsCheck } from '../../checks/network/network-policy-mesh.ts';
+import { runChecks } from '../../checks/run.ts';
 import type { Finding } from '../../checks/types.ts';
 import { typedCommand } from '../../cli/own-command.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
@@ -64,8 +66,10 @@ export async function makeRestartPlan(
   const timeoutSeconds = session.timeoutSeconds ?? expectedSeconds(manifest.objects, true);
 
   const pipelines = await comparePipelines(session, release, change, signal);
-  const findings = await checkRestart(shareReads(session.api), release, signal);
+  const checked = await checkRestart(shareReads(session.api), release, signal);
   signal.throwIfAborted();
+  const restart = typedCommand(target, {}, 'restart');
+  const findings = checked.map((finding) => withUpgradeFixes(finding, target, restart));
 
   const steps = await chooseRestartSteps(session, release, pipelines, timeoutSeconds, signal);
   const terminating = await checkTerminatingClaims(session, release, steps, signal);
@@ -81,7 +85,7 @@ export async function makeRestartPlan(
       steps: terminating.steps,
       atRisk: pipelines.atRisk,
       timeoutSeconds,
-      notes: { editedPipeline: pipelines.edited },
+      notes: { editedPipeline: pipelines.edited, meshCutOff: findMeshCutOff(checked) },
     },
     findings: [...skipFindings(findings, skips), ...skipFindings(terminating.findings, skips)],
     review: writeRestartReview(release, pipelines),
@@ -111,12 +115,19 @@ async function checkRestart(
   signal: AbortSignal,
 ): Promise<Finding[]> {
   const judged = { target, record, workloads: restarting, secrets };
-  const recorded = localObjects(record.manifest.objects).filter(isWorkload);
-  const live = await readAsTheyRun(api, target.namespace, recorded, signal);
+  const recorded = localObjects(record.manifest.objects);
+  const policies = recorded.filter(({ kind }) => kind === 'NetworkPolicy');
+  const [live, livePolicies] = await Promise.all([
+    readAsTheyRun(api, target.namespace, recorded.filter(isWorkload), signal),
+    readAsTheyRun(api, target.namespace, policies, signal),
+  ]);
   const { input, cluster } = openLiveWorkloads(api, { ...judged, live }, signal);
-  const findings = await checkNextPods(input, cluster);
-  const restart = typedCommand(target, {}, 'restart');
-  return findings.map((finding) => withUpgradeFixes(finding, target, restart));
+  const withPolicies = { ...input, objects: [...live.objects, ...livePolicies.objects] };
+  const findings = await Promise.all([
+    checkNextPods(input, cluster),
+    runChecks([meshPortsCheck], withPolicies, cluster),
+  ]);
+  return findings.flat();
 }
 
 async function chooseRestartSteps(

@@ -6,6 +6,7 @@ import { backupGuide } from '../../base/repository.ts';
 import { isNewer } from '../../base/versions.ts';
 import { catalogue } from '../../checks/catalogue.ts';
 import { chartVersionCheck } from '../../checks/cluster/versions.ts';
+import { findMeshCutOff, meshPortsCheck } from '../../checks/network/network-policy-mesh.ts';
 import { keptVolumesOf } from '../../checks/release/kept-volumes.ts';
 import type { Check, Finding } from '../../checks/types.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
@@ -81,7 +82,11 @@ export async function makeRollbackPlan(
     steps,
     holders: compared.holders,
     atRisk: preview.forgotten,
-    notes: { ...rollback.notes, keptVolumes: keptVolumesOf(findings) },
+    notes: {
+      ...rollback.notes,
+      keptVolumes: keptVolumesOf(findings),
+      meshCutOff: findMeshCutOff(checked.report.findings),
+    },
   };
   const again = {
     ...request,
@@ -203,7 +208,7 @@ async function checkRollback(
   { draft, goal, hooks }: RollbackDraft,
 ): Promise<CheckReport> {
   const report = await checkDraft(context, draft, 'rollback', {
-    checks: rollbackChecks,
+    checks: [...rollbackChecks, meshPortsCheck],
     revision: goal,
     dueHooks: hooks,
   });

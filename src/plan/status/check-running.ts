@@ -4,6 +4,7 @@
 import { withTimeLimit } from '../../base/time-limit.ts';
 import { catalogue } from '../../checks/catalogue.ts';
 import { byCause } from '../../checks/causes.ts';
+import { meshPortsCheck } from '../../checks/network/network-policy-mesh.ts';
 import { manualChangesCheck } from '../../checks/release/manual-changes.ts';
 import { unread } from '../../checks/results.ts';
 import { runChecks } from '../../checks/run.ts';
@@ -43,7 +44,7 @@ export interface RunningChecks {
   readonly record: StoredRelease | undefined;
   /** The results for the next pod; undefined during a rollout, whose own pods show what happens. */
   readonly nextPod: readonly Finding[] | undefined;
-  /** The results of the checks that may find a closed path to the API. */
+  /** The results of the checks that may find a closed path to the API, or to the mesh. */
   readonly paths: readonly Finding[];
   readonly manualChanges: readonly ManualChange[];
   /** The checks that could not tell. */
@@ -133,7 +134,7 @@ async function checkAccessPaths(
   const objects = withoutOtherRoutes(live.objects);
   const values = withLiveRoutes(record.values, objects);
 
-  const checks = catalogue.filter(({ mayClose }) => mayClose);
+  const checks = [...catalogue.filter(({ mayClose }) => mayClose), meshPortsCheck];
   const input = liveInputOf(target, record, objects, values);
   return runChecks(checks, input, openClusterReader({ api, subject: readScopeOf(input), signal }));
 }

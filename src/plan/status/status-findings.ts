@@ -1,4 +1,5 @@
 import { counted, joinWithAnd } from '../../base/text.ts';
+import { findMeshCutOff } from '../../checks/network/network-policy-mesh.ts';
 import { type Finding, type Remedy, subjects } from '../../checks/types.ts';
 import { adviceFor } from '../../release/record/advice-under-tool.ts';
 import type { LocatedRelease } from '../../release/record/context-namespace.ts';
@@ -25,6 +26,7 @@ export function addWarningsToStatus(
   const findings = [
     ...nextPod.filter((one) => one.status === 'fail').map(aboutNextPod),
     ...checks.paths.filter(({ closes }) => closes).map(withoutTurningOff),
+    ...[findMeshCutOff(checks.paths) ?? []].flat(),
     ...warnOfManualChanges(status, checks),
   ]
     .filter(isNew)

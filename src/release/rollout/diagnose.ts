@@ -6,6 +6,7 @@ import { findContainerCauses } from './causes/container.ts';
 import { findControllerCauses } from './causes/controller.ts';
 import { endedCause, findForbiddenSysctl, findRepeatedEnds } from './causes/ended.ts';
 import { findImageCauses } from './causes/image.ts';
+import { withMeshCutOff } from './causes/mesh-cut-off.ts';
 import { findBlockedUpdates, findStuckPods } from './causes/old-pods.ts';
 import type { AdviceContext, CauseContext, PossibleCause } from './causes/possible-cause.ts';
 import { findPreparationCauses } from './causes/preparation.ts';
@@ -40,7 +41,9 @@ export function findPossibleCauses(snapshot: Snapshot, options: DiagnoseOptions)
     unproven: options.unproven ?? findUnproven(snapshot, options.now),
   };
   const causes = findBareCauses(context);
-  return withPodsAhead(causes, causes).map((one) => nameValues(one, context));
+  return withPodsAhead(causes, causes).map((one) =>
+    nameValues(withMeshCutOff(one, context), context),
+  );
 }
 
 /** Finds the same causes without naming their values, which would take most of a watch's CPU time. */

@@ -1,4 +1,5 @@
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
+import type { Pod } from '../../cluster/objects/objects.ts';
 import { autoscalerKinds, xervAutoscalers } from '../../cluster/objects/xerv-objects.ts';
 import { xervContainerOf } from '../../cluster/objects/xerv-workloads.ts';
 import { getNode } from '../../values/tree.ts';
@@ -14,16 +15,14 @@ export function imagesOf(snapshot: Snapshot): readonly string[] {
 }
 
 /** The mesh that has taken the pods in. A namespace can ask for one, whatever the values say. */
-export function meshOfPods(snapshot: Snapshot): string | undefined {
-  const meshes = xervWorkloads(snapshot)
-    .flatMap(({ pods }) => pods)
-    .flatMap(({ metadata, spec }) => {
-      const names = [...spec.containers, ...spec.initContainers].map(({ name }) => name);
-      if (names.includes('istio-proxy')) return 'istio';
-      if (names.includes('linkerd-proxy')) return 'linkerd';
-      const isAmbient = metadata.annotations['ambient.istio.io/redirection'] === 'enabled';
-      return isAmbient ? 'istio (ambient)' : [];
-    });
+export function meshOfPods(pods: readonly Pod[]): string | undefined {
+  const meshes = pods.flatMap(({ metadata, spec }) => {
+    const names = [...spec.containers, ...spec.initContainers].map(({ name }) => name);
+    if (names.includes('istio-proxy')) return 'istio';
+    if (names.includes('linkerd-proxy')) return 'linkerd';
+    const isAmbient = metadata.annotations['ambient.istio.io/redirection'] === 'enabled';
+    return isAmbient ? 'istio (ambient)' : [];
+  });
   return meshes[0];
 }
 

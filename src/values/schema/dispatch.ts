@@ -11,7 +11,7 @@ const addressOf = (name: ServerName) => ({
   url: value(
     z.string(),
     '',
-    `One ${servers[name].product} connection URL (${Object.keys(servers[name].schemes).join('://, ')}://). A URL with a password is put into a Secret of the release.`,
+    `One ${servers[name].product} connection URL (${Object.keys(servers[name].schemes).join('://, ')}://).${name === 'redis' ? ' Use a Redis without cluster mode.' : ''} A URL with a password is put into a Secret of the release.`,
     servers[name].example,
   ),
   existingSecret: value(

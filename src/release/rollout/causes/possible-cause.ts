@@ -1,5 +1,6 @@
 import { truncate } from '../../../base/text.ts';
 import { secretMask } from '../../../base/url-credentials.ts';
+import type { Finding } from '../../../checks/types.ts';
 import { advise, ownCommand } from '../../../cli/own-command.ts';
 import type { Event, Metadata, Pod } from '../../../cluster/objects/objects.ts';
 import { xervContainer } from '../../../cluster/objects/xerv-workloads.ts';
@@ -157,6 +158,8 @@ export interface AdviceContext {
   readonly failing?: FailingValues | undefined;
   /** Whether a pod is newer than the command that watches it. By default, every pod counts. */
   readonly isNewPod?: (pod: Pod) => boolean;
+  /** What the checks have said of a NetworkPolicy that cuts off the mesh. */
+  readonly meshCutOff?: Finding | undefined;
 }
 
 /** What all cause finders need besides the object. */

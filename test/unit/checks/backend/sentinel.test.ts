@@ -31,3 +31,29 @@ test.each([
   expect(last?.title).toBe('Where is Redis?');
   expect(JSON.stringify(last?.options).includes('cache.xerv.svc')).toBe(isOffered);
 });
+
+const inClusterMode = {
+  ...serviceObject('xerv', 'shards', 6379),
+  metadata: { name: 'shards', labels: { 'app.kubernetes.io/name': 'redis-cluster' } },
+};
+
+test.each([
+  ['queue.abc.clustercfg.euw1.cache.example.com', true],
+  ['clustercfg.queue.abc.euw1.cache.example.com', true],
+  ['shards', true],
+  ['myclustercfg.example.com', false],
+])('for the host %s, the program warns of cluster mode: %s', async (host, warns) => {
+  const { api, run } = await openLab();
+  api.put(inClusterMode);
+  const { code, text } = await run(`install --backend redis --redis-url redis://${host} --dry-run`);
+  expect([code, text.includes('a Redis without cluster mode')], text).toEqual([0, warns]);
+});
+
+test('a Redis in cluster mode is not offered for a wrong host', async () => {
+  const { api, run } = await openLab();
+  api.put(inClusterMode);
+  api.put(serviceObject('xerv', 'primary', 6379));
+  const { text } = await run('install --backend redis --redis-url redis://wrong --dry-run');
+  expect(text).toContain('redis://primary.xerv.svc');
+  expect(text).not.toContain('shards');
+});

@@ -3,6 +3,7 @@ import type { Tree } from '../../../../src/values/tree.ts';
 import { anyListener, bareObject } from '../../../support/check-facts.ts';
 import { type CheckSituation, runCheck } from '../../../support/check-input.ts';
 import { judgeTable } from '../../../support/check-table.ts';
+import { namespace } from '../../../support/mesh-situations.ts';
 import { mesh } from '../../../support/network-situations.ts';
 
 const probed = { 'alb.ingress.kubernetes.io/healthcheck-path': '/api/v1/health' };
@@ -78,6 +79,54 @@ const gkeIngress = (values: Tree): CheckSituation => ({
   },
 });
 const auth = { enabled: true };
+
+test.each([
+  [{}, true],
+  [{ type: 'NodePort' }, false],
+  [{ annotations: { 'cloud.google.com/neg': '{"ingress": true}' } }, false],
+])(
+  'on GKE, with the Service %j, XV-702 names what a Shared VPC needs: %s',
+  async (service, names) => {
+    const [result] = await runCheck('XV-702', gkeIngress({ service }));
+    expect([result?.status, result?.message.includes('cloud.google.com/neg')]).toEqual([
+      'pass',
+      names,
+    ]);
+  },
+);
+
+const inLabelled = ({ facts, ...rest }: CheckSituation): CheckSituation => ({
+  ...rest,
+  facts: { ...facts, namespace: namespace({ 'istio-injection': 'enabled' }) },
+});
+const behind = (controller: string): CheckSituation =>
+  JSON.parse(JSON.stringify(gke).replace('networking.gke.io/gateway', controller));
+const envoy = behind('gateway.envoyproxy.io/gatewayclass-controller');
+const ofClass = (controller: string) => alb({}, {}, controller);
+const withNamespace = (
+  situation: CheckSituation,
+  name: string,
+  more: Tree = {},
+): CheckSituation => ({
+  ...situation,
+  values: { ...withPolicy(situation).values, networkPolicy: { enabled: true, ...more } },
+  facts: { ...situation.facts, namespaces: { xerv: {}, [name]: {} } },
+});
+const naming = (key: string) => ({ [key]: { namespaces: ['edge'] } });
+
+// biome-ignore format: one row per line
+judgeTable([
+  ['XV-702', 'GKE with the namespace’s sidecar', inLabelled(gkeIngress({})), ['warn']],
+  ['XV-702', 'GKE without a mesh', gkeIngress({}), ['pass']],
+  ['XV-712', 'an unknown class', withNamespace(ofClass('example.com/own'), 'alb-system'), ['warn', 'pass']],
+  ['XV-712', 'an unknown class with its namespace', withNamespace(ofClass('example.com/own'), 'edge', naming('ingressController')), ['pass']],
+  ['XV-712', 'Envoy Gateway', withNamespace(envoy, 'envoy-gateway-system'), ['warn', 'pass']],
+  ['XV-712', 'Envoy Gateway with its namespace', withNamespace(envoy, 'edge', naming('ingressController')), ['pass']],
+  ['XV-712', 'Istio’s Gateway', withPolicy(behind('istio.io/gateway-controller')), ['pass']],
+  ['XV-712', 'Cilium’s Ingress', withPolicy(ofClass('cilium.io/ingress-controller')), ['warn', 'pass']],
+  ['XV-712', 'Cilium’s Gateway', withPolicy(behind('io.cilium/gateway-controller')), ['warn', 'pass']],
+  ['XV-712', 'Cilium, and a rule for everybody', withPolicy(ofClass('cilium.io/ingress-controller'), {}), ['pass']],
+]);
 const backendConfig = { annotations: { 'cloud.google.com/backend-config': '{"default":"xerv"}' } };
 
 judgeTable([
@@ -103,7 +152,6 @@ judgeTable([
     ['warn', 'pass'],
   ],
   ['XV-712', 'alb with node ports', withPolicy(alb({}, { type: 'NodePort' })), ['pass']],
-  ['XV-712', 'a controller in pods', withPolicy(alb({}, {}, 'traefik.io/ingress')), ['pass']],
   [
     'XV-712',
     'classes unreadable',

@@ -38,6 +38,17 @@ const onAlb = (secret: Secret, annotations = {}): CheckSituation => {
 };
 
 const onNginx = (spec: Tree) => using(filled, {}, { ingressClassName: 'nginx', ...spec });
+const onF5 = (name: string): CheckSituation => {
+  const { objects = [], facts } = using(
+    filled,
+    {},
+    { tls: [{ secretName: 'tls', hosts: [name] }] },
+  );
+  const ingressClasses = [
+    { name: 'nginx', controller: 'nginx.org/ingress-controller', isDefault: true },
+  ];
+  return { objects, facts: { ...facts, ingressClasses } };
+};
 const split = (name: string) => ({ tls: [{ hosts: [name] }, { secretName: 'tls' }] });
 
 // biome-ignore format: one row per line
@@ -65,6 +76,8 @@ expectResults([
   ['XV-703', 'nginx, host and Secret in two entries', onNginx(split(host)), ['warn']],
   ['XV-703', 'nginx, a rule without a host', onNginx({ rules: [{}] }), ['warn']],
   ['XV-703', 'nginx finds the Secret by its certificate', onNginx(split('*.example.com')), ['pass']],
+  ['XV-703', 'F5’s NGINX, an equal host', onF5(host), ['pass']],
+  ['XV-703', 'F5’s NGINX, a wildcard', onF5('*.example.com'), ['warn']],
   ['XV-703', 'another controller, host and Secret in two entries', using(filled, {}, split(host)), ['pass']],
   ['XV-703', 'AWS with only a Secret', onAlb(filled), ['warn']],
   ['XV-703', 'AWS by the name of its class', using(filled, {}, { ingressClassName: 'alb' }), ['warn']],

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { parseLinkerdValues, proxyRequestsOf } from '../../../../src/facts/reads/linkerd.ts';
+import { parseLinkerdValues, proxyResourcesOf } from '../../../../src/facts/reads/linkerd.ts';
 
 describe('requests of Linkerd’s proxies', () => {
   test.each<[string, Record<string, string>]>([
@@ -12,6 +12,6 @@ describe('requests of Linkerd’s proxies', () => {
     ],
     ['proxy: {resources: {cpu: {request: 1}}}', { cpu: '1' }],
   ])('%j', (values, expected) => {
-    expect(proxyRequestsOf(parseLinkerdValues(values))).toEqual(expected);
+    expect(proxyResourcesOf(parseLinkerdValues(values), 'request')).toEqual(expected);
   });
 });

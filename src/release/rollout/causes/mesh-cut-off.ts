@@ -1,0 +1,32 @@
+import { asksForProxy } from '../../../checks/shared/proxies.ts';
+import { advise } from '../../../cli/own-command.ts';
+import { leaves, type TreeNode } from '../../../values/tree.ts';
+import type { Assignment } from '../../events.ts';
+import { containersOf } from '../pod-state.ts';
+import { upgradeWithValues } from './container-values.ts';
+import type { CauseContext, PossibleCause } from './possible-cause.ts';
+
+/**
+ * Repeats the checks' warning about the NetworkPolicy if a pod's proxy does not get ready. Without its
+ * control plane, a proxy fails its probes or its start hook, and its log names no policy.
+ */
+export function withMeshCutOff(found: PossibleCause, context: CauseContext): PossibleCause {
+  const { suspect, diagnosis } = found;
+  const { meshCutOff } = context;
+  if (!meshCutOff || !suspect || !['not-ready', 'crash-loop'].includes(diagnosis.cause))
+    return found;
+  const awaitsProxy = containersOf(suspect.pod).some(
+    ({ name, ready }) => Object.hasOwn(asksForProxy, name) && !ready,
+  );
+  if (!awaitsProxy) return found;
+
+  const assignments = (meshCutOff.remedies?.[0]?.changes ?? [])
+    .flatMap(({ path, value }) => [...leaves(value as TreeNode, path)])
+    .map(({ path, node }) => [path, node] as Assignment);
+  const advice = [
+    `${meshCutOff.check}: ${meshCutOff.message}`,
+    assignments.length > 0 && advise('Select that mesh', upgradeWithValues(context, assignments)),
+    diagnosis.next,
+  ];
+  return { ...found, diagnosis: { ...diagnosis, next: advice.filter(Boolean).join('\n') } };
+}

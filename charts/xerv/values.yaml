@@ -85,7 +85,7 @@ dispatch:
       # installer creates. With plain helm, create it yourself.
       existingSecret: ""
       # Its image; must contain sh, cat and redis-server.
-      image: docker.io/library/redis:7.2.16-alpine
+      image: docker.io/library/redis:7.2.17-alpine
       # Its requests and limits.
       resources:
         requests:
@@ -121,7 +121,7 @@ dispatch:
       # installer creates. With plain helm, create it yourself.
       existingSecret: ""
       # Its image; must contain sh, cat and nats-server.
-      image: docker.io/library/nats:2.12.15-alpine
+      image: docker.io/library/nats:2.15.3-alpine
       # Its requests and limits.
       resources:
         requests:

@@ -28,7 +28,7 @@ export const servers: Readonly<Record<ServerName, Server>> = {
     example: 'redis://redis:6379',
     takesToken: false,
     // 7.2 is the last series under the BSD licence.
-    image: 'docker.io/library/redis:7.2.16-alpine',
+    image: 'docker.io/library/redis:7.2.17-alpine',
   },
   // https://docs.nats.io/using-nats/developer/connecting/token
   nats: {
@@ -37,7 +37,7 @@ export const servers: Readonly<Record<ServerName, Server>> = {
     encrypted: ['tls', 'wss'],
     example: 'nats://nats:4222',
     takesToken: true,
-    image: 'docker.io/library/nats:2.12.15-alpine',
+    image: 'docker.io/library/nats:2.15.3-alpine',
   },
 };
 

@@ -43,6 +43,11 @@ import { chooseNamespace } from './target/helm-namespace.ts';
 /** An open connection to one cluster, for one release. It only reads until the user consents. */
 export interface Session extends ReleaseReader {
   readonly target: Target;
+  /**
+   * How long a plan lets its rollout take; undefined if the plan computes that. It starts as the typed `--timeout`,
+   * like `typedTimeoutSeconds`, `hookOptions.timeoutSeconds` and `UninstallChoices.timeoutSeconds`. But an automatic
+   * rollback raises only this one, and an automatic uninstall omits the last, so one field would change those waits.
+   */
   readonly timeoutSeconds: number | undefined;
   readonly helmVersion: HelmVersion;
   readonly loginOutput: LoginOutput;

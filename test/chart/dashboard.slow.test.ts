@@ -7,11 +7,24 @@ const variable = z.object({
   name: z.string(),
   type: z.string(),
   query: z.unknown(),
+  current: z.unknown(),
 });
 const panel = z.object({
   title: z.string(),
   datasource: z.optional(z.object({ type: z.string(), uid: z.string() })),
   type: z.enum(['row', 'text', 'stat', 'timeseries']),
+  options: z.optional(z.object({ colorMode: z.optional(z.string()) })),
+  fieldConfig: z.optional(
+    z.object({
+      defaults: z.object({
+        thresholds: z.optional(
+          z.object({
+            steps: z.array(z.object({ color: z.string(), value: z.nullable(z.number()) })),
+          }),
+        ),
+      }),
+    }),
+  ),
   targets: z._default(z.array(z.object({ expr: z.string() })), []),
 });
 const dashboard = z.object({
@@ -80,4 +93,25 @@ test('labels, folder and namespace can be set for the sidecar', async () => {
   const other = await provisioned({ folder: '/tmp/x', folderAnnotation });
   expect(other.metadata?.annotations).toMatchObject({ [folderAnnotation]: '/tmp/x' });
   expect(other.metadata).not.toHaveProperty('annotations.grafana_folder');
+});
+
+test('it opens on the default data source', async () => {
+  const { templating } = await provisioned();
+  expect(templating.list[0]).toMatchObject({
+    type: 'datasource',
+    current: { text: 'default', value: 'default' },
+  });
+});
+
+test('only figures that are good or bad have a colour', async () => {
+  const figures = (await provisioned()).panels.filter(({ type }) => type === 'stat');
+  const coloured = figures.filter(({ options }) => options?.colorMode !== 'none');
+  const coloursAt = (figure: number) =>
+    coloured.map(({ title, fieldConfig }) => [
+      title,
+      fieldConfig?.defaults.thresholds?.steps.findLast(({ value }) => (value ?? 0) <= figure)
+        ?.color,
+    ]);
+  expect(Object.fromEntries(coloursAt(0))).toEqual({ 'Ready pods': 'red', 'Error rate': 'green' });
+  expect(Object.fromEntries(coloursAt(1))).toEqual({ 'Ready pods': 'green', 'Error rate': 'red' });
 });

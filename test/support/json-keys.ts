@@ -39,7 +39,7 @@ function typeOf(node: unknown): string {
   return Array.isArray(node) ? 'array' : typeof node;
 }
 
-/** The known keys that a script would no longer find. New keys are fine. */
+/** The known keys that a script would no longer find. */
 export function lostKeys(known: JsonKeys, now: JsonKeys): string[] {
   return Object.entries(known).flatMap(([path, was]) => {
     const is = now[path];
@@ -51,3 +51,6 @@ export function lostKeys(known: JsonKeys, now: JsonKeys): string[] {
     return fits ? [] : [`${path} was ${was}, now it is ${is}`];
   });
 }
+
+export const addedKeys = (known: JsonKeys, now: JsonKeys): string[] =>
+  Object.keys(now).filter((path) => !(path in known));

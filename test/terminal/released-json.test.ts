@@ -1,12 +1,18 @@
 import { expect, test } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
-import { type JsonKeys, lostKeys } from '../support/json-keys.ts';
+import { addedKeys, type JsonKeys, lostKeys } from '../support/json-keys.ts';
 import { readJsonOutputs } from '../support/json-outputs.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
 import { newestRelease, readReleased, releasedFiles, releases } from '../support/released.ts';
 
+/**
+ * The keys that are new since the last release, as `kind: key`. Once released, a key stays for ever. So list one
+ * here only if scripts should have it; give an internal field a symbol as its key. Recording a release empties the list.
+ */
+const newKeys: readonly string[] = [];
+
 describeCluster('JSON output', (cluster) => {
-  test('has every key of every release, and the same exit codes', async () => {
+  test('has every key of every release, no key that nobody chose, and the same exit codes', async () => {
     const place = await openWorkplace(cluster, await makeNamespace(cluster));
     const now = await readJsonOutputs(place, `${releasedFiles(newestRelease)}/facts.json`);
     for (const version of releases) {
@@ -16,5 +22,13 @@ describeCluster('JSON output', (cluster) => {
       );
       expect.soft(lost, version).toEqual([]);
     }
+
+    const newest = await readReleased<Record<string, JsonKeys>>(newestRelease, 'json-keys.json');
+    const unplanned = Object.entries(now)
+      .flatMap(([kind, keys]) =>
+        addedKeys(newest[kind] ?? {}, keys).map((key) => `${kind}: ${key}`),
+      )
+      .filter((key) => !newKeys.includes(key));
+    expect(unplanned, 'hide these keys, or add them to newKeys').toEqual([]);
   });
 });

@@ -13,6 +13,8 @@ export interface SavedFiles {
   readonly files: readonly string[];
   /** The files of the release's own pipelines, by the names of their Secrets. */
   readonly bySecret?: ReadonlyMap<string, string>;
+  /** The file of the first pipeline that was posted to a pod, unless it is one of the release's own. */
+  readonly posted?: string | undefined;
   /** Why the uninstall must stop. */
   readonly problem?: Problem | undefined;
 }
@@ -52,13 +54,14 @@ export async function* savePipelines(
     }
   }
 
-  const files = [...bySecret.values()];
+  const ownFiles = [...bySecret.values()];
+  const postedFiles: string[] = [];
   for (const [{ pipeline, pod }, file] of posted.files) {
-    if (files.includes(file)) continue;
-    files.push(file);
+    if (ownFiles.includes(file) || postedFiles.includes(file)) continue;
+    postedFiles.push(file);
     yield { type: 'kept', object: `pipeline ${pipeline} of ${pod}`, why: `saved to ${file}` };
   }
-  return { files, bySecret };
+  return { files: [...ownFiles, ...postedFiles], bySecret, posted: postedFiles[0] };
 }
 
 async function hasDefinition(file: string, definition: string | undefined): Promise<boolean> {

@@ -162,14 +162,13 @@ async function* runUninstall(
 function adviseOnSaved(
   plan: UninstallPlan,
   saved: UninstallChoices,
-  { files, bySecret = new Map() }: SavedFiles,
+  { files, bySecret, posted }: SavedFiles,
 ): string[] {
   const { ran } = saved;
   if (!ran?.valuesFile || !ran.fitsData) return nextSteps(plan, saved, files[0]);
 
   const { release, valuesFile, pipeline } = ran;
-  const posted = files[bySecret.size];
-  const pipelineFile = pipeline ? bySecret.get(pipeline.secret) : posted;
+  const pipelineFile = pipeline ? bySecret?.get(pipeline.secret) : posted;
   return nextSteps({ ...plan, release }, { ...saved, valuesFile }, pipelineFile);
 }
 

@@ -52,13 +52,18 @@ export async function controllerOf(
   return findClass((await cluster.hint(ingressClasses)) ?? [], ingressClassOf(ingress))?.controller;
 }
 
+const retiredControllers: ReadonlyMap<string, string> = new Map([
+  ['k8s.io/ingress-nginx', 'The ingress-nginx controller'],
+  ['webapprouting.kubernetes.azure.com/nginx', 'The nginx of AKS’s application routing'],
+]);
+
 /** The Ingress and its controller. */
 export const ingressChecks: readonly Check[] = [
   {
     id: 'XV-702',
     category: 'network',
     title: 'An ingress controller handles the Ingress',
-    why: 'An Ingress with an unknown class is accepted without an error, but leads nowhere. The Kubernetes project’s ingress-nginx controller has received no fixes since March 2026. An AWS load balancer needs annotations to reach the pods and to probe them. GKE’s needs a BackendConfig if the pods have no HTTP readiness probe, as with a mesh’s sidecar. In a Shared VPC, or with GKE’s network policy, it also needs the annotation cloud.google.com/neg on the Service.',
+    why: 'An Ingress with an unknown class is accepted without an error, but leads nowhere. The Kubernetes project’s ingress-nginx controller has received no fixes since March 2026, and AKS’s managed nginx none since November 2026. An AWS load balancer needs annotations to reach the pods and to probe them. GKE’s needs a BackendConfig if the pods have no HTTP readiness probe, as with a mesh’s sidecar. In a Shared VPC, or with GKE’s network policy, it also needs the annotation cloud.google.com/neg on the Service.',
     fix: 'Name an installed class with --ingress-class, or install an ingress controller. For the class alb, add the annotations that the check names.',
     reads:
       'ingress.className and annotations; the Service’s type and annotations; the IngressClasses and which of them is the default; on GKE, the mesh and the readiness probe',
@@ -134,8 +139,9 @@ async function judgeIngress(
       },
     );
 
-  if (found.controller === 'k8s.io/ingress-nginx')
-    return warn('The ingress-nginx controller is no longer maintained.', {
+  const retired = retiredControllers.get(found.controller);
+  if (retired)
+    return warn(`${retired} is no longer maintained.`, {
       evidence: [...evidence, `IngressClass ${found.name}: ${found.controller}`],
       remedies: [{ text: 'Move to another controller, or to a Gateway: httpRoute.parentRefs.' }],
     });

@@ -100,8 +100,8 @@ async function chooseDefault(
 ): Promise<number> {
   const { namespace, release: name } = target;
   const { newest } = history;
-  const goal = unfinishedGoal(newest);
-  if (goal !== undefined) throw refuse(needsNumber(target, history, goal));
+  const attempted = unfinishedGoal(newest);
+  if (attempted !== undefined) throw refuse(needsNumber(target, history, attempted));
   const ran = ranBefore(history);
   if (ran === undefined) throw refuse(noneRan(target, history));
 
@@ -157,7 +157,7 @@ function refuse(problem: Problem): DeployError {
 }
 
 /** After an unfinished rollback, "the previous revision" could mean its goal, or the one that it was leaving. */
-function needsNumber(target: Target, history: ReleaseHistory, goal: number): Problem {
+function needsNumber(target: Target, history: ReleaseHistory, attempted: number): Problem {
   const left = history.revisions
     .slice(1)
     .find(
@@ -165,11 +165,11 @@ function needsNumber(target: Target, history: ReleaseHistory, goal: number): Pro
         status !== 'pending-rollback' && !history.mixedRevisions?.includes(revision),
     );
   const back =
-    left && left.revision !== goal && ownCommand(target, 'rollback', String(left.revision));
+    left && left.revision !== attempted && ownCommand(target, 'rollback', String(left.revision));
   return {
-    message: `The rollback of release ${target.release} to revision ${goal} is not finished, so name the revision.`,
+    message: `The rollback of release ${target.release} to revision ${attempted} is not finished, so name the revision.`,
     next: [
-      finishRollback(target, goal),
+      finishRollback(target, attempted),
       ...(back ? [`Or return to revision ${left.revision}, which it was leaving: ${back}`] : []),
     ].join('\n'),
   };

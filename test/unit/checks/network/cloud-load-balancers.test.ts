@@ -117,6 +117,7 @@ const naming = (key: string) => ({ [key]: { namespaces: ['edge'] } });
 // biome-ignore format: one row per line
 judgeTable([
   ['XV-702', 'GKE with the namespace’s sidecar', inLabelled(gkeIngress({})), ['warn']],
+  ['XV-702', 'AKS’s retired nginx', ofClass('webapprouting.kubernetes.azure.com/nginx'), ['warn']],
   ['XV-702', 'GKE without a mesh', gkeIngress({}), ['pass']],
   ['XV-712', 'an unknown class', withNamespace(ofClass('example.com/own'), 'alb-system'), ['warn', 'pass']],
   ['XV-712', 'an unknown class with its namespace', withNamespace(ofClass('example.com/own'), 'edge', naming('ingressController')), ['pass']],

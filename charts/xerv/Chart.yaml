@@ -32,4 +32,4 @@ annotations:
       url: https://www.npmjs.com/package/create-xerv-deploy
   artifacthub.io/changes: |
     - kind: changed
-      description: "Chart 0.19.0 lets Istio upgrade requests to HTTP/2 only if the chart adds a sidecar. In ambient mode, that upgrade broke every request through a waypoint to a XERV without the API key. An upgrade from chart 0.18.0 restarts no pods."
+      description: "Chart 0.20.0 bundles Redis 7.2.17 and NATS 2.15.3. With Istio's sidecars, its NetworkPolicy admits listed clients in ambient mode. Its dashboard opens on the default data source, and shows an outage in red. An upgrade from chart 0.19.0 restarts no pod of XERV."

@@ -20,6 +20,7 @@ const seeds = Array.from({ length: Number(ADVICE_RUNS) }, (_, run) => Number(ADV
 const notFollowed: Readonly<Record<CheckId, string>> = {
   'XV-102': 'It needs a dry run on an API server for the fixed values.',
   'XV-103': 'It needs a dry run on an API server for the fixed values.',
+  'XV-105': 'It needs an API server that refuses the user.',
   'XV-906': 'It needs a XERV that runs without a helm record.',
 };
 

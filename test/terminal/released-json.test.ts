@@ -7,7 +7,7 @@ import { newestRelease, readReleased, releasedFiles, releases } from '../support
 
 /**
  * The keys that are new since the last release, as `kind: key`. Once released, a key stays for ever. So list one
- * here only if scripts should have it; give an internal field a symbol as its key. Recording a release empties the list.
+ * here only if scripts should have it; give an internal field a symbol as its key. Empty the list after a release.
  */
 const newKeys: readonly string[] = [];
 

@@ -74,7 +74,7 @@ export function countChangedPods(attempt: Attempt, snapshot: Snapshot): PodCount
 
 /** Returns what the diagnoses of a change need to name its values, and the commands that correct them. */
 export async function readAdviceContext(attempt: Attempt): Promise<AdviceContext> {
-  const { target, live, notes } = attempt.change;
+  const { target, live, meshCutOff } = attempt.change;
   return {
     target,
     isFirstInstall: !live,
@@ -83,7 +83,7 @@ export async function readAdviceContext(attempt: Attempt): Promise<AdviceContext
       .some(({ spec }) => spec.containers.some(({ name }) => name === xervContainer)),
     failing: await readValues(attempt),
     isNewPod: (pod) => isNewPod(attempt, pod),
-    meshCutOff: notes.meshCutOff,
+    meshCutOff,
   };
 }
 

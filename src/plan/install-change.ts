@@ -49,6 +49,7 @@ export function toInstallChange(
       state.unrecorded !== undefined ||
       findings.some(({ check, status }) => check === takeOverCheck.id && status === 'warn'),
     hooks: hooksToRun(hooks, action, session.hookOptions),
+    meshCutOff: findMeshCutOff(findings),
     timeoutSeconds,
     jobsSeconds: readJobsSeconds(flags, timeoutSeconds),
     valuesFile: files.written.file,
@@ -60,7 +61,6 @@ export function toInstallChange(
       blockedPaths: Object.fromEntries(
         findings.flatMap(({ closes, message }) => (closes ? [[closes, message]] : [])),
       ),
-      meshCutOff: findMeshCutOff(findings),
       leftBehind: files.leftBehind,
       withoutFiles: files.withoutFiles,
       forgottenAdvice: files.forgottenAdvice,

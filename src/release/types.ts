@@ -99,6 +99,8 @@ export interface Change extends CurrentObjects {
   readonly holders?: readonly Holder[];
   /** What to deploy again when the pods have restarted. */
   readonly atRisk?: AtRiskPipelines | undefined;
+  /** The warning that the NetworkPolicy cuts off the mesh. The watch repeats it if a proxy does not get ready. */
+  readonly meshCutOff?: Finding | undefined;
   /** How long to watch the rollout, in seconds. */
   readonly timeoutSeconds: number;
   readonly notes: ChangeNotes;
@@ -122,8 +124,6 @@ interface ChangeNotes {
   readonly keptVolumes?: readonly string[];
   /** Access paths to the API that will not work, and why. */
   readonly blockedPaths?: BlockedPaths;
-  /** The warning that the NetworkPolicy cuts off the mesh. */
-  readonly meshCutOff?: Finding | undefined;
   /** Says that the pipeline's file has an edit that this change does not deploy. */
   readonly editedPipeline?: readonly string[];
   /** Names the user's `-f` files that lack this change. */

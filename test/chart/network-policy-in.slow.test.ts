@@ -57,7 +57,14 @@ describe('ingress', () => {
       mesh('istio', {
         virtualService: { gateways: ['stranger/public'], hosts: ['a.example.com'] },
       }),
-      ['istiod:8080', 'stranger:8080', 'helm test:8080', ...sidecar],
+      [
+        'istiod:8080',
+        'istiod:15008',
+        'stranger:8080',
+        'stranger:15008',
+        'helm test:8080',
+        ...sidecar,
+      ],
     ],
     [
       'linkerd: by its proxy',

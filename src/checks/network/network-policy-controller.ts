@@ -1,3 +1,4 @@
+import { unique } from '../../base/text.ts';
 import { findClass } from '../../cluster/objects/ingress-class.ts';
 import { textsAt } from '../../cluster/objects/rendered.ts';
 import { findExposures } from '../../facts/access/exposures.ts';
@@ -116,37 +117,32 @@ async function warnOfUnknownClass(
 }
 
 async function warnOfEnvoyGateway(
-  { values, target }: CheckInput,
+  { values, target, objects }: CheckInput,
   cluster: ClusterReader,
 ): Promise<CheckResult | undefined> {
   const { namespace } = envoyGateway;
-  const guessed = [
-    ...(values.ingress.enabled ? [usualNamespaces.get(values.ingress.className) ?? []].flat() : []),
-    ...values.httpRoute.parentRefs.map((parent) => String(parent.namespace || target.namespace)),
-  ];
-  if (namesController(values) || guessed.includes(namespace)) return undefined;
+  const admitted = values.httpRoute.parentRefs.map((one) =>
+    String(one.namespace || target.namespace),
+  );
+  if (namesController(values) || admitted.includes(namespace)) return undefined;
   const all = await cluster.read(namespaces);
   if (admitsAddresses(values) || admitsNamespace(values, all, namespace)) return undefined;
-  const text = 'Let in the namespace of its proxies.';
+
+  // The value replaces all of the chart's guesses, so only the user can name those of other routes.
+  const isOnlyRoute = findExposures(objects).every(({ kind }) => kind === 'HTTPRoute');
+  const value = unique([...admitted, namespace]).filter((name) => Object.hasOwn(all, name));
+  const remedy: Remedy =
+    isOnlyRoute && value.includes(namespace)
+      ? { text: `Let its proxies in from namespace ${namespace}.`, changes: [{ path, value }] }
+      : {
+          text: `Name the namespaces of all your controllers and proxies in ${path.join('.')}.`,
+          flags: nameFlags,
+        };
   return warn('The NetworkPolicy probably shuts out Envoy Gateway.', {
     evidence: [
       `the policy admits the Gateway’s namespace, but its proxies run in ${namespace} by default`,
     ],
-    remedies: [
-      Object.hasOwn(all, namespace)
-        ? {
-            text,
-            changes: [
-              {
-                path,
-                value: [
-                  ...new Set([...guessed.filter((name) => Object.hasOwn(all, name)), namespace]),
-                ],
-              },
-            ],
-          }
-        : { text, flags: nameFlags },
-    ],
+    remedies: [remedy],
   });
 }
 

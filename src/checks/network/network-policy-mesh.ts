@@ -34,12 +34,9 @@ export const meshPortsCheck: Check = {
   },
 };
 
-/** Finds the warning that the NetworkPolicy cuts off the namespace's mesh. */
+/** Finds the warning that the NetworkPolicy cuts off the mesh. */
 export const findMeshCutOff = (findings: readonly Finding[]): Finding | undefined =>
-  findings.find(
-    ({ check, status, skippedBecause }) =>
-      check === meshPolicyCheck.id && status === 'warn' && skippedBecause === undefined,
-  );
+  findings.find(({ check, status }) => check === meshPolicyCheck.id && status === 'warn');
 
 async function judgeControlPlane(
   { provider, values }: PodMesh,

@@ -82,11 +82,8 @@ export async function makeRollbackPlan(
     steps,
     holders: compared.holders,
     atRisk: preview.forgotten,
-    notes: {
-      ...rollback.notes,
-      keptVolumes: keptVolumesOf(findings),
-      meshCutOff: findMeshCutOff(checked.report.findings),
-    },
+    meshCutOff: findMeshCutOff(checked.report.findings),
+    notes: { ...rollback.notes, keptVolumes: keptVolumesOf(findings) },
   };
   const again = {
     ...request,

@@ -21,12 +21,13 @@ export function addWarningsToStatus(
   const isNew = (finding: Finding): boolean =>
     !finding[subjects]?.some((subject) => status[reported]?.includes(subject));
   const nextPod = status.health === 'progressing' ? [] : (checks.nextPod ?? []);
+  const cutOff = findMeshCutOff(checks.paths);
 
   const fitAdvice = adviceFor(found);
   const findings = [
     ...nextPod.filter((one) => one.status === 'fail').map(aboutNextPod),
     ...checks.paths.filter(({ closes }) => closes).map(withoutTurningOff),
-    ...[findMeshCutOff(checks.paths) ?? []].flat(),
+    ...(cutOff ? [cutOff] : []),
     ...warnOfManualChanges(status, checks),
   ]
     .filter(isNew)

@@ -1,3 +1,4 @@
+import { withoutFullStop } from '../../../base/text.ts';
 import { asksForProxy } from '../../../checks/shared/proxies.ts';
 import { advise } from '../../../cli/own-command.ts';
 import { leaves, type TreeNode } from '../../../values/tree.ts';
@@ -20,12 +21,14 @@ export function withMeshCutOff(found: PossibleCause, context: CauseContext): Pos
   );
   if (!awaitsProxy) return found;
 
-  const assignments = (meshCutOff.remedies?.[0]?.changes ?? [])
+  const { text = '', changes = [] } = meshCutOff.remedies?.[0] ?? {};
+  const assignments = changes
     .flatMap(({ path, value }) => [...leaves(value as TreeNode, path)])
     .map(({ path, node }) => [path, node] as Assignment);
   const advice = [
     `${meshCutOff.check}: ${meshCutOff.message}`,
-    assignments.length > 0 && advise('Select that mesh', upgradeWithValues(context, assignments)),
+    assignments.length > 0 &&
+      advise(withoutFullStop(text), upgradeWithValues(context, assignments)),
     diagnosis.next,
   ];
   return { ...found, diagnosis: { ...diagnosis, next: advice.filter(Boolean).join('\n') } };

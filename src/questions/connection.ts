@@ -98,7 +98,7 @@ function urlQuestion(backend: ServerName): Question {
     needs: ['knownServices'],
     options: ({ facts }) =>
       (knownFact(facts, 'knownServices') ?? [])
-        .filter(({ kind }) => kind === backend)
+        .filter(({ kind, isCluster }) => kind === backend && !isCluster)
         .map(({ namespace, name, port }) =>
           plainOption(
             `${backend}://${name}.${namespace}.svc:${port}`,

@@ -12,6 +12,8 @@ const schema = z.array(
     namespace: z.string(),
     name: z.string(),
     port: z.number(),
+    /** Set for a Redis in cluster mode, which only piped answers still count among the options. */
+    isCluster: z.optional(z.literal(true)),
   }),
 );
 
@@ -22,12 +24,13 @@ const componentLabel = 'app.kubernetes.io/component';
 
 /**
  * Value of the label app.kubernetes.io/name in common charts: prometheus-community/prometheus;
- * bitnami/redis and valkey; nats/nats; tempo, jaeger, opentelemetry-collector,
+ * bitnami/redis, redis-cluster and valkey; nats/nats; tempo, jaeger, opentelemetry-collector,
  * alloy.
  */
 const products: Readonly<Record<string, KnownService['kind']>> = {
   prometheus: 'prometheus',
   redis: 'redis',
+  'redis-cluster': 'redis',
   valkey: 'redis',
   nats: 'nats',
   tempo: 'otlp',
@@ -81,5 +84,8 @@ export function toKnownService({ metadata, spec }: Service): KnownService[] {
     kind === 'prometheus'
       ? (spec.ports.find((one) => /^(http|web|http-web)$/.test(one.name)) ?? spec.ports[0])?.port
       : spec.ports.find((one) => one.port === ports[kind])?.port;
-  return port === undefined ? [] : [{ kind, namespace, name, port }];
+  if (port === undefined) return [];
+  return [
+    { kind, namespace, name, port, ...(isRedisCluster({ metadata }) && { isCluster: true }) },
+  ];
 }

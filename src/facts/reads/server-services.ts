@@ -10,14 +10,14 @@ import { isRedisCluster, knownServices } from './known-services.ts';
  * The Services that look like this server, as `host:port`: those of the namespace first, then those with
  * its name or the labels of a common chart. They are only offers, so what cannot be read is left out.
  * @param missing Services that an address names in vain; either their name or their namespace may be right
- * @param withSentinel whether to offer a Service that also leads to Sentinel, and so to replicas
+ * @param withUnfit whether to offer a Redis in cluster mode, or a Service that also leads to Sentinel and so to replicas
  */
 export async function findServerHosts(
   cluster: ClusterReader,
   server: ServerName,
   namespace: string,
   missing: readonly ServiceAddress[] = [],
-  withSentinel = false,
+  withUnfit = false,
 ): Promise<readonly string[]> {
   const named = (name: string) => `/api/v1/services?fieldSelector=metadata.name%3D${name}`;
   const lists = [
@@ -35,10 +35,10 @@ export async function findServerHosts(
   const found = [
     ...answers
       .flatMap((answer) => (answer.ok ? answer.value : []))
-      .filter(({ spec }) => withSentinel || spec.ports.every(({ port }) => port !== sentinelPort))
-      .filter((one) => !isRedisCluster(one))
+      .filter(({ spec }) => withUnfit || spec.ports.every(({ port }) => port !== sentinelPort))
+      .filter((one) => withUnfit || !isRedisCluster(one))
       .flatMap((one) => asServer(one, server)),
-    ...labelled.filter(({ kind }) => kind === server),
+    ...labelled.filter(({ kind, isCluster }) => kind === server && (withUnfit || !isCluster)),
   ];
   return [...new Set(found.map((one) => `${one.name}.${one.namespace}.svc:${one.port}`))];
 }

@@ -42,7 +42,7 @@ export function findPossibleCauses(snapshot: Snapshot, options: DiagnoseOptions)
   };
   const causes = findBareCauses(context);
   return withPodsAhead(causes, causes).map((one) =>
-    nameValues(withMeshCutOff(one, context), context),
+    withMeshCutOff(nameValues(one, context), context),
   );
 }
 

@@ -49,7 +49,7 @@ export async function askServer(
   await refreshFacts(state, ['knownServices']);
 
   for (;;) {
-    // Piped answers count a Service with Sentinel among the options.
+    // Piped answers count a Service with Sentinel or in cluster mode among the options.
     const hosts = cluster
       ? await findServerHosts(cluster.reads, server, choices.namespace, [], isScripted(state))
       : [];

@@ -16,6 +16,9 @@ const unscheduled = (message: string) => ({
   conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }],
 });
 export const taint = unscheduled('had untolerated taint(s)');
+export const startingNodes = unscheduled(
+  'had untolerated taint {node.cloudprovider.kubernetes.io/uninitialized: true}',
+);
 export const noRoom = unscheduled('Insufficient cpu');
 export const taintOrLabels = unscheduled(
   "1 had untolerated taint(s), 4 didn't match node selector",

@@ -119,6 +119,7 @@ describe('a NetworkPolicy that cuts off the namespace’s mesh', () => {
     expect(code, text).toBe(4);
     const failure = text.slice(text.indexOf('did not finish'));
     expect(warning.test(failure), text).toBe(repeats);
+    expect(failure).toContain('See why');
     expect(failure.includes('--set serviceMesh.provider=linkerd'), text).toBe(repeats);
     expect((await lab.run('status')).text).toMatch(warning);
   });

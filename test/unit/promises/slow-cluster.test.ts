@@ -7,6 +7,7 @@ import {
   busyRegistry,
   disturb,
   noRoom,
+  startingNodes,
   taint,
   taintOrLabels,
   waiting,
@@ -132,4 +133,11 @@ test('the trial waits for a busy registry as long as --timeout says, and its pod
   expect(code, text).toBe(4);
   expect(lab.waited()).toBeCloseTo(780, -1);
   expect(deadline).toBeGreaterThan(lab.waited());
+});
+
+test('a new toleration does not shorten the wait for nodes that are starting', async () => {
+  const lab = await openLab(raft);
+  disturb(lab, startingNodes, 90);
+  const { code, text } = await lab.run(`${toleration} --confirm=xerv`);
+  expect(code, text).toBe(0);
 });

@@ -89,14 +89,26 @@ const wrongSetups = [/no such host/, /\btls: /, badCertificate, plainHttp];
 
 export const defaultImage = `${defaultRepository}:${bundledServerVersion}`;
 
+/** On AKS, the kubelet adds a try without a login, which a private registry always refuses. */
+const withoutAnonymousTry = (message: string): string =>
+  message.replace(/(\[.*), (?:(?!, ).)*anonymous token.*/s, '$1');
+
 /**
- * Leaves only the answer of the registry to the node's login. CRI-O quotes its mirrors before that.
- * On AKS, the kubelet adds a try without a login, which a private registry always refuses.
+ * CRI-O quotes the answers of its mirrors before that of the registry. A mirror that lacks the image
+ * says nothing about a busy registry. But if the registry is of no use, the pull depends on the mirrors.
  */
-const ownAnswer = (message: string): string =>
-  message
-    .replace(/\(Mirrors also failed: .*?\]\): /gs, '')
-    .replace(/(\[.*), (?:(?!, ).)*anonymous token.*/s, '$1');
+function decidingAnswer(message: string): string {
+  const [quote, list = ''] = /\(Mirrors also failed: \[(.*?)\]\): /s.exec(message) ?? [];
+  if (!quote) return withoutAnonymousTry(message);
+  const ofRegistry = message.replace(quote, '');
+  const ofMirrors = list.split(']\n[');
+  const failing = ofMirrors.filter((answer) => !isAbsent(answer));
+
+  const isBlocked = /registry \S+ is blocked/.test(ofRegistry);
+  const isUseless = isBlocked || isAbsent(ofRegistry) || unreachable.test(ofRegistry);
+  if (isUseless && failing.length > 0) return failing.join('\n');
+  return isBlocked ? ofMirrors.join('\n') : ofRegistry;
+}
 
 /** A node with several logins reports the answer to each. One that finds no image has been let in. */
 const isRefused = (said: string): boolean =>
@@ -180,7 +192,7 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
       /^(?:Failed|InspectFailed|BackOff)$/,
     ).filter(({ message }) => message?.includes(image) || /image|pull/i.test(message ?? ''));
     const said = [waiting, ...events].map(
-      ({ reason, message }) => `${reason}: ${ownAnswer(message ?? '')}`,
+      ({ reason, message }) => `${reason}: ${decidingAnswer(message ?? '')}`,
     );
     const own = waiting.message ? [`${waiting.reason}: ${oneLine(waiting.message)}`] : [];
     // The kubelet reports one failure several times; the longest report has all of it.

@@ -3,6 +3,7 @@ import { asksForProxy } from '../../../checks/shared/proxies.ts';
 import { advise } from '../../../cli/own-command.ts';
 import { leaves, type TreeNode } from '../../../values/tree.ts';
 import type { Assignment } from '../../events.ts';
+import { describeValues } from '../name-values.ts';
 import { containersOf } from '../pod-state.ts';
 import { upgradeWithValues } from './container-values.ts';
 import type { CauseContext, PossibleCause } from './possible-cause.ts';
@@ -25,11 +26,13 @@ export function withMeshCutOff(found: PossibleCause, context: CauseContext): Pos
   const assignments = changes
     .flatMap(({ path, value }) => [...leaves(value as TreeNode, path)])
     .map(({ path, node }) => [path, node] as Assignment);
-  const advice = [
-    `${meshCutOff.check}: ${meshCutOff.message}`,
-    assignments.length > 0 &&
-      advise(withoutFullStop(text), upgradeWithValues(context, assignments)),
-    diagnosis.next,
-  ];
-  return { ...found, diagnosis: { ...diagnosis, next: advice.filter(Boolean).join('\n') } };
+  const advice = [`${meshCutOff.check}: ${meshCutOff.message}`];
+  if (assignments.length > 0)
+    advice.push(advise(withoutFullStop(text), upgradeWithValues(context, assignments)));
+
+  // The sentences about the values must stay first, because the wizard rewrites them.
+  const lines = diagnosis.next
+    .split('\n')
+    .toSpliced(describeValues(diagnosis).length, 0, ...advice);
+  return { ...found, diagnosis: { ...diagnosis, next: lines.filter(Boolean).join('\n') } };
 }

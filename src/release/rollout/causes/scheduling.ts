@@ -21,7 +21,7 @@ import {
   type PossibleCause,
   quoteEvent,
 } from './possible-cause.ts';
-import { adviseOnTaints } from './taints.ts';
+import { adviseOnTaints, areWorkersUnfit } from './taints.ts';
 
 /** Events of autoscalers that are adding a node (cluster-autoscaler, Karpenter). */
 export const scaleUpReasons = /^(?:TriggeredScaleUp|Nominated)$/;
@@ -266,7 +266,9 @@ function findObstacle(said: string, pod: Pod, context: CauseContext): Obstacle {
     if (!next) return missingLabels;
     // One tainted node, such as a control plane, must not hide that the others lack the pod's labels.
     const labels = lacksLabels.test(said) ? [['nodeSelector'], ['affinity', 'nodeAffinity']] : [];
-    const decidingValues = [['tolerations'], ...labels];
+    const decidingValues = areWorkersUnfit(said, pod, context)
+      ? labels
+      : [['tolerations'], ...labels];
     return { why: 'free nodes have taints that it does not tolerate', next, decidingValues };
   }
   if (lacksLabels.test(said)) return missingLabels;

@@ -27,12 +27,25 @@ export function adviseOnTaints(
   pod: Pod,
   { snapshot: { nodes }, target }: CauseContext,
 ): string | undefined {
-  const eligible = nodes && taintsOfEligibleNodes(nodes, pod);
-  if (nodes?.isWhole && eligible?.length === 0) return undefined;
-  const byNode = eligible?.some((taints) => taints.length > 0) ? eligible : namedTaints(said);
+  const byNode = findTaints(said, pod, nodes);
+  if (!byNode) return undefined;
   const remedies = findRemedies(byNode, countTainted(said, byNode, nodes));
   if (remedies.length > 0) return remedies.map((one) => describeRemedy(one, target)).join('\n');
   return `See which taints these are; this needs permission to list nodes: ${ownCommand(target, 'check', '--reuse-values')}`;
+}
+
+/** Whether the workers have only taints that no pod should tolerate, as while they start. */
+export function areWorkersUnfit(said: string, pod: Pod, { snapshot }: CauseContext): boolean {
+  const byNode = findTaints(said, pod, snapshot.nodes) ?? [];
+  const ofWorkers = byNode.filter((taints) => !taints.some(isControlPlane)).flat();
+  return ofWorkers.length > 0 && !ofWorkers.some(isForWorkloads);
+}
+
+/** The taints in the pod's way, for each node. Undefined if no node has the pod's labels. */
+function findTaints(said: string, pod: Pod, nodes: NodeList | undefined): Taints[] | undefined {
+  const eligible = nodes && taintsOfEligibleNodes(nodes, pod);
+  if (nodes?.isWhole && eligible?.length === 0) return undefined;
+  return eligible?.some((taints) => taints.length > 0) ? eligible : namedTaints(said);
 }
 
 /**

@@ -7,6 +7,11 @@ const withSentinel = {
   spec: { ports: [{ port: 6379 }, { port: 26379 }] },
 };
 
+const inClusterMode = {
+  ...serviceObject('xerv', 'shards', 6379),
+  metadata: { name: 'shards', labels: { 'app.kubernetes.io/name': 'redis-cluster' } },
+};
+
 test.each([
   ['--redis-url redis+sentinel://cache:26379/main', true],
   ['--set dispatch.redis.url=redis+sentinel://cache:26379/main', true],
@@ -24,18 +29,18 @@ test.each([
 test.each([
   ['', false],
   ['--plain', true],
-])('the wizard "%s" offers a Service with Sentinel: %s', async (flag, isOffered) => {
-  const { api, wizard } = await openLab();
-  api.put(withSentinel);
-  const { last } = await wizard(['Custom', 'Redis'], `--context lab -n xerv ${flag}`);
-  expect(last?.title).toBe('Where is Redis?');
-  expect(JSON.stringify(last?.options).includes('cache.xerv.svc')).toBe(isOffered);
-});
-
-const inClusterMode = {
-  ...serviceObject('xerv', 'shards', 6379),
-  metadata: { name: 'shards', labels: { 'app.kubernetes.io/name': 'redis-cluster' } },
-};
+])(
+  'the wizard "%s" offers a Service with Sentinel or in cluster mode: %s',
+  async (flag, isOffered) => {
+    const { api, wizard } = await openLab();
+    api.put(withSentinel);
+    api.put(inClusterMode);
+    const { last } = await wizard(['Custom', 'Redis'], `--context lab -n xerv ${flag}`);
+    expect(last?.title).toBe('Where is Redis?');
+    expect(JSON.stringify(last?.options).includes('cache.xerv.svc')).toBe(isOffered);
+    expect(JSON.stringify(last?.options).includes('shards.xerv.svc')).toBe(isOffered);
+  },
+);
 
 test.each([
   ['queue.abc.clustercfg.euw1.cache.example.com', true],

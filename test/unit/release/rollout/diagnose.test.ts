@@ -143,6 +143,25 @@ describe('images', () => {
     });
   });
 
+  test.each([
+    ['dial tcp: connection refused', 'unauthorized', 'image', true],
+    ['toomanyrequests', 'manifest unknown', 'image', true],
+    ['manifest unknown', 'registry quay.io is blocked in registries.conf', 'now', false],
+    ['x509: certificate signed by unknown authority', 'dial tcp: i/o timeout', 'image', false],
+    [
+      'x509: certificate signed by unknown authority',
+      'status: 503 Service Unavailable',
+      'image',
+      true,
+    ],
+  ])(
+    'a mirror that says “%s”, before a registry that says “%s”',
+    (mirror, registry, settles, isTrouble) => {
+      const said = `(Mirrors also failed: [mirror.example/xerv:1: ${mirror}]): a.example/xerv:1: ${registry}`;
+      expect(pullOf(said)).toMatchObject({ settles, isTrouble });
+    },
+  );
+
   test('mentions the pull Secret after “not found”, because a mirror can hide a refusal', () => {
     expect(pullOf('not found').diagnosis.next).toMatch(/exists.*\nIf .* check the pull Secret/s);
   });

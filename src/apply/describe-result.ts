@@ -86,7 +86,7 @@ function describeOthers(rows: readonly ChangedRow[], { notes }: Change): string 
   if (!first) return undefined;
   if (more.length === 0 && first.before && first.after)
     return `${topicOf(first)}: ${describeSides(first)}.`;
-  return `Changed ${joinWithAnd(new Set(rows.map((row) => topicOf(row).toLowerCase())))}.`;
+  return `Changed the settings for ${joinWithAnd(new Set(rows.map((row) => topicOf(row).toLowerCase())))}.`;
 }
 
 /** The sentence about a switch covers the rest of its topic. An autoscaler also covers the replicas. */

@@ -30,7 +30,7 @@ describeCluster('leaving the wizard', (cluster) => {
     const image = ['--image', 'ghcr.io/ml-rust/xerv:0.1.0-never-ready'];
     const wizard = runWizard(place, ['--preset', 'evaluation', ...image], { inShell: true });
     await wizard.on(/\by install/, 'y');
-    await wizard.on(/0 of 1 pods are ready/, 'ctrl-c');
+    await wizard.on(/0 of 1 ready/, 'ctrl-c');
     const seen = await wizard.untilLeft(130);
     expect(seen).toMatch(/the rollout continues in the cluster/);
     expect(wizard.modes()).toEqual(restored);

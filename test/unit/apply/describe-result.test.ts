@@ -56,7 +56,7 @@ test('does not report a class as changed while the PVCs keep theirs', () => {
     },
   };
   expect(describeResult(change as unknown as InstallChange)).toEqual([
-    'Changed new volumes.',
+    'Changed the settings for new volumes.',
     ...change.notes.keptVolumes,
   ]);
 });

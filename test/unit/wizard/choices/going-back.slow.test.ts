@@ -107,7 +107,7 @@ describe('a change of mind', () => {
   test('about another answer keeps the fix', async () => {
     const { api, wizard } = await install(redis);
     await wizard(['Change settings', 'Replicas', '3', 'esc', ...istio, 'Replicas', '1', 'y'], line);
-    expect(JSON.stringify(deployedValues(api))).toContain('TPROXY');
+    expect(JSON.stringify(deployedValues(api))).toContain('DO_NOT_UPGRADE');
     expect(deployedValues(api)).not.toHaveProperty('replicaCount');
   });
 });

@@ -13,6 +13,7 @@ import {
   fix,
   type KnownFacts,
   runCheck,
+  runUnprinted,
 } from '../support/check-input.ts';
 import {
   controller,
@@ -115,7 +116,7 @@ const busy = {
 async function trafficWarnings(facts: KnownFacts, values: Tree) {
   const situation = { facts, values, objects: parseManifest((await render(values)).text) };
   const results = trafficChecks.map(async (check) =>
-    (await runCheck(check, situation)).map((result) => ({ check, ...result })),
+    (await runUnprinted(check, situation)).map((result) => ({ check, ...result })),
   );
   return (await Promise.all(results)).flat().filter(({ status }) => status !== 'pass');
 }
@@ -147,7 +148,7 @@ test.each<[string, KnownFacts, string[]]>([
   const byNamespace = await trafficWarnings(facts, values);
   expect(byNamespace.map(({ check }) => check)).toEqual(checks);
   for (const warning of byNamespace) {
-    expect(warning).toMatchObject({ status: 'warn', [unnumbered]: true });
+    expect([warning.status, warning[unnumbered]]).toEqual(['warn', true]);
     expect(warning.message).toContain('of the namespace asks for');
     for (const { changes } of warning.remedies ?? [])
       if (changes) expect(changes.slice(0, selection.length)).toEqual(selection);

@@ -101,16 +101,20 @@ export function clusterOf(situation: CheckSituation): ClusterReader {
   return { ...saved, ask };
 }
 
-/** One check's results, or none if it does not apply. @throws if there is no such check */
-export async function runCheck(
+/** One check's results with their symbols, or none if it does not apply. @throws if there is no such check */
+export async function runUnprinted(
   id: CheckId,
   situation: CheckSituation,
 ): Promise<readonly CheckResult[]> {
   const check = catalogue.find((candidate) => candidate.id === id);
   if (!check) throw new Error(`no check ${id}`);
   const input = checkInput(situation);
-  return check.applies(input) ? printed(await run(check, input, clusterOf(situation))) : [];
+  return check.applies(input) ? run(check, input, clusterOf(situation)) : [];
 }
+
+/** The same results, with their commands written out. */
+export const runCheck = async (id: CheckId, situation: CheckSituation) =>
+  printed(await runUnprinted(id, situation));
 
 /** The statuses of one check's results. */
 export const statusesOf = async (id: CheckId, situation: CheckSituation) =>

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
+import { unnumbered } from '../../../../src/checks/types.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { anyListener, bareObject } from '../../../support/check-facts.ts';
-import { type CheckSituation, runCheck } from '../../../support/check-input.ts';
+import { type CheckSituation, runCheck, runUnprinted } from '../../../support/check-input.ts';
 import { judgeTable } from '../../../support/check-table.ts';
 import { namespace } from '../../../support/mesh-situations.ts';
 import { mesh } from '../../../support/network-situations.ts';
@@ -112,6 +113,13 @@ const withNamespace = (
   values: { ...withPolicy(situation).values, networkPolicy: { enabled: true, ...more } },
   facts: { ...situation.facts, namespaces: { xerv: {}, [name]: {} } },
 });
+
+test('the fix for Envoy Gateway keeps the Gateway’s namespace, and shifts no piped number', async () => {
+  const [result] = await runUnprinted('XV-712', withNamespace(envoy, 'envoy-gateway-system'));
+  expect(result?.remedies?.[0]?.changes?.[0]?.value).toEqual(['xerv', 'envoy-gateway-system']);
+  expect(result?.[unnumbered]).toBe(true);
+});
+
 const naming = (key: string) => ({ [key]: { namespaces: ['edge'] } });
 
 // biome-ignore format: one row per line

@@ -88,6 +88,15 @@ export class ReadError extends Error {
   }
 }
 
+/**
+ * For the `catch` of a list that may stay empty if it cannot be read.
+ * @throws every other error
+ */
+export function noneIfUnread(error: unknown): [] {
+  if (error instanceof ReadError) return [];
+  throw error;
+}
+
 const reasonWords: Readonly<Record<UnreadReason, string>> = {
   forbidden: 'you do not have permission',
   timeout: 'the cluster did not answer in time',

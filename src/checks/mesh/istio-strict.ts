@@ -8,7 +8,7 @@ import { ingressClasses } from '../../facts/reads/ingress-classes.ts';
 import { istio } from '../../facts/reads/istio.ts';
 import { namespaces } from '../../facts/reads/namespaces.ts';
 import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
-import { awaitAll, type ClusterReader, ReadError, unwrap } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader, noneIfUnread, unwrap } from '../../facts/reads.ts';
 import { readForCheck } from '../../facts/unreadable.ts';
 import { fail, orElse, pass, unknown, warn } from '../results.ts';
 import { inSetupOf } from '../shared/add-ons.ts';
@@ -209,10 +209,7 @@ async function readLocalMode(
     .ask('the PeerAuthentications', async (api) =>
       unwrap(await listPeerAuthentications(api, target.namespace)),
     )
-    .catch((error: unknown) => {
-      if (error instanceof ReadError) return [];
-      throw error;
-    });
+    .catch(noneIfUnread);
   const others = live.filter(
     ({ metadata }) => metadata.annotations['meta.helm.sh/release-name'] !== target.release,
   );

@@ -15,7 +15,7 @@ import {
   unaskedProxies,
   withCause,
 } from './mesh-defaults.ts';
-import { inMesh, type PodMesh } from './pod-mesh.ts';
+import { inMesh, type PodMesh, providerFor } from './pod-mesh.ts';
 import { isAmbient, isInjected, isIstioInjected, providerOf } from './selected-mesh.ts';
 
 const enforceLabel = 'pod-security.kubernetes.io/enforce';
@@ -133,7 +133,7 @@ async function judgeUnasked(
   cause: MeshDefault,
   cluster: ClusterReader,
 ): Promise<CheckResult[]> {
-  const provider = cause.mode === 'linkerd' ? 'linkerd' : 'istio';
+  const provider = providerFor(cause.mode);
   const [space, mesh] = await awaitAll([
     cluster.hint(namespace),
     provider === 'istio' ? cluster.hint(istio) : cluster.hint(linkerd),

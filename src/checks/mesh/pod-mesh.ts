@@ -4,7 +4,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { istio } from '../../facts/reads/istio.ts';
 import { linkerd } from '../../facts/reads/linkerd.ts';
 import { namespace } from '../../facts/reads/namespace.ts';
-import { type ClusterReader, ReadError } from '../../facts/reads.ts';
+import { type ClusterReader, ReadError, type ValueOf } from '../../facts/reads.ts';
 import type { Values } from '../../values/schema/index.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
 import { applyChanges, mapRemedies } from '../fixes.ts';
@@ -33,7 +33,7 @@ export interface PodMesh {
 
 const allModes = Object.keys(meshModes) as MeshMode[];
 
-const providerFor = (mode: MeshMode): Provider => (mode === 'linkerd' ? 'linkerd' : 'istio');
+export const providerFor = (mode: MeshMode): Provider => (mode === 'linkerd' ? 'linkerd' : 'istio');
 
 /** Returns undefined if the pods are in no mesh, or if the namespace cannot be read. */
 export async function findPodMesh(
@@ -67,7 +67,7 @@ export const inMesh =
         .filter(({ status }) => !mesh.cause || status !== 'unknown')
         .map((result) => fitToMesh(result, mesh));
     } catch (error) {
-      // Nobody has asked for this mesh, so a user who may not read it hears nothing of it.
+      // The values do not select this mesh, so a user who may not read it gets no result.
       if (mesh.cause && error instanceof ReadError) return [];
       throw error;
     }
@@ -155,15 +155,22 @@ async function selectMesh(
 ): Promise<ValueChange[]> {
   const provider = providerFor(mode);
   const allowed = allowedMeshNamespaces(values, provider);
-  const controllers =
-    provider === 'istio'
-      ? (await cluster.hint(istio))?.revisions.flatMap(({ controller }) => controller ?? [])
-      : (await cluster.hint(linkerd))?.controllers;
-  const needed = new Set([...allowed, ...(controllers ?? []).map((one) => one.namespace)]);
+  const found = provider === 'istio' ? await cluster.hint(istio) : await cluster.hint(linkerd);
+  const needed = new Set([...allowed, ...(found ? controlPlaneNamespaces(found) : [])]);
   const isCutOff = values.networkPolicy.enabled && needed.size > allowed.length;
 
   return toChanges({
     ...settingsFor(mode, values),
     ...(isCutOff && { 'networkPolicy.mesh.namespaces': [...needed] }),
   }).filter(({ path, value }) => getNode(values, path) !== value);
+}
+
+export function controlPlaneNamespaces(
+  mesh: ValueOf<typeof istio> | ValueOf<typeof linkerd>,
+): string[] {
+  const controllers =
+    'revisions' in mesh
+      ? mesh.revisions.flatMap(({ controller }) => controller ?? [])
+      : mesh.controllers;
+  return [...new Set(controllers.map((one) => one.namespace))];
 }

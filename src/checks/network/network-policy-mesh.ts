@@ -3,7 +3,7 @@ import { istio } from '../../facts/reads/istio.ts';
 import { linkerd } from '../../facts/reads/linkerd.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
 import type { MeshMode } from '../mesh/mesh-defaults.ts';
-import { findPodMesh, fitToMesh, type PodMesh } from '../mesh/pod-mesh.ts';
+import { controlPlaneNamespaces, findPodMesh, fitToMesh, type PodMesh } from '../mesh/pod-mesh.ts';
 import { allowedMeshNamespaces } from '../mesh/selected-mesh.ts';
 import { fail, pass, skip, warn } from '../results.ts';
 import type { Check, CheckResult, Finding } from '../types.ts';
@@ -42,11 +42,8 @@ async function judgeControlPlane(
   { provider, values }: PodMesh,
   cluster: ClusterReader,
 ): Promise<CheckResult> {
-  const controllers =
-    provider === 'istio'
-      ? (await cluster.read(istio)).revisions.flatMap(({ controller }) => controller ?? [])
-      : (await cluster.read(linkerd)).controllers;
-  const real = [...new Set(controllers.map(({ namespace }) => namespace))];
+  const found = provider === 'istio' ? await cluster.read(istio) : await cluster.read(linkerd);
+  const real = controlPlaneNamespaces(found);
   if (real.length === 0) return skip('The mesh has no control plane in this cluster.');
 
   const allowed = values.networkPolicy.mesh.namespaces;

@@ -3,7 +3,7 @@ import { keda } from '../../facts/reads/keda.ts';
 import { namespaces } from '../../facts/reads/namespaces.ts';
 import { networkPlugins } from '../../facts/reads/network-plugins.ts';
 import { prometheusOperator } from '../../facts/reads/prometheus-operator.ts';
-import { awaitAll, type ClusterReader, ReadError } from '../../facts/reads.ts';
+import { awaitAll, type ClusterReader, noneIfUnread } from '../../facts/reads.ts';
 import { cmd } from '../../shell/command.ts';
 import { orPass, pass, unknown, unread, warn } from '../results.ts';
 import type { Check, CheckResult } from '../types.ts';
@@ -102,7 +102,7 @@ export const networkPolicyChecks: readonly Check[] = [
         judgeKeda(input.values, cluster).catch(unread),
         judgeLoadBalancers(input, cluster).catch(unread),
         // The two judges beside it report what cannot be read.
-        judgeUnguessedControllers(input, cluster).catch(ignoreUnread),
+        judgeUnguessedControllers(input, cluster).catch(noneIfUnread),
         judgeNames(input, cluster).catch(unread),
       ]);
       return results.flat();
@@ -148,11 +148,6 @@ export const networkPolicyChecks: readonly Check[] = [
     },
   },
 ];
-
-function ignoreUnread(error: unknown): [] {
-  if (error instanceof ReadError) return [];
-  throw error;
-}
 
 const isAddress = (host: string) => /^\[|^[\d.]+(:\d+)?$/.test(host);
 

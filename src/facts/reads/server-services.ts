@@ -3,7 +3,7 @@ import { paths } from '../../cluster/api/paths.ts';
 import { type Service, service } from '../../cluster/objects/objects.ts';
 import type { ServiceAddress } from '../../values/addresses.ts';
 import { sentinelPort } from '../../values/server-url.ts';
-import { type ClusterReader, ReadError } from '../reads.ts';
+import { type ClusterReader, noneIfUnread } from '../reads.ts';
 import { isRedisCluster, knownServices } from './known-services.ts';
 
 /**
@@ -27,10 +27,7 @@ export async function findServerHosts(
   ];
   const answers = await cluster
     .ask('the Services', (api) => Promise.all(lists.map((path) => api.list(path, service))))
-    .catch((error) => {
-      if (error instanceof ReadError) return [];
-      throw error;
-    });
+    .catch(noneIfUnread);
   const labelled = (await cluster.hint(knownServices)) ?? [];
   const found = [
     ...answers

@@ -11,7 +11,7 @@ import type { PossibleCause } from '../rollout/causes/possible-cause.ts';
 import { toDiagnoses } from '../rollout/diagnose.ts';
 import { describeHeldPods } from '../rollout/held-pods.ts';
 import type { RolloutState } from '../rollout/rollout-state.ts';
-import { isPodReady, type Snapshot, xervWorkloads } from '../rollout/snapshot.ts';
+import { isPodReady, type Snapshot } from '../rollout/snapshot.ts';
 import type { Target } from '../target.ts';
 import { runningVersion, versionIn } from '../xerv-version.ts';
 import { outsideAccessOf } from './outside-access.ts';
@@ -53,9 +53,7 @@ export function describeRunning(
   const callersRow = [callers.protection, callers.advice].filter(Boolean).join('. ');
   const wanted = rollout.done ? objects : [];
   const missingProxies = describeMissingProxies(podsOf(snapshot), wanted, meshProvider, target);
-  const mesh =
-    meshOfPods(xervWorkloads(snapshot).flatMap(({ pods }) => pods)) ??
-    (missingProxies.length > 0 ? 'none' : undefined);
+  const mesh = meshOfPods(podsOf(snapshot)) ?? (missingProxies.length > 0 ? 'none' : undefined);
   return {
     ...(mesh && { mesh }),
     [reported]: [

@@ -1,6 +1,7 @@
 import { Box } from 'ink';
 import type { Option } from '../wizard/ui.ts';
 import { FieldText } from './FieldText.tsx';
+import { fitsBeside } from './label-columns.ts';
 import { Text } from './Text.tsx';
 import { showTyped } from './typed-url.ts';
 
@@ -13,7 +14,7 @@ interface OptionRowProps {
   readonly typed: string;
   /** The place of the cursor in that text. */
   readonly cursor: number;
-  /** The columns for the label; undefined puts the hint below it. */
+  /** The columns before the hint. Without them, it goes below the label, with a small indent. */
   readonly width: number | undefined;
   /** The columns for the label and the hint together. */
   readonly room: number;
@@ -33,7 +34,7 @@ export function OptionRow(props: OptionRowProps) {
   const { option, isHighlighted, isTicked, typed, cursor, width, room } = props;
   const { label, blocked, onOneLine } = option;
   const hint = hintOf(option, typed);
-  const isBelow = width === undefined;
+  const isBelow = width === undefined || !fitsBeside(label, width);
 
   return (
     <>
@@ -46,12 +47,12 @@ export function OptionRow(props: OptionRowProps) {
         </Box>
       )}
       <Box width={room} flexShrink={0} flexDirection={isBelow ? 'column' : 'row'}>
-        <Box width={width ?? room} flexShrink={0}>
+        <Box width={isBelow ? room : width} flexShrink={0}>
           <Text bold={isHighlighted} dimColor={blocked !== undefined && !isHighlighted}>
             {label}
           </Text>
         </Box>
-        <Box paddingLeft={isBelow ? 2 : 0}>
+        <Box paddingLeft={isBelow ? (width ?? 2) : 0}>
           {option.isField && typed !== '' ? (
             <Text dimColor={!isHighlighted}>
               {isHighlighted ? <FieldText text={hint} cursor={cursor} /> : hint}

@@ -10,32 +10,31 @@ const readableColumns = 24;
 const gap = 2;
 
 /**
- * The columns for each label of a list; undefined where the hint fits only below its label.
- * Hints line up after the longest label, unless that would break a word such as a host name, or leave
- * a narrow strip: then the hints of the shorter labels move left together.
+ * The column in which each hint of a list begins. All hints share it, and it follows the longest label.
+ * It moves left if it would break a word such as a host name, or leave a narrow strip.
  * @param aligned the columns that the longest label of the list needs
  * @param room the columns for a label and its hint together
+ * @returns undefined for a hint that fits neither beside its label nor in that column
  */
 export function labelColumns(
   rows: readonly Row[],
   aligned: number,
   room: number,
 ): readonly (number | undefined)[] {
-  const limits = rows.map((row) => mostColumns(row, aligned, room));
-  const shared = Math.min(...limits.filter((limit) => limit !== undefined));
-  return rows.map(({ label }, index) => {
-    const limit = limits[index];
-    return limit !== undefined && label.length + gap <= shared ? shared : limit;
-  });
+  const limitOf = (row: Row) => room - neededColumns(row);
+  const limits = rows
+    .filter((row) => row.hint === '' || fitsBeside(row.label, limitOf(row)))
+    .map(limitOf);
+  if (limits.length === 0) return rows.map(() => undefined);
+
+  const shared = Math.min(aligned, ...limits);
+  return rows.map((row) => (shared <= limitOf(row) ? shared : undefined));
 }
 
-function mostColumns(
-  { label, hint, onOneLine }: Row,
-  aligned: number,
-  room: number,
-): number | undefined {
+/** Whether a label ends before the column of its hint. Otherwise the hint goes on the next row. */
+export const fitsBeside = (label: string, column: number): boolean => label.length + gap <= column;
+
+function neededColumns({ hint, onOneLine }: Row): number {
   const longestWord = Math.max(...hint.split(/\s/).map((word) => word.length));
-  const needed = Math.max(onOneLine ? 0 : longestWord, Math.min(hint.length, readableColumns));
-  if (hint !== '' && label.length + gap + needed > room) return undefined;
-  return Math.min(aligned, room - needed);
+  return Math.max(onOneLine ? 0 : longestWord, Math.min(hint.length, readableColumns));
 }

@@ -13,10 +13,11 @@ export async function history(context: CommandContext): Promise<ExitCode> {
     const { target, history } = await findHistory(context, session);
     const revisions = await readHistory(session, history, signal);
     signal.throwIfAborted();
+    const columns = context.terminal.draws ? context.stdout.columns : undefined;
     print(
       wantsJson(context)
         ? toJson({ target, revisions })
-        : formatHistory(revisions, context.palette),
+        : formatHistory(revisions, context.palette, columns),
     );
     return exitCodes.done;
   } finally {

@@ -1,6 +1,9 @@
+import { widthOf } from '../base/printable.ts';
 import type { HistoryEntry } from '../release/record/history-entry.ts';
+import { indented } from './indented.ts';
 import type { Palette } from './palette.ts';
 import { formatTable } from './table.ts';
+import { wrap } from './wrap.ts';
 
 /**
  * Returns the state for people. The first of an upgrade's two revisions is never marked as working,
@@ -10,20 +13,82 @@ export function shownState({ state, halfway }: Pick<HistoryEntry, 'state' | 'hal
   return halfway && state === 'unknown' ? 'step 1 of 2' : state;
 }
 
-export function formatHistory(entries: readonly HistoryEntry[], palette: Palette): string {
-  const rows = entries.map(({ revision, updated, state, halfway, status, change, description }) => [
-    String(revision),
-    updated ? formatDate(updated) : '-',
-    /^(?:pending|uninstall)/.test(status) ? status : shownState({ state, halfway }),
-    joinLines(change ?? 'its record could not be read'),
-    joinLines(description ?? ''),
-  ]);
-  const hasUnknown = rows.some(([, , state]) => state === 'unknown');
-  const legend = hasUnknown ? '\nunknown: nobody saw its pods become ready.\n' : '';
-  const descriptionHeading = entries.some(({ description }) => description) ? 'DESCRIPTION' : '';
-  const heading = ['REVISION', 'DATE', 'STATE', 'CHANGE', descriptionHeading];
-  return formatTable(heading, rows, palette) + legend;
+const factHeadings = ['REVISION', 'DATE', 'STATE'];
+
+interface Row {
+  /** The short cells, below `factHeadings`. */
+  readonly facts: readonly string[];
+  readonly change: string;
+  readonly description: string;
 }
+
+/** @param columns the width of the window; without it, each revision keeps to one line */
+export function formatHistory(
+  entries: readonly HistoryEntry[],
+  palette: Palette,
+  columns = Infinity,
+): string {
+  const rows = entries.map(
+    ({ revision, updated, state, halfway, status, change, description }) => ({
+      facts: [
+        String(revision),
+        updated ? formatDate(updated) : '-',
+        /^(?:pending|uninstall)/.test(status) ? status : shownState({ state, halfway }),
+      ],
+      change: joinLines(change ?? 'its record could not be read'),
+      description: joinLines(description ?? ''),
+    }),
+  );
+  const hasUnknown = rows.some(({ facts: [, , state] }) => state === 'unknown');
+  const legend = hasUnknown ? '\nunknown: nobody saw its pods become ready.\n' : '';
+
+  const table = formatTable(
+    [...factHeadings, 'CHANGE', rows.some(({ description }) => description) ? 'DESCRIPTION' : ''],
+    rows.map(({ facts, change, description }) => [...facts, change, description]),
+    palette,
+  );
+  const fits = table.split('\n').every((line) => widthOf(line) <= columns);
+  return (fits ? table : formatWrapped(rows, palette, columns)) + legend;
+}
+
+/** Sentences are hard to read in fewer columns than this. */
+const readableColumns = 24;
+const gap = 2;
+
+/** Wraps the texts within the last column, or below their revisions if that column is too narrow. */
+function formatWrapped(rows: readonly Row[], palette: Palette, columns: number): string {
+  const textsOf = ({ change, description }: Row) =>
+    description ? [change, `Description: ${description}`] : [change];
+  const facts = formatTable(
+    factHeadings,
+    rows.map((row) => row.facts),
+    palette,
+  ).split('\n');
+  const room = columns - Math.max(...facts.map(widthOf)) - gap;
+  const words = rows.flatMap(textsOf).flatMap((text) => text.split(' '));
+
+  if (room >= readableColumns && words.every((word) => widthOf(word) <= room)) {
+    const blank = factHeadings.map(() => '');
+    const cells = rows.flatMap((row) =>
+      wrapFlush(textsOf(row), room).map((line, index) => [
+        ...(index === 0 ? row.facts : blank),
+        line,
+      ]),
+    );
+    return formatTable([...factHeadings, 'CHANGE'], cells, palette);
+  }
+
+  const [heading, ...revisions] = facts;
+  const lines = rows.flatMap((row, index) => [
+    revisions[index],
+    ...wrapFlush(textsOf(row), columns - gap).flatMap((line) => indented(line, gap)),
+  ]);
+  return `${[heading, ...lines].join('\n')}\n`;
+}
+
+/** Wraps without a hanging indent, which `wrap` leaves out for an indented text. */
+const wrapFlush = (texts: readonly string[], columns: number): string[] =>
+  texts.flatMap((text) => wrap(` ${text}`, columns + 1).split('\n')).map((line) => line.slice(1));
 
 export const joinLines = (text: string): string => text.replaceAll(/\s*\n\s*/g, ' ');
 

@@ -28,7 +28,11 @@ export function showHistory(state: WizardState): Promise<undefined> {
     const { history, problems } = await readTargetState(session, session.target, signal);
     throwIfProblems(exitCodes.notReady, problems);
     if (!history) throw notFoundError(session.target, 'XERV revisions');
-    return formatHistory(await readHistory(session, history, signal), palette);
+    const entries = await readHistory(session, history, signal);
+    const { terminal, stdout } = state.context;
+    // The frame keeps a column free on each side.
+    const columns = terminal.draws && stdout.columns ? stdout.columns - 2 : undefined;
+    return formatHistory(entries, palette, columns);
   });
 }
 

@@ -3,6 +3,7 @@ import { equivalentCommand } from '../../../../src/wizard/choices/equivalent-com
 import { manageApiKey } from '../../../../src/wizard/home/api-key.ts';
 import { type WizardState, withAnswers, withChoices } from '../../../../src/wizard/state.ts';
 import type { ChoiceScreen } from '../../../../src/wizard/ui.ts';
+import { openLab } from '../../../support/memory/lab.ts';
 import { printed } from '../../../support/printed.ts';
 import { followScript } from '../../../support/scripted-ui.ts';
 import { stateWith } from '../../../support/wizard-state.ts';
@@ -28,6 +29,15 @@ test.each([
   const [{ lines = [], options = [] } = {}] = screens;
   expect(printed(lines.at(-1)?.text ?? '')).toMatch(/^Print it: \S+ api-key --context lab/);
   expect(options.map(({ label }) => label)).toEqual([offer, 'Back']);
+});
+
+test.each([
+  ['', 'Back'],
+  ['--plain', 'Replace it'],
+])('with the flags "%s", the cursor begins on %s', async (flags, label) => {
+  const lab = await openLab('install --require-api-key');
+  const { last } = await lab.wizard(['API key'], `--context lab ${flags}`);
+  expect(last).toMatchObject({ title: 'The API key', cursor: label });
 });
 
 test('a new key is in the equivalent command, until an edit turns the key off', async () => {

@@ -1,12 +1,15 @@
 // A terminal gets short names for contexts and commits. Pipes and JSON keep all names whole.
 
 export const shortContext = Symbol('shortContext');
+export const countsNodes = Symbol('countsNodes');
 
 /** The part of a target that decides how texts name things. */
 export interface ShownTarget {
   readonly context: string;
   /** The context's short name. A session sets it only at a terminal. */
   readonly [shortContext]?: string;
+  /** Whether a sentence counts the nodes that its command names. Never with `--plain`. */
+  readonly [countsNodes]?: boolean;
 }
 
 /** Whether the texts about a target go to a terminal, which gets short names. */

@@ -1,7 +1,7 @@
 import { clock } from '../base/clock.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
-import { shortContext } from '../base/short-names.ts';
+import { countsNodes, shortContext } from '../base/short-names.ts';
 import { oldestHelm } from '../base/versions.ts';
 import { defaultNamespace } from '../cli/flag-table/target.ts';
 import { findOtherServer } from '../cli/helm/variables.ts';
@@ -110,6 +110,7 @@ export async function openSession(
       ...identity,
       ...(isAtTerminal(context) && {
         [shortContext]: shortContextNames(contexts).get(contextName) ?? contextName,
+        [countsNodes]: context.terminal.draws,
       }),
     };
 

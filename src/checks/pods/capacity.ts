@@ -104,10 +104,12 @@ function checkPlacement(
     return withCordons(
       describeUnplaced(input, workloads, room, unplaced, ranges),
       cordonedFor(room, (tried, options) => tryPlacing(tried, workloads, options)),
+      input.target,
     );
   const now = withCordons(
     judgeUpdate(input, workloads, room),
     cordonedFor(room, (tried, options) => tryUpdate(input, workloads, tried, options)),
+    input.target,
   );
   const later = now.status === 'pass' && judgeMaxReplicas(input, workloads, room);
   const placed =
@@ -217,7 +219,7 @@ function judgeUpdate(
 
 /** Checks that the autoscaler's maximum fits too. */
 function judgeMaxReplicas(
-  { values }: CheckInput,
+  { values, target }: CheckInput,
   workloads: readonly ScheduledWorkload[],
   room: Room,
 ): CheckResult | undefined {
@@ -236,5 +238,6 @@ function judgeMaxReplicas(
   return withCordons(
     result,
     cordonedFor(room, (tried, options) => tryPlacing(tried, atMaxScale, options)),
+    target,
   );
 }

@@ -49,7 +49,7 @@ export async function judgeNextNodes(
       );
       return findHomelessPod(workloads, staying, tried, room);
     });
-    return describeHomeless(homeless, room, isPodKnown, cordoned);
+    return describeHomeless(homeless, room, isPodKnown, cordoned, input);
   }
   return judgeRoom(input, workloads, room);
 }
@@ -77,6 +77,7 @@ function describeHomeless(
   room: Room,
   isPodKnown: boolean,
   cordoned: readonly string[],
+  { target }: CheckInput,
 ): CheckResult {
   const { seen, total } = room.nodes;
   const { name } = homeless.workload;
@@ -99,7 +100,7 @@ function describeHomeless(
         remedies,
       })
     : fail(message, { evidence, remedies });
-  return withCordons(result, cordoned);
+  return withCordons(result, cordoned, target);
 }
 
 function judgeRoom(
@@ -115,7 +116,7 @@ function judgeRoom(
     if (!unplaced) continue;
     const message = `The nodes may lack room for a new pod of ${unplaced.workload.name}.`;
     const result = warn(message, { evidence: evidenceOf(unplaced, room) });
-    return withCordons(result, cordonedFor(room, simulate));
+    return withCordons(result, cordonedFor(room, simulate), input.target);
   }
   return (replicas(room, {}) ?? update(room, {}))
     ? unknown('Could not see what runs on the nodes.')

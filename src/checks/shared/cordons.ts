@@ -1,3 +1,4 @@
+import { countsNodes, type ShownTarget } from '../../base/short-names.ts';
 import { asClause, capitalise, joinWithAnd } from '../../base/text.ts';
 import { type NodeFact, uncordoned } from '../../facts/scheduling/nodes.ts';
 import type { Unplaced } from '../../facts/scheduling/place.ts';
@@ -41,9 +42,13 @@ export function findCordoned(nodes: readonly NodeFact[], place: Place): string[]
 const getsFurther = (after: Unplaced | undefined, before: Unplaced): boolean =>
   !after || after.workload.name !== before.workload.name || after.placed > before.placed;
 
-/** Such as `node a is cordoned`. */
-export const describeCordoned = (names: readonly string[]): string =>
-  names.length === 1 ? `node ${names[0]} is cordoned` : `nodes ${joinWithAnd(names)} are cordoned`;
+/** Such as `node a is cordoned`. A cloud's names would fill a screen, and the command has them anyway. */
+export function describeCordoned(names: readonly string[], target: ShownTarget): string {
+  if (names.length === 1) return `node ${names[0]} is cordoned`;
+  return target[countsNodes]
+    ? `${names.length} suitable nodes are cordoned`
+    : `nodes ${joinWithAnd(names)} are cordoned`;
+}
 
 export const adviseUncordon = (names: readonly string[]) => ({
   text: `Once the maintenance is over, uncordon ${names.length === 1 ? 'it' : 'them'}.`,
@@ -51,11 +56,15 @@ export const adviseUncordon = (names: readonly string[]) => ({
 });
 
 /** Adds the cordoned nodes to a result, and puts `kubectl uncordon` before its other fixes. */
-export function withCordons(result: CheckResult, names: readonly string[]): CheckResult {
+export function withCordons(
+  result: CheckResult,
+  names: readonly string[],
+  target: ShownTarget,
+): CheckResult {
   if (names.length === 0) return result;
   return {
     ...result,
-    message: `${result.message} ${capitalise(describeCordoned(names))}.`,
+    message: `${result.message} ${capitalise(describeCordoned(names, target))}.`,
     remedies: [adviseUncordon(names), ...(result.remedies ?? []).map(asAlternative)],
     [subjects]: [cordons],
   };

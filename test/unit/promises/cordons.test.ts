@@ -35,13 +35,14 @@ describe('a pending pod', () => {
     const conditions = [
       { type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message },
     ];
-    api.patch('Pod', 'xerv-2', {
+    const pending = {
       spec: { nodeName: null },
       status: { phase: 'Pending', conditions, containerStatuses: [] },
-    });
+    };
+    api.patch('Pod', 'xerv-2', pending);
     api.patch('StatefulSet', 'xerv', { status: { readyReplicas: 2, availableReplicas: 2 } });
     const diagnose = async () => JSON.parse((await lab.run('status -o json')).stdout).diagnoses[0];
-    return { lab, api, diagnose };
+    return { lab, api, diagnose, pending };
   }
 
   test('names the cordoned nodes, and no value', async () => {
@@ -99,6 +100,31 @@ describe('a pending pod', () => {
     expect((await lab.run('status')).text.match(/uncordon node-/g)).toHaveLength(1);
   });
 
+  test('names each node once on the home screen', async () => {
+    const { lab } = await openDrained();
+    const { last } = await lab.wizard(['wait'], '--context lab');
+    const notes = JSON.stringify(printed(last?.panel?.notes));
+    expect(notes).toContain('fits on no node: 3 suitable nodes are cordoned');
+    expect(notes.match(/node-3/g)).toHaveLength(1);
+  });
+
+  test('keeps its own command if another pod waits for as many other nodes', async () => {
+    const { lab, api, pending } = await openDrained();
+    cordon(api, 1);
+    api.patch('Pod', 'xerv-1', pending);
+    for (const [pod, values] of [
+      [1, ['node-1', 'node-2']],
+      [2, ['node-3', 'node-4']],
+    ] as const) {
+      const nodeSelectorTerms = [{ matchExpressions: [{ key: zone, operator: 'In', values }] }];
+      api.patch('PersistentVolume', `pv-data-xerv-${pod}`, {
+        spec: { nodeAffinity: { required: { nodeSelectorTerms } } },
+      });
+    }
+    const { pages } = await lab.wizard(['wait', 'd'], '--context lab');
+    expect(pages.join().match(/uncordon node-/g)).toHaveLength(2);
+  });
+
   test('gets the command on the home screen, and no fix of the values', async () => {
     const { lab } = await openDrained();
     const { last } = await lab.wizard(['wait'], '--context lab');
@@ -140,6 +166,19 @@ describe('XV-801', () => {
     fill(lab.api, 'node-4');
     const { text } = await lab.run('restart --yes');
     expect(flat(text)).toContain('node-2 and node-3 are cordoned');
+  });
+
+  test.each([
+    ['', [2, 3, 4], '3 suitable nodes are cordoned.'],
+    ['', [4], 'Node node-4 is cordoned.'],
+    ['--plain', [2, 3, 4], 'Nodes node-2, node-3 and node-4 are cordoned.'],
+  ])('the wizard with the flags "%s" says of nodes %j: %s', async (flags, numbers, sentence) => {
+    const lab = await openLab(`${apart} --set replicaCount=5`);
+    lab.streams.columns = 80;
+    cordon(lab.api, ...numbers);
+    const line = `--context lab --log-level warn ${flags}`;
+    const { last } = await lab.wizard(['Review my changes'], line);
+    expect(JSON.stringify(printed(last))).toContain(sentence);
   });
 
   test('has no key for a fix of the values in the wizard', async () => {

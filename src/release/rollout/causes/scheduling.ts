@@ -96,7 +96,7 @@ export function findSchedulingCauses(
   return [
     {
       key: `${uid}/${gracePeriod}`,
-      group: `unschedulable ${said.replace(/\d+/g, '#')}${cordonAdvice ? why : ''}`,
+      group: `unschedulable ${said.replace(/\d+/g, '#')}${cordonAdvice ?? ''}`,
       settles: isScalingUp ? 'never' : gracePeriod,
       isTrouble: !lost && !noFreeVolume.test(said),
       decidingValues: cordonAdvice ? undefined : decidingValues,
@@ -162,7 +162,7 @@ function withCordons(
   if (names) {
     const { text, command } = adviseUncordon(names);
     const cordonAdvice = `${text} ${onCluster(target, command)}`;
-    return { ...other, why: describeCordoned(names), next: cordonAdvice, cordonAdvice };
+    return { ...other, why: describeCordoned(names, target), next: cordonAdvice, cordonAdvice };
   }
 
   // Only the scheduler's words are known, so the other obstacle may be the real one.

@@ -1,7 +1,7 @@
 import { widthOf, withoutColours } from '../base/printable.ts';
 import { type Call, unpack } from '../shell/command.ts';
 import type { Shell } from '../shell/dialects.ts';
-import { printCommand, printCommands, tooWide } from '../shell/print.ts';
+import { printCommand, printCommands, tooWide, widestIndent } from '../shell/print.ts';
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the escape sequences of colours begin with one.
 const indent = /^(?:\u001b\[\d+m)* */;
@@ -51,32 +51,32 @@ function isLabelledCommand(line: string): boolean {
 
 const belowLabel = 4;
 
-/** Continues the command in its column. If it does not fit there, it goes below its label. */
+/** Continues the command in its column, or further left if it needs the room. A long first row goes below the label. */
 function alignCommand(line: string, columns: number, shell: Shell): string {
   const { before, calls, rest } = unpack(line);
-  const beside = indentCommand(calls, widthOf(before), columns, shell);
-  const command = beside
-    ? before + beside.trimStart()
-    : `${before.trimEnd()}\n${commandRows(calls, belowLabel, columns, shell)}`;
+  const fitsColumn = widthOf(before) <= widestIndent(calls, shell, columns);
+  const rows = commandRows(calls, fitsColumn ? widthOf(before) : belowLabel, columns, shell);
+  const beside = before + rows.trimStart();
+  const [firstRow = ''] = beside.split('\n');
+  const command = widthOf(firstRow) <= columns ? beside : `${before.trimEnd()}\n${rows}`;
   return command + printCommands(rest, shell);
 }
 
-/** @returns undefined if the command cannot be broken so that it fits behind the indent */
-function indentCommand(calls: readonly Call[], indent: number, columns: number, shell: Shell) {
-  const rows = printCommand(calls, shell, columns - indent);
-  return rows === tooWide ? undefined : rows.replace(/^/gm, ' '.repeat(indent));
-}
-
-/** Gives a command rows of its own. The indent gives way to a long word, and as a last resort the terminal wraps it. */
-const commandRows = (
+/**
+ * Gives a command rows of its own. The indent gives way to a long word, or to a flag with its value.
+ * As a last resort, the terminal wraps the command.
+ */
+function commandRows(
   calls: readonly Call[],
   indent: number,
   columns: number,
   shell: Shell,
-): string =>
-  indentCommand(calls, indent, columns, shell) ??
-  indentCommand(calls, 0, columns, shell) ??
-  ' '.repeat(indent) + printCommand(calls, shell);
+): string {
+  const spaces = Math.min(indent, widestIndent(calls, shell, columns));
+  const rows = printCommand(calls, shell, columns - spaces);
+  if (rows === tooWide) return ' '.repeat(indent) + printCommand(calls, shell);
+  return rows.replace(/^/gm, ' '.repeat(spaces));
+}
 
 function breakBetweenWords(text: string, columns: number, shell: Shell): string {
   const [lead = ''] = indent.exec(text) ?? [];

@@ -40,6 +40,16 @@ export function printCommand(calls: readonly Call[], shell: Shell, columns = Inf
   return rows.join(` ${dialect.continuation}\n`);
 }
 
+/** How far a command can be indented before a word overflows, or a flag loses its value to the next row. */
+export function widestIndent(calls: readonly Call[], shell: Shell, columns: number): number {
+  const dialect = dialects[shell];
+  const words = wordsOf(calls, dialect);
+  const room = columns - margin;
+  const ifWhole = columns - widthOf(words.join(' '));
+  const ifWrapped = room - Math.max(...pairFlags(words, room).map((part) => widthOf(part)));
+  return Math.max(0, ifWhole, dialect.continuation === undefined ? 0 : ifWrapped);
+}
+
 function wordsOf(calls: readonly Call[], dialect: Dialect): readonly string[] {
   const quote = (word: string) => {
     const text = toTerminal(word);
@@ -65,7 +75,7 @@ function pairFlags(words: readonly string[], room: number): readonly string[] {
   const paired: string[] = [];
   for (const word of words) {
     const last = paired.at(-1) ?? '';
-    const isValue = /^--?[\w-]+$/.test(last) && !word.startsWith('-');
+    const isValue = /^--?[\w-]+$/.test(last) && !/^-./.test(word);
     paired.push(isValue && widthOf(`${last} ${word}`) <= room ? `${paired.pop()} ${word}` : word);
   }
   return paired;

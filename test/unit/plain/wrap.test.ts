@@ -60,13 +60,34 @@ describe('fold', () => {
   });
 
   it.each([
+    [60, '      '],
     [64, '    '],
-    [76, ''],
-  ])('wraps a command with a word of %i characters below its label', (length, indent) => {
+    [66, '  '],
+  ])('gives up indent to keep a flag beside a value of %i characters', (length, indent) => {
     const context = 'c'.repeat(length);
+    const command = cmd`kubectl --context ${context} describe-all`;
+    const rest = [`${indent}--context ${context} \\`, `${indent}describe-all`];
+    expect(wrap(`  Status             ${command}`, 80).split('\n')).toEqual([
+      '  Status             kubectl \\',
+      ...rest,
+    ]);
+    expect(wrap(`    See why: ${command}`, 80).split('\n').slice(-2)).toEqual(rest);
+  });
+
+  it('parts a flag from its value only if no row holds both', () => {
+    const context = 'c'.repeat(76);
     const row = `  Status             ${cmd`kubectl --context ${context} describe-all`}`;
-    const rows = ['kubectl --context \\', `  ${context} \\`, '  describe-all'];
-    expect(wrap(row, 80).split('\n')).toEqual(['  Status', ...rows.map((text) => indent + text)]);
+    expect(wrap(row, 80).split('\n')).toEqual([
+      '  Status             kubectl --context \\',
+      `  ${context} \\`,
+      '  describe-all',
+    ]);
+  });
+
+  it('takes a lone dash for a value', () => {
+    expect(wrapForScreen(cmd`kubectl apply --server-side -f - -n xerv`, 33, 'posix')).toBe(
+      'kubectl apply --server-side \\\n  -f - -n xerv',
+    );
   });
 
   it('does not count colours', () => {

@@ -1,21 +1,11 @@
-import { ownCommand, wizardCommand } from '../cli/own-command.ts';
-import { findXervExposures } from '../facts/access/exposures.ts';
+import { ownCommand } from '../cli/own-command.ts';
 import { withLeftRoutes } from '../facts/access/left-routes.ts';
 import { describeCallers, liveObjectsOf, readSurroundings } from '../release/addresses/callers.ts';
-import {
-  describeAddresses,
-  firstCommands,
-  firstRequest,
-  newAddresses,
-  printApiKey,
-  reachApi,
-  row,
-} from '../release/addresses/next-steps.ts';
+import { firstRequest, newAddresses, printApiKey } from '../release/addresses/next-steps.ts';
 import { type Addresses, readAddresses } from '../release/addresses/read-addresses.ts';
 import { findShortfall, type Shortfall } from '../release/autoscalers/autoscaler-minimum.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { concludeDone, concludeFailed, notice, type Outcome } from '../release/outcome.ts';
-import { hasPipelines } from '../release/pods/ask-xerv.ts';
 import { describeMissingProxies } from '../release/pods/missing-proxies.ts';
 import { objectProblems, readObjectStates } from '../release/record/object-states.ts';
 import { meshProviderOf } from '../release/record/selected-mesh.ts';
@@ -33,6 +23,7 @@ import { poll } from './poll.ts';
 import { reportHolders } from './steps/keep-holders.ts';
 import { describeUnusedClaims, findUnusedMemberClaims } from './steps/scale-members.ts';
 import type { Attempt } from './steps/step.ts';
+import { firstSteps, nextSteps, nextStepsInWizard, testAddress } from './suggested-steps.ts';
 import { describeRestarts } from './watched-pods.ts';
 
 /** Reports the result after the last step, if the cluster has every object of the release. */
@@ -126,6 +117,7 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
     brief: {
       ...(briefOutcome(change, addresses, deployed, newCallers, notices) ?? {
         nextInWizard: [...notices, ...nextStepsInWizard(attempt, addresses)],
+        firstSteps: firstSteps(attempt, addresses),
       }),
       result: result.join(' '),
       ...(held && { pastResult: `The ${change.action} is applied.` }),
@@ -215,56 +207,4 @@ function doneMessage(rollout: RolloutState | undefined, shortfall: Shortfall | u
   return rollout && rollout.wanted > 0
     ? `XERV is running: ${rollout.ready + (rollout.held ? rollout.earlierReady : 0)} of ${rollout.wanted} ready${below}`
     : `XERV is installed with no pods${below}`;
-}
-
-/** The outcome suggests at most this many commands, besides the API key and the address test. `status` lists the others. */
-const maxCommands = 4;
-
-function nextSteps(
-  { change, progress }: Pick<Attempt, 'change' | 'progress'>,
-  addresses: Addresses,
-): string[] {
-  const { target, manifest, atRisk } = change;
-  const closed = change.notes.blockedPaths;
-  const hasRunBefore = atRisk !== undefined || hasPipelines(progress.xervAnswers ?? []);
-  const startCommands =
-    progress.rollout && progress.rollout.wanted > 0
-      ? firstCommands(manifest.objects, target, { closed, addresses, hasPipelines: hasRunBefore })
-      : [];
-  const standardCommands = [row('Status', ownCommand(target, 'status')), ...afterAnEdit(change)];
-  return [
-    ...describeAddresses(manifest.objects, target, { closed, addresses }),
-    // The outcome of a replaced key has its own sentence with this command.
-    ...(progress.replacedApiKey ? [] : printApiKey(manifest.objects, target)),
-    ...startCommands.slice(0, maxCommands - standardCommands.length),
-    ...testAddress(change),
-    ...standardCommands,
-  ];
-}
-
-/** The wizard's home screen has an entry for each of the other commands. */
-function nextStepsInWizard({ change, progress }: Attempt, addresses: Addresses): string[] {
-  const { target, manifest } = change;
-  const reachability = { closed: change.notes.blockedPaths, addresses };
-  return [
-    ...describeAddresses(manifest.objects, target, reachability),
-    ...printApiKey(manifest.objects, target),
-    ...(progress.rollout?.wanted ? reachApi(manifest.objects, target, reachability).slice(-1) : []),
-    row('Open the wizard', wizardCommand(target)),
-    ...afterAnEdit(change),
-  ];
-}
-
-/** Suggests the test of the address. Only the user starts it, because it contacts an outside address. */
-function testAddress({ target, manifest }: Change): string[] {
-  if (findXervExposures(manifest.objects).length === 0) return [];
-  return [row('Test the address', ownCommand(target, 'status', '--probe'))];
-}
-
-function afterAnEdit({ target, notes }: Change): string[] {
-  const { editFiles = [], editArguments = [], nextEdit } = notes;
-  if (nextEdit) return [row('After an edit', nextEdit)];
-  if (editFiles.length === 0) return [];
-  const files = editFiles.flatMap((file) => ['-f', file]);
-  return [row('After an edit', ownCommand(target, 'install', ...files, ...editArguments))];
 }

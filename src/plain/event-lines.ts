@@ -1,3 +1,4 @@
+import { withFirstSteps } from '../release/addresses/first-steps.ts';
 import type { Diagnosis, ReleaseEvent, SlowNote } from '../release/events.ts';
 import { describeCopies } from '../release/file-copies.ts';
 import type { OutcomeEvent } from '../release/outcome.ts';
@@ -31,7 +32,7 @@ export function createEventFormatter(
   const formatRollout = createRolloutFormatter(palette, hasLiveLine);
   let start: number | undefined;
   return (given) => {
-    const event = hasLiveLine && given.type === 'notice' ? besideProgress(given) : given;
+    const event = hasLiveLine ? atTerminal(given) : given;
     if (!event) return [];
     if (timed.includes(event.type)) start ??= now();
     const seconds = start === undefined ? 0 : Math.round((now() - start) / 1000);
@@ -42,6 +43,12 @@ export function createEventFormatter(
     if (!timed.includes(event.type)) return lines;
     return lines.map((line) => ` ${palette.faint(time)} ${line}`);
   };
+}
+
+/** Shortens an event for a person who watches the live line. Returns undefined if that line says it all. */
+function atTerminal(event: ReleaseEvent): ReleaseEvent | undefined {
+  if (event.type === 'notice') return besideProgress(event);
+  return event.type === 'outcome' ? withFirstSteps(event, 'inCommand') : event;
 }
 
 /**

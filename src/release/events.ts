@@ -230,8 +230,10 @@ export type ReleaseEvent =
         readonly diagnoses?: readonly Diagnosis[];
         readonly problems?: readonly Problem[];
         readonly next?: readonly string[];
-        /** Replaces `next` on the wizard's last screen, after a first install. */
+        /** Replaces `next` at the end of the plain wizard, after a first install. */
         readonly nextInWizard?: readonly string[];
+        /** A first install's addresses and commands: `all` that `next` has, and the few for a terminal. */
+        readonly firstSteps?: Readonly<Record<'all' | 'inCommand' | 'inWizard', readonly string[]>>;
         /** The lines of `next` that say how to reach XERV. A later change may outdate them. */
         readonly addresses?: readonly string[];
         /** The texts in `next` that the next change of the release outdates. */

@@ -5,6 +5,7 @@ import { deleteSavedAnswers } from '../files/session-files.ts';
 import { createEventFormatter } from '../plain/event-lines.ts';
 import { formatLines } from '../plain/line.ts';
 import { advance, type LiveProgress } from '../plain/live-progress.ts';
+import { withFirstSteps } from '../release/addresses/first-steps.ts';
 import type { NoticeEvent, ReleaseEvent } from '../release/events.ts';
 import { describeCopies, withCopies } from '../release/file-copies.ts';
 import { mapEvents, type Outcome } from '../release/outcome.ts';
@@ -38,7 +39,9 @@ export async function follow(
   const { outcome, event: whole } = await ui
     .follow(title, keepNotices(withCopies(keepTrouble(events, context)), notices))
     .finally(withdraw);
-  const event = { ...whole, next: whole.brief?.nextInWizard ?? whole.next };
+  const event = context.terminal.draws
+    ? withFirstSteps(whole, 'inWizard')
+    : { ...whole, next: whole.brief?.nextInWizard ?? whole.next };
   const followed = {
     outcome,
     event,

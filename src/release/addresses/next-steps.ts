@@ -144,18 +144,28 @@ const reachableExposures = (objects: readonly ManifestObject[], target: CommandT
     ({ object }) => !isLocalCluster(target) || textAt(object, 'spec', 'type') !== 'NodePort',
   );
 
+/** Whether the API has an address that the user's machine should reach. */
+export const isOpen = (
+  objects: readonly ManifestObject[],
+  target: CommandTarget,
+  reachability: Reachability,
+): boolean =>
+  reachableExposures(objects, target).some(
+    (one) => addressOf(one, target, reachability).state === 'exists',
+  );
+
+export const openApi = (target: CommandTarget): string =>
+  row('Open the API', ownCommand(target, 'port-forward'));
+
 /** The commands that reach the API. The last one is the simplest. */
 export function reachApi(
   objects: readonly ManifestObject[],
   target: CommandTarget,
   reachability: Reachability,
 ): string[] {
-  const isOpen = reachableExposures(objects, target).some(
-    (one) => addressOf(one, target, reachability).state === 'exists',
-  );
   return [
     ...firstRequest(objects, target, reachability),
-    ...(isOpen ? [] : [row('Open the API', ownCommand(target, 'port-forward'))]),
+    ...(isOpen(objects, target, reachability) ? [] : [openApi(target)]),
   ];
 }
 

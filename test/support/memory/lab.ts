@@ -19,7 +19,9 @@ import { commands } from '../../../src/commands/catalogue.ts';
 import { reportFailure } from '../../../src/commands/report-failure.ts';
 import { createCleanup } from '../../../src/files/cleanup.ts';
 import { createLineAsk } from '../../../src/plain/line-ask.ts';
+import type { LiveLine } from '../../../src/plain/live-line.ts';
 import { createPalette } from '../../../src/plain/palette.ts';
+import { wrap } from '../../../src/plain/wrap.ts';
 import { cutOf } from '../../../src/values/cut-short.ts';
 import * as yaml from '../../../src/values/yaml.ts';
 import { wizard } from '../../../src/wizard/wizard.ts';
@@ -60,8 +62,10 @@ export async function openLab(...history: readonly string[]) {
     XERV_DEPLOY_HELM: process.execPath,
     XERV_DEPLOY_KUBECTL: process.execPath,
   };
-  /** With `columns`, a command runs at a terminal. */
-  const streams: { sharesStderr: boolean; columns?: number } = { sharesStderr: false };
+  /** With `columns`, a command runs at a terminal. With `hasLiveLine`, that terminal draws. */
+  const streams: { sharesStderr: boolean; columns?: number; hasLiveLine?: true } = {
+    sharesStderr: false,
+  };
   let cancel = new AbortController();
   let beforeAnswer = () => {};
   const time = { waited: 0 };
@@ -76,8 +80,10 @@ export async function openLab(...history: readonly string[]) {
     const parsed = parseInvocation(args, { ...env, ...variables });
     const invocation = user ? withWizard(parsed) : withoutWizard(parsed);
     const said = { stdout: '', stderr: '', asked: '' };
+    let wrapped = '';
     const sayOn = (stream: keyof typeof said) => (text: string) => {
       said[stream] += printed(text);
+      if (stream === 'stdout') wrapped += wrap(text, streams.columns);
     };
     const typed = [...(answers ?? [])];
     const prompt = () => {
@@ -117,6 +123,7 @@ export async function openLab(...history: readonly string[]) {
       cleanup: createCleanup(),
       writes: createWrites(),
       concluded: () => {},
+      ...(streams.hasLiveLine && !user && { live: unseenLiveLine }),
     };
     if (isMainThread) process.chdir(folders.workingDirectory);
     const running = user
@@ -129,7 +136,7 @@ export async function openLab(...history: readonly string[]) {
     context.cleanup.run();
     const text = said.stdout + said.stderr;
     expect(code, text).not.toBe(70);
-    return { code, ...said, text, writes: [...api.writes] };
+    return { code, ...said, wrapped, text, writes: [...api.writes] };
   }
 
   // The objects hold dates, so a test with a clock of its own shares none with the others.
@@ -174,6 +181,15 @@ export async function openLab(...history: readonly string[]) {
     },
   };
 }
+
+const unseenLiveLine: LiveLine = {
+  begin: () => {},
+  erase: () => {},
+  show: () => {},
+  during: (_, work) => work(),
+  aside: (question) => question(),
+  close: () => {},
+};
 
 /** A word such as `XERV_DEPLOY_YES=true` sets a variable. */
 function splitLine(line: string, folder: string) {

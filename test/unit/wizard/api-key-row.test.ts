@@ -1,26 +1,8 @@
 import { expect, test } from 'vitest';
-import { wrap } from '../../../src/plain/wrap.ts';
-import { type Lab, openLab } from '../../support/memory/lab.ts';
+import { openLab } from '../../support/memory/lab.ts';
 
 const row = /^ {2}API key +create-xerv-deploy api-key --context lab -n xerv$/gm;
 const keyed = '--require-api-key --ingress-host xerv.example.com';
-
-function keyOf({ api }: Lab): string {
-  const secret = api.objects.find(({ metadata }) => metadata.name === 'xerv-api-key');
-  return Buffer.from(secret?.data['api-key'], 'base64').toString();
-}
-
-test('the wizard’s install ends with the command that prints the key, within 80×24', async () => {
-  const lab = await openLab();
-  const { code, text } = await lab.wizard(
-    ({ verb, typed }) => (verb ? (typed?.word ?? 'y') : 'enter'),
-    `--context lab --preset evaluation ${keyed}`,
-  );
-  expect(code).toBe(0);
-  expect(text.match(row)).toHaveLength(1);
-  expect(text).not.toContain(keyOf(lab));
-  expect(wrap(text, 80).split('\n').length).toBeLessThanOrEqual(24);
-});
 
 test.each([
   [1, [], `install ${keyed}`],

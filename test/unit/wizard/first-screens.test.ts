@@ -40,8 +40,8 @@ describe('the review of an install', () => {
   });
 });
 
-test('the wizard ends a first install with four commands, and install with its own', async () => {
-  const flags = `${here} -n xerv --preset evaluation --require-api-key`;
+test('with --plain, the wizard ends a first install with four commands, and install with its own', async () => {
+  const flags = `${here} -n xerv --preset evaluation --require-api-key --plain`;
   const { text } = await (await openLab()).wizard(['tab', 'y'], flags);
   const commands = text.split('\n').filter((line) => line.includes('--context lab -n xerv'));
 

@@ -54,7 +54,9 @@ const belowLabel = 4;
 /** Continues the command in its column, or further left if it needs the room. A long first row goes below the label. */
 function alignCommand(line: string, columns: number, shell: Shell): string {
   const { before, calls, rest } = unpack(line);
-  const fitsColumn = widthOf(before) <= widestIndent(calls, shell, columns);
+  const fitsColumn =
+    widthOf(before) <= widestIndent(calls, shell, columns) &&
+    printCommand(calls, shell, columns) !== tooWide;
   const rows = commandRows(calls, fitsColumn ? widthOf(before) : belowLabel, columns, shell);
   const beside = before + rows.trimStart();
   const [firstRow = ''] = beside.split('\n');
@@ -64,7 +66,7 @@ function alignCommand(line: string, columns: number, shell: Shell): string {
 
 /**
  * Gives a command rows of its own. The indent gives way to a long word, or to a flag with its value.
- * As a last resort, the terminal wraps the command.
+ * The terminal wraps a word that no row holds, and a command that the shell cannot continue.
  */
 function commandRows(
   calls: readonly Call[],
@@ -73,7 +75,7 @@ function commandRows(
   shell: Shell,
 ): string {
   const spaces = Math.min(indent, widestIndent(calls, shell, columns));
-  const rows = printCommand(calls, shell, columns - spaces);
+  const rows = printCommand(calls, shell, columns - spaces, { mayOverflow: true });
   if (rows === tooWide) return ' '.repeat(indent) + printCommand(calls, shell);
   return rows.replace(/^/gm, ' '.repeat(spaces));
 }

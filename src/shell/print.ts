@@ -20,8 +20,14 @@ const margin = '  '.length + ' \\'.length;
 /**
  * Quotes a command for a shell, and wraps it so that it can be pasted with any indent. If that is
  * impossible, nothing of it is shown: zsh would run even a part that is commented out.
+ * @param mayOverflow whether the terminal may wrap a word that is wider than a row
  */
-export function printCommand(calls: readonly Call[], shell: Shell, columns = Infinity): string {
+export function printCommand(
+  calls: readonly Call[],
+  shell: Shell,
+  columns = Infinity,
+  { mayOverflow = false } = {},
+): string {
   const dialect = dialects[shell];
   const words = wordsOf(calls, dialect);
   const line = words.join(' ');
@@ -29,7 +35,7 @@ export function printCommand(calls: readonly Call[], shell: Shell, columns = Inf
   if (widthOf(line) <= columns) return line;
   if (dialect.continuation === undefined) return tooWide;
   const room = columns - margin;
-  if (words.some((word) => widthOf(word) > room)) return tooWide;
+  if (!mayOverflow && words.some((word) => widthOf(word) > room)) return tooWide;
   const rows: string[] = [];
   for (const word of pairFlags(words, room)) {
     const longer = `${rows.at(-1)} ${word}`;
@@ -40,13 +46,14 @@ export function printCommand(calls: readonly Call[], shell: Shell, columns = Inf
   return rows.join(` ${dialect.continuation}\n`);
 }
 
-/** How far a command can be indented before a word overflows, or a flag loses its value to the next row. */
+/** How far a command can be indented before one more word overflows, or a flag loses its value to the next row. */
 export function widestIndent(calls: readonly Call[], shell: Shell, columns: number): number {
   const dialect = dialects[shell];
   const words = wordsOf(calls, dialect);
   const room = columns - margin;
   const ifWhole = columns - widthOf(words.join(' '));
-  const ifWrapped = room - Math.max(...pairFlags(words, room).map((part) => widthOf(part)));
+  const widths = pairFlags(words, room).map((part) => widthOf(part));
+  const ifWrapped = room - Math.max(0, ...widths.filter((width) => width <= room));
   return Math.max(0, ifWhole, dialect.continuation === undefined ? 0 : ifWrapped);
 }
 

@@ -54,9 +54,11 @@ describe('fold', () => {
       '                       --context playground -n xerv',
     ]);
     const far = `/${'folder/'.repeat(9)}create-xerv-deploy.js`;
-    expect(wrap(row(far), 80)).toBe(
-      `  Status\n    node ${far} status --context playground -n xerv`,
-    );
+    expect(wrap(row(far), 80).split('\n')).toEqual([
+      '  Status             node \\',
+      `      ${far} \\`,
+      '      status --context playground -n xerv',
+    ]);
   });
 
   it.each([

@@ -9,7 +9,7 @@ import { helpFor } from './cli/help.ts';
 import { opensWizard, withoutWizard, withWizard } from './cli/opens-wizard.ts';
 import { type Invocation, parseInvocation } from './cli/parse.ts';
 import { type Cancellation, finalExitCode, listenForSignals } from './cli/signals.ts';
-import { detectTerminal } from './cli/terminal.ts';
+import { detectTerminal, neededScreenSize } from './cli/terminal.ts';
 import type { CommandContext } from './command-context.ts';
 import { createContext } from './commands/create-context.ts';
 import { hideContentInArguments, hideContentInVariables } from './commands/hide-content.ts';
@@ -161,11 +161,14 @@ async function openUi(
   const runEditor = stdin.isTTY && stdout.isTTY ? edit : undefined;
   const common = { stdin, folders, signal, interrupt: cancellation.cancel, runEditor };
 
+  if (terminal.isTooSmall) show(`Small window: the full wizard needs ${neededScreenSize}.\n`);
   if (!terminal.draws) {
     const { openPlainUi } = await import('./ui/plain-ui.ts');
     return openPlainUi({ ...common, stdout: context.stdout, say: show, palette });
   }
 
+  // A terminal can vanish without SIGHUP, and a live screen would then keep the process alive.
+  stdin.once('end', cancellation.hangUp);
   if (!terminal.colors) env.FORCE_COLOR = '0';
   const { openInkUi } = await import('./ui/open.tsx');
   return openInkUi({ ...common, stdout, unicode: terminal.unicode, shell: terminal.shell });

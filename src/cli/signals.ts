@@ -17,6 +17,8 @@ export interface Cancellation {
   readonly exitCode: () => ExitCode | undefined;
   /** Cancels like Ctrl+C, for prompts that read it as a key. */
   readonly cancel: () => void;
+  /** Cancels like SIGHUP, for a terminal whose input has ended. */
+  readonly hangUp: () => void;
   /** Leaves Ctrl+C and Ctrl+\ to a program that has the terminal while `work` runs. */
   readonly ignoringKeys: <T>(work: () => Promise<T>) => Promise<T>;
   /**
@@ -43,7 +45,7 @@ export function finalExitCode(
 
 /**
  * Turns the first signal into an abort. The second one ends the process at once; clean-up runs in
- * its `exit` event. A signal that a package manager adds does not count.
+ * its `exit` event. A signal that a package manager adds does not count, and neither does a hangup.
  */
 export function listenForSignals(proc: NodeJS.Process): Cancellation {
   const controller = new AbortController();
@@ -52,6 +54,8 @@ export function listenForSignals(proc: NodeJS.Process): Cancellation {
   let ignoresKeys = false;
   const cancel = (code: ExitCode) => {
     if (isOver) return proc.exit();
+    // A closing window both ends the input and sends SIGHUP. Neither may cut helm's clean-up short.
+    if (received !== undefined && code === exitCodes.hangup) return;
     if (received !== undefined) proc.exit(received);
     received = code;
     controller.abort();
@@ -89,6 +93,7 @@ export function listenForSignals(proc: NodeJS.Process): Cancellation {
     signal: controller.signal,
     exitCode: () => received,
     cancel: () => cancel(exitCodes.cancelled),
+    hangUp: () => cancel(exitCodes.hangup),
     ignoringKeys,
     end: () => {
       isOver = true;

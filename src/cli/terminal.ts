@@ -7,6 +7,8 @@ export interface Terminal {
   readonly interactive: boolean;
   /** Whether the program can redraw the screen. */
   readonly draws: boolean;
+  /** Whether only the size of the window keeps the program from that. */
+  readonly isTooSmall?: boolean;
   readonly colors: boolean;
   /** Whether the output can show more than ASCII. */
   readonly unicode: boolean;
@@ -21,10 +23,14 @@ interface Streams {
   readonly platform: string;
 }
 
-/**
- * The smallest terminal that fits every screen. On a smaller one the program prints plain lines.
- */
-export const minScreenSize = { rows: 16, columns: 60 };
+/** The smallest terminal that fits every screen. On a smaller one the program prints plain lines. */
+const minScreenSize = { rows: 10, columns: 60 };
+
+export const neededScreenSize = `${minScreenSize.columns} columns and ${minScreenSize.rows} rows`;
+
+/** Some terminals report 0, which says nothing about their size. */
+export const isBelowMinimum = (columns = 0, rows = 0): boolean =>
+  (columns || Infinity) < minScreenSize.columns || (rows || Infinity) < minScreenSize.rows;
 
 /**
  * Detects whether to ask questions, and use colours and symbols. By default it asks on a terminal
@@ -37,13 +43,12 @@ export function detectTerminal(streams: Streams, flags: FlagValues): Terminal {
   const isDumb = env.TERM === 'dumb';
   const plain = flags.isOn('plain') || Boolean(env.ACCESSIBLE);
   const interactive = flags.choice('interactive') ?? (isTerminal && !isCi(env));
-  // Some terminals report 0.
-  const isTiny =
-    (stdout.rows || minScreenSize.rows) < minScreenSize.rows ||
-    (stdout.columns || minScreenSize.columns) < minScreenSize.columns;
+  const couldDraw = interactive && isTerminal && !isDumb && !plain;
+  const isTooSmall = couldDraw && isBelowMinimum(stdout.columns, stdout.rows);
   return {
     interactive,
-    draws: interactive && isTerminal && !isDumb && !isTiny && !plain,
+    draws: couldDraw && !isTooSmall,
+    isTooSmall,
     colors: stdout.isTTY === true && !isDumb && !plain && !env.NO_COLOR && !flags.isOn('no-color'),
     unicode: platform === 'win32' ? hasModernConsole(env) : hasUnicodeLocale(env) && !isDumb,
     shell: detectShell(env, platform),

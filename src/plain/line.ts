@@ -13,7 +13,7 @@ export interface Line {
   readonly tone?: 'strong' | 'faint' | 'change';
   /** The key that does what the text says. The text then begins with a verb. */
   readonly key?: string;
-  /** Marks the empty line of a review below which the lines stay in sight while the rest scrolls. */
+  /** Marks the empty line between the choices of a review and its warnings. */
   readonly isDivider?: boolean;
 }
 

@@ -5,6 +5,7 @@ import { Lines } from './Lines.tsx';
 import { Look } from './Look.ts';
 import { Screen } from './Screen.tsx';
 import { Text } from './Text.tsx';
+import { useWindow } from './Window.tsx';
 
 /** Shown while the program works; `messages` holds what a login plugin printed. */
 export function Busy({
@@ -16,7 +17,7 @@ export function Busy({
 }) {
   return (
     <Screen title="">
-      <Box marginBottom={1}>
+      <Box marginBottom={useWindow().gap}>
         <Spinner />
         <Text> {text}…</Text>
       </Box>

@@ -1,4 +1,4 @@
-import { Box, type DOMElement, useBoxMetrics, useWindowSize } from 'ink';
+import { Box, type DOMElement, useBoxMetrics } from 'ink';
 import { useEffect, useRef, useState } from 'react';
 import { spellKeys } from '../plain/line.ts';
 import { completeFilePath, expandHome, type Folders } from '../wizard/files/paths.ts';
@@ -17,15 +17,18 @@ import { effectOfKey, type KeyEffect } from './choice-keys.ts';
 import { FieldText } from './FieldText.tsx';
 import { Lines } from './Lines.tsx';
 import { labelColumns } from './label-columns.ts';
+import { splitAroundList } from './low-list.ts';
 import { hintOf, OptionRow } from './OptionRow.tsx';
 import { Overview } from './Overview.tsx';
-import { Screen } from './Screen.tsx';
+import { Screen, type ScreenProps, useContentSize } from './Screen.tsx';
 import { Text } from './Text.tsx';
 import { Topics, topicWidth } from './Trail.tsx';
 import { actionsBeside, type Field, fieldWith, withStart } from './text-field.ts';
 import { showTyped } from './typed-url.ts';
 import { useKeys } from './use-keys.ts';
 import { useLiveState } from './use-live-state.ts';
+import { useTickHint } from './use-tick-hint.ts';
+import { useWindow } from './Window.tsx';
 
 /** How long the cursor must stay on an option before we query the cluster. */
 const debounceMilliseconds = 150;
@@ -41,11 +44,11 @@ interface ChoiceProps {
 
 /** Choose one of several, or tick some; below them, what the checks say about the highlighted one. */
 export function Choice(props: ChoiceProps) {
-  const { screen, options, index, ticked, text, cursor, matches, advice, actions } =
+  const { screen, options, index, ticked, text, cursor, matches, advice, actions, hint } =
     useChoice(props);
   const { title, trail, offersReview, preview, footer = [] } = screen;
-  const size = useWindowSize();
-  const lines = linesFor(screen, size.rows);
+  const { columns, rows: windowRows, isLow, gap } = useWindow();
+  const lines = linesFor(screen, windowRows);
   const { isFiltered, takesText, takesPath } = inputOf(screen);
   const highlighted = useRef<DOMElement>(null);
   const { top, height, hasMeasured } = useBoxMetrics(highlighted);
@@ -54,7 +57,7 @@ export function Choice(props: ChoiceProps) {
   const minWidth = trail ? topicWidth - '│ ❯ '.length : 0;
   const width = Math.max(minWidth, ...screen.options.map(({ label }) => label.length + 2));
   // The frame keeps a column free on each side.
-  const room = size.columns - 2 - (trail ? '│ ❯ ' : '❯ ').length - (ticked ? '[x] '.length : 0);
+  const room = columns - 2 - (trail ? '│ ❯ ' : '❯ ').length - (ticked ? '[x] '.length : 0);
   const isOnField = options[index]?.isField === true;
   const field = isOnField ? options[index] : options.find(({ isField }) => isField);
   const typedIn = (option: Option) => (option === field ? text : '');
@@ -64,56 +67,62 @@ export function Choice(props: ChoiceProps) {
   }));
   const widths = labelColumns(rows, width, room);
 
+  const frame: ScreenProps = {
+    title,
+    sign: screen.sign,
+    banner: screen.banner,
+    trail,
+    keys: [
+      ...(ticked ? ['space tick', 'enter continue'] : ['↑↓ move', 'enter select']),
+      ...(takesPath ? ['tab complete'] : []),
+      ...(offersReview ? [trail ? 'tab review now' : 'tab review'] : []),
+    ],
+    actions: actionsBeside(text, actions),
+    backLabel: screen.backLabel ?? 'back',
+    follow: hasMeasured ? { top, height, label: options[index]?.label } : { top: 0, height: 0 },
+    isTyping: takesText,
+    hasHelp: !isOnField || text === '',
+    bottom: isFiltered && (
+      <Filter text={text} cursor={cursor} isSecret={field?.isSecret === true} isPath={takesPath} />
+    ),
+  };
+  const size = useContentSize(frame);
+  const around = isLow ? splitAroundList(lines, screen.options.length, size) : undefined;
+
   const notes = advice.lines.length > 0 ? advice.lines : footer;
   return (
     <Screen
-      title={title}
-      sign={screen.sign}
-      banner={screen.banner}
-      trail={trail}
+      {...frame}
       // Lines hold commands: the bar of the whole trail would be copied with them.
       neededRows={lines.length > 0 ? Infinity : screen.options.length + 2}
-      keys={[
-        ...(ticked ? ['space tick', 'enter continue'] : ['↑↓ move', 'enter select']),
-        ...(takesPath ? ['tab complete'] : []),
-        ...(offersReview ? [trail ? 'tab review now' : 'tab review'] : []),
-      ]}
       above={
-        screen.panel && <Overview title={title} panel={screen.panel} optionRows={options.length} />
+        <Box flexDirection="column" flexShrink={0}>
+          {screen.panel && (
+            <Overview size={size} panel={screen.panel} optionRows={options.length} />
+          )}
+          <Lines lines={around?.start ?? []} />
+        </Box>
       }
       below={
         <>
           {matches !== '' && (
-            <Box marginTop={1} paddingLeft={2}>
+            <Box marginTop={gap} paddingLeft={2}>
               <Text dimColor>{matches}</Text>
             </Box>
           )}
           {preview && <Preview preview={preview} value={options[index]?.value ?? ''} />}
           {notes.length > 0 && (
-            <Box marginTop={1}>
+            <Box marginTop={gap}>
               <Lines lines={spellKeys(notes, takesText)} />
             </Box>
           )}
+          <Lines lines={around?.rest ?? []} />
         </>
       }
-      actions={actionsBeside(text, actions)}
-      backLabel={screen.backLabel ?? 'back'}
+      hint={hint}
       childrenText={[...options, ...notes].map((row) => Object.values(row).join(' ')).join('\n')}
-      follow={hasMeasured ? { top, height } : { top: 0, height: 0 }}
-      isTyping={takesText}
-      hasHelp={!isOnField || text === ''}
-      bottom={
-        isFiltered && (
-          <Filter
-            text={text}
-            cursor={cursor}
-            isSecret={field?.isSecret === true}
-            isPath={takesPath}
-          />
-        )
-      }
     >
-      {lines.length > 0 && (
+      {lines.length > 0 && !around && (
         <Box marginBottom={1}>
           <Lines lines={lines} />
         </Box>
@@ -154,6 +163,7 @@ function useChoice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
   /** The field on which the cursor rested before the pending keys. */
   const restedOn = useRef<Option>(undefined);
   const [matches, setMatches] = useState('');
+  const tickHint = useTickHint();
 
   const options = optionsFor(screen, text);
   const [index, newestIndex, setIndex] = useLiveState(indexOfValue(options, selected));
@@ -233,11 +243,13 @@ function useChoice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
       escapeQuits: screen.backLabel === 'quit',
     };
     const effect = effectOfKey(list, input, key);
+    if (tickHint.holdsBack(list, effect, key)) return;
     if (effect) apply(effect);
     pendingKeys.current = effect?.kind === 'jump' ? list.pending + input : '';
   });
 
-  return { screen, options, index, ticked, text, cursor, matches, advice, actions };
+  const hint = tickHint.textFor({ options, cursor: index, ticked });
+  return { screen, options, index, ticked, text, cursor, matches, advice, actions, hint };
 }
 
 /** Says what the user can type on a list. */
@@ -308,8 +320,9 @@ function Preview({
   const [rows, setRows] = useState<readonly TopicRow[]>([]);
   // In an effect, so that the first screen does not wait for it.
   useEffect(() => setRows(preview(value)), [preview, value]);
+  const { isLow, gap } = useWindow();
   return (
-    <Box flexDirection="column" marginTop={1} minHeight={6}>
+    <Box flexDirection="column" marginTop={gap} minHeight={isLow ? 0 : 6}>
       <Topics rows={rows} />
     </Box>
   );

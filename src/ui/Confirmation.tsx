@@ -1,4 +1,4 @@
-import { Box, type Key, Transform, useApp, useWindowSize } from 'ink';
+import { Box, type Key, Transform, useApp } from 'ink';
 import { useEffect, useState } from 'react';
 import { confirms } from '../plain/ask.ts';
 import { spellKeys } from '../plain/line.ts';
@@ -12,21 +12,22 @@ import { Text } from './Text.tsx';
 import { TextInput } from './TextInput.tsx';
 import { actionsBeside } from './text-field.ts';
 import { useKeys } from './use-keys.ts';
+import { useWindow } from './Window.tsx';
 
 interface ConfirmationProps {
   readonly screen: ReviewScreen;
   readonly onReply: (reply: Reply) => void;
 }
 
-/** The reasons for a typed name leave 16 rows to the frame, the field and the review. */
-const maxReasonRows = (rows: number): number => Math.max(2, rows - 16);
+/** The reasons for a typed name leave these rows to the frame, the field and the review. */
+const rowsBesideReasons = 16;
 
 /**
  * Draws a review whose lines `review/layout.ts` has put in order. The user agrees with y, or types a
  * name where y is not enough; letters are text then, and the other keys need Ctrl.
  */
 export function Confirmation({ screen, onReply }: ConfirmationProps) {
-  const { title, verb, refusal, typed, actions = [], endsWithRisks = false } = screen;
+  const { title, verb, refusal, typed, actions = [] } = screen;
   const isTyping = refusal === undefined && typed !== undefined;
   const [isWrong, setIsWrong] = useState(false);
   const [isRefused, setIsRefused] = useState(false);
@@ -35,16 +36,10 @@ export function Confirmation({ screen, onReply }: ConfirmationProps) {
   const isShown = useIsShown();
   const [text, setText] = useState('');
 
-  const { columns, rows } = useWindowSize();
-  const { lines, aboveField, endsWithReasons } = placeReasons(
-    spellKeys(linesFor(screen, rows), isTyping),
-    isTyping ? typed.reasons : [],
-    (reasons) => countRows(reasons, columns - 2) <= maxReasonRows(rows),
-  );
-  // A failed check needs the room, and the user cannot agree until it is fixed.
-  const divider = refusal === undefined ? lines.findIndex(({ isDivider }) => isDivider) : -1;
-  const isRead = !(endsWithRisks || endsWithReasons) || isAtEnd === true;
-  const mayAgree = refusal === undefined && isRead && isShown;
+  const { isLow } = useWindow();
+  const { lines, pinned, aboveField } = useParts(screen, isTyping);
+  const isUnread = refusal === undefined && isAtEnd === false;
+  const mayAgree = refusal === undefined && isAtEnd === true && isShown;
 
   const act = (input: string, key: Key, text = '') => {
     const action = actionsBeside(text, actions).find((action) => action.key === input);
@@ -71,46 +66,75 @@ export function Confirmation({ screen, onReply }: ConfirmationProps) {
     setIsWrong(false);
   };
 
-  const isUnread = refusal === undefined && !isRead && isAtEnd === false;
   const readOn = isUnread ? `Scroll to the end before you ${verb}.` : undefined;
   const pressY = needsHint && mayAgree ? `Press y to ${verb}.` : undefined;
+  const keyHint = isTyping ? undefined : (readOn ?? pressY);
+  const wrongName = isWrong ? `That is not ${typed?.word}. Nothing has changed.` : undefined;
   // The field keeps its height in every state. If it grew, it would push the end of the review out of
   // sight, which would hide the field, and so bring the end back.
   const field = isTyping && (
     <Box flexDirection="column">
       <Lines lines={aboveField} />
-      {!mayAgree && <Text color="yellow">{readOn ?? ' '}</Text>}
+      {!mayAgree && <Text color="yellow">{(!isLow && readOn) || ' '}</Text>}
       <Transform transform={(row) => (mayAgree ? row : '')}>
         Type <Text bold>{typed.word}</Text> to {verb}:
       </Transform>
-      <TextInput onOneLine isHidden={!mayAgree} onSubmit={submit} onChange={edit} onKey={act} />
-      <Box height={1}>
-        {isWrong && (
+      <TextInput
+        onOneLine
+        text={text}
+        isHidden={!mayAgree}
+        onSubmit={submit}
+        onChange={edit}
+        onKey={act}
+      />
+      {!isLow && (
+        <Box height={1}>
           <Text color="red" wrap="truncate-middle">
-            That is not {typed.word}. Nothing has changed.
+            {wrongName}
           </Text>
-        )}
-      </Box>
+        </Box>
+      )}
     </Box>
   );
+  const refused = isRefused && <Lines lines={[{ text: refusal ?? '', sign: 'failed' }]} />;
 
+  // A low window keeps no empty rows for the field. It ends the text, which is the only place where it works.
   return (
     <Screen
       title={title}
       subtitle={screen.subtitle}
-      lines={divider < 0 ? lines : lines.slice(0, divider)}
-      pinned={divider < 0 ? undefined : lines.slice(divider + 1)}
+      lines={lines}
+      pinned={pinned}
       keys={refusal === undefined && !isTyping ? [`y ${verb}`] : []}
       consent={`y ${verb}`}
       withholdsKeys={!mayAgree}
+      pagesOnEnter={isUnread}
       actions={actionsBeside(mayAgree ? text : '', actions)}
-      hint={isTyping ? undefined : (readOn ?? pressY)}
+      hint={isLow ? (keyHint ?? readOn ?? wrongName) : keyHint}
       backLabel={screen.leadsHome ? 'home' : 'back'}
       isTyping={isTyping}
       onEndVisible={setIsAtEnd}
-      bottom={isRefused ? <Lines lines={[{ text: refusal ?? '', sign: 'failed' }]} /> : field}
+      below={isLow && field}
+      bottom={refused || (!isLow && field)}
     />
   );
+}
+
+/** Splits a review into its text, the warnings that may stay in sight below it, and the reasons for a typed name. */
+function useParts(screen: ReviewScreen, isTyping: boolean) {
+  const { columns, rows, isLow } = useWindow();
+  const { lines, aboveField, endsWithReasons } = placeReasons(
+    spellKeys(linesFor(screen, rows), isTyping),
+    isTyping ? (screen.typed?.reasons ?? []) : [],
+    (reasons) => isLow || countRows(reasons, columns - 2) <= rows - rowsBesideReasons,
+  );
+
+  // A failed check needs the room, and the user cannot agree until it is fixed.
+  if (!screen.listsChoices || screen.refusal !== undefined || endsWithReasons)
+    return { lines, aboveField, pinned: undefined };
+  const divider = lines.findIndex(({ isDivider }) => isDivider);
+  const end = divider === -1 ? lines.length : divider;
+  return { lines: lines.slice(0, end), aboveField, pinned: lines.slice(end + 1) };
 }
 
 /** Whether the screen is drawn, and all keys that the user pressed before that have arrived. */

@@ -1,4 +1,4 @@
-import { Box, useWindowSize } from 'ink';
+import { Box } from 'ink';
 import { useContext } from 'react';
 import { findDetails, type Line, labelColumnWidth, type Sign, splitChange } from '../plain/line.ts';
 import { breakCommands } from '../plain/wrap.ts';
@@ -6,6 +6,7 @@ import { addressesIn } from './cut-addresses.ts';
 import { Look } from './Look.ts';
 import { Text } from './Text.tsx';
 import { useWholeLines, useWideCommands } from './WideCommands.tsx';
+import { useWindow } from './Window.tsx';
 
 /** Each sign with its colour; both say the same. */
 const signs: Readonly<Record<Sign, readonly [string, string]>> = {
@@ -29,17 +30,22 @@ export function Mark({ sign }: { readonly sign: Sign }) {
 /** Paragraphs and labelled rows; long text wraps within its column. */
 export function Lines({ lines }: { readonly lines: readonly Line[] }) {
   const isDetail = findDetails(lines);
+  const { columns, isLow } = useWindow();
   // The frame keeps a column free on each side.
-  const room = useWindowSize().columns - 2;
+  const room = columns - 2;
   return (
     <Box flexDirection="column">
-      {lines.map((line, index) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: lines have no identity of their own
-        <Row key={index} line={line} room={room} indent={isDetail[index] ? 2 : 0} />
-      ))}
+      {lines.map((line, index) =>
+        isLow && isEmpty(line) ? null : (
+          // biome-ignore lint/suspicious/noArrayIndexKey: lines have no identity of their own
+          <Row key={index} line={line} room={room} indent={isDetail[index] ? 2 : 0} />
+        ),
+      )}
     </Box>
   );
 }
+
+const isEmpty = ({ text, label }: Line): boolean => !text && !label;
 
 /** The indent of a text that stands below its label. */
 const belowIndent = 2;

@@ -6,29 +6,33 @@ import { findCutAddresses } from './cut-addresses.ts';
 import { columnGap, fitPanel, labelWidth } from './fit-panel.ts';
 import { Mark } from './Lines.tsx';
 import { Look } from './Look.ts';
-import { useContentSize } from './Screen.tsx';
+import { listRowsIn } from './low-list.ts';
 import { Text } from './Text.tsx';
 import { useWholeLines } from './WideCommands.tsx';
+import { useWindow } from './Window.tsx';
 
-/** On a very small screen the options scroll instead. */
+/** A pod, two rows of a failure's cause, and the row that leads to the rest. The options scroll instead. */
 const minRows = 4;
 /** The cause of a failure matters more than the options, which then scroll in this many rows. */
 const optionRowsOnFailure = 5;
 
 /** The pods, the facts beside them and the notes below, in the rows that the options leave. */
 export function Overview({
-  title,
+  size: { columns, rows },
   panel,
   optionRows,
 }: {
-  readonly title: string;
+  /** The room inside the frame. */
+  readonly size: Record<'columns' | 'rows', number>;
   readonly panel: Panel;
   readonly optionRows: number;
 }) {
-  const { columns, rows } = useContentSize(title);
+  const { isLow, gap } = useWindow();
   const hasFailure = [...panel.pods, ...panel.notes].some(({ sign }) => sign === 'failed');
-  const menuRows = hasFailure ? Math.min(optionRows, optionRowsOnFailure) : optionRows;
-  const room = Math.max(minRows, rows - menuRows - 1);
+  const wantedRows = hasFailure ? Math.min(optionRows, optionRowsOnFailure) : optionRows;
+  const menuRows = isLow ? listRowsIn(rows, wantedRows) : wantedRows;
+  const leastRows = isLow && !hasFailure ? 0 : Math.min(minRows, rows - 1);
+  const room = Math.max(leastRows, rows - menuRows - gap);
   const { pods, facts, longFacts, notes, podColumns, hasGap } = fitPanel(
     panel,
     columns,
@@ -41,11 +45,11 @@ export function Overview({
   // It never shrinks, so that the options do not jump while pods come and go.
   const maxHeight = useRef(0);
   const needed =
-    Math.max(pods.length, facts.length) + longFacts.length + Number(hasGap) + notes.length;
+    Math.max(pods.length, facts.length) + longFacts.length + (hasGap ? gap : 0) + notes.length;
   maxHeight.current = Math.min(room, Math.max(maxHeight.current, needed));
 
   return (
-    <Box flexDirection="column" flexShrink={0} height={maxHeight.current} marginBottom={1}>
+    <Box flexDirection="column" flexShrink={0} height={maxHeight.current} marginBottom={gap}>
       <Box columnGap={columnGap}>
         <Box width={podColumns} flexShrink={0}>
           <Rows lines={pods} />
@@ -53,7 +57,7 @@ export function Overview({
         <Rows lines={facts} />
       </Box>
       <Rows lines={longFacts} />
-      <Box marginTop={Number(hasGap)}>
+      <Box marginTop={hasGap ? gap : 0}>
         <Rows lines={notes} />
       </Box>
     </Box>

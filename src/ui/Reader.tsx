@@ -17,7 +17,7 @@ interface ReaderProps {
 
 /** A long text to scroll through. It draws only what is visible: manifests have a thousand lines. */
 export function Reader({ title, text, from, onReply }: ReaderProps) {
-  const { columns: width, rows: room } = useContentSize(title);
+  const { columns: width, rows: room } = useContentSize({ title });
   const [wanted, setTop] = useState(from === 'end' ? Infinity : 0);
   const { shell } = useContext(Look);
   const lines = breakLines(text, width, shell);

@@ -1,4 +1,4 @@
-import { Box, useAnimation, useWindowSize } from 'ink';
+import { Box, useAnimation } from 'ink';
 import { useContext } from 'react';
 import { clock } from '../base/clock.ts';
 import { timeAwake } from '../base/heartbeat.ts';
@@ -11,6 +11,7 @@ import { layOutRollout } from './rollout-layout.ts';
 import { Screen, useContentSize } from './Screen.tsx';
 import { Text } from './Text.tsx';
 import { useKeys } from './use-keys.ts';
+import { useWindow } from './Window.tsx';
 
 interface RolloutProps {
   readonly title: string;
@@ -29,7 +30,8 @@ export function Rollout({ title, events, progress }: RolloutProps) {
     if (key.escape) giveUp?.();
   });
 
-  const size = useContentSize(title);
+  const { gap } = useWindow();
+  const size = { ...useContentSize({ title }), gap };
   const { past, running, pods, trouble } = layOutRollout(events, progress, time, size);
   return (
     <Screen title={title} keys={['ctrl+c quit']} backLabel={giveUp && 'stop waiting'}>
@@ -43,7 +45,7 @@ export function Rollout({ title, events, progress }: RolloutProps) {
         </Box>
         {!progress.count && <Clock progress={progress} time={time} />}
       </Box>
-      <Box height={1} />
+      <Box height={gap} />
       <Bar progress={progress} time={time} />
       <Lines lines={pods} />
       <Lines lines={trouble} />
@@ -58,7 +60,7 @@ interface Moment {
 
 function Bar({ progress, time }: Moment) {
   const { unicode } = useContext(Look);
-  const { columns } = useWindowSize();
+  const { columns } = useWindow();
   const { count } = progress;
   if (!count) return null;
   const [filled, empty] = drawBar(count, Math.min(40, columns - 40), unicode);

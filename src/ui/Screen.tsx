@@ -1,13 +1,13 @@
-import { Box, type DOMElement, useBoxMetrics, useWindowSize } from 'ink';
+import { Box, type DOMElement, useBoxMetrics } from 'ink';
 import { type ReactNode, useContext, useEffect, useRef, useState } from 'react';
 import { counted } from '../base/text.ts';
-import { minScreenSize } from '../cli/terminal.ts';
+import { neededScreenSize } from '../cli/terminal.ts';
 import { type Line, type Sign, spellKey } from '../plain/line.ts';
 import { countRows } from '../wizard/failure/evidence.ts';
-import { explainWords } from '../wizard/questions/glossary.ts';
 import type { Banner, KeyAction, Trail } from '../wizard/ui.ts';
 import { Help } from './Help.tsx';
 import { fitHeader } from './header.ts';
+import { helpLines } from './help-lines.ts';
 import { Keys } from './Keys.tsx';
 import { keyRows, type ListedKey } from './key-rows.ts';
 import { Lines, Mark } from './Lines.tsx';
@@ -15,26 +15,22 @@ import { Look } from './Look.ts';
 import { Text } from './Text.tsx';
 import { OnTrail, ShortTrail } from './Trail.tsx';
 import { useKeys } from './use-keys.ts';
+import { type Row, useScrolling } from './use-scrolling.ts';
+import { useWindow } from './Window.tsx';
 
-/** A row of the content, as Ink measures it. */
-interface Row {
-  readonly top: number;
-  readonly height: number;
-}
-
-interface ScreenProps {
+export interface ScreenProps {
   readonly title: string;
-  /** Takes the empty row below the title. */
+  /** Takes the empty row below the title. In a low window, it scrolls with the content. */
   readonly subtitle?: string | undefined;
   readonly sign?: Sign | undefined;
   readonly banner?: Banner | undefined;
   readonly lines?: readonly Line[] | undefined;
   /** Stays in sight above the content while that scrolls. */
   readonly above?: ReactNode;
-  /** These follow the content, and stay in sight while it scrolls. If too long, they scroll after it. */
+  /** These stay in sight below the `lines` if they all fit there. Otherwise they scroll with them. */
   readonly pinned?: readonly Line[] | undefined;
   readonly trail?: Trail | undefined;
-  /** How many rows the question needs. Where the whole trail does not fit beside them, it takes one row. */
+  /** How many rows the question needs. Where the whole trail does not fit beside them, it shrinks. */
   readonly neededRows?: number;
   /** Follows the question and the trail, at full width. */
   readonly below?: ReactNode;
@@ -45,8 +41,9 @@ interface ScreenProps {
   /** Whether the `keys` do not work yet. They keep their room, so that showing them hides no content. */
   readonly withholdsKeys?: boolean;
   readonly actions?: readonly KeyAction[] | undefined;
-  /** Keeps this row visible; without it the arrows scroll. */
-  readonly follow?: Row | undefined;
+  /** Keeps this row visible, or its label once the user pages away. Without it, the arrows scroll. */
+  readonly follow?: (Row & { readonly label?: string | undefined }) | undefined;
+  readonly pagesOnEnter?: boolean;
   /** What Esc does; undefined where there is nothing to go back to. */
   readonly backLabel?: string | undefined;
   /** Whether letters are text here: then the keys of actions need Ctrl. */
@@ -59,21 +56,22 @@ interface ScreenProps {
   readonly moreLines?: number;
   /** Takes the empty row below the content, so that nothing moves. */
   readonly hint?: string | undefined;
-  /** Called once the content is measured, and whenever its end scrolls into or out of view. */
+  /** Called once the content is measured, and whenever its end, or the pinned lines, come into view or leave it. */
   readonly onEndVisible?: (isVisible: boolean) => void;
   readonly children?: ReactNode;
   /** What the children say, so that the help explains its words. */
   readonly childrenText?: string;
 }
 
-type FrameProps = ScreenProps & { readonly isHelp?: boolean };
-
-/** A screen, or the help that `?` puts over it. */
+/** A screen, or what covers it: the help that `?` opens, or the request to enlarge the window. */
 export function Screen(props: ScreenProps) {
   const { isOpen, setIsOpen } = useContext(Help);
-  const hasHelp = props.hasHelp ?? !props.isTyping;
-  useKeys((input) => {
-    if (input === '?' && hasHelp) setIsOpen(true);
+  const { isTooSmall } = useWindow();
+  const [strayHint, setStrayHint] = useState<string>();
+  useKeys((input, key) => {
+    if (input === '?' && hasHelp(props)) setIsOpen(true);
+    const takesLetters = props.keys && !props.isTyping && !key.ctrl && !key.meta;
+    setStrayHint(takesLetters ? explainStrayLetter(input) : undefined);
   });
   useKeys((_, key) => {
     const scrolls =
@@ -83,38 +81,40 @@ export function Screen(props: ScreenProps) {
   return (
     <>
       {/* It stays where it is, scrolled as before. */}
-      <Box display={isOpen ? 'none' : 'flex'}>
-        <Frame {...props} hasHelp={hasHelp} />
+      <Box display={isOpen || isTooSmall ? 'none' : 'flex'}>
+        <Frame {...props} hint={strayHint ?? props.hint} />
       </Box>
-      {isOpen && <HelpFrame {...props} />}
+      {isOpen && !isTooSmall && <HelpFrame {...props} />}
+      {isTooSmall && <Text>Please enlarge the terminal to {neededScreenSize}.</Text>}
     </>
   );
 }
 
-/** The words and keys of a screen. */
-function HelpFrame({
-  title,
-  lines = [],
-  pinned = [],
-  actions = [],
-  backLabel,
-  childrenText = '',
-}: ScreenProps) {
+const hasHelp = (props: ScreenProps): boolean => props.hasHelp ?? !props.isTyping;
+
+/** All keys are small Latin letters. No letter stands for another: the Y key sends `н`, which begins "no" in Russian. */
+function explainStrayLetter(input: string): string | undefined {
+  if (!/^\p{Letter}$/u.test(input)) return undefined;
+  if (!/\p{Script=Latin}/u.test(input)) return `You typed ${input}. Switch to a Latin keyboard.`;
+  return /\p{Uppercase}/u.test(input) ? `You typed ${input}. Turn Caps Lock off.` : undefined;
+}
+
+function HelpFrame(props: ScreenProps) {
+  const { title, lines = [], pinned = [], actions = [], backLabel, childrenText = '' } = props;
   const texts = [
+    title,
     ...[...lines, ...pinned].flatMap(({ label = '', text }) => [label, text]),
     childrenText,
+    ...actions.map(({ label }) => label),
   ];
-  const keyHelp = helpForKeys(backLabel);
-  const words = explainWords([title, ...texts, ...actions.map(({ label }) => label)].join('\n'));
-  return (
-    <Frame
-      title="Help"
-      lines={words.length > 0 ? [...words, { text: '' }, ...keyHelp] : keyHelp}
-      keys={['esc close']}
-      isHelp
-    />
-  );
+  const help = helpLines(texts.join('\n'), backLabel);
+  return <Frame title="Help" lines={help} keys={['esc close']} hasHelp={false} isHelp />;
 }
+
+/** The header, one row of the title and the keys, with their margins. */
+const frameRows = 5;
+/** Pinned lines leave room for the main choices of an install. */
+const rowsAbovePinned = 9;
 
 /**
  * The frame of every screen: the cluster at the top, the keys at the bottom, and between them as much
@@ -129,54 +129,54 @@ function HelpFrame({
  *  ↑↓ move   enter select   esc back   ? help
  * ```
  */
-function Frame(props: FrameProps) {
-  const { title, lines = [], trail, neededRows = 6, children, below, pinned, bottom } = props;
-  const { columns, rows } = useWindowSize();
+function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
+  const { title, subtitle, lines = [], trail, neededRows = 6, follow, pinned, keys = [] } = props;
+  const { columns, rows, isLow } = useWindow();
   const wholeTrail = trail && frameRows + trail.topics.length + neededRows <= rows && trail;
-  const { viewport, content, pinnedContent, bottomBox, pinnedRoom, overflow, offset, last } =
-    useScrolling(props, rows, wholeTrail ? wholeTrail.current + 1 : 0);
+  const { viewport, content, isMeasured, offset, last, hidesFollowed } = useScrolling({
+    follow: follow && { ...follow, top: follow.top + (wholeTrail ? wholeTrail.current + 1 : 0) },
+    pagesOnEnter: props.pagesOnEnter === true,
+    place: props.isHelp ? 'help' : 'screen',
+  });
 
-  const { columns: fewest, rows: fewestRows } = minScreenSize;
-  if (columns < fewest || rows < fewestRows)
-    return (
-      <Text>
-        Please enlarge the terminal to {fewest} columns and {fewestRows} rows.
-      </Text>
-    );
+  const { pinnedBox, bottomBox, splitsText, isPinned } = usePinning(pinned);
+  const pinnedLines = (
+    <Box ref={pinnedBox} flexDirection="column" flexShrink={0}>
+      <Lines lines={pinned ?? []} />
+    </Box>
+  );
+
+  const { onEndVisible } = props;
+  const isAtEnd = isMeasured ? isPinned || offset >= last : undefined;
+  useEffect(() => {
+    if (isAtEnd !== undefined) onEndVisible?.(isAtEnd);
+  }, [isAtEnd, onEndVisible]);
 
   const body = (
     <>
       <Lines lines={lines} />
-      {children}
+      {props.children}
     </>
   );
-  const { keys = [], withholdsKeys } = props;
   const rowsWith = (own: readonly string[]) =>
     keyRows(listKeys({ ...props, keys: own }, { offset, last }), columns - 2);
-  const unseen = last - (pinned ? Math.max(offset, overflow) : offset);
   return (
     <Box flexDirection="column" width={columns} height={rows} paddingX={1}>
       <Header columns={columns - 2} />
-      {trail && !wholeTrail && <ShortTrail trail={trail} />}
-      <Box flexShrink={0}>
-        {props.sign && <Mark sign={props.sign} />}
-        {!wholeTrail && (
-          <Text bold color="cyan">
-            {title}
-          </Text>
-        )}
-      </Box>
-      <BannerRow banner={props.banner} subtitle={props.subtitle} />
+      {trail && !wholeTrail && !isLow && <ShortTrail trail={trail} />}
+      {!wholeTrail && <Title sign={props.sign} text={headingOf(props, isLow)} />}
+      {subtitle && !isLow ? <Subtitle text={subtitle} /> : <BannerRow banner={props.banner} />}
       {props.above}
       <Box
         ref={viewport}
         flexDirection="column"
-        flexGrow={pinned ? 0 : 1}
+        flexGrow={splitsText ? 0 : 1}
         flexShrink={1}
         overflow="hidden"
-        contentOffsetY={Math.min(offset, overflow)}
+        contentOffsetY={offset}
       >
-        <Box ref={content} flexDirection="column" flexShrink={0}>
+        <Box ref={content} flexDirection="column" flexShrink={0} minHeight={1}>
+          {subtitle && isLow && <Subtitle text={subtitle} />}
           {wholeTrail ? (
             <OnTrail trail={wholeTrail} title={title}>
               {body}
@@ -184,33 +184,43 @@ function Frame(props: FrameProps) {
           ) : (
             body
           )}
-          {below}
+          {pinned && !isPinned && <Lines lines={[{ text: '' }]} />}
+          {!splitsText && pinnedLines}
+          {props.below}
         </Box>
       </Box>
-      {pinned && (
+      {splitsText && (
         <Box flexDirection="column" flexGrow={1} flexShrink={0}>
-          <MoreRow count={overflow - offset} />
-          <Box
-            flexDirection="column"
-            maxHeight={pinnedRoom}
-            overflow="hidden"
-            contentOffsetY={Math.max(0, offset - overflow)}
-          >
-            <Box ref={pinnedContent} flexDirection="column" flexShrink={0}>
-              <Lines lines={pinned} />
-            </Box>
-          </Box>
+          <MoreRow below={last - offset} />
+          {pinnedLines}
         </Box>
       )}
-      <MoreRow count={props.moreLines ?? unseen} hint={props.hint} />
+      <MoreRow
+        below={props.moreLines ?? (splitsText ? 0 : last - offset)}
+        // A list can open with its start out of sight, and a low window can end a review within a warning.
+        above={follow || isLow ? offset : 0}
+        hint={hidesFollowed && follow?.label ? `❯ ${follow.label}` : props.hint}
+      />
       <Box ref={bottomBox} flexShrink={0}>
-        {bottom}
+        {props.bottom}
       </Box>
       <Box flexShrink={0} minHeight={rowsWith(keys).length}>
-        <Keys rows={rowsWith(withholdsKeys ? [] : keys)} consent={props.consent} />
+        <Keys rows={rowsWith(props.withholdsKeys ? [] : keys)} consent={props.consent} />
       </Box>
     </Box>
   );
+}
+
+/** Measures the pinned lines. They have the same height in both places, so moving them cannot move them back. */
+function usePinning(pinned: ScreenProps['pinned']) {
+  const { rows, isLow } = useWindow();
+  const pinnedBox = useRef<DOMElement>(null);
+  const bottomBox = useRef<DOMElement>(null);
+  const room = rows - frameRows - rowsAbovePinned - useBoxMetrics(bottomBox).height;
+  const { height } = useBoxMetrics(pinnedBox);
+  const splitsText = !isLow && height > 0 && height <= room;
+  const isPinned = splitsText || (!isLow && pinned?.length === 0);
+  return { pinnedBox, bottomBox, splitsText, isPinned };
 }
 
 function Header({ columns }: { readonly columns: number }) {
@@ -223,25 +233,33 @@ function Header({ columns }: { readonly columns: number }) {
   );
 }
 
-/** Says how much follows the row above. It is empty otherwise, so that nothing moves. */
-function MoreRow({ count, hint }: { readonly count: number; readonly hint?: string | undefined }) {
+/** A low window has no row for the trail, so the title counts the steps. */
+const headingOf = ({ title, trail }: ScreenProps, isLow: boolean): string =>
+  trail && isLow ? `◆ ${trail.current + 1}/${trail.topics.length}  ${title}` : title;
+
+function Title({ sign, text }: { readonly sign: Sign | undefined; readonly text: string }) {
   return (
-    <Box flexShrink={0} height={1} columnGap={3}>
-      {count > 0 && <Text dimColor>↓ {counted(count, 'more line')}</Text>}
-      {hint && <Text color="yellow">{hint}</Text>}
+    <Box flexShrink={0}>
+      {sign && <Mark sign={sign} />}
+      <Text bold color="cyan">
+        {text}
+      </Text>
     </Box>
   );
 }
 
-function BannerRow({ banner, subtitle }: Pick<ScreenProps, 'banner' | 'subtitle'>) {
-  if (subtitle)
-    return (
-      <Box flexShrink={0}>
-        <Text dimColor>{subtitle}</Text>
-      </Box>
-    );
+function Subtitle({ text }: { readonly text: string }) {
   return (
-    <Box flexShrink={0} height={1} columnGap={1}>
+    <Box flexShrink={0}>
+      <Text dimColor>{text}</Text>
+    </Box>
+  );
+}
+
+function BannerRow({ banner }: Pick<ScreenProps, 'banner'>) {
+  const { gap } = useWindow();
+  return (
+    <Box flexShrink={0} height={banner ? 1 : gap} columnGap={1}>
       <Text color="yellow" wrap="truncate-end">
         {banner?.text}
       </Text>
@@ -252,73 +270,41 @@ function BannerRow({ banner, subtitle }: Pick<ScreenProps, 'banner' | 'subtitle'
   );
 }
 
-/**
- * Measures the boxes of a frame, and scrolls it. `offset` runs from 0 to `last`: first through the
- * `overflow` of the content, then through the pinned lines.
- * @param trailRows how many rows of the trail come before the question
- */
-function useScrolling(
-  { follow, onEndVisible, isHelp }: FrameProps,
-  rows: number,
-  trailRows: number,
-) {
-  const viewport = useRef<DOMElement>(null);
-  const content = useRef<DOMElement>(null);
-  const room = useBoxMetrics(viewport).height;
-  const { height } = useBoxMetrics(content);
-  const overflow = Math.max(0, height - room);
+interface MoreRowProps {
+  readonly below: number;
+  readonly above?: number;
+  readonly hint?: string | undefined;
+}
 
-  const pinnedContent = useRef<DOMElement>(null);
-  const bottomBox = useRef<DOMElement>(null);
-  const freeRows = rows - frameRows - useBoxMetrics(bottomBox).height;
-  const pinnedRoom = Math.max(minPinnedRows, freeRows - rowsAbovePinned);
-  const last = overflow + Math.max(0, useBoxMetrics(pinnedContent).height - pinnedRoom);
-
-  const [scroll, setScroll] = useState(0);
-  // After paging, the highlighted row may be off the screen until the cursor moves.
-  const [pagedAt, setPagedAt] = useState<number>();
-  if (pagedAt !== undefined && pagedAt !== follow?.top) setPagedAt(undefined);
-  const followed = follow &&
-    pagedAt === undefined &&
-    room > 0 && { ...follow, top: follow.top + trailRows };
-  const offset = Math.min(last, followed ? scrollIntoView(scroll, followed, room) : scroll);
-  if (follow && offset !== scroll) setScroll(offset);
-
-  const isAtEnd = room > 0 && height > 0 ? offset >= last : undefined;
-  useEffect(() => {
-    if (isAtEnd !== undefined) onEndVisible?.(isAtEnd);
-  }, [isAtEnd, onEndVisible]);
-
-  // Keys can arrive faster than React draws, so each one moves on from the newest position.
-  // A key that reaches the end stays there: the end can still move, as when a hint appears below the content.
-  const scrollBy = (step: number) =>
-    setScroll((from) => {
-      const to = Math.max(0, Math.min(last, from) + step);
-      return last > 0 && to >= last ? Infinity : Math.min(last, to);
-    });
-  useKeys(
-    (_, key) => {
-      if (follow && !key.pageDown && !key.pageUp && !key.home && !key.end) return;
-      setPagedAt(follow?.top);
-      if (key.downArrow) scrollBy(1);
-      if (key.upArrow) scrollBy(-1);
-      if (key.pageDown) scrollBy(room);
-      if (key.pageUp) scrollBy(-room);
-      if (key.home) setScroll(0);
-      if (key.end) setScroll(Infinity);
-    },
-    isHelp ? 'help' : 'screen',
+/** Counts the lines out of sight, and gives a hint. It stays when it is empty, so that nothing moves. */
+function MoreRow({ below, above = 0, hint }: MoreRowProps) {
+  const { columns } = useWindow();
+  const down = below > 0 ? `↓ ${counted(below, 'more line')}` : '';
+  const both = [down, above > 0 && `↑ ${above} above`].filter(Boolean).join('   ');
+  const counts = !hint || `${both}   ${hint}`.length <= columns - 2 ? both : down;
+  return (
+    <Box flexShrink={0} height={1} columnGap={3}>
+      {counts !== '' && (
+        <Box flexShrink={0}>
+          <Text dimColor>{counts}</Text>
+        </Box>
+      )}
+      {hint && (
+        <Text color="yellow" wrap="truncate-middle">
+          {hint}
+        </Text>
+      )}
+    </Box>
   );
-
-  return { viewport, content, pinnedContent, bottomBox, pinnedRoom, overflow, offset, last };
 }
 
 /** Lists the keys for the bottom of a frame. */
 function listKeys(
-  { keys = [], actions = [], follow, backLabel, isTyping, hasHelp }: ScreenProps,
+  props: ScreenProps,
   { offset, last }: Record<'offset' | 'last', number>,
 ): readonly ListedKey[] {
-  const [down, up] = follow ? ['pgdn', 'pgup'] : ['↓', '↑'];
+  const { keys = [], actions = [], follow, pagesOnEnter, backLabel, isTyping } = props;
+  const [down, up] = follow ? ['pgdn', 'pgup'] : [pagesOnEnter ? 'enter' : '↓', '↑'];
   return [
     ...keys.map((text) => ({ text })),
     ...actions
@@ -329,54 +315,19 @@ function listKeys(
       })),
     ...(last > 0 ? [{ text: `${offset < last ? down : up} more` }] : []),
     ...(backLabel ? [{ text: `esc ${backLabel}` }] : []),
-    ...(hasHelp ? [{ text: '? help' }] : []),
+    ...(hasHelp(props) ? [{ text: '? help' }] : []),
   ];
 }
 
-/** The header, one row of the title and the keys, with their margins. */
-const frameRows = 5;
-
 /** The room inside the frame, for a screen that lays out its content itself. A long title takes some of it. */
-export function useContentSize(title: string): Record<'columns' | 'rows', number> {
-  const { columns, rows } = useWindowSize();
-  const furtherTitleRows = countRows([{ text: title }], columns - 2) - 1;
-  return { columns: columns - 2, rows: rows - frameRows - furtherTitleRows };
-}
+export function useContentSize(props: ScreenProps): Record<'columns' | 'rows', number> {
+  const { columns: width, rows, isLow } = useWindow();
+  const columns = width - 2;
+  const furtherTitleRows = countRows([{ text: headingOf(props, isLow) }], columns) - 1;
+  if (!isLow) return { columns, rows: rows - frameRows - furtherTitleRows };
 
-/** Pinned lines leave room for the main choices of an install, except on the smallest screens. */
-const rowsAbovePinned = 9;
-const minPinnedRows = 2;
-
-/** Where Esc leads, by its label in the row of keys. */
-const escapeHelp: Readonly<Record<string, string>> = {
-  '': 'does nothing on this screen at the moment',
-  'stop waiting': 'give up: the change fails, and a menu offers what to do',
-  home: 'back to the home screen; your answers are kept',
-  quit: 'quit; so does q, unless letters are text',
-};
-
-const helpForKeys = (backLabel = ''): readonly Line[] => [
-  { label: '↑ ↓', text: 'move, or scroll a long text' },
-  { label: 'pgup, pgdn', text: 'scroll by a page' },
-  { label: 'home, end', text: 'go to the start or the end' },
-  { label: 'enter', text: 'select' },
-  { label: 'tab', text: 'in a question: accept, and skip the others to the review' },
-  { label: '', text: 'in an empty field: skip that one, too' },
-  { label: '', text: 'in a path: complete it' },
-  {
-    label: 'esc',
-    text: escapeHelp[backLabel] ?? 'back to the previous screen; your answers are kept',
-  },
-  { label: 'ctrl+c', text: 'quit; during a change it stops helm first' },
-  { label: 'ctrl+l', text: 'print a command or an address that is too wide, to copy it' },
-  { label: '^', text: 'before a key: hold Ctrl, because letters are text there' },
-  { label: 'ctrl+w, u, k', text: 'in a field: delete a word, to the start, or to the end' },
-  { label: 'alt+b, f', text: 'in a field: move a word back or forward' },
-  { text: '' },
-  { text: 'Nothing changes in the cluster before you agree to the review.' },
-];
-
-function scrollIntoView(offset: number, { top, height }: Row, room: number): number {
-  if (top < offset) return top;
-  return top + height > offset + room ? top + height - room : offset;
+  // Every row counts here, and the content is likely to scroll.
+  const furtherKeyRows = keyRows(listKeys(props, { offset: 0, last: 1 }), columns).length - 1;
+  const usedRows = frameRows - (props.banner ? 0 : 1) + (props.bottom ? 1 : 0);
+  return { columns, rows: rows - usedRows - furtherTitleRows - furtherKeyRows };
 }

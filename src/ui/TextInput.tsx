@@ -4,11 +4,13 @@ import { FieldText } from './FieldText.tsx';
 import { Text } from './Text.tsx';
 import { type Field, fieldWith, typeInto, withStart } from './text-field.ts';
 import { showTyped } from './typed-url.ts';
-import { useKeys } from './use-keys.ts';
+import { useIsInSight, useKeys } from './use-keys.ts';
 import { useLiveState } from './use-live-state.ts';
 
 interface TextInputProps {
   readonly value?: string | undefined;
+  /** What the user has made of `value` so far. */
+  readonly text?: string;
   readonly isDefault?: boolean | undefined;
   /** It may hold a password: what is typed appears as dots. */
   readonly isSecret?: boolean | undefined;
@@ -31,9 +33,10 @@ interface TextInputProps {
 /** One line to type into; every printable key is text. */
 export function TextInput(props: TextInputProps) {
   const { value = '', isSecret = false, isHidden, onTab, onChange, onKey, onSubmit } = props;
+  const { text: start = value } = props;
   const [field, newest, setField] = useLiveState<Field>({
-    ...fieldWith(value),
-    isDefault: props.isDefault,
+    ...fieldWith(start),
+    isDefault: props.isDefault && start === value,
   });
 
   const change = (next: Field) => {
@@ -49,8 +52,9 @@ export function TextInput(props: TextInputProps) {
     else if (key.tab && onTab) setField(withStart(newest(), onTab(text.slice(0, cursor))));
     else if (!key.escape && !key.upArrow && !key.downArrow) change(typeInto(newest(), input, key));
   });
+  const isInSight = useIsInSight('screen');
   usePaste((text) => {
-    if (!isHidden) change(typeInto(newest(), text, {}));
+    if (isInSight && !isHidden) change(typeInto(newest(), text, {}));
   });
 
   if (isHidden) return null;

@@ -1,5 +1,6 @@
 import { Box } from 'ink';
 import { useRef, useState } from 'react';
+import type { Line } from '../plain/line.ts';
 import {
   completeFilePath,
   describeFolder,
@@ -12,6 +13,7 @@ import { Screen } from './Screen.tsx';
 import { Text } from './Text.tsx';
 import { TextInput } from './TextInput.tsx';
 import { useKeys } from './use-keys.ts';
+import { useWindow } from './Window.tsx';
 
 interface TypingProps {
   readonly screen: TextScreen;
@@ -21,7 +23,7 @@ interface TypingProps {
 
 /** Asks for a text; an example and a problem appear below the field, so that neither looks like the answer. */
 export function Typing({ screen, folders, onReply }: TypingProps) {
-  const { title, lines, value, placeholder, isSecret, isPath, check, complete } = screen;
+  const { title, lines = [], value, placeholder, isSecret, isPath, check, complete } = screen;
   const describeMatches = (text: string) =>
     describeCompletions((complete?.(text) ?? []).map((match) => match.replace(/[.=]$/, '')));
   // An empty field for a path begins with the folder's files. Later, only Tab reads a folder, which can be slow.
@@ -56,16 +58,12 @@ export function Typing({ screen, folders, onReply }: TypingProps) {
     if (key.tab && !key.shift && offersReview) submit(input.current, { skipsToReview: true });
   });
 
-  return (
-    <Screen
-      trail={screen.trail}
-      title={title}
-      lines={lines}
-      keys={[...(tabKey ? [tabKey] : []), 'enter continue']}
-      backLabel="back"
-      isTyping
-    >
+  const { isLow, gap } = useWindow();
+  const field = (
+    <Box flexShrink={0}>
       <TextInput
+        // The field starts anew when it moves, after the window's height has changed.
+        text={input.current}
         value={value}
         isDefault={screen.isDefault}
         isSecret={isSecret}
@@ -77,6 +75,25 @@ export function Typing({ screen, folders, onReply }: TypingProps) {
         }}
         onSubmit={submit}
       />
+    </Box>
+  );
+  const problemLines: readonly Line[] = problem
+    ? [{ text: problem.message, sign: 'failed' }, ...(problem.next ? [{ text: problem.next }] : [])]
+    : [];
+
+  // In a low window, the field stays below the title, and the explanation comes last.
+  return (
+    <Screen
+      trail={screen.trail}
+      neededRows={isLow ? Infinity : 6}
+      title={title}
+      above={isLow && field}
+      lines={isLow ? problemLines : lines}
+      keys={[...(tabKey ? [tabKey] : []), 'enter continue']}
+      backLabel="back"
+      isTyping
+    >
+      {!isLow && field}
       {placeholder && !problem?.next?.includes(placeholder) && (
         <Text dimColor>
           {'  '}e.g. {placeholder}
@@ -87,16 +104,9 @@ export function Typing({ screen, folders, onReply }: TypingProps) {
           <Text dimColor>{matches}</Text>
         </Box>
       )}
-      {problem && (
-        <Box marginTop={1}>
-          <Lines
-            lines={[
-              { text: problem.message, sign: 'failed' },
-              ...(problem.next ? [{ text: problem.next }] : []),
-            ]}
-          />
-        </Box>
-      )}
+      <Box marginTop={problem ? gap : 0}>
+        <Lines lines={isLow ? lines : problemLines} />
+      </Box>
     </Screen>
   );
 }

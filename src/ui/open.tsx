@@ -20,6 +20,7 @@ import { Rollout } from './Rollout.tsx';
 import { Typing } from './Typing.tsx';
 import { useKeys } from './use-keys.ts';
 import { WithWideCommands } from './WideCommands.tsx';
+import { WithWindow } from './Window.tsx';
 
 interface InkUiOptions {
   readonly stdin: NodeJS.ReadStream;
@@ -55,9 +56,11 @@ export function openInkUi(options: InkUiOptions): Ui {
   const frame = (screen: ReactNode) => (
     <Look value={{ place, unicode, shell }}>
       <Keyboard interrupt={interrupt} ref={ink} />
-      <WithHelp>
-        <WithWideCommands onShow={showWhole}>{screen}</WithWideCommands>
-      </WithHelp>
+      <WithWindow>
+        <WithHelp>
+          <WithWideCommands onShow={showWhole}>{screen}</WithWideCommands>
+        </WithHelp>
+      </WithWindow>
     </Look>
   );
   // Do not set `concurrent`: Ink would then call Promise.withResolvers, which Node.js 20 lacks.
@@ -182,7 +185,7 @@ function Keyboard({ interrupt, ref }: KeyboardProps) {
     if (key.ctrl && input === 'c') interrupt();
     if (key.ctrl && input === 'z' && process.platform !== 'win32')
       void ink.suspendTerminal(untilContinued);
-  });
+  }, 'anywhere');
   return null;
 }
 

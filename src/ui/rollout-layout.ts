@@ -1,6 +1,6 @@
 // Fits a running change on the screen. The trouble and the unready pods stay, and the rest gives way.
 
-import { capitalise, counted, withoutFullStop } from '../base/text.ts';
+import { capitalise, counted, truncate, withoutFullStop } from '../base/text.ts';
 import { adviceForKeys } from '../cli/own-command.ts';
 import { briefEvidence, briefValues, latestEvidence } from '../plain/brief-evidence.ts';
 import type { Line } from '../plain/line.ts';
@@ -9,7 +9,7 @@ import { layOutPods, podSigns } from '../plain/pod-rows.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { adviseOnTrouble } from '../release/rollout/grace-wait.ts';
 import type { PodState } from '../release/rollout/pod-state.ts';
-import { countRows } from '../wizard/failure/evidence.ts';
+import { charactersIn, countRows } from '../wizard/failure/evidence.ts';
 
 interface RolloutLayout {
   /** The steps that have ended, and the notices. */
@@ -20,26 +20,24 @@ interface RolloutLayout {
   readonly trouble: readonly Line[];
 }
 
-/** The running step, the empty row below it, and the bar. */
-const fixedRows = 3;
+/** The running step and the bar. */
+const fixedRows = 2;
 /** A trouble shrinks to leave these rows to the pods, and the pods leave these to the last steps. */
 const minPodRows = 6;
 const minPastRows = 3;
 
+/** @param room its `gap` is the empty row below the running step, which a low window lacks */
 export function layOutRollout(
   events: readonly ReleaseEvent[],
   progress: LiveProgress,
   time: number,
-  { columns, rows }: Record<'columns' | 'rows', number>,
+  room: Record<'columns' | 'rows' | 'gap', number>,
 ): RolloutLayout {
+  const { columns, rows, gap } = room;
   const { step, activity } = progress;
-  const free = rows - fixedRows;
-  const trouble = troubleLines(
-    progress,
-    time,
-    free - Math.min(progress.pods.length, minPodRows),
-    columns,
-  );
+  const free = rows - fixedRows - gap;
+  const podRows = Math.min(progress.pods.length, minPodRows, Math.floor(free / 2));
+  const trouble = troubleLines(progress, time, { columns, rows: free - podRows, gap }, free);
 
   const past = pastLines(events);
   const rest = free - countRows(trouble, columns);
@@ -97,7 +95,8 @@ const podMargin = 4;
 
 function podLines(pods: readonly PodState[], rows: number, columns: number): Line[] {
   const urgent = pods.toSorted((a, b) => urgency.indexOf(a.state) - urgency.indexOf(b.state));
-  const hidden = pods.length <= rows ? [] : urgent.slice(Math.max(rows - 1, 1));
+  // A single row goes to the most urgent pod, and the bar counts the others.
+  const hidden = pods.length <= rows ? [] : urgent.slice(rows > 1 ? rows - 1 : Math.max(rows, 0));
   const shown = pods.filter((pod) => !hidden.includes(pod));
   const texts = layOutPods(shown, columns - podMargin, { showsAge: false });
 
@@ -105,7 +104,7 @@ function podLines(pods: readonly PodState[], rows: number, columns: number): Lin
   const others = `… and ${counted(hidden.length, 'more pod')}, ${ready === hidden.length ? 'all' : ready} ready`;
   return [
     ...shown.map(({ state }, index) => ({ sign: podSigns[state], text: texts[index] ?? '' })),
-    ...(hidden.length > 0 ? [{ text: others, tone: 'faint' } as const] : []),
+    ...(hidden.length > 0 && rows > 1 ? [{ text: others, tone: 'faint' } as const] : []),
   ];
 }
 
@@ -115,26 +114,44 @@ function briefQuote(said: string): string {
   return text.length > 140 ? text.replace(/^(.{0,65}) .*? (.{0,65})$/, '$1 … $2') : text;
 }
 
-/** Says what holds the change up, and for how long. The quote gives way first, and then the end of the advice. */
-function troubleLines(progress: LiveProgress, time: number, rows: number, columns: number): Line[] {
+/**
+ * Says what holds the change up, and for how long. The quote gives way first, and then the end of the advice.
+ * @param maxRows the cause and the first advice may take these rows, which include those of the pods
+ */
+function troubleLines(
+  progress: LiveProgress,
+  time: number,
+  { columns, rows, gap }: Record<'columns' | 'rows' | 'gap', number>,
+  maxRows: number,
+): Line[] {
   const holdUp = describeHoldUp(progress);
   if (!holdUp) return [];
 
   const timeLeft = describeTimeLeft(progress, time);
   const limit = timeLeft ? ` ${capitalise(timeLeft)}.` : '';
-  const cause = { ...holdUp.cause, text: `${withoutFullStop(holdUp.cause.text)}.${limit}` };
+  const said = `${withoutFullStop(holdUp.cause.text)}.`;
+  const cause = { ...holdUp.cause, text: said + limit };
   const quotes = holdUp.quotes.map((said): Line => ({ text: briefQuote(said), tone: 'faint' }));
   const advice = holdUp.advice.map((text) => ({ text }));
 
-  const gap: Line = { text: '' };
-  const forms = [quotes, quotes.slice(0, 1), []].map((some) => [gap, cause, ...some, ...advice]);
+  const start = gap > 0 ? [{ text: '' }, cause] : [cause];
+  const forms = [quotes, quotes.slice(0, 1), []].map((some) => [...start, ...some, ...advice]);
   const fits = (form: Line[]) => countRows(form, columns) <= rows;
 
   // Commands are indented, and stay with the sentence before them.
   const cut = advice.flatMap(({ text }, index) =>
     index > 0 && !text.startsWith(' ') ? [[cause, ...advice.slice(0, index)]] : [],
   );
-  return forms.find(fits) ?? cut.findLast(fits) ?? [cause, ...advice.slice(0, 1)];
+  const fitting = forms.find(fits) ?? cut.findLast(fits);
+  if (fitting) return fitting;
+
+  const least = [[cause, ...advice.slice(0, 1)], [cause]];
+  const length = charactersIn(maxRows, columns) - limit.length;
+  return (
+    least.find((form) => countRows(form, columns) <= maxRows) ?? [
+      { ...cause, text: truncate(said, length) + limit },
+    ]
+  );
 }
 
 interface HoldUp {

@@ -1,23 +1,28 @@
 import { type Key, useInput } from 'ink';
 import { useContext } from 'react';
 import { Help } from './Help.tsx';
+import { useWindow } from './Window.tsx';
+
+/** The keys of the `screen` act only while it is in sight, and so do those of the `help`. */
+type Place = 'screen' | 'help' | 'anywhere';
+
+export function useIsInSight(place: Place): boolean {
+  const { isOpen } = useContext(Help);
+  const { isTooSmall } = useWindow();
+  return place === 'anywhere' || (!isTooSmall && isOpen === (place === 'help'));
+}
 
 /**
  * Ink's `useInput`, one key at a time: keys that were typed while the program was busy arrive as one
  * string, Enter included.
- * @param place `help` for keys that act only while the help covers the screen; all others are disabled then
  */
-export function useKeys(
-  onKey: (input: string, key: Key) => void,
-  place: 'screen' | 'help' = 'screen',
-): void {
-  const { isOpen } = useContext(Help);
+export function useKeys(onKey: (input: string, key: Key) => void, place: Place = 'screen'): void {
   useInput(
     (input, key) => {
       if (input === '' || key.return) return onKey(input, key);
       for (const character of input.replaceAll('\r\n', '\r')) onKey(...keyOf(character, key));
     },
-    { isActive: isOpen === (place === 'help') },
+    { isActive: useIsInSight(place) },
   );
 }
 

@@ -311,7 +311,7 @@ async function showPlan(
     ),
     lines: withReason(whyAgain, reviewScreen(shown, { keys, hasSeenLimits })),
     briefLines: withReason(whyAgain, reviewScreen(shown, { keys, hasSeenLimits, isSmall: true })),
-    endsWithRisks: action !== 'install',
+    listsChoices: action === 'install',
     verb: action,
     leadsHome: state.reviewLeadsHome === true,
     refusal: whyNotYet(failed, keys),

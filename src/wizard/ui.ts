@@ -229,8 +229,11 @@ export interface ReviewScreen extends Screen {
   readonly verb: string;
   /** Why the user cannot agree yet, and what to do first. */
   readonly refusal?: string | undefined;
-  /** The screen's risks come last, so the user can agree only while the end is visible. */
-  readonly endsWithRisks?: boolean;
+  /**
+   * Whether the lines above the divider only list the user's choices. While all warnings fit below them,
+   * the user may agree without scrolling. Any other review waits until its end is in sight.
+   */
+  readonly listsChoices?: boolean;
   /** Whether Esc leads to the home screen, instead of the previous one. */
   readonly leadsHome?: boolean;
   /** A word that must be typed, because `y` is not enough, and why. */

@@ -1,4 +1,6 @@
 import { PassThrough } from 'node:stream';
+import { setTimeout } from 'node:timers/promises';
+import xterm from '@xterm/headless';
 import { expect, onTestFinished, vi } from 'vitest';
 import { withoutColours } from '../../src/base/printable.ts';
 import { openInkUi } from '../../src/ui/open.tsx';
@@ -17,6 +19,7 @@ export function openScreens(folders = noFolders, { columns = 80, rows = 24 } = {
   });
   const untilDrawn = (text: string) =>
     vi.waitFor(() => expect(withoutColours(drawn)).toContain(text), 20_000);
+  const interrupt = vi.fn();
   const ui = openInkUi({
     stdin: stdin as unknown as NodeJS.ReadStream,
     stdout: stdout as unknown as NodeJS.WriteStream,
@@ -24,12 +27,40 @@ export function openScreens(folders = noFolders, { columns = 80, rows = 24 } = {
     shell: 'posix',
     folders,
     signal: new AbortController().signal,
-    interrupt: nothing,
+    interrupt,
   });
   onTestFinished(ui.close);
   const rowsDrawn = (part: RegExp) =>
     withoutColours(drawn.slice(drawn.lastIndexOf(' XERV')))
       .split('\n')
       .filter((row) => part.test(row));
-  return { ui, stdin, stdout, untilDrawn, rowsDrawn };
+
+  /** The screen once it has stopped changing, as a terminal shows it. */
+  const settled = async (): Promise<string> => {
+    // On a busy machine, one pause can end before Ink has had its turn.
+    for (let quiet = 0; quiet < 3; ) {
+      const before = drawn.length;
+      await setTimeout(40);
+      quiet = drawn.length === before ? quiet + 1 : 0;
+    }
+    return emulate(drawn, stdout);
+  };
+  const resize = (size: Partial<Record<'columns' | 'rows', number>>) =>
+    void Object.assign(stdout, size).emit('resize');
+  return { ui, stdin, stdout, interrupt, untilDrawn, rowsDrawn, settled, resize };
+}
+
+async function emulate(output: string, { columns, rows }: Record<'columns' | 'rows', number>) {
+  const emulator = new xterm.Terminal({
+    cols: columns,
+    rows,
+    convertEol: true,
+    allowProposedApi: true,
+  });
+  await new Promise<void>((resolve) => emulator.write(output, resolve));
+  const { active } = emulator.buffer;
+  const lineAt = (row: number) => active.getLine(active.baseY + row)?.translateToString() ?? '';
+  const text = Array.from({ length: rows }, (_, row) => lineAt(row).trimEnd()).join('\n');
+  emulator.dispose();
+  return text.trimEnd();
 }

@@ -6,18 +6,24 @@ import { openWorld } from '../support/lives/world.ts';
 import { wholeNumber } from '../support/whole-number.ts';
 
 /**
- * Odd seeds run at 80×24, and even ones at 120×30. LIVES_LOG names a file for the screens.
+ * The seed also chooses the terminal's size. LIVES_LOG names a file for the screens.
  * The defaults are fixed: a gate must not fail by chance.
  */
 const settings = {
-  count: wholeNumber('LIVES', 2),
+  count: wholeNumber('LIVES', 3),
   firstSeed: wholeNumber('LIVES_SEED', 2),
   changes: wholeNumber('LIVES_CHANGES', 8),
   log: process.env.LIVES_LOG,
 };
 
-const sizeOf = (seed: number) =>
-  seed % 2 === 1 ? { columns: 80, rows: 24 } : { columns: 120, rows: 30 };
+const sizes = [
+  { columns: 80, rows: 16 },
+  { columns: 80, rows: 24 },
+  { columns: 150, rows: 12 },
+  { columns: 60, rows: 10 },
+  { columns: 120, rows: 30 },
+] as const;
+const sizeOf = (seed: number) => sizes[seed % sizes.length] ?? sizes[0];
 const timeFor = (changes: number) => (changes + 2) * 300_000;
 
 describeCluster('lives in the wizard', (shared) => {

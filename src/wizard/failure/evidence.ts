@@ -86,6 +86,12 @@ export function countRows(lines: readonly Line[], room = columns + 2): number {
     .reduce((sum, row) => sum + Math.max(1, Math.ceil(row.length / width)), 0);
 }
 
+/** Estimates how many characters fit in these rows behind a sign. `room` is as for `countRows`. */
+export function charactersIn(rows: number, room = columns + 2): number {
+  // Wrapping between words leaves the end of a row empty.
+  return rows <= 1 ? room - 2 : rows * (room - 14);
+}
+
 const faint = (text: string): Line => ({ text, tone: 'faint' });
 
 const restLine = (hidden: number): Line =>
@@ -94,7 +100,5 @@ const restLine = (hidden: number): Line =>
 function shorten(line: Line, rows: number): Line {
   // A part of a command must not be copied.
   if (unpack(line.text).calls.length > 0) return line;
-  // Wrapping between words leaves the end of a row empty.
-  const length = rows <= 1 ? columns : rows * (columns - 12);
-  return { ...line, text: truncate(line.text, length) };
+  return { ...line, text: truncate(line.text, charactersIn(rows)) };
 }

@@ -76,6 +76,7 @@ export async function reviewOffline(state: WizardState): Promise<Ending | Back> 
       ...warnings.flatMap((text) => (text ? { text, sign: 'warning' as const } : [])),
       ...problems.flatMap(problemLines),
     ],
+    listsChoices: true,
     verb: 'write',
     refusal:
       problems.length === 0 ? undefined : 'Not yet: the values cannot be written. Press e to edit.',

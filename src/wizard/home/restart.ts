@@ -44,7 +44,6 @@ export async function restartFlow(
   const reply = await ui.review({
     ...heading,
     lines: withReason(whyAgain, reviewScreen(plan, { keys: actions })),
-    endsWithRisks: true,
     verb,
     refusal: whyNotYet(failed, actions),
     typed,

@@ -95,7 +95,6 @@ export async function rollBack(
   const screen = {
     ...heading,
     lines: withReason(whyAgain, reviewScreen(plan, { keys: fixes })),
-    endsWithRisks: true,
     verb,
     refusal: whyNotYet(failed, fixes),
     typed: typedNameFor(findings, session.target, preview),

@@ -1,4 +1,4 @@
-import { indentOf, saysMore } from './screen.ts';
+import { countsAbove, indentOf, saysMore } from './screen.ts';
 
 /** A text that the screen has wrapped, in one piece. */
 export interface Paragraph {
@@ -37,7 +37,7 @@ export function wrapsInto(row: string, next: string, columns: number): boolean {
 export function paragraphsOf(rows: readonly string[], columns: number): readonly Paragraph[] {
   const paragraphs: Paragraph[] = [];
   rows.forEach((row, index) => {
-    if (row === '' || saysMore(row)) return;
+    if (row === '' || saysMore(row) || countsAbove(row)) return;
     const next = readRow(row, index);
     const before = rows[index - 1] ?? '';
     const open = paragraphs.at(-1);

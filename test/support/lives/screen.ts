@@ -60,7 +60,8 @@ export function readScreen(text: string): Screen {
 function findKeys(rows: readonly string[]): number {
   const gap = rows.lastIndexOf('');
   const first = rows.findIndex(
-    (row, index) => index > gap && keyAndLabel.test(row.slice(1)) && !saysMore(row),
+    (row, index) =>
+      index > gap && keyAndLabel.test(row.slice(1)) && !saysMore(row) && !countsAbove(row),
   );
   return first === -1 ? rows.length : first;
 }
@@ -113,6 +114,9 @@ const isOfHome = ({ label }: ListRow): boolean => label === 'Change settings';
 /** Whether the row says that the screen scrolls on. */
 export const saysMore = (row: string): boolean => /^ *↓ (\d+ more|Scroll)/.test(row);
 
+/** Whether the row counts the lines that a list hides above. */
+export const countsAbove = (row: string): boolean => /^ ↑ \d+ above/.test(row);
+
 /** How many lines follow, if the row says so. */
 export function countIn(row: string): number | undefined {
   const count = saysMore(row) ? /(\d+) more/.exec(row)?.[1] : undefined;
@@ -120,7 +124,8 @@ export function countIn(row: string): number | undefined {
 }
 
 export const scrollsOn = ({ body, keys }: Screen): boolean =>
-  body.some(saysMore) || keys.some(({ key, label }) => label === 'more' && /↓|pgdn/.test(key));
+  body.some(saysMore) ||
+  keys.some(({ key, label }) => label === 'more' && /↓|pgdn|enter/.test(key));
 
 /** The name that the review asks the user to type. */
 export const nameToType = ({ body }: Screen): string | undefined =>

@@ -92,3 +92,11 @@ test('SIGTERM cancels while an editor is open', async () => {
   await cancellation.ignoringKeys(async () => proc.emit('SIGTERM'));
   expect(cancellation.exitCode()).toBe(143);
 });
+
+test('a window that closes cancels once, although it both ends the input and sends SIGHUP', () => {
+  const { proc, exit, cancellation } = listen();
+  cancellation.hangUp();
+  proc.emit('SIGHUP');
+  expect([cancellation.signal.aborted, cancellation.exitCode()]).toEqual([true, 129]);
+  expect(exit).not.toHaveBeenCalled();
+});

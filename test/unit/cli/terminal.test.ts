@@ -37,6 +37,7 @@ describe('detectTerminal', () => {
     expect(detect({})).toEqual({
       interactive: true,
       draws: true,
+      isTooSmall: false,
       colors: true,
       unicode: true,
       shell: 'posix',
@@ -61,14 +62,14 @@ describe('detectTerminal', () => {
     ['a dumb terminal', { TERM: 'dumb' }, {}],
     ['ACCESSIBLE', { ACCESSIBLE: '1' }, {}],
     ['--plain', {}, { flags: { plain: true } }],
-    ['few rows', {}, { size: { rows: 15, columns: 80 } }],
+    ['few rows', {}, { size: { rows: 9, columns: 80 } }],
     ['few columns', {}, { size: { rows: 24, columns: 59 } }],
   ])('uses line prompts and draws nothing with %s', (_, env, options) => {
     expect(detect(env, options)).toMatchObject({ interactive: true, draws: false });
   });
 
   it('draws on a small terminal, and on one of unknown size', () => {
-    expect(detect({}, { size: { rows: 16, columns: 60 } }).draws).toBe(true);
+    expect(detect({}, { size: { rows: 10, columns: 60 } }).draws).toBe(true);
     expect(detect({}, { size: { rows: 0, columns: 0 } }).draws).toBe(true);
   });
 

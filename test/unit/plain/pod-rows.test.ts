@@ -30,7 +30,7 @@ test.each([
 
 test('a hidden pod widens no column', () => {
   const pods = [ready, ready, { ...failing, name: 'xerv-0' }];
-  const layout = layOutRollout([], { startedAt: 0, pods }, 0, { columns: 78, rows: 5 });
+  const layout = layOutRollout([], { startedAt: 0, pods }, 0, { columns: 78, rows: 5, gap: 1 });
   expect(layout.pods.map(({ text }) => text)).toEqual([
     'xerv-0  failing  OOMKilled  2 restarts  ip-10-42-103-217',
     '… and 2 more pods, all ready',

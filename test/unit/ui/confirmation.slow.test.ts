@@ -22,7 +22,6 @@ test.each(heights)(
       verb: 'upgrade',
       lines,
       typed,
-      endsWithRisks: true,
     });
     const until = (row: RegExp) => vi.waitFor(() => expect(rowsDrawn(row)).not.toEqual([]), 20_000);
     const drawn = vi.fn();

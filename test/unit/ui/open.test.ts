@@ -155,7 +155,7 @@ test.each([
 ])('%s to the end of a review', async (_, keys) => {
   const { ui, stdin, untilDrawn } = openScreens();
   const lines = Array.from({ length: 60 }, (_, row) => ({ text: `row ${row}` }));
-  void ui.review({ title: 'Upgrade?', verb: 'upgrade', lines, endsWithRisks: true });
+  void ui.review({ title: 'Upgrade?', verb: 'upgrade', lines });
   await untilDrawn('Scroll to the end');
 
   stdin.write(keys);
@@ -164,28 +164,145 @@ test.each([
   await untilDrawn('y upgrade');
 });
 
-test.each([
-  { offer: 'y install', typed: undefined, lastWarning: 'warning 9' },
-  {
-    offer: 'Type prod',
-    typed: { word: 'prod', reasons: ['Production.'] },
-    lastWarning: 'warning 5',
-  },
-])(
-  'beside $offer, warnings stay in sight below a long table, and scroll after it',
-  async ({ offer, typed, lastWarning }) => {
-    const { ui, stdin, untilDrawn } = openScreens();
-    const rowsOf = (name: string) =>
-      Array.from({ length: 30 }, (_, row) => ({ text: `${name} ${row}` }));
-    const lines = [...rowsOf('row'), { text: '', isDivider: true }, ...rowsOf('warning')];
-    void ui.review({ title: 'Install?', verb: 'install', lines, typed });
-    for (const text of ['row 7', '22 more lines', lastWarning, offer]) await untilDrawn(text);
+const rowsOf = (name: string, length: number) =>
+  Array.from({ length }, (_, row) => ({ text: `${name} ${row}` }));
+const installWith = (warnings: number) => ({
+  title: 'Install?',
+  verb: 'install',
+  listsChoices: true,
+  lines: [...rowsOf('row', 30), { text: '', isDivider: true }, ...rowsOf('warning', warnings)],
+});
+const consents = [
+  { offer: 'y install', typed: undefined, room: 10 },
+  { offer: 'Type prod', typed: { word: 'prod', reasons: ['Production.'] }, room: 6 },
+];
+
+test.each(consents)(
+  'beside $offer, warnings that fit stay in sight below a long table',
+  async ({ offer, typed, room }) => {
+    const { ui, stdin, untilDrawn, rowsDrawn } = openScreens();
+    void ui.review({ ...installWith(room), typed });
+    for (const text of ['row 7', '22 more lines', offer]) await untilDrawn(text);
+    expect(rowsDrawn(/warning \d/)).toHaveLength(room);
 
     stdin.write(end);
 
-    for (const text of ['row 29', 'warning 29']) await untilDrawn(text);
+    await untilDrawn('row 29');
+    expect(rowsDrawn(/warning \d/)).toHaveLength(room);
   },
 );
+
+test.each(consents)(
+  'with more warnings, a review is one text, and Enter pages to $offer without consenting',
+  async ({ offer, typed, room }) => {
+    const { ui, stdin, untilDrawn, rowsDrawn, settled } = openScreens();
+    const reply = ui.review({ ...installWith(room + 1), typed, actions: [edit] });
+    await untilDrawn('Scroll to the end');
+    expect(await settled()).not.toContain(offer);
+    expect(rowsDrawn(/more lines|warning \d/)).toHaveLength(1);
+
+    stdin.write(typed ? 'prod' : 'y');
+    stdin.write('\r'.repeat(5));
+    await untilDrawn(offer);
+    expect(rowsDrawn(/warning \d/)).toHaveLength(room + 1);
+
+    stdin.write(typed ? '\r\u0005' : '\re');
+    expect(await reply).toMatchObject({ kind: 'action', id: 'edit' });
+  },
+);
+
+test('a long review that is no list of choices waits for its end', async () => {
+  const { ui, untilDrawn, settled } = openScreens();
+  void ui.review({ title: 'Uninstall?', verb: 'uninstall', lines: rowsOf('row', 30) });
+  await untilDrawn('Scroll to the end');
+  expect(await settled()).not.toContain('y uninstall');
+});
+
+test('behind the request to enlarge the terminal, only Ctrl+C works', async () => {
+  const { ui, stdin, interrupt, untilDrawn, resize, settled } = openScreens();
+  const reply = ui.review({ title: 'Install?', verb: 'install', actions: [edit] });
+  await untilDrawn('y install');
+
+  resize({ rows: 9 });
+  await untilDrawn('Please enlarge the terminal to 60 columns and 10 rows.');
+  stdin.write('y?\u0003');
+  await vi.waitFor(() => expect(interrupt).toHaveBeenCalledOnce());
+
+  resize({ rows: 10 });
+  expect(await settled()).toContain('y install');
+  stdin.write('e');
+  expect(await reply).toMatchObject({ kind: 'action', id: 'edit' });
+});
+
+test('a field keeps its text while the window changes, and takes no paste while it is covered', async () => {
+  const { ui, stdin, untilDrawn, resize, settled } = openScreens();
+  const reply = ui.type({ title: 'Which namespace?', check: () => undefined });
+  await untilDrawn('Which namespace?');
+  stdin.write('team');
+  await untilDrawn('team');
+
+  resize({ rows: 9 });
+  await untilDrawn('Please enlarge');
+  stdin.write('\u001b[200~unseen\u001b[201~');
+  await settled();
+  resize({ rows: 12 });
+  await settled();
+  stdin.write('-a\r');
+
+  expect(await reply).toEqual({ kind: 'chosen', value: 'team-a' });
+});
+
+test.each([
+  ['н', 'You typed н. Switch to a Latin keyboard.'],
+  ['Y', 'You typed Y. Turn Caps Lock off.'],
+])('%s does not agree, and the review says why', async (letter, hint) => {
+  const { ui, stdin, untilDrawn } = openScreens();
+  const reply = ui.review({ title: 'Install?', verb: 'install', actions: [edit] });
+  await untilDrawn('y install');
+
+  stdin.write(letter);
+  await untilDrawn(hint);
+
+  stdin.write('e');
+  expect(await reply).toMatchObject({ kind: 'action', id: 'edit' });
+});
+
+test('a field takes any letter without a hint', async () => {
+  const { ui, stdin, untilDrawn, rowsDrawn } = openScreens();
+  void ui.type({ title: 'Which?', check: () => undefined });
+  await untilDrawn('Which?');
+  stdin.write('нY');
+  await untilDrawn('нY');
+  expect(rowsDrawn(/You typed/)).toEqual([]);
+});
+
+test('Enter on an empty box that the user has moved to says how to tick it', async () => {
+  const { ui, stdin, untilDrawn, settled } = openScreens();
+  const hint = 'Enter does not tick this box. Space does.';
+  const reply = ui.choose({ title: 'Which?', options: sizes, ticked: [] });
+  await untilDrawn(hint);
+
+  stdin.write('j');
+  expect(await settled()).not.toContain(hint);
+  stdin.write('\r');
+  expect(await settled()).toContain(hint);
+  stdin.write(' \r');
+
+  expect(await reply).toEqual({ kind: 'chosen', value: '4Gi' });
+});
+
+test.each([
+  ['without a move', [], '\r', ''],
+  ['the second time', [], 'j\r\r', ''],
+  ['after Space', [], ' j\r', '1Gi'],
+  ['on a ticked box', ['4Gi'], 'j\r', '4Gi'],
+])('on a list of boxes, Enter continues %s', async (_, ticked, keys, value) => {
+  const { ui, stdin, untilDrawn } = openScreens();
+  const reply = ui.choose({ title: 'Which?', options: sizes, ticked });
+  await untilDrawn('Which?');
+  stdin.write(keys);
+  expect(await reply).toEqual({ kind: 'chosen', value });
+});
 
 test.each([5, 50])(
   'the bar, a trouble and the unready pods stay in sight beside %i pods',
@@ -244,7 +361,7 @@ test('a review that would fit only without the key y asks the user to scroll', a
   });
   const lines = Array.from({ length: 19 }, (_, row) => ({ text: `row ${row}` }));
   const actions = [{ ...edit, label: 'e'.repeat(49) }];
-  void ui.review({ title: 'Upgrade?', verb: 'upgrade', lines, actions, endsWithRisks: true });
+  void ui.review({ title: 'Upgrade?', verb: 'upgrade', lines, actions });
   await untilDrawn('↓ 1 more line   Scroll to the end');
   expect(drawn).not.toContain('y upgrade');
 
@@ -285,7 +402,7 @@ test('keys move closer together where that saves a row', async () => {
     { id: 'save', key: 'w', label: 'save' },
     { id: 'details', key: 'd', label: 'details' },
   ];
-  void ui.review({ title: 'Install?', verb: 'install', lines, actions });
+  void ui.review({ title: 'Install?', verb: 'install', lines, actions, listsChoices: true });
 
   await untilDrawn('y install  e edit  r check again  w save  d details  ↓ more  esc back  ? help');
 });

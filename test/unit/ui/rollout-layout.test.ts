@@ -11,6 +11,6 @@ test.each([
   [9, '  push'],
   [7, 'If it stays: Wait.'],
 ])('advice in %i rows keeps the paragraphs that fit whole', (rows, last) => {
-  const layout = layOutRollout([], progress, 0, { columns: 78, rows });
+  const layout = layOutRollout([], progress, 0, { columns: 78, rows, gap: 1 });
   expect(layout.trouble.at(-1)?.text).toBe(last);
 });

@@ -1,6 +1,6 @@
 import { eksContext } from '../../cloud-names.ts';
 import { paragraphsOf, wrapsInto } from '../paragraphs.ts';
-import { cellsOf, countIn, type Screen, saysMore, scrollsOn } from '../screen.ts';
+import { cellsOf, countIn, countsAbove, type Screen, saysMore, scrollsOn } from '../screen.ts';
 import type { Rule, View } from './view.ts';
 
 const lastCell = (row: string): string => cellsOf(row).at(-1) ?? '';
@@ -22,21 +22,24 @@ export const noHiddenEnd: Rule = ({ shown: { body }, whole, columns }) =>
     const place = row === '' ? -1 : whole.body.findIndex((one) => lastCell(one) === lastCell(row));
     const [same = '', next = ''] = place === -1 ? [] : whole.body.slice(place);
     const isCut =
-      !row.endsWith('.') &&
+      !/[.?]$/.test(row) &&
       wrapsInto(same, next, columns) &&
       !wrapsInto(row, body[index + 1] ?? '', columns) &&
       !body.some((one) => lastCell(one) === lastCell(next));
     return isCut && !admitsCut(body, index) ? [`a text just stops: ${row.trim()}`] : [];
   });
 
-/** The context's full name stays below the title, so it does not tell how far a review has scrolled. */
+/** The context's full name can stay below the title, so it does not tell how far a review has scrolled. */
 const isSubtitle = (row: string): boolean => row.trim() === eksContext();
 
 /** The rows with content. The field for a typed name comes and goes with the scrolling. */
 const contentOf = ({ body }: Screen): readonly string[] =>
   body
     .filter((row) => !isSubtitle(row))
-    .filter((row) => !saysMore(row) && !/^$|^ ❯$|^ Type \S+ to .*:$|^ Scroll to/.test(row));
+    .filter(
+      (row) =>
+        !saysMore(row) && !countsAbove(row) && !/^$|^ ❯$|^ Type \S+ to .*:$|^ Scroll to/.test(row),
+    );
 
 /** Counts the rows that only the tall terminal shows, if the two have the same layout. */
 function countHidden({ shown, whole }: View): number {

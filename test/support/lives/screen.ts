@@ -40,7 +40,7 @@ export function readScreen(text: string): Screen {
   const keyRows = rows.slice(keysStart);
 
   const keys = readKeys(keyRows);
-  const title = readTitle(body);
+  const title = readTitle(body, rows[0]?.length ?? 0);
   const isList = keys.some(({ label }) => label === 'select' || label === 'tick');
   const options = isList ? readOptions(body) : [];
   const header = hasFrame ? rows[0] : undefined;
@@ -77,10 +77,21 @@ function readKeys(rows: readonly string[]): readonly Key[] {
   return keys;
 }
 
-function readTitle(body: readonly string[]): string {
-  const isOnTrail = body.some((row) => row.includes('◆ '));
-  const question = isOnTrail ? body.find((row) => row.endsWith('?')) : undefined;
-  return cellsOf(question ?? body[0] ?? '').at(-1) ?? '';
+const isShortTrail = (row: string): boolean => /^( +[✓◆○] \w+)+$/.test(row);
+
+/** @param width the length of the header, which fills its row */
+function readTitle(body: readonly string[], width: number): string {
+  const rows = body.filter((row) => !isShortTrail(row));
+  const topic = rows.findIndex((row) => /^ ◆ [A-Z]/.test(row));
+  const textAt = (index: number) => {
+    const [row = '', next = ''] = rows.slice(index);
+    const wraps = `${row} ${next.trim().split(' ')[0]}`.length > width && next.endsWith('?');
+    const start = cellsOf(row).at(-1) ?? '';
+    return wraps && !/[?…]$/.test(row) ? `${start} ${next.trim()}` : start;
+  };
+  // On the whole trail, a follow-up question stands below its topic.
+  if (topic === -1) return textAt(0);
+  return textAt(topic).endsWith('?') ? textAt(topic) : textAt(topic + 1);
 }
 
 /** The options are the rows around the cursor whose labels line up. A hint may be indented further. */

@@ -1,15 +1,17 @@
 import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { environmentVariable } from '../../base/environment-variable.ts';
 import { isSameCluster, parseIdentity } from '../../cluster/kubeconfig/identity.ts';
 import { listContexts } from '../../cluster/kubeconfig/kubeconfig.ts';
-import type { CommandContext } from '../../command-context.ts';
+import { type CommandContext, isAtTerminal } from '../../command-context.ts';
 import { readTextFile } from '../../files/read-text.ts';
 import { shownPath } from '../../files/shown-path.ts';
 import { nullDevice } from '../../files/write-file.ts';
 import type { ReleaseName, Target } from '../../release/target.ts';
 import { type FileTarget, parseHeader } from '../../values/file/header.ts';
 import type { Note } from '../summary/notice.ts';
+import { shortContextNames } from '../target/short-context.ts';
 
 export const defaultName = 'xerv-values.yaml';
 
@@ -54,16 +56,10 @@ export async function choosePath(
   if (named !== undefined) return { path: named };
 
   const usual = pathOf(context);
-  const { context: cluster, identity = '', namespace, release } = target;
-  const place = `${namespace}-${release}`;
-  const name = suffixFor(cluster, place);
-  // Two clusters can have the same name, such as one that was deleted and recreated.
-  const id = createHash('sha256').update(identity).digest('hex').slice(0, 6);
-  // Versions up to 0.2.0 named the file after the namespace alone.
-  const names = [name, `${name}-${id}`, place].map(fileNameWith);
-
+  const { short, long } = secondNamesOf(target);
   const files = await Promise.all(
-    [usual, ...names.map((fileName) => pathOf(context, fileName))].map(async (path) => {
+    [defaultName, ...long, short].map(async (name) => {
+      const path = pathOf(context, name);
       const owner = parseHeader(await readTextFile(path, context).catch(() => ''));
       return { path, owner, mismatch: owner && describeOtherOwner(context, path, owner, target) };
     }),
@@ -72,12 +68,31 @@ export async function choosePath(
   const usualMismatch = files[0]?.mismatch;
   if (ownFile || !usualMismatch) return { path: ownFile?.path ?? usual };
 
-  const path = files.find(({ owner }) => !owner)?.path ?? usual;
+  // People also give the short name to files of their own, so only a new file takes it.
+  const longPath = files.slice(0, -1).find(({ owner }) => !owner)?.path ?? usual;
+  const shortPath = pathOf(context, short);
+  const isNew = !existsSync(shortPath) && !existsSync(longPath);
+  const path = isAtTerminal(context) && isNew ? shortPath : longPath;
   const shown = shownPath(path, context.workingDirectory);
   const fullText = `${usualMismatch} This release’s values go to ${shown}.`;
   return {
     path,
     notice: { label: 'Values file', text: `${shown} (the usual file is taken)`, fullText },
+  };
+}
+
+/** The names of a release's file if the usual one is taken. Scripts rely on the first of the `long` ones. */
+function secondNamesOf({ context: cluster, identity = '', namespace, release }: FileOwner) {
+  const place = `${namespace}-${release}`;
+  const name = suffixFor(cluster, place);
+  // Two clusters can have the same name, such as one that was deleted and recreated.
+  const id = createHash('sha256').update(identity).digest('hex').slice(0, 6);
+  // The kubeconfig's other contexts do not count, so that colleagues get the same name.
+  const shortCluster = cluster && shortContextNames([cluster]).get(cluster);
+  return {
+    short: fileNameWith(suffixFor(shortCluster, place)),
+    // Versions up to 0.2.0 named the file after the namespace alone.
+    long: [name, `${name}-${id}`, place].map(fileNameWith),
   };
 }
 

@@ -15,7 +15,10 @@ const minNamespaceColumns = 8;
 
 /** Fits the header into one row. The context gives way last. */
 export function fitHeader(place: Place, columns: number): Record<'brand' | 'text', string> {
-  const { context, namespace = '', others = [] } = place;
+  const { context, qualified, namespace = '', others = [] } = place;
+  if (qualified && widthOf(joinParts(qualified, namespace)) <= columns)
+    return fitHeader({ ...place, context: qualified, qualified: undefined }, columns);
+
   const bare = joinParts(context, namespace);
   const forms = [describePlace(place), describePlace({ context, namespace }), bare];
   const branded = forms.find((text) => widthOf(`XERV  ${text}`) <= columns);

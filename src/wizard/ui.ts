@@ -259,6 +259,8 @@ export type OpenEditor = (place: FilePlace) => Promise<EditorResult>;
 /** Where the wizard works. */
 export interface Place {
   readonly context: string;
+  /** A longer name, which also tells the context from those of other kubeconfigs. */
+  readonly qualified?: string | undefined;
   /** The other contexts of the kubeconfig, from which a narrow header must still tell this one. */
   readonly others?: readonly string[];
   readonly namespace?: string;

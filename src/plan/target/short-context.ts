@@ -29,18 +29,35 @@ export function shortContextNames(names: readonly string[]): ReadonlyMap<string,
   );
 }
 
+/**
+ * Adds the region, and the account or project, to a context's short name if the kubeconfig knows only that
+ * account or project. A namesake may then be in another kubeconfig.
+ */
+export function qualifiedContextName(name: string, names: readonly string[]): string | undefined {
+  const own = split(name);
+  const all = names.map(split);
+  const isOneAccount = all.every(
+    ({ account, project }) => account === own.account && project === own.project,
+  );
+  const isShortened = shortContextNames(names).get(name) !== name;
+  return isOneAccount && isShortened
+    ? propose(own, all, ['region', 'account', 'project'])
+    : undefined;
+}
+
 const split = (name: string): Parts =>
   generatedForms.map((form) => form.exec(name)?.groups).find(Boolean) ?? { cluster: name };
 
 /** Adds to the cluster's name each part that rules out a namesake, or says production. */
-function propose(own: Parts, all: readonly Parts[]): string {
+function propose(own: Parts, all: readonly Parts[], wanted: readonly string[] = []): string {
   const words = [own.cluster];
   let namesakes = all.filter(({ cluster }) => cluster === own.cluster);
   for (const qualifier of qualifiers) {
     const part = own[qualifier];
     if (!part) continue;
     const remaining = namesakes.filter((other) => other[qualifier] === part);
-    if (remaining.length < namesakes.length || looksLikeProduction([part])) words.push(part);
+    const tellsApart = remaining.length < namesakes.length;
+    if (tellsApart || wanted.includes(qualifier) || looksLikeProduction([part])) words.push(part);
     namesakes = remaining;
   }
   return words.join('/');

@@ -4,7 +4,7 @@ import { shownContext } from '../../base/short-names.ts';
 import { looksLikeProduction } from '../../checks/shared/production.ts';
 import { listContexts } from '../../cluster/kubeconfig/kubeconfig.ts';
 import { type CommandContext, isAtTerminal } from '../../command-context.ts';
-import { shortContextNames } from '../../plan/target/short-context.ts';
+import { qualifiedContextName, shortContextNames } from '../../plan/target/short-context.ts';
 import type { Target } from '../../release/target.ts';
 import { type ConnectedCluster, type WizardState, withChoices } from '../state.ts';
 import type { Option, Place, ReviewScreen } from '../ui.ts';
@@ -49,6 +49,7 @@ export function describeConnection(
   const gitVersion = server?.state === 'known' ? server.value.gitVersion : '';
   return {
     context: shownContext(target),
+    qualified: qualifiedContextName(target.context, contextNames(context)),
     others: contextsOf(context).flatMap(({ name, label }) =>
       name === target.context ? [] : label,
     ),

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { shortContextNames } from '../../../src/plan/target/short-context.ts';
+import { qualifiedContextName, shortContextNames } from '../../../src/plan/target/short-context.ts';
 import { eksContext as eks } from '../../support/cloud-names.ts';
 
 test.each<[string, Record<string, string>]>([
@@ -33,4 +33,15 @@ test.each<[string, Record<string, string>]>([
   ['two ports', { 'a/blue:443/dev': 'a/blue:443/dev', 'a/blue:6443/dev': 'a/blue:6443/dev' }],
 ])('short names for %s', (_, names) => {
   expect(Object.fromEntries(shortContextNames(Object.keys(names)))).toEqual(names);
+});
+
+test.each<[string, readonly string[], string | undefined]>([
+  ['one cluster of EKS', [eks('main', 'eu', '1')], 'main/eu/1'],
+  ['one account', [eks('main', 'eu', '1'), eks('tools', 'eu', '1')], 'main/eu/1'],
+  ['one cluster of GKE', ['gke_shop_us-east1_main'], 'main/us-east1/shop'],
+  ['two users', ['shop/api-main:6443/admin', 'shop/api-main:6443/dev'], 'main/shop/admin'],
+  ['two accounts', [eks('main', 'eu', '1'), eks('tools', 'eu', '2')], undefined],
+  ['a chosen name', ['main'], undefined],
+])('the header’s name in a kubeconfig with %s', (_, names, qualified) => {
+  expect(qualifiedContextName(names[0] ?? '', names)).toBe(qualified);
 });

@@ -20,3 +20,15 @@ test.each([0, 40, 80])('a cut context keeps a difference at position %i', (posit
   expect(text).toContain('A');
   expect(text.length).toBeLessThanOrEqual(58);
 });
+
+test.each([
+  [78, 'blue/eu-central-1/123456789012 · namespace workflows-production'],
+  [58, 'blue/eu-central-1/123456789012 · workflows-production'],
+  [50, 'blue · namespace workflows-production'],
+])(
+  'in %i columns, the account comes before the version, but not before the namespace',
+  (columns, text) => {
+    const qualified = 'blue/eu-central-1/123456789012';
+    expect(fitHeader({ ...place, context: 'blue', qualified }, columns).text).toBe(text);
+  },
+);

@@ -13,3 +13,8 @@ export const bundledServerVersion = '0.1.0';
 export function bundledChart(packageRoot: string): string {
   return join(packageRoot, 'charts', 'xerv.tgz');
 }
+
+/** The chart's source in a clone. An installed package has only the schema there. */
+export function bundledChartFolder(packageRoot: string): string {
+  return join(packageRoot, 'charts', 'xerv');
+}

@@ -55,6 +55,12 @@ export type FlagGroup =
   | 'wizard'
   | 'screen';
 
+/** What `show` prints. */
+export const chartParts = {
+  values: 'the default values, with their comments',
+  schema: 'their JSON schema, for your editor',
+} as const;
+
 export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
   install: {
     name: 'install',
@@ -285,10 +291,13 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
   show: {
     name: 'show',
     task: 'print',
-    summary: "print the chart's default values, with their comments",
-    operand: 'values',
+    summary: "print the chart's default values, or their schema",
+    operand: 'values|schema',
     groups: ['chart', 'screen'],
-    examples: ['create-xerv-deploy show values', 'create-xerv-deploy show values > defaults.yaml'],
+    examples: [
+      'create-xerv-deploy show values > defaults.yaml',
+      'create-xerv-deploy show schema > values.schema.json',
+    ],
   },
   presets: {
     name: 'presets',

@@ -1,7 +1,7 @@
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { throwIfProblems } from '../base/refuse.ts';
 import { suggest } from '../base/suggest.ts';
-import { findCommand, releaseParts } from '../cli/command-table.ts';
+import { chartParts, findCommand, releaseParts } from '../cli/command-table.ts';
 import { candidatesFor } from '../cli/completion.ts';
 import { completionScripts } from '../cli/completion-scripts.ts';
 import type { CommandContext } from '../command-context.ts';
@@ -41,7 +41,7 @@ async function printCandidates({ stdin, packageRoot, show }: CommandContext): Pr
     explain: checks.map(({ id, title }) => ({ name: id, help: title })),
     presets: presets.map(({ name, title }) => ({ name, help: title })),
     get: Object.entries(releaseParts).map(([name, help]) => ({ name, help })),
-    show: [{ name: 'values' }],
+    show: Object.entries(chartParts).map(([name, help]) => ({ name, help })),
     completion: shells.map((name) => ({ name })),
   });
   if (!candidates) return exitCodes.failure;

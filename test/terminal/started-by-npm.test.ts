@@ -27,7 +27,7 @@ describeCluster('installed by npm', (cluster) => {
     // Nothing comes with it.
     const packages = (await readdir(modules)).filter((name) => !name.startsWith('.'));
     expect(packages).toEqual(['create-xerv-deploy']);
-    expect(await readdir(join(modules, 'create-xerv-deploy/charts'))).toEqual(['xerv.tgz']);
+    expect(await readdir(join(modules, 'create-xerv-deploy/charts'))).toEqual(['xerv', 'xerv.tgz']);
     const revisions = async () =>
       (await kubectl('get', 'secrets', '-l', 'owner=helm', '-o', 'name')).stdout.split('\n').length;
     const before = await revisions();

@@ -22,7 +22,19 @@ test('prints the defaults of another chart', async () => {
     expect((await run(`show values ${chart}`)).stdout).toBe('# Ours.\nteam: a\n');
 });
 
+test('show schema prints the schema of the bundled chart, or of a folder', async () => {
+  const { run, directory } = await openLab();
+  const stdout = await readFile(join(root, 'charts/xerv/values.schema.json'), 'utf8');
+  expect(await run('show schema')).toMatchObject({ code: 0, stdout, stderr: '' });
+
+  await writeFile(join(directory, 'Chart.yaml'), 'apiVersion: v2\nname: xerv\nversion: 1.0.0\n');
+  expect(await run(`show schema ${directory}`)).toMatchObject({ code: 2, stdout: '' });
+  await writeFile(join(directory, 'values.schema.json'), '{}\n');
+  expect((await run(`show schema ${directory}`)).stdout).toBe('{}\n');
+});
+
 test.each([
+  ['show schema ./fork.tgz', /Unpack the chart/],
   ['show', /prints only/],
   ['show readme xerv/xerv', /prints only/],
   ['show values shop', /takes no argument "shop"/],

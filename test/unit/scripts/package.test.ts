@@ -33,11 +33,12 @@ test('the package holds the program, the presets and the chart, and needs no oth
   expect(paths).toEqual(
     expect.arrayContaining([
       ...['LICENSE', 'README.md', 'bin/create-xerv-deploy.js', 'charts/xerv.tgz', 'package.json'],
+      'charts/xerv/values.schema.json',
       ...['dist/LICENCES.txt', 'dist/main.js', 'dist/sbom.cdx.json', ...presets],
     ]),
   );
   const others = paths.filter((path) => !/^(presets|dist)\//.test(path));
-  expect(others).toHaveLength(5);
+  expect(others).toHaveLength(6);
   expect(await readdir(dist)).toContain('main.js.map');
   expect(paths.filter((path) => path.endsWith('.map'))).toEqual([]);
   expect(size).toBeLessThan(1_500_000);

@@ -11,7 +11,12 @@ import { noteSecret } from '../values/redact.ts';
 import { findChangedChart } from './changed-chart.ts';
 import { concludeRollout } from './conclude-rollout.ts';
 import { type EarlyEnd, endEarly, isDeployed } from './end-early.ts';
-import { concludeConflict, findConflictAfterWait, findConflictWithSteps } from './find-conflict.ts';
+import {
+  concludeConflict,
+  findConflictAfterWait,
+  findConflictWithSteps,
+  withConflict,
+} from './find-conflict.ts';
 import { notingHooks } from './helm/note-hooks.ts';
 import { clearUntouchedOnFirstWrite, markUntouched } from './mark-untouched.ts';
 import { reportOutages } from './report-outages.ts';
@@ -87,7 +92,7 @@ async function* runAttempt(
   const ended = await markUntouched(attempt, outcomeOfSteps);
   await endReservations(attempt);
   const { event, exitCode } = afterSteps ? yield* afterSteps(attempt, ended) : ended;
-  yield await withSavedPipelines(withNewApiKey(event, attempt), attempt);
+  yield await withSavedPipelines(withNewApiKey(withConflict(event, attempt), attempt), attempt);
   return { outcome: event.outcome, exitCode };
 }
 

@@ -5,7 +5,7 @@ import { noticeGaps } from '../cluster/hiccups/complete-reads.ts';
 import { findSwap, swapReason } from '../cluster/kubeconfig/changes.ts';
 import { idsOf, type ObjectId, objectsNotIn, workloadId } from '../cluster/objects/identity.ts';
 import type { ApiFailure } from '../cluster/types.ts';
-import { concludeFailed } from '../release/outcome.ts';
+import { concludeFailed, type OutcomeEvent } from '../release/outcome.ts';
 import { isInstalled } from '../release/record/release-state.ts';
 import type { Change, ReleaseReader, ReleaseWriter } from '../release/types.ts';
 import { getNode } from '../values/tree.ts';
@@ -113,6 +113,26 @@ export async function findLaterConflict(attempt: Attempt): Promise<Conflict | un
   const conflict = (await findConflict(deps, expected, { allowMissing })) ?? outdated;
   progress.hiccupsAtLastLook = deps.patience?.hiccups ?? 0;
   return conflict;
+}
+
+/** Finds a revision that someone else has made during a long step. A failed read is left to the next step. */
+export async function findForeignRevision({
+  deps,
+  change,
+  progress,
+}: Attempt): Promise<Conflict | undefined> {
+  const conflict = await findConflict(deps, {
+    ...change,
+    live: progress.createdRevision ?? change.live,
+  });
+  return conflict?.isUnknown ? undefined : conflict;
+}
+
+/** Marks a failure that a conflict has caused. Pods that fail are the change's own failure, even after a conflict. */
+export function withConflict(event: OutcomeEvent, { progress }: Attempt): OutcomeEvent {
+  const isConflict =
+    progress.foundConflict && event.outcome === 'failed' && event.diagnoses.length === 0;
+  return isConflict ? { ...event, brief: { ...event.brief, isConflict } } : event;
 }
 
 /** Looks for a conflict if the change has waited for the API server since its last look. */

@@ -67,6 +67,8 @@ const fileSchema = z.object({
     unsaved: z.optional(unsaved),
     isAtReview: z.optional(z.boolean()),
     skipsToReview: z.optional(z.boolean()),
+    /** Set while the wizard applies the change. */
+    isStarted: z.optional(z.boolean()),
   }),
 });
 

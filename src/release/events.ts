@@ -244,6 +244,8 @@ export type ReleaseEvent =
         readonly unready?: UnreadyRevision | undefined;
         /** Set once the wizard has seen them ready. */
         readonly hasRecovered?: true;
+        /** Set if the change has ended because someone else changed the release. */
+        readonly isConflict?: true;
         /** The PVCs of the Raft members that the change has removed. */
         readonly unusedClaims?: readonly string[];
       };

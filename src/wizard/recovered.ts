@@ -2,7 +2,7 @@
 
 import { ownCommand } from '../cli/own-command.ts';
 import { isOutdated } from '../release/rollout/pod-state.ts';
-import type { ReleaseStatus } from '../release/status/release-status.ts';
+import { isUnderWay, type ReleaseStatus } from '../release/status/release-status.ts';
 import type { Followed } from './ui.ts';
 
 /** Rewrites a failed rollout whose revision the home screen last saw healthy. Its exit code stays. */
@@ -33,9 +33,11 @@ export function withRecovery(followed: Followed): Followed {
   };
 }
 
-function runsWell({ release, health, problems, pods }: ReleaseStatus, revision: number): boolean {
+function runsWell(status: ReleaseStatus, revision: number): boolean {
+  const { release, health, problems, pods } = status;
   // The steps that are left keep a release "progressing", and are then its only problems.
-  const isSound = health === 'healthy' || (health === 'progressing' && problems.length > 0);
+  const hasStepsLeft = problems.length > 0 || status[isUnderWay] === true;
+  const isSound = health === 'healthy' || (health === 'progressing' && hasStepsLeft);
   const areReady =
     pods.length > 0 && pods.every((pod) => pod.state === 'ready' && !pod[isOutdated]);
   return release?.revision === revision && isSound && areReady;

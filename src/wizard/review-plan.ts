@@ -185,7 +185,11 @@ async function applyPlan(state: WizardState, plan: DraftPlan): Promise<Ending | 
   };
   const writer = session.withConsent(consentGiven);
   const events = applyRelease(writer, change, state.context.signal, noteWrite);
+  // A second terminal must not take a running change for an abandoned one.
+  const remember = state.choices.intent === 'change' ? state.remember : undefined;
+  await remember?.({ ...state, isStarted: true });
   const result = await follow(state, titleOf(change), events, change);
+  if (state.ended.at(-1)?.event.outcome !== 'done') await remember?.(state);
   if (result.kind === 'ended') return result;
 
   const recovery = await recover(await afterFailure(state, change.valuesFile, wroteFile), result);

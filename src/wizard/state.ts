@@ -126,6 +126,8 @@ export interface WizardState {
   readonly skipsToReview?: boolean;
   /** The user has reached the review of a first install, and has not gone back. */
   readonly isAtReview?: boolean;
+  /** The wizard is applying the change. Only the saved session needs to know. */
+  readonly isStarted?: boolean;
   /** Saves the session of a first install or of a change. */
   readonly remember?: (state: WizardState) => Promise<void>;
   /** The user wants to try a failed change again, even with the same values. */

@@ -67,16 +67,18 @@ describeCluster('raft members', (cluster) => {
     await killHalfway();
 
     const status = JSON.parse((await place.run(['status', '-o', 'json'])).stdout);
-    expect(status).toMatchObject({ health: 'progressing', problems: [{}] });
+    expect(status).toMatchObject({ health: 'progressing', problems: [] });
     const [, undo = ''] =
-      /create-xerv-deploy (upgrade --replicas 3 .*)$/.exec(status.problems[0].next) ?? [];
+      /create-xerv-deploy (upgrade --replicas 3 .*)$/.exec(status.notices[0]) ?? [];
     expect(await place.run([...undo.split(' '), '--yes'])).toMatchObject({ code: 0 });
     expect(await readyMembers(place)).toBe('3');
 
     await killHalfway();
     const { stdout } = await place.run(['status']);
-    expect(stdout).toMatch(/The change to 5 raft members is not finished: there are 4\./);
-    expect(stdout).toContain('Finish it: create-xerv-deploy upgrade');
+    expect(stdout).toMatch(
+      /The change to 5 raft members is under way, or was interrupted: there are 4\./,
+    );
+    expect(stdout).toContain('If it was interrupted, finish it: create-xerv-deploy upgrade');
     const { code, stderr } = await upgradeOnceFree(place);
     expect(code, stderr).toBe(0);
     expect(await readyMembers(place)).toBe('5');

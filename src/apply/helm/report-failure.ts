@@ -4,6 +4,7 @@ import { advise, ownCommand, typedCommand } from '../../cli/own-command.ts';
 import { type Hook, hooksToRun } from '../../cluster/helm/hooks.ts';
 import { swapReason } from '../../cluster/kubeconfig/changes.ts';
 import type { HelmFailure, ReleaseHistory } from '../../cluster/types.ts';
+import { isLostRace } from '../../cluster/writes.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import { concludeCancelled, concludeFailed, type Outcome } from '../../release/outcome.ts';
 import {
@@ -151,6 +152,8 @@ function adviseAfterHelm(
   const { action, target, workingRevision, notes } = attempt.change;
   const history = release.kind === 'changed' ? release.history : undefined;
   const status = `See the state: ${ownCommand(target, 'status')}`;
+  // The lock and the newest revision belong to another command, which a repair or a rollback would undo.
+  if (isLostRace(failure) && attempt.progress.foundConflict) return [status];
   const mayBeLocked = release.kind === 'unreadable' || isPending(history?.newest.status ?? '');
   const hasHooks = history ? mayRunHooksOf(attempt.deps, history.newest) : mayRunHooks(attempt);
   const hooks = mayBeLocked && hasHooks ? [repeatsHooks] : [];

@@ -174,7 +174,11 @@ async function recordFailure(attempt: Attempt, run: HelmRun, failure: HelmFailur
   const newest = history?.newest;
   if (newest && newest.revision === attempt.progress.createdRevision?.revision)
     return recordRevision(attempt, run, newest);
-  if (!newest || newest.revision <= newestBefore || isLostRace(failure)) return;
+  if (isLostRace(failure)) {
+    attempt.progress.foundConflict = true;
+    return;
+  }
+  if (!newest || newest.revision <= newestBefore) return;
   if (change.action === 'rollback') return noteSources(attempt, newest.revision);
   const isOurs = newest.status === 'failed' && areEqual(newest.values, change.values);
   if (isOurs) await recordRevision(attempt, run, newest);

@@ -18,6 +18,7 @@ import { hasMajority } from '../../release/rollout/slow-cluster.ts';
 import { watchRollout } from '../../release/rollout/watch.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { disownFields, freeReplicas, ownFields } from '../field-manager.ts';
+import { findForeignRevision } from '../find-conflict.ts';
 import { loseSight } from '../lose-sight.ts';
 import { countChangedPods, readAdviceContext, troubleRuleOf } from '../watched-pods.ts';
 import { stepFailure } from './prepare.ts';
@@ -184,7 +185,12 @@ async function* awaitMembers(
     },
     signal,
   );
-  if (result.kind === 'ready' || result.kind === 'stopped') return undefined;
+  if (result.kind === 'stopped') return undefined;
+
+  // Until helm runs, nothing keeps other commands out. Going on would overwrite their change.
+  const conflict = result.kind !== 'unwatchable' && (await findForeignRevision(attempt));
+  if (conflict) return { kind: 'conflict-after-wait', conflict };
+  if (result.kind === 'ready') return undefined;
 
   const retryAdvice = advise(
     'Then run the same command again: it continues with the existing members. See the state',

@@ -10,6 +10,7 @@ import {
   withSwitch,
 } from '../../questions/describe.ts';
 import type { Preview } from '../../release/preview.ts';
+import { wasStopped } from '../../release/record/describe-state.ts';
 import { readRevision } from '../../release/record/working-revisions.ts';
 import type { Change } from '../../release/types.ts';
 import { chartClaims, dataSizes } from '../../release/volumes/claim-sizes.ts';
@@ -80,11 +81,15 @@ export async function describeChange(
   const wayBack = workingRevision
     ? await readRevision(draft.session, live, workingRevision, signal)
     : live;
+  // A stopped helm may have applied the new image already, although the upgrade is not finished.
+  const finishesUpgrade = rows.length === 0 && action === 'upgrade' && wasStopped(live);
+  const imageRows =
+    finishesUpgrade && wayBack ? compareImages(wayBack.manifest, after, []).rows : rows;
 
   return {
     undoNotes: wayBack && hasVolumes ? describeUndo(wayBack.manifest, after) : [],
     summary: [
-      ...rows,
+      ...imageRows,
       ...differing({ id: 'chart', label: 'Chart', before: live.chartVersion, after: chartVersion }),
       ...changedRows(
         shorten(moves ? withQueue(oldSettings, oldQueue) : oldSettings, before, sizes.before),

@@ -57,17 +57,21 @@ export const countReplicas = ({ kind }: Pick<ManifestWorkload, 'kind'>, count: n
 /**
  * Says what is half done, and how to finish or undo it.
  * @param live reads a live workload by name
+ * @param mayBeUnderWay whether another command may still be at work on the change
  */
 export function unfinishedProblems(
   { manifest, revision }: Pick<Release, 'manifest' | 'revision'>,
   target: CommandTarget,
   live: (name: string) => Workload | undefined,
+  mayBeUnderWay = false,
 ): Problem[] {
   const [main] = workloadsOf(manifest.objects);
   const running = main && live(main.name);
   if (!running) return [];
   const { replicas, size } = unfinishedChange(running, revision);
-  const finish = `Finish it: ${beyondSync(ownCommand(target, 'upgrade'))}`;
+  const state = mayBeUnderWay ? 'is under way, or was interrupted' : 'is not finished';
+  const advice = mayBeUnderWay ? 'If it was interrupted, finish it' : 'Finish it';
+  const finish = `${advice}: ${beyondSync(ownCommand(target, 'upgrade'))}`;
   const before = main.object.spec.replicas ?? 1;
   const now = running.spec.replicas ?? 1;
   return [
@@ -75,12 +79,12 @@ export function unfinishedProblems(
       ? []
       : [
           {
-            message: `The change to ${countReplicas(main, replicas)} is not finished${now === replicas ? '' : `: there are ${now}`}.`,
+            message: `The change to ${countReplicas(main, replicas)} ${state}${now === replicas ? '' : `: there are ${now}`}.`,
             next: `${finish}\nOr return to ${countReplicas(main, before)}: ${ownCommand(target, 'upgrade', questionFlag('replicas'), String(before))}`,
           },
         ]),
     ...(size === undefined
       ? []
-      : [{ message: `The change to volumes of ${size} is not finished.`, next: finish }]),
+      : [{ message: `The change to volumes of ${size} ${state}.`, next: finish }]),
   ];
 }

@@ -13,6 +13,7 @@ import {
   isPodReady,
   type Snapshot,
   type WorkloadSnapshot,
+  xervWorkloads,
 } from '../rollout/snapshot.ts';
 
 export type Health = 'healthy' | 'progressing' | 'failing' | 'absent' | 'unknown';
@@ -53,6 +54,21 @@ export function judgeHealth(
   );
   if (hasFault || status === 'failed' || status === 'uninstalling') return { health: 'failing' };
   return { health: waits.length > 0 || isPending(status) ? 'progressing' : 'healthy' };
+}
+
+/** After a step's pods are ready, a command that is still at work takes its next step within this time. */
+const nextStepSeconds = 60;
+
+/**
+ * Whether a guided change may still be running. No lock says so, but its steps follow each other closely:
+ * a pod is starting or stopping, or has only just done so.
+ */
+export function mayBeUnderWay(snapshot: Snapshot, { health }: ReleaseHealth, now: number): boolean {
+  if (health !== 'healthy') return health === 'progressing';
+  return xervWorkloads(snapshot).some((workload) => {
+    const seconds = (now - lastProgressTime(workload)) / 1000;
+    return seconds < nextStepSeconds + (workload.live?.spec.minReadySeconds ?? 0);
+  });
 }
 
 /** Whether a cause names a fault, rather than something that a healthy start can show, too. */

@@ -18,6 +18,7 @@ import type { RevisionStatus } from './status-revision.ts';
 export const otherWorkload = Symbol('otherWorkload');
 export const faults = Symbol('faults');
 export const isInDoubt = Symbol('isInDoubt');
+export const isUnderWay = Symbol('isUnderWay');
 export const onlyWaits = Symbol('onlyWaits');
 export const reported = Symbol('reported');
 export const podSummary = Symbol('podSummary');
@@ -80,6 +81,8 @@ export interface ReleaseStatus {
   readonly [faults]?: readonly Fault[];
   /** Set if a release without a record has a fault that may be intended. It keeps its exit code, but gets no tick. */
   readonly [isInDoubt]?: boolean;
+  /** Set if another command may still be at work on an unfinished change. That change is then a notice, and no problem. */
+  readonly [isUnderWay]?: boolean | undefined;
   /** Set if the newest revision only waits for a trouble of the cluster. It keeps its exit code, but is not shown as failed. */
   readonly [onlyWaits]?: boolean | undefined;
   /** Set if another workload serves in XERV's place. */

@@ -1,3 +1,4 @@
+import type { Problem } from '../../base/errors.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { describeName, idOf, objectName } from '../../cluster/objects/identity.ts';
 import { claimsOf } from '../../cluster/objects/manifest.ts';
@@ -31,13 +32,14 @@ import { sizeNotices } from '../volumes/claim-sizes.ts';
 import { namespaceEnding } from '../volumes/claims.ts';
 import { findTerminating } from '../volumes/terminating.ts';
 import { type Fault, findDataFaults, sortFaults } from './fault.ts';
-import { type Health, judgeHealth, type ReleaseHealth } from './health.ts';
+import { type Health, judgeHealth, mayBeUnderWay, type ReleaseHealth } from './health.ts';
 import { excuseFaults, findOtherWorkload, type OtherWorkload } from './other-workload.ts';
 import { type Installed, readInstalled, type UnreadPods } from './read-installed.ts';
 import { describeRecentEnds } from './recent-ends.ts';
 import {
   faults,
   isInDoubt,
+  isUnderWay,
   onlyWaits,
   otherWorkload,
   podSummary,
@@ -89,6 +91,8 @@ interface ReleaseJudgement extends Pick<ReleaseStatus, 'health' | 'summary' | 'p
   readonly notices: readonly string[];
   /** The changed fields that the faults and notices name. */
   readonly fields: readonly string[];
+  /** The notices of an unfinished change that may still be running. */
+  readonly underWay?: readonly string[];
   /** The verdict on the newest revision; absent without helm's record. */
   readonly newestVerdict?: JudgedRevision;
 }
@@ -194,14 +198,16 @@ function judgeRelease(installed: Installed, judged: PodJudgement): ReleaseJudgem
   if (!newest || !revisions)
     return { health, summary: hidden ?? pods, ...found, problems: failures };
 
+  const newestVerdict = judgeRevision(revisions, podHealth.health, target, judged.trouble);
+  if (newestVerdict.isFailing) health = 'failing';
+  const mayBeRunning = health !== 'failing' && mayBeUnderWay(snapshot, podHealth, installed.now);
   const unfinishedChanges = unfinishedProblems(
     newest,
     target,
     (name) => snapshot.workloads.find((workload) => workload.name === name)?.live,
+    mayBeRunning,
   );
-  const newestVerdict = judgeRevision(revisions, podHealth.health, target, judged.trouble);
-  if (newestVerdict.isFailing) health = 'failing';
-  else if (health === 'healthy' && unfinishedChanges.length > 0) health = 'progressing';
+  if (health === 'healthy' && unfinishedChanges.length > 0) health = 'progressing';
 
   // The summary of a failed revision or an unfinished uninstall names its fault already.
   const isNamed =
@@ -212,8 +218,9 @@ function judgeRelease(installed: Installed, judged: PodJudgement): ReleaseJudgem
   const isOnlyDeployed =
     newest.status === 'deployed' && !isNamed && newestVerdict.rollout.serving === undefined;
   const podSummary = isOnlyDeployed && !fault ? pods : undefined;
-  const problems = [...failures, ...unfinishedChanges];
-  return { health, summary, podSummary, newestVerdict, ...found, problems };
+  const problems = mayBeRunning ? failures : [...failures, ...unfinishedChanges];
+  const underWay = mayBeRunning ? unfinishedChanges.map(asNotice) : [];
+  return { health, summary, podSummary, newestVerdict, ...found, problems, underWay };
 }
 
 /** Describes what runs, and who can reach it. */
@@ -265,6 +272,7 @@ function summarise(installed: Installed, judged: Judgement, running: Running): R
     ]),
     [faults]: judged.faults,
     [isInDoubt]: !newest && judged.health === 'healthy' && judged.notices.length > 0,
+    [isUnderWay]: Boolean(judged.underWay?.length),
     [onlyWaits]: judged.newestVerdict?.isWaiting && judged.problems.length === 0,
     [otherWorkload]: judged.otherWorkload,
     xerv,
@@ -277,6 +285,7 @@ function summarise(installed: Installed, judged: Judgement, running: Running): R
 function listNotices(installed: Installed, judged: Judgement, running: Running): string[] {
   const { target, newest, baseStatus, objects, snapshot, revisions, outdated, now } = installed;
   return [
+    ...(judged.underWay ?? []),
     ...baseStatus.notices,
     ...judged.notices,
     ...(revisions ? recoveryNotices(revisions, target, now) : []),
@@ -348,5 +357,7 @@ function recoveryNotices(history: Revisions, target: Target, now: number): strin
   const input = { target, action: 'upgrade', chartName, history, now } as const;
   const problems = releaseStateProblems(input);
   if (problems.length === 0) return recoveryCommands(history, target);
-  return problems.map(({ message, next = '' }) => `${message}\n${next}`);
+  return problems.map(asNotice);
 }
+
+const asNotice = ({ message, next = '' }: Problem): string => `${message}\n${next}`;

@@ -45,7 +45,10 @@ export async function recover(
   for (;;) {
     const places = await editablePlaces(state, failure.event.diagnoses);
     const options = recoveryOptions(failure, places.map(openOption), isScripted(state));
-    const title = `${failure.title} failed`;
+    const ending = failure.event.brief?.isConflict
+      ? 'stopped: someone else changed the release'
+      : 'failed';
+    const title = `${failure.title} ${ending}`;
     const whole = failureLines(failure, editorProblem);
     const linesAt = (rows: number) =>
       state.context.terminal.draws
@@ -147,6 +150,10 @@ function recoveryOptions(
   const hasTouched = !event.untouched && outcome.exitCode !== exitCodes.notReady;
   const edit = { value: 'edit', label: 'Change a setting', hint: 'Choose from all settings.' };
   const retry = { value: 'retry', label: 'Try again' };
+  // A rollback would undo the other change. Piped answers count on the usual numbers.
+  if (event.brief?.isConflict && !isPiped)
+    return [leave, { ...retry, hint: 'Review your change against the release as it is now.' }];
+
   const skips = skippedRevisions.length > 0 && { hint: `Skips ${nameSkipped(skippedRevisions)}.` };
   const retriesFirst = awaitsUncordon(event.diagnoses) && !isPiped;
   const later = event.diagnoses.some((one) => one[rejectedPipeline])

@@ -1,7 +1,7 @@
 import type { ManualChoice } from '../../facts/check-input.ts';
 import { manualChoicesOf } from '../../plan/status/status-manual-changes.ts';
 import { isPending } from '../../release/record/release-state.ts';
-import { faults, onlyWaits } from '../../release/status/release-status.ts';
+import { faults, isUnderWay, onlyWaits } from '../../release/status/release-status.ts';
 import { isApiKeyEnabled } from '../../values/api-key.ts';
 import { awaitsUncordon, repairs } from '../failure/rollout-fixes.ts';
 import { askCallers, opensApi } from '../questions/ask-callers.ts';
@@ -95,6 +95,7 @@ function namedRevision(overview: ReleaseOverview): number | undefined {
 
 const draftLabel = 'Review my changes';
 const finishLabel = 'Finish the change';
+const logsLabel = 'Logs';
 const undoLabel = 'Undo manual changes';
 const keepLabel = 'Keep manual changes';
 const mergeLabel = 'Apply my files';
@@ -183,7 +184,8 @@ export const entries: readonly Entry[] = [
   },
   {
     label: finishLabel,
-    hint: 'from where it stopped',
+    hint: ({ status }) =>
+      status[isUnderWay] ? 'only if it was interrupted' : 'from where it stopped',
     isOffered: (situation) =>
       (situation.isUnfinished || isStopped(situation)) && !situation.isScripted,
     blocked: whyNoChange,
@@ -261,7 +263,7 @@ export const entries: readonly Entry[] = [
     run: testAddress,
   },
   {
-    label: 'Logs',
+    label: logsLabel,
     hint: 'the last lines of each pod',
     needs: 'logs',
     needsNoRecord: true,
@@ -321,6 +323,8 @@ export function firstChoice(situation: Situation): string | undefined {
   // The user's own changes may be the repair, so the menu suggests no other while there are some.
   if (situation.hasDraft) return undefined;
   if (situation.isScripted) return suggestedRepair(situation);
+  // Any change would conflict with one that is still running.
+  if (situation.status[isUnderWay]) return logsLabel;
   // The files of this folder may belong to another environment.
   const skipped = [mergeLabel, ...(hasOtherCause(situation) ? [undoLabel, keepLabel] : [])];
   return menuOptions(situation).find(({ label }) => !skipped.includes(label))?.label;

@@ -7,7 +7,7 @@ import { noticeLines, repeatsNotice, withoutOutdated } from '../kept-notices.ts'
 import { type Ending, type Failure, quit, type ReleaseResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
 import { acceptOffer, findOffers, type SessionOffer } from '../sessions/offer.ts';
-import { isSavedChange, withSaving } from '../sessions/saved-session.ts';
+import { changesNothing, isSavedChange, withSaving } from '../sessions/saved-session.ts';
 import {
   type ConnectedCluster,
   isScripted,
@@ -59,6 +59,8 @@ interface Home {
   readonly ending?: Ending | undefined;
   /** The draft from before that change, if the change has not applied it. */
   readonly unapplied?: WizardState | undefined;
+  /** The saved answers that this change has deleted. */
+  readonly deletedOffer?: SessionOffer | undefined;
 }
 
 /** Runs the home screen of a release, which returns after each change until the user leaves. */
@@ -80,7 +82,8 @@ async function runRound(before: Home): Promise<Home | ReleaseResult> {
   const state: ConnectedState = { ...before.draft, cluster: before.cluster };
   const opening = before.cachedOverview ?? (await lookAtRelease(state));
   // The overview keeps its own notices current, while a copy in the news would go stale.
-  const home = { ...before, news: withoutKnownNotices(before.news, opening) };
+  const news = [...withoutKnownNotices(before.news, opening), ...droppedAnswers(before, opening)];
+  const home = { ...before, news, deletedOffer: undefined };
   if (home.ending) {
     if (!isInstalled(opening.history)) return home.ending;
     // The options of the next change depend on what the last change created, such as volumes.
@@ -242,11 +245,18 @@ function afterChange(home: Home, event: Followed['event'], notices: readonly Lin
     ...notices,
     ...describeCopies(event).map((text) => ({ text })),
     ...problems.map((problem): Line => ({ text: problem.message, sign: 'warning' })),
-    ...(offers.length < home.offers.length && !hasDraft(home.draft)
-      ? [describeDropped(['your saved answers'])]
-      : []),
   ];
-  return { ...home, offers, cachedOverview: undefined, hasFailed: false, news };
+  const deletedOffer = hasDraft(home.draft)
+    ? undefined
+    : home.offers.find(({ isOfTarget }) => isOfTarget);
+  return { ...home, offers, deletedOffer, cachedOverview: undefined, hasFailed: false, news };
+}
+
+/** Saved answers are not lost if the release has them now. */
+function droppedAnswers({ deletedOffer, cluster }: Home, { history }: ReleaseOverview): Line[] {
+  if (!deletedOffer) return [];
+  const isApplied = changesNothing({ ...deletedOffer.state, cluster: { ...cluster, history } });
+  return isApplied ? [] : [describeDropped(['your saved answers'])];
 }
 
 async function withKeptDraft(

@@ -51,7 +51,7 @@ export interface ReleaseOverview {
   readonly inside: string | undefined;
   readonly outside: readonly OutsideAddress[];
   readonly pipeline: OwnPipeline | undefined;
-  /** Whether a change of the members or volumes has stopped halfway. */
+  /** Whether a change of the members or volumes is only half done. It may still be running. */
   readonly isUnfinished: boolean;
   /** The notice that the values file has edits that do not run yet. */
   readonly edits: string | undefined;

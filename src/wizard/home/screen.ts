@@ -51,7 +51,9 @@ export async function showHome(
   const offers = hasDraft(state) ? [] : opening.offers;
   // The repair of a failing release comes before an unfinished change.
   const isHealthy = opening.overview.status.health === 'healthy';
-  const unfinished = offers.find(({ isOfTarget }) => isOfTarget && isHealthy);
+  const unfinished = offers.find(
+    ({ isOfTarget, mayBeRunning }) => isOfTarget && isHealthy && !mayBeRunning,
+  );
   const local = {
     hasDraft: hasDraft(state),
     folder: basename(context.workingDirectory),

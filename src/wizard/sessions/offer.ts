@@ -23,7 +23,12 @@ export interface SessionOffer {
   readonly state: WizardState;
   readonly savedAt: number;
   readonly isOfTarget: boolean;
+  /** Whether another terminal may still be applying these choices. */
+  readonly mayBeRunning: boolean;
 }
+
+/** A wizard that was killed leaves its change marked as started, so the mark expires. */
+const startedMilliseconds = 30 * 60_000;
 
 const isFromHere = ({ folder, draft }: SessionFile, { context, choices }: WizardState): boolean =>
   folder === context.workingDirectory && (draft.context ?? choices.context) === choices.context;
@@ -64,12 +69,14 @@ async function offerOf(start: WizardState, session: SessionFile): Promise<Sessio
     release === defaultRelease
       ? `in namespace ${namespace}`
       : describeFileOwner({ namespace, release });
+  const mayBeRunning = session.isStarted === true && Date.now() - savedAt < startedMilliseconds;
+  const change = `your change of ${when}${mayBeRunning ? ', which may still be running' : ''}`;
   const option = {
     value: `(resume) ${namespace}/${release}`,
     label: isOfTarget ? 'Resume' : `Resume ${target}`,
-    hint: intent === 'change' ? `your change of ${when}` : `Continue where you quit ${when}.`,
+    hint: intent === 'change' ? change : `Continue where you quit ${when}.`,
   } as const;
-  return [{ option, state, savedAt, isOfTarget }];
+  return [{ option, state, savedAt, isOfTarget, mayBeRunning }];
 }
 
 /** @returns undefined if the session's release cannot be read, and the user goes back */

@@ -14,12 +14,12 @@ import { describeUnsaved, listOf, missingUrl, missingValues, withoutLogin } from
 
 type Progress = Pick<
   WizardState,
-  'context' | 'choices' | 'secrets' | 'unsaved' | 'isAtReview' | 'skipsToReview'
+  'context' | 'choices' | 'secrets' | 'unsaved' | 'isAtReview' | 'skipsToReview' | 'isStarted'
 >;
 
 /** Saves a session without its secrets. */
 export function saveSession(state: Progress, values: Tree = {}): Promise<void> {
-  const { context, choices, isAtReview, skipsToReview } = state;
+  const { context, choices, isAtReview, skipsToReview, isStarted } = state;
   const draft = withoutSecrets(choices, values);
   return writeSession(context, {
     version: 1,
@@ -28,6 +28,7 @@ export function saveSession(state: Progress, values: Tree = {}): Promise<void> {
     unsaved: leftOut(state, draft),
     isAtReview,
     skipsToReview,
+    isStarted,
   });
 }
 

@@ -35,6 +35,10 @@ import { bindClaim, removePods, rollOut } from './workloads.ts';
 
 const done = { ok: true, value: '' } as const;
 
+/** What helm says if `onRequest` answers `locked`. */
+const lockedWords =
+  'Error: UPGRADE FAILED: another operation (install/upgrade/rollback) is in progress';
+
 const encode = (record: Stored) => Buffer.from(JSON.stringify(record)).toString('base64');
 
 function decode({ data }: Stored): Stored {
@@ -113,6 +117,8 @@ export function memoryHelm(
         if (mishap === 'unclear with lock') lock();
         return { ok: false, failure: classifyHelmError(`Error: ${gatewayWords}`, options) };
       }
+      if (mishap === 'locked')
+        return { ok: false, failure: classifyHelmError(lockedWords, options) };
       const isHiccup = mishap === 'cut' || mishap === 'lost';
       if (mishap && !isHiccup)
         return {

@@ -58,6 +58,8 @@ test('a stopped growth is a change to finish, and no edit', async () => {
   );
   const metadata = lab.api.find('StatefulSet', 'xerv')?.metadata;
   Object.assign(metadata?.annotations ?? {}, changeNote({ replicas: 5 }, 1));
+  // While the pods are young, the change may still be under way.
+  for (const pod of lab.api.all('Pod')) pod.metadata.creationTimestamp = '2020-01-01T00:00:00Z';
 
   const {
     screens: [home, versions],

@@ -2,7 +2,7 @@ import { byCause } from '../checks/causes.ts';
 import type { Finding, Remedy } from '../checks/types.ts';
 import type { Line } from '../plain/line.ts';
 import { maxOnScreen } from './rows.ts';
-import { evidenceLines, messageLine, remedyLine } from './warning-lines.ts';
+import { evidenceLines, messageLine, remedyLine, type WarningKey } from './warning-lines.ts';
 
 /** What a key does about a finding. */
 export interface Fix {
@@ -15,7 +15,7 @@ export interface Fix {
 }
 
 /** The keys of a screen, some of which fix a finding. */
-export type FixKeys = readonly { readonly key: string; readonly fix?: Fix }[];
+export type FixKeys = readonly (WarningKey & { readonly fix?: Fix })[];
 
 /** Lays out a finding for the wizard: its message, what to do about it, and its evidence. */
 export function findingOnScreen(finding: Finding, keys: FixKeys): readonly Line[] {

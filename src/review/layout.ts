@@ -32,6 +32,7 @@ export function reviewScreen(plan: Plan, options: ScreenOptions = {}): Line[] {
   // Warnings name commands, but the wizard's user presses keys instead.
   const { above, below } = placeWarnings(
     warningsOf(plan).map((warning) => ({ ...warning, text: adviceForKeys(warning.text) })),
+    keys,
   );
   return [
     ...above,

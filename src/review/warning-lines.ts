@@ -24,11 +24,26 @@ export function withFlagRemedies({ remedies = [], ...finding }: Finding): Findin
 
 export const warningLine = ({ text }: Warning): Line => ({ text, sign: 'warning' });
 
+/** A key of the wizard's review. If it asks the question of a warning, a line below that warning says so. */
+export interface WarningKey extends Pick<Warning, 'question'> {
+  readonly key: string;
+  readonly label?: string;
+}
+
 /** Divides the warnings into the lines above a review's table, and those below it. */
-export function placeWarnings(warnings: readonly Warning[]): Record<'above' | 'below', Line[]> {
+export function placeWarnings(
+  warnings: readonly Warning[],
+  keys: readonly WarningKey[] = [],
+): Record<'above' | 'below', Line[]> {
+  const keyLines = ({ question }: Warning): Line[] =>
+    keys.flatMap(({ key, label = '', question: asked }) =>
+      question && asked === question ? { key, text: `${label}.` } : [],
+    );
   return {
     above: warnings.filter(opensReview).flatMap((warning) => [warningLine(warning), blank]),
-    below: warnings.filter((warning) => !opensReview(warning)).map(warningLine),
+    below: warnings
+      .filter((warning) => !opensReview(warning))
+      .flatMap((warning) => [warningLine(warning), ...keyLines(warning)]),
   };
 }
 

@@ -40,6 +40,9 @@ import {
   actionsFor,
   addressKey,
   backendKey,
+  hostKey,
+  hostKeys,
+  keptHostQuestion,
   listedWarnings,
   questionKeys,
   warningKeys,
@@ -230,6 +233,11 @@ async function handleKey(
       return replan((await changeBackend(state, suggestedBackend(failed))) ?? state);
     case addressKey.id:
       return replan((await askAddress(state)) ?? state);
+    case hostKey.id: {
+      const question = keptHostQuestion(plan);
+      const answered = question && (await askDecision(state, decisionFor(findQuestion(question))));
+      return replan(answered ?? state);
+    }
     default:
       return replan((await act(state, id, failed)) ?? state);
   }
@@ -293,7 +301,7 @@ async function showPlan(
   const fixes =
     failed.length > 0
       ? [...questionKeys(state, failed), ...actionsFor(failed, { choice })]
-      : warningKeys(state, shownWarnings(plan));
+      : [...hostKeys(state, plan), ...warningKeys(state, shownWarnings(plan))];
   const choices = [...fileLines(state, plan), ...review.choices];
   const notices = [
     ...describeReplacedAnswers(state),

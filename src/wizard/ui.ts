@@ -1,4 +1,5 @@
 import type { Problem } from '../base/errors.ts';
+import type { QuestionId } from '../base/question-id.ts';
 import type { EditorResult, FilePlace } from '../cluster/process/editor.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { ExpectedWord } from '../plain/ask.ts';
@@ -20,6 +21,8 @@ export interface KeyAction {
   readonly label: string;
   /** Set if the key fixes a finding. The screen explains that below the finding. */
   readonly fix?: Fix;
+  /** Set if the key asks the question of a warning. The screen says so below that warning. */
+  readonly question?: QuestionId;
   /** Whether the row of keys leaves it out, because a banner names it. */
   readonly isUnlisted?: true;
 }

@@ -10,7 +10,9 @@ import { program } from '../support/terminal.ts';
 
 const gitOps = await readPage('gitops.md');
 const pipelines = await readPage('pipelines.md');
-const recipes = pipelines + (await readPage('environments.md'));
+// The start of that page needs two clusters, so a table in memory covers it.
+const [, sharedValues] = (await readPage('environments.md')).split('## Share values');
+const recipes = pipelines + sharedValues;
 
 /** In this order, the examples of these pages lead one release from its install to its removal. */
 const topics = [

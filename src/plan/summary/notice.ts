@@ -1,3 +1,5 @@
+import type { QuestionId } from '../../base/question-id.ts';
+
 /** A fact that needs no decision. The review shows it as a row of its table. */
 export interface Note {
   /** Notes with the same label share it. */
@@ -20,6 +22,8 @@ export interface Warning {
    * - `values`: the values differ from what the user typed, or from the user's files.
    */
   readonly kind?: 'reset' | 'outage' | 'input' | 'values';
+  /** The question whose answer ends the warning. The wizard has a key for it. */
+  readonly question?: QuestionId;
 }
 
 /** A plain string is a warning without a kind. */

@@ -145,7 +145,13 @@ export async function writeReview(
     isImageUnstarted,
     otherValues: otherValues(draft, live && describeTransition, manifest.objects),
     earlierWarnings: await findEarlierWarnings(context, draft, manifest, { findings, preview }),
-    notices: [...losses, ...valuesNotices(context, planned), ...cluster, ...inputAndOutput],
+    notices: [
+      ...losses,
+      ...files.startingPoints,
+      ...valuesNotices(context, planned),
+      ...cluster,
+      ...inputAndOutput,
+    ],
     isOutdated: outdated?.isOutdated ?? false,
   };
 }

@@ -219,14 +219,13 @@ export async function describeUndone(
   ];
 }
 
-type GivenFiles = Pick<ValuesInput, 'layers' | 'topmostFile'>;
+export type GivenFiles = Pick<ValuesInput, 'layers' | 'topmostFile'>;
 
-/** Returns the strongest given file whose header names this release. */
-export async function findGivenOwnFile(
+/** Returns the given files with their comments, from the weakest to the strongest. */
+export async function readGivenFiles(
   context: CommandContext,
-  target: Target,
   { layers, topmostFile }: GivenFiles,
-): Promise<ValuesInput['topmostFile']> {
+): Promise<NonNullable<GivenFiles['topmostFile']>[]> {
   const paths = layers.flatMap(({ origin }) => (origin.kind === 'file' ? origin.path : []));
   const weakerFiles = await Promise.all(
     paths.slice(0, -1).map(async (path) => {
@@ -234,9 +233,18 @@ export async function findGivenOwnFile(
       return document && { path, document };
     }),
   );
-  return [...weakerFiles, topmostFile].findLast((file) => {
-    const owner = file && parseHeader(file.document.toString());
-    return file && owner && !describeOtherOwner(context, file.path, owner, target);
+  return [...weakerFiles, topmostFile].filter((file) => file !== undefined);
+}
+
+/** Returns the strongest given file whose header names this release. */
+export async function findGivenOwnFile(
+  context: CommandContext,
+  target: Target,
+  input: GivenFiles,
+): Promise<GivenFiles['topmostFile']> {
+  return (await readGivenFiles(context, input)).findLast(({ path, document }) => {
+    const owner = parseHeader(document.toString());
+    return owner && !describeOtherOwner(context, path, owner, target);
   });
 }
 

@@ -30,6 +30,7 @@ import {
 import { isStream } from './given-files.ts';
 import { findLeftBehind, type LeftBehind, type NotedChange } from './left-behind.ts';
 import { describeMerge, type FileMerge } from './merged-files.ts';
+import { ownNoteOf, withoutOthersFiles } from './others-files.ts';
 import { differOnlyInImage } from './user-files.ts';
 
 /** The result of comparing a change with the user's files. */
@@ -60,12 +61,12 @@ export interface FilesRequest {
 /** Compares an install or upgrade with the user's files. */
 export async function compareUserFiles(
   context: CommandContext,
-  draft: Draft,
+  original: Draft,
   { input, startsFromLive, saved, layers }: FilesRequest,
 ): Promise<FilesReport> {
-  const writtenValues = (
-    await findGivenOwnFile(context, draft.session.target, input)
-  )?.document.toTree();
+  const draft = await withOwnNote(context, original);
+  const { target } = draft.session;
+  const writtenValues = (await findGivenOwnFile(context, target, input))?.document.toTree();
   const typed = input.layers.flatMap(({ origin }) => (origin.kind === 'file' ? origin.path : []));
   // An edit of the written file leaves the user's files behind, as a flag does.
   const isOnlyWritten =
@@ -79,7 +80,7 @@ export async function compareUserFiles(
 
   const oldNote = draft.live?.filesNote;
   // The written file holds the values of all other files, unless it was one of them.
-  const hasAllValues = isOnlyWritten && !oldNote?.files.some(isWrittenName);
+  const hasAllValues = isOnlyWritten && !(await notesWrittenFile(context, draft));
   const all = saved
     ? [...given, ...Array<string>(saved.filesNote?.unnamed ?? 0).fill('-')]
     : typed.map((path, index) => portable[index] ?? portablePath(path));
@@ -94,14 +95,14 @@ export async function compareUserFiles(
     lacking && !startsFromLive
       ? describeForgotten(lacking, newFiles, ofFiles, draft.layers)
       : undefined;
-  const forgottenAdvice =
-    forgotten && oldNote && adviseOnForgotten(draft.session.target, oldNote, all);
+  const forgottenAdvice = forgotten && oldNote && adviseOnForgotten(target, oldNote, all);
   const merge =
     draft.live && startsFromLive && typed.length > 0
       ? describeMerge(draft, typed, lacking || isOnlyWritten ? undefined : oldNote)
       : undefined;
   const common = { forgotten, forgottenAdvice, merge };
-  if (given.length === 0)
+  const ownGiven = await withoutOthersFiles(context, target, given);
+  if (ownGiven.length === 0)
     return { ...(await changeWithoutFiles(context, draft, forgotten)), ...common };
 
   const unnamed = Math.max(all.length - given.length, (startsFromLive && oldNote?.unnamed) || 0);
@@ -131,7 +132,7 @@ export async function compareUserFiles(
     ...common,
     explainsRemovals:
       !lacking && cameFromFiles(draft, changes.filter(removesValue), saved?.filesNote),
-    undone: givesNotedFile ? describeUndone(given, undone) : [],
+    undone: givesNotedFile ? describeUndone(ownGiven, undone) : [],
     ...(await findLeftBehind(context, draft, {
       files: filesNote.files,
       changes: byFlags,
@@ -139,6 +140,18 @@ export async function compareUserFiles(
       typed: saved ? draft.values : userValues(layers ?? []),
     })),
   };
+}
+
+async function notesWrittenFile(context: CommandContext, { live, session }: Draft) {
+  const own = await withoutOthersFiles(context, session.target, live?.filesNote?.files ?? []);
+  return own.some(isWrittenName);
+}
+
+async function withOwnNote(context: CommandContext, draft: Draft): Promise<Draft> {
+  const { live, session } = draft;
+  if (!live?.filesNote) return draft;
+  const filesNote = await ownNoteOf(context, session.target, live.filesNote);
+  return { ...draft, live: { ...live, filesNote } };
 }
 
 /**
@@ -171,7 +184,7 @@ export async function changeWithoutFiles(
   draft: Draft,
   forgotten?: ForgottenFiles,
 ): Promise<FilesReport> {
-  const oldNote = draft.live?.filesNote;
+  const oldNote = await ownNoteOf(context, draft.session.target, draft.live?.filesNote);
   if (!oldNote) return { filesNote: undefined, undone: [], leftBehind: [] };
   const change: NotedChange = { files: oldNote.files, changes: changesOf(draft), hasFiles: false };
   const changed = new Set([...oldNote.changed, ...change.changes.map(nameOf)]);

@@ -2,12 +2,14 @@ import { readdir } from 'node:fs/promises';
 import type { CommandContext } from '../../command-context.ts';
 import { readTextFile } from '../../files/read-text.ts';
 import { type FileTarget, parseHeader } from '../../values/file/header.ts';
-import { canReach, findOtherRelease, type Place } from './values-owner.ts';
+import { canReach, findOtherRelease, type Place, placeAsNamed } from './values-owner.ts';
 import { defaultName, type FileOwner, isOnCluster, pathOf } from './values-path.ts';
 
 /** A release that has a values file in the folder. */
 export interface FolderRelease {
   readonly place: Place;
+  /** The same place, with the context that the header names. */
+  readonly named: Place;
   readonly isTarget: boolean;
 }
 
@@ -47,5 +49,7 @@ function locate(
   const { context: cluster = '', namespace, release } = otherRelease?.place ?? target;
   if (namespace !== owner.namespace || release !== owner.release) return undefined;
   if (cluster === (target.context ?? '') && !isOnCluster(context, owner, target)) return undefined;
-  return { place: { context: cluster, namespace, release }, isTarget: !otherRelease };
+  const place = { context: cluster, namespace, release };
+  const named = otherRelease ? placeAsNamed(context, otherRelease, target) : place;
+  return { place, named, isTarget: !otherRelease };
 }

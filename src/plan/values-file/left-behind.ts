@@ -88,13 +88,13 @@ export async function describeStillLacking(
 
 /** Names each noted file that lacks the change, with the values to change there. Outside the files' folder, it only names them. */
 function describeLeftBehind(
-  { files, differs }: UserFiles,
+  { paths: noted, files, differs }: UserFiles,
   change: ChangeWithoutFiles,
   wording: Wording,
 ): string[] {
   const { paths, before, values, chartDefaults } = change;
   if (files.every(({ isWritten }) => isWritten)) {
-    const absent = change.files.filter((path) => !files.some((file) => file.path === path));
+    const absent = noted.filter((path) => !files.some((file) => file.path === path));
     const [old, current] = [before, values].map((tree) => coalesce(chartDefaults, tree));
     const isUndone = paths.every((path) => areEqual(getNode(old, path), getNode(current, path)));
     if (absent.length === 0 || isUndone) return [];

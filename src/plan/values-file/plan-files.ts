@@ -3,11 +3,13 @@ import type { CommandContext } from '../../command-context.ts';
 import type { Draft } from '../draft.ts';
 import type { PlanRequest } from '../input/request.ts';
 import { skipArguments } from '../input/skips.ts';
+import type { Notice } from '../summary/notice.ts';
 import { describeCopy } from './describe-copy.ts';
 import { comparedReleaseOf, describeUndone } from './edits.ts';
 import { compareUserFiles, type FilesReport } from './files-note.ts';
 import { findCompleteFiles } from './given-files.ts';
 import type { UpdatePolicy } from './rewrite.ts';
+import { describeStartingPoints } from './starting-point.ts';
 import {
   type FileOptions,
   type PlannedValuesFile,
@@ -19,6 +21,8 @@ import { wantsNoFile } from './values-path.ts';
 /** What an install or upgrade means for the user's `-f` files, and for the file that this program writes. */
 export interface PlannedFiles extends FilesReport {
   readonly written: PlannedValuesFile;
+  /** The notices about given files that belong to another release. */
+  readonly startingPoints: readonly Notice[];
   /** The arguments that the next edit needs besides the files. */
   readonly editArguments: readonly string[];
   readonly problems: readonly Problem[];
@@ -48,6 +52,7 @@ export async function planFiles(
     ...userFiles,
     undone: [...headerWarnings, ...userFiles.undone],
     written: { ...valuesFile, notices: [...valuesFile.notices, ...backupNotices] },
+    startingPoints: await describeStartingPoints(context, draft, request.input, valuesFile.file),
     editArguments,
     problems,
   };

@@ -4,6 +4,7 @@ import type { Target } from '../../release/target.ts';
 import { parseValuesFile } from '../../values/file/values-file.ts';
 import { coalesce, mergeTrees } from '../../values/merge.ts';
 import { areEqual, getNode, hasNode, leaves, type Path, type Tree } from '../../values/tree.ts';
+import { withoutOthersFiles } from './others-files.ts';
 import { choosePath } from './values-path.ts';
 import { readWritten } from './written-file.ts';
 
@@ -23,6 +24,9 @@ interface Deployed {
 }
 
 export interface UserFiles {
+  /** The noted paths, without those of other releases' files. */
+  readonly paths: readonly string[];
+  /** The files at these paths that this folder has. */
   readonly files: readonly UserFile[];
   /** Whether one of the files sets this value. */
   readonly sets: (path: Path) => boolean;
@@ -50,8 +54,11 @@ export async function readUserFiles(
 
   const ofFiles = coalesce(chartDefaults, files.map((file) => file.values).reduce(mergeTrees, {}));
   const effective = coalesce(chartDefaults, values);
+  // Another release's file supplies values, but the user must not edit it for this release.
+  const paths = await withoutOthersFiles(context, target, noted);
   return {
-    files,
+    paths,
+    files: files.filter(({ path }) => paths.includes(path)),
     sets: (path) => files.some((file) => hasNode(file.values, path)),
     differs: (path) => differAt(ofFiles, effective, path),
     differsOnlyInImage: (path) => differOnlyInImage(ofFiles, effective, path),

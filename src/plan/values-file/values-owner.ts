@@ -21,6 +21,9 @@ export type Place = Pick<Target, 'context' | 'namespace' | 'release'>;
 /** The release that the user may mean instead of the target. */
 export interface OtherRelease {
   readonly message: string;
+  /** The release as the header names it. */
+  readonly owner: FileTarget;
+  /** The same release on the current context, if that leads to its cluster. A flag replaces its part. */
   readonly place: Place;
   /** False if the name of its context now leads to another cluster. */
   readonly isReachable: boolean;
@@ -47,6 +50,7 @@ export function findOtherRelease(
   const file = path === '-' ? 'Standard input' : path;
   return {
     message: `${file} holds the values of another release: ${describeFileOwner({ ...owner, context: cluster })}.`,
+    owner,
     place: { context: isElsewhere ? owner.context : (target.context ?? ''), namespace, release },
     isReachable,
   };
@@ -61,6 +65,22 @@ export function canReach(
   const { contexts } = listContexts(context.flags.text('kubeconfig'), context);
   const known = [target.context, ...contexts.map(({ name }) => name)];
   return isReachable && known.includes(place.context);
+}
+
+/** Returns the place with the header's context, if that is a second context for the target's server. */
+export function placeAsNamed(
+  context: CommandContext,
+  { place, owner }: OtherRelease,
+  target: FileOwner,
+): Place {
+  if (namesCluster(context, owner)) return place;
+  const { contexts } = listContexts(context.flags.text('kubeconfig'), context);
+  const serverOf = (wanted: string | undefined) =>
+    contexts.find(({ name }) => name === wanted)?.server;
+  const server = serverOf(owner.context);
+  return server && server === serverOf(target.context)
+    ? { ...place, context: owner.context }
+    : place;
 }
 
 /** Warns if the folder belongs to another release. Commands that read no values call this. */

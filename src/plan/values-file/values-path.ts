@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { environmentVariable } from '../../base/environment-variable.ts';
 import { isSameCluster, parseIdentity } from '../../cluster/kubeconfig/identity.ts';
 import { listContexts } from '../../cluster/kubeconfig/kubeconfig.ts';
@@ -105,6 +105,19 @@ function suffixFor(cluster: string | undefined, place: string): string {
 
 export function fileNameWith(suffix: string): string {
   return `xerv-values-${suffix.replaceAll(/[^\w.-]+/g, '-')}.yaml`;
+}
+
+/** Whether this program would give the file's name to the release that its header names. */
+export function isWrittenNameOf(owner: FileTarget, path: string): boolean {
+  const { short, long } = secondNamesOf({ ...owner, ...parseIdentity(owner.cluster) });
+  // An uninstall may save more files, with a suffix behind this name.
+  const saved = fileNameWith(`${owner.context}-${owner.namespace}-${owner.release}`);
+  const name = basename(path);
+  const withoutSuffix = name.replace(/-(?:kept|revision-\d+)(?=\.yaml$)/, '');
+  return (
+    [defaultName, short, ...long].includes(name) ||
+    (withoutSuffix !== name && withoutSuffix === saved)
+  );
 }
 
 /** Says to which other cluster or release a values file belongs. Returns undefined for the target's own file. */

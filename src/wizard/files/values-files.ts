@@ -6,6 +6,7 @@ import type { CommandContext } from '../../command-context.ts';
 import { type ReadOptions, readTextFile } from '../../files/read-text.ts';
 import { shownPath } from '../../files/shown-path.ts';
 import { isStream } from '../../plan/values-file/given-files.ts';
+import { withoutOthersFiles } from '../../plan/values-file/others-files.ts';
 import { namedPath } from '../../plan/values-file/values-path.ts';
 import { readOwnFile } from '../../plan/values-file/written-file.ts';
 import { parseValuesFile } from '../../values/file/values-file.ts';
@@ -68,7 +69,8 @@ export async function filesInPlaceOfMerged(state: WizardState): Promise<readonly
   if (await readOwnFile(context, cluster.session.target)) return [];
   if (choices.files.length > 1) return choices.files;
   const deployed = deployedFiles(state);
-  return (await existingFiles(deployed)).length > 0 ? deployed : [];
+  const own = await withoutOthersFiles(context, cluster.session.target, deployed);
+  return (await existingFiles(own)).length > 0 ? deployed : [];
 }
 
 export async function writesMergedFile(state: WizardState): Promise<boolean> {

@@ -21,7 +21,8 @@ export async function findLackingValues(
   const { files: noted, changed } = live.filesNote;
   const values = live.values;
   const deployed = { target, values, chartDefaults, isBundledChart: true };
-  const { files, sets, differs } = await readUserFiles(state.context, deployed, noted);
+  const { paths, files, sets, differs } = await readUserFiles(state.context, deployed, noted);
+  if (paths.length === 0) return undefined;
 
   const lacking = changed
     .map(pathOf)
@@ -31,7 +32,7 @@ export async function findLackingValues(
     .filter((path) => (sets(path) ? !showsDifferences : !choosesImage(path)));
   if (lacking.length === 0) return undefined;
   return [
-    `Changed without ${joinWithAnd(noted)}: ${listPaths(lacking.map((path) => ({ path })))}.`,
+    `Changed without ${joinWithAnd(paths)}: ${listPaths(lacking.map((path) => ({ path })))}.`,
     'Copy these values into your files, or a later install from them may undo the change.',
   ].join('\n');
 }

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { serverOf } from '../../base/backends.ts';
-import type { Answers } from '../../base/question-id.ts';
+import type { Answers, QuestionId } from '../../base/question-id.ts';
 import { serverAddressCheck } from '../../checks/backend/server-address.ts';
 import { hasStuckPorts, manualChangesCheck } from '../../checks/release/manual-changes.ts';
 import { cordons } from '../../checks/shared/cordons.ts';
@@ -15,9 +15,11 @@ import {
 } from '../../checks/types.ts';
 import type { ManualChoice } from '../../facts/check-input.ts';
 import { recordedReason } from '../../plan/findings/finding-problems.ts';
+import type { Plan } from '../../plan/plan.ts';
 import { readRecords } from '../../plan/rollback/history.ts';
 import type { Fix } from '../../review/finding-on-screen.ts';
 import { remedyLine } from '../../review/warning-lines.ts';
+import { warningsOf } from '../../review/warnings.ts';
 import { overlap } from '../../values/path.ts';
 import { noteFix } from '../choices/change-of-mind.ts';
 import { type Edits, toEdits } from '../choices/edits.ts';
@@ -106,6 +108,18 @@ const editsOf = (remedy: Remedy | undefined): Edits =>
 
 export const backendKey: KeyAction = { id: 'backend', key: 'a', label: 'choose another backend' };
 export const addressKey: KeyAction = { id: 'address', key: 'a', label: 'change the address' };
+
+export const hostKey: KeyAction = { id: 'host', key: 'o', label: 'change the host' };
+
+/** Returns the question for a host that the install takes from another release. */
+export const keptHostQuestion = (plan: Plan): QuestionId | undefined =>
+  warningsOf(plan).find(({ question }) => question)?.question;
+
+/** Piped answers get no key, because it would add a choice to their list. */
+export function hostKeys(state: WizardState, plan: Plan): KeyAction[] {
+  const question = isScripted(state) ? undefined : keptHostQuestion(plan);
+  return question ? [{ ...hostKey, question }] : [];
+}
 
 /** Returns the key that leads back to the question whose answer the first failed check refuses. */
 export function questionKeys(

@@ -1,7 +1,11 @@
 import { readTextFile } from '../../files/read-text.ts';
 import type { FoundReleases } from '../../plan/target/find-releases.ts';
 import { findFolderReleases } from '../../plan/values-file/folder-releases.ts';
-import { describeFileOwner, findOtherRelease } from '../../plan/values-file/values-owner.ts';
+import {
+  describeFileOwner,
+  findOtherRelease,
+  placeAsNamed,
+} from '../../plan/values-file/values-owner.ts';
 import { describeVolumes, type KeptData } from '../../release/volumes/kept-data.ts';
 import { parseHeader } from '../../values/file/header.ts';
 import {
@@ -40,10 +44,16 @@ export async function chooseRelease(
   );
   const fileOwner = findOtherRelease(context, files, targetOf(state));
   if (!fileOwner) return state;
+  // Another context could ask for a typed name, for which piped answers have no line.
+  const place = isScripted(state)
+    ? fileOwner.place
+    : placeAsNamed(context, fileOwner, targetOf(state));
+  const label = describeFileOwner(place);
+  const isAsNamed = label === describeFileOwner(fileOwner.owner);
   const ownerOption = {
-    place: fileOwner.place,
-    label: describeFileOwner(fileOwner.place),
-    hint: 'as the file says',
+    place,
+    label,
+    hint: isAsNamed ? 'as the file says' : 'closest to the file',
   };
   const targetOption = {
     label: describeFileOwner(targetOf(state)),

@@ -4,6 +4,7 @@ import type { Session } from '../../plan/session.ts';
 import type { FolderRelease } from '../../plan/values-file/folder-releases.ts';
 import { describeFileOwner, type Place } from '../../plan/values-file/values-owner.ts';
 import { describeVolumes, type KeptData } from '../../release/volumes/kept-data.ts';
+import { isScripted } from '../state.ts';
 import type { Option } from '../ui.ts';
 
 /** A release that the user may mean. Without a place, it is the target. */
@@ -50,18 +51,20 @@ export async function folderOptions(
 async function optionFor(
   context: CommandContext,
   session: Session,
-  { place, isTarget }: FolderRelease,
+  { place, named, isTarget }: FolderRelease,
   keptData: readonly KeptData[],
 ): Promise<RankedOption> {
   const state = await readState(context, session, place);
   const kept =
     state === 'not installed' &&
     keptData.find(({ namespace, name }) => namespace === place.namespace && name === place.release);
+  // Piped answers stay on the current context, where they know which questions follow.
+  const offered = isScripted({ context }) ? place : named;
   return {
     state: kept ? 'uninstalled' : state,
-    label: describeFileOwner(place),
+    label: describeFileOwner(offered),
     hint: kept ? `uninstalled, kept ${describeVolumes(kept)}` : state,
-    place: isTarget ? undefined : place,
+    place: isTarget ? undefined : offered,
   };
 }
 

@@ -1,0 +1,144 @@
+// What the review says of a given file whose header names another release.
+import type { QuestionId } from '../../base/question-id.ts';
+import { hasShortNames } from '../../base/short-names.ts';
+import { joinWithAnd } from '../../base/text.ts';
+import { advise, typedCommand } from '../../cli/own-command.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { shownPath } from '../../files/shown-path.ts';
+import type { Target } from '../../release/target.ts';
+import type { PlannedFile } from '../../release/types.ts';
+import type { ValuesDocument } from '../../values/file/document.ts';
+import { valuesThatRan } from '../../values/file/drift.ts';
+import { type FileTarget, parseChecksums, parseHeader } from '../../values/file/header.ts';
+import { coalesce } from '../../values/merge.ts';
+import { printPath } from '../../values/path.ts';
+import { getNode, isTree, type Path, type Tree } from '../../values/tree.ts';
+import type { Draft } from '../draft.ts';
+import type { Notice, Warning } from '../summary/notice.ts';
+import { shortContextNames } from '../target/short-context.ts';
+import { type GivenFiles, readGivenFiles } from './edits.ts';
+import { describeFileOwner } from './values-owner.ts';
+import {
+  choosePath,
+  describeOtherOwner,
+  isOnCluster,
+  isWrittenNameOf,
+  namedPath,
+} from './values-path.ts';
+import { readOwnFile } from './written-file.ts';
+
+interface StartingPoint {
+  readonly path: string;
+  readonly document: ValuesDocument;
+  readonly owner: FileTarget;
+}
+
+/**
+ * Says whose the given files are, and warns if a first install keeps the host of one of them.
+ * @param planned the values file that this change writes
+ */
+export async function describeStartingPoints(
+  context: CommandContext,
+  draft: Draft,
+  input: GivenFiles,
+  planned: PlannedFile | undefined,
+): Promise<Notice[]> {
+  const { target } = draft.session;
+  const files = (await readGivenFiles(context, input)).flatMap((file): StartingPoint[] => {
+    const owner = parseHeader(file.document.toString());
+    return owner && describeOtherOwner(context, file.path, owner, target)
+      ? [{ ...file, owner }]
+      : [];
+  });
+  if (files.length === 0) return [];
+
+  const ownFile = await findOwnFile(context, target, planned);
+  return files.flatMap((file): Notice[] => {
+    const name = file.path === '-' ? 'Standard input' : file.path;
+    const owner = describeOwner(context, file.owner, target);
+    const text = [
+      `${name} belongs to ${owner}.`,
+      'If it is a copy for this release, delete its header.',
+      ...(ownFile ? [`This release’s own file is ${ownFile}.`] : []),
+    ].join(' ');
+    if (draft.live) return [{ text, kind: 'values' }];
+    // Starting a new release from another one's file is the usual way, and leaves nothing to decide.
+    const isUsual = isWrittenNameOf(file.owner, file.path);
+    return [
+      isUsual ? { label: 'Starts from', text } : { text, kind: 'values' },
+      ...warnOfKeptHosts(draft, file, owner),
+    ];
+  });
+}
+
+/** Returns undefined if the release has no file, and gets none. */
+async function findOwnFile(
+  context: CommandContext,
+  target: Target,
+  planned: PlannedFile | undefined,
+): Promise<string | undefined> {
+  if (namedPath(context) === '-') return undefined;
+  const known = planned ?? (await readOwnFile(context, target));
+  if (known) return known.shown;
+  // `plan` writes no file, so it names the one that `install` would write.
+  if (context.invocation.command !== 'plan' || namedPath(context)) return undefined;
+  return shownPath((await choosePath(context, target)).path, context.workingDirectory);
+}
+
+function describeOwner(context: CommandContext, owner: FileTarget, target: Target): string {
+  const isNamesake = owner.context === target.context && !isOnCluster(context, owner, target);
+  const names = shortContextNames([...new Set([owner.context, target.context])]);
+  const name = (hasShortNames(target) && names.get(owner.context)) || owner.context;
+  return describeFileOwner({
+    ...owner,
+    context: isNamesake ? `another cluster called ${name}` : name,
+  });
+}
+
+/** A way to give the API a host name outside the cluster. */
+interface Route {
+  readonly hosts: Path;
+  /** The question for the hosts. Its flag has the same name. */
+  readonly question?: QuestionId;
+}
+
+const routes: readonly Route[] = [
+  { hosts: ['ingress', 'hosts'], question: 'ingress-host' },
+  { hosts: ['httpRoute', 'hostnames'], question: 'gateway-host' },
+  { hosts: ['serviceMesh', 'istio', 'virtualService', 'hosts'] },
+];
+
+function hostsOf(values: Tree, { hosts }: Route): string[] {
+  const list = getNode(values, hosts);
+  return (Array.isArray(list) ? list : [])
+    .map((item) => (isTree(item) ? item.host : item))
+    .flatMap((host) => (typeof host === 'string' && !['', '*'].includes(host) ? host : []));
+}
+
+const isOn = (values: Tree, { hosts }: Route): boolean =>
+  getNode(values, hosts.with(-1, 'enabled')) === true;
+
+function warnOfKeptHosts(
+  { effective, chartDefaults, session }: Draft,
+  { path, document, owner }: StartingPoint,
+  ownerName: string,
+): Warning[] {
+  const values = document.toTree();
+  const checksums = parseChecksums(document.toString());
+  // Without checksums, the host of a copy may be an edit that is meant for this release.
+  if (!checksums && !isWrittenNameOf(owner, path)) return [];
+  const unedited = coalesce(chartDefaults, checksums ? valuesThatRan(values, checksums) : values);
+  const taken = routes.flatMap((route) => (isOn(unedited, route) ? hostsOf(unedited, route) : []));
+
+  return routes.flatMap((route): Warning[] => {
+    const kept = hostsOf(effective, route).filter((host) => taken.includes(host));
+    if (!isOn(effective, route) || kept.length === 0) return [];
+    const { question, hosts } = route;
+    const fact = `${joinWithAnd(kept)} ${kept.length === 1 ? 'is the host' : 'are the hosts'} of ${ownerName}, so requests may never reach this release.`;
+    const step = 'Give it a host of its own';
+    const advice = question
+      ? advise(step, typedCommand(session.target, { [question]: ['HOST'] }))
+      : `${step} in ${printPath(hosts)}.`;
+    return [{ text: `${fact} ${advice}`, kind: 'values', ...(question && { question }) }];
+  });
+}

@@ -22,6 +22,22 @@ const keys: Readonly<Record<string, string>> = {
 const home = /❯ [\s\S]*d details\s+r check\s[\s\S]*esc quit/;
 const highlightedIn = (screen: string) => /^ ❯ (.+?)(?: {2}|$)/m.exec(screen)?.[1];
 
+/** Finds a pattern that waits for `y install` or the like, or for the field of a typed name. */
+const offerToAgree = /\\by \w|Type \S+ to/;
+
+/** The releases of other tests add warnings to a review, so any review may need scrolling. */
+async function readToEnd(terminal: TerminalRun, offer: RegExp): Promise<void> {
+  const either = new RegExp(`${offer.source}|Scroll to the end`, offer.flags);
+  for (
+    let pages = 0;
+    pages < 100 && !offer.test(await terminal.until(either, 60_000));
+    pages += 1
+  ) {
+    await sleep(200);
+    if (terminal.screen().includes('Scroll to the end')) terminal.write(keys['page-down'] ?? '');
+  }
+}
+
 /** The wizard on a terminal, driven as a user does it: read the screen, then press a key. */
 export interface WizardRun extends TerminalRun {
   /** Waits for a screen, then presses keys, or types texts, one after the other. */
@@ -49,6 +65,7 @@ export function runWizard(
   });
   let pressed = 0;
   const on: WizardRun['on'] = async (screen, ...typed) => {
+    if (offerToAgree.test(screen.source)) await readToEnd(terminal, screen);
     const seen = await terminal.until(screen, 60_000);
     for (const key of typed) {
       // A typist's pace, not a wait for a screen: keys that arrive together are read as pasted text.

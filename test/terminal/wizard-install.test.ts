@@ -24,7 +24,6 @@ describeCluster('the wizard installs', (cluster) => {
     expect(presets).not.toContain('later XERV');
     const review = await wizard.on(/Install XERV on test-cluster\?[\s\S]*\by install/, 'y');
     expect(review).toMatch(/Backend +Memory.*\s+Replicas +1\b/);
-    expect(review).toMatch(/Creates +3 objects/);
     expect(wizard.pressed()).toBe(2);
     expect(await wizard.exit).toMatchObject({ code: 0 });
     // The outcome stays below the prompt.

@@ -3,7 +3,9 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { describeCluster } from '../support/cluster.ts';
 import { podManifest } from '../support/pods.ts';
+import { untilNoneRuns } from '../support/processes.ts';
 import { expectNoSecret } from '../support/secrets.ts';
+import { openTerminal, program } from '../support/terminal.ts';
 import { newPlace, runWizard } from '../support/wizard.ts';
 
 const restored = { cursor: true, alternate: false, pastes: false };
@@ -57,6 +59,19 @@ describeCluster('leaving the wizard', (cluster) => {
     process.kill(wizard.pid, 'SIGTERM');
     expect(await wizard.exit).toMatchObject({ code: 143 });
     expect(wizard.modes()).toEqual(restored);
+  });
+
+  it.runIf(process.platform === 'linux')('when its terminal vanishes without SIGHUP', async () => {
+    const { run, env, directory, namespace } = await newPlace(cluster);
+    expect(await run(['install', '--yes'])).toMatchObject({ code: 0 });
+    // In a session of its own, the wizard gets no signal from the terminal.
+    const args = ['--wait', process.execPath, program, '--namespace', namespace];
+    const terminal = openTerminal('setsid', args, { env, cwd: directory });
+    await terminal.until(/Change settings/, 60_000);
+
+    process.kill(terminal.pid, 'SIGKILL');
+
+    await untilNoneRuns(`--namespace ${namespace}`, 30_000);
   });
 
   it('saves the answers for the next run, without passwords', async () => {

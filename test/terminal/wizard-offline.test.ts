@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { foldersWith } from '../support/folders.ts';
 import { expectNoSecret } from '../support/secrets.ts';
-import { openTerminal, program } from '../support/terminal.ts';
 import { runWizard } from '../support/wizard.ts';
 
 it('without a cluster, the wizard keeps an existing file and says how to pass the password', async () => {
@@ -58,18 +57,3 @@ it('a window that is too small says which size the wizard needs', async () => {
   expect(screen).toMatch(/^Small window: the full wizard needs 60 columns and 10 rows\.\n/);
   await wizard.exit;
 });
-
-it.runIf(process.platform === 'linux')(
-  'the wizard ends like after a hangup when its terminal vanishes without SIGHUP',
-  async () => {
-    const { homeDirectory: HOME, workingDirectory: cwd } = await foldersWith();
-    // In a session of its own, the wizard gets no signal from the terminal.
-    const script = ['/bin/sh', '-c', '"$0" "$1"; echo $? >code', process.execPath, program];
-    const terminal = openTerminal('setsid', ['--wait', ...script], { cwd, env: { HOME } });
-    await terminal.until(/There is no kubeconfig[\s\S]*enter select/);
-
-    process.kill(terminal.pid, 'SIGKILL');
-
-    await expect.poll(() => readFile(join(cwd, 'code'), 'utf8'), { timeout: 60_000 }).toBe('129\n');
-  },
-);

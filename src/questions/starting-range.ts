@@ -28,6 +28,12 @@ export function startingMaximum(values: Values, given: Tree): string | undefined
   return min >= max && !isGiven(given, ...pathsOf(values).maximum) ? String(2 * min) : undefined;
 }
 
+/** Returns a maximum with room to grow, if the minimum has passed this one. */
+export function raisedMaximum(values: Values, maximum: string | undefined): string | undefined {
+  const { min, max } = replicaRange(values);
+  return min > Number(maximum ?? max) ? String(2 * min) : undefined;
+}
+
 /** Returns the range of the release's autoscaler as answers for another one. An HPA keeps at least one pod. */
 export function carryRange(live: Tree, values: Values): Answers {
   const running = typedValues(coalesce(chartDefaults, live));

@@ -31,15 +31,15 @@ export function estimateDisruption(
       hasRestartRow: restarted.includes(id),
       isRollback,
     });
-    return [...update, ...describeScaleDown(change, objects)];
+    return [...update, ...describeAutoscaling(change, objects)];
   });
 }
 
 /**
- * Says how many pods a new or changed autoscaler may stop. That depends on the load, so the row
- * counts no pod as stopping.
+ * Says how many pods a new or changed autoscaler starts, or may stop. The stops depend on the load,
+ * so the row counts no pod as stopping.
  */
-function describeScaleDown(
+function describeAutoscaling(
   change: WorkloadChange,
   objects: readonly PlannedObject[],
 ): Disruption[] {
@@ -48,12 +48,21 @@ function describeScaleDown(
   if (!planned || !mayChangeSpec(planned)) return [];
 
   // While no trigger is active, KEDA goes down to its idle count.
-  const minimum = ['idleReplicaCount', 'minReplicaCount', 'minReplicas']
-    .map((field) => getNode(scaler, ['spec', field]))
-    .find((count) => typeof count === 'number');
+  const isKeda = scaler.kind === 'ScaledObject';
+  const minimum =
+    ['idleReplicaCount', 'minReplicaCount', 'minReplicas']
+      .map((field) => getNode(scaler, ['spec', field]))
+      .find((count) => typeof count === 'number') ?? (isKeda ? 0 : 1);
   const before = currentReplicas(change);
   const staying = Math.min(before, asWorkload(change.after)?.spec.replicas ?? before);
-  const spare = staying - (minimum ?? (scaler.kind === 'ScaledObject' ? 0 : 1));
+
+  // An HPA leaves a workload at zero replicas alone.
+  if (change.before && minimum > staying && (isKeda || staying > 0)) {
+    const start = podsWithVerb(minimum - staying, 'start');
+    return [allAtOnce(object, 0, `${start}, to reach the autoscaler’s minimum of ${minimum}`)];
+  }
+
+  const spare = staying - minimum;
   if (spare <= 0) return [];
   const which = spare === staying ? 'every pod' : `up to ${spare} of ${pods(staying)}`;
   return [allAtOnce(object, 0, `the autoscaler may stop ${which}`)];

@@ -4,12 +4,13 @@ import { stackLayers, type ValueChoices } from '../../plan/input/stack-layers.ts
 import { questions } from '../../questions/catalogue.ts';
 import { setsAnswer } from '../../questions/effect.ts';
 import type { Question } from '../../questions/question.ts';
-import { carryRange } from '../../questions/starting-range.ts';
+import { carryRange, raisedMaximum } from '../../questions/starting-range.ts';
 import { chartDefaults, typedValues } from '../../values/chart-values.ts';
 import { type Layers, type Origin, originOf, userValues } from '../../values/layers.ts';
 import { coalesce } from '../../values/merge.ts';
 import { printPath } from '../../values/path.ts';
 import type { PresetFile } from '../../values/presets.ts';
+import { replicaRange } from '../../values/scale.ts';
 import type { Values } from '../../values/schema/index.ts';
 import type { SecretMaterial } from '../../values/secret-material.ts';
 import { setFlag } from '../../values/set-flag.ts';
@@ -70,6 +71,7 @@ export function valuesOf(choices: Choices, sources: ValueSources): ChosenValues 
   const turnedOff: string[] = [];
   const open = new Set<Question>();
   const changed = new Set<QuestionId>();
+  const isChosenHere = (id: QuestionId) => changed.has(id) && !(id in typed) && !sources.isScripted;
   for (const question of questions) {
     if (question.id in typed) apply(question);
     if (question.when?.(merged.values) === false) continue;
@@ -83,6 +85,8 @@ export function valuesOf(choices: Choices, sources: ValueSources): ChosenValues 
       open.add(question);
       apply(question);
     }
+  const isNewRange = isChosenHere('min-replicas') || isChosenHere('max-replicas');
+  if (isNewRange && !('replicas' in typed)) merged = withoutIdleReplicas(merged, merge);
   return { ...merged, open, turnedOff };
 
   function merge(answers: Choices['answers'], sets = merged.chosen.sets): Merged {
@@ -97,7 +101,7 @@ export function valuesOf(choices: Choices, sources: ValueSources): ChosenValues 
   function apply(question: Question): void {
     const { id } = question;
     if (id in merged.chosen.answers) return;
-    const text = own[id] ?? runningBound(question) ?? implied(question) ?? suggestion(question);
+    const text = own[id] ?? defaultAnswer(question);
     if (text === undefined) return;
     if (!question.write(text).ok || question.conflict?.(text, merged.values)) return;
     const isSame = question.read(merged.values) === text;
@@ -112,6 +116,12 @@ export function valuesOf(choices: Choices, sources: ValueSources): ChosenValues 
     if (question.read(merged.values) !== 'false') return;
     for (const { name, path } of question.neededBy ?? [])
       if (turnOff(path, ['preset', 'file'])) turnedOff.push(name);
+  }
+
+  function defaultAnswer(question: Question): string | undefined {
+    const text = runningBound(question) ?? implied(question) ?? suggestion(question);
+    const followsMinimum = question.id === 'max-replicas' && isChosenHere('min-replicas');
+    return (followsMinimum && raisedMaximum(merged.values, text)) || text;
   }
 
   /** Turns off a switch that the release or one of these origins has turned on. Returns whether it did. */
@@ -154,6 +164,23 @@ export function valuesOf(choices: Choices, sources: ValueSources): ChosenValues 
     const isSet = [live, ...start.files].some(({ values }) => setsAnswer(values, question));
     return isNew && !isSet ? text : undefined;
   }
+}
+
+/** Removes a `replicaCount` outside the autoscaler's range, unless a file or an edit gives it. */
+function withoutIdleReplicas(
+  merged: Merged,
+  merge: (answers: Choices['answers'], sets: Merged['chosen']['sets']) => Merged,
+): Merged {
+  const { values, layers, chosen } = merged;
+  const { min, max } = replicaRange(values);
+  const isIdle = values.replicaCount < min || values.replicaCount > max;
+  const origin = originOf(layers, ['replicaCount'])?.kind;
+  if (!isIdle || origin === 'file' || origin === 'set') return merged;
+
+  const { replicas: _, ...answers } = chosen.answers;
+  const unanswered = merge(answers, chosen.sets);
+  const isStored = typeof getNode(unanswered.given, ['replicaCount']) === 'number';
+  return isStored ? merge(answers, [...chosen.sets, setFlag('replicaCount', null)]) : unanswered;
 }
 
 /** Returns the layers of the typed flags alone, so that the review can name those without effect. */

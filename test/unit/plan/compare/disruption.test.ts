@@ -41,6 +41,8 @@ test.each([
   [{ minReplicaCount: 1 }, ['the autoscaler may stop up to 2 of 3 pods']],
   [{ minReplicaCount: 3, idleReplicaCount: 0 }, ['the autoscaler may stop every pod']],
   [{ minReplicaCount: 3 }, []],
+  [{ minReplicaCount: 12 }, ['9 pods start, to reach the autoscaler’s minimum of 12']],
+  [{ minReplicaCount: 12, idleReplicaCount: 0 }, ['the autoscaler may stop every pod']],
 ])('a new ScaledObject with %j says %j', (spec, messages) => {
   const created: PlannedObject = {
     ...identified('ScaledObject/xerv'),
@@ -63,6 +65,19 @@ test.each([
   const objects = [changed('spec.replicas'), { ...planned, ...identified('ScaledObject/xerv') }];
   const scaler = manifestOf([{ ...scaledObject, spec: { minReplicaCount: 1 } }]).objects[0];
   expect(estimateDisruption(objects, [{ ...change, scaler, scalerId }])).toHaveLength(rows);
+});
+
+test.each([
+  { kind: 'ScaledObject', before: { spec: { replicas: 0 } }, rows: 1 },
+  { kind: 'HorizontalPodAutoscaler', before: { spec: { replicas: 0 } }, rows: 0 },
+  { kind: 'ScaledObject', before: undefined, rows: 0 },
+])('a $kind starts the pods of $before: $rows', ({ kind, rows, ...row }) => {
+  const before = row.before && { ...change.before, ...row.before };
+  const spec = { minReplicaCount: 2, minReplicas: 2 };
+  const scaler = manifestOf([{ ...scaledObject, kind, spec }]).objects[0];
+  const planned = { ...changed('spec.minReplicas'), ...identified('ScaledObject/xerv') };
+  const idle = { ...change, before, after: before, pods: [], scaler, scalerId };
+  expect(estimateDisruption([changed('metadata.labels.a'), planned], [idle])).toHaveLength(rows);
 });
 
 test('after a failed rollout, some pods may stay as they are', () => {

@@ -10,11 +10,9 @@ import { skippedRevisions, withSkipped } from '../../release/record/skipped-revi
 import { ranBefore, stateOf } from '../../release/record/working-revisions.ts';
 import { versionIn } from '../../release/xerv-version.ts';
 import type { ExtractedSecrets } from '../../values/secrets.ts';
-import { getNode } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import { describeIgnoredChoices } from '../values/ignored-choices.ts';
 import { describeKeptSize } from '../values/manual-values.ts';
-import { hasSavedFile } from '../values-file/kept-values.ts';
 import type { Notice, Warning } from './notice.ts';
 import type { Planned } from './planned.ts';
 
@@ -42,22 +40,6 @@ export function releaseNotices(planned: Planned, makesRevision: boolean): Notice
 }
 
 const releaseNote = (text: string): Notice => ({ label: 'Release', text });
-
-/** Warns of a default version on kept data: only the values that the uninstall saved say what ran there. */
-export async function warnOfKeptData(
-  context: CommandContext,
-  { draft, request, compared }: Planned,
-) {
-  const { state, values, appVersion, session } = draft;
-  const used = compared.preview.data.flatMap(({ claim, fate }) => (fate === 'used' ? claim : []));
-  const kept = state.keptData?.ok ? state.keptData.value : [];
-  const mounts = kept.some(({ name, volume }) => used.includes(name) && volume.kind !== 'none');
-  if (!mounts || ['tag', 'digest'].some((key) => getNode(values, ['image', key]))) return [];
-  if (await hasSavedFile(context, session.target, request.input)) return [];
-  return [
-    `The version that last ran on the kept data is unknown, and XERV ${appVersion} may not read the data of a newer one. Give that version with --xerv-version, or use the values file that the uninstall saved, if it saved one.`,
-  ];
-}
 
 /** Warns if the values hold XERV back, or of a downgrade to a named chart. XV-904 covers the bundled chart. */
 function describeOtherChart({ chart, chartVersion, appVersion, live }: Draft, version = '') {

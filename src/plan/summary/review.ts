@@ -21,15 +21,11 @@ import { describeChange } from './change.ts';
 import { findEarlierWarnings } from './earlier-warnings.ts';
 import { warnOfEarlyHooks } from './early-hooks.ts';
 import { describeInstall } from './install.ts';
+import { warnOfKeptData } from './kept-data.ts';
 import { describeLimits } from './limits.ts';
 import { describeNewRaft } from './new-raft.ts';
 import type { Notice, Warning } from './notice.ts';
-import {
-  describeMovedPasswords,
-  releaseNotices,
-  valuesNotices,
-  warnOfKeptData,
-} from './notices.ts';
+import { describeMovedPasswords, releaseNotices, valuesNotices } from './notices.ts';
 import type { Planned } from './planned.ts';
 import { warnOfReplacedChart } from './replaced-chart.ts';
 import { describeTotals } from './totals.ts';

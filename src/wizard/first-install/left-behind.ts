@@ -37,7 +37,9 @@ const ago = (time: number): string => `${describeDuration(Date.now() - time)} ag
 
 /** Starts from the values file of the kept data, and from the answers that lead to its volumes. */
 async function keptDataRow(state: WizardState, { path, answers }: OwnData): Promise<LeftBehind[]> {
-  const hint = `Use that data, with ${path ?? 'settings that fit it'}.`;
+  const hint = path
+    ? `Use that data, with ${path}.`
+    : 'Use that data. Its values file is not here.';
   const option = { value: '(reinstall)', label: 'Reinstall', hint } as const;
   if (state.isReinstall) return [{ option, state }];
   const start = path === undefined ? withPresets(state, []) : await startFromFile(state, path);

@@ -9,16 +9,56 @@ import { fileOf } from '../../release/pipelines/manual-commands.ts';
 import { pipelineLayer } from '../../values/layers.ts';
 import { isPipelineSecret, isSecretFor, type Pipeline } from '../../values/pipeline.ts';
 import { backendOfSecret } from '../../values/secrets.ts';
-import { askText } from '../questions/ask-text.ts';
+import { askText, problemOf } from '../questions/ask-text.ts';
 import { findQuestion } from '../questions/path.ts';
 import type { Stop } from '../questions/walk.ts';
-import { currentValues, type WizardState, withChoices, withoutAnswers } from '../state.ts';
+import {
+  currentValues,
+  isScripted,
+  type WizardState,
+  withAnswers,
+  withChoices,
+  withoutAnswers,
+} from '../state.ts';
 
-/** These stops ask for what an uninstall deletes and no values file holds: a URL with a password, and the pipeline. */
+/** These stops ask for what neither the volumes nor a values file hold: the version, a URL with a password, and the pipeline. */
 export const reinstallStops: readonly Stop[] = [
+  { isAsked: lacksVersion, ask: askVersion },
   ...serverNames.map(urlStop),
   { isAsked: shouldOfferPipeline, ask: askPipeline },
 ];
+
+/**
+ * The volumes cannot tell the version. Those of Raft have no such label, and the chart's PVC is
+ * labelled with the chart's default version, whichever image ran.
+ */
+function lacksVersion(state: WizardState): boolean {
+  if (!state.isReinstall || state.choices.files.length > 0) return false;
+  // Tab and piped answers lead to the review, which warns of the unknown version.
+  if (state.skipsToReview || isScripted(state)) return false;
+  const { tag, digest } = currentValues(withoutOwnVersion(state)).values.image;
+  return !tag && !digest;
+}
+
+const withoutOwnVersion = (state: WizardState): WizardState =>
+  state.given.answers.includes('xerv-version') ? state : withoutAnswers(state, ['xerv-version']);
+
+async function askVersion(state: WizardState): Promise<WizardState | undefined> {
+  const question = findQuestion('xerv-version');
+  const reply = await state.ui.type({
+    title: 'Which version of XERV last ran on this data?',
+    lines: [
+      { text: 'The volumes do not say, and an older XERV may not read the data of a newer one.' },
+      { text: 'Leave it empty if you do not know.' },
+    ],
+    value: state.choices.answers['xerv-version'] ?? '',
+    placeholder: question.placeholder,
+    check: (text) => (text.trim() ? problemOf(state, question, text.trim()) : undefined),
+  });
+  if (reply.kind !== 'chosen') return undefined;
+  const version = reply.value.trim();
+  return version ? withAnswers(state, { 'xerv-version': version }) : withoutOwnVersion(state);
+}
 
 function isSecretMissing({ cluster }: WizardState, secret: string): boolean {
   return knownFact(cluster?.facts ?? {}, 'secretNames')?.opaque.includes(secret) === false;

@@ -1,0 +1,56 @@
+import { expect, test } from 'vitest';
+import { openLab, raft } from '../../../support/memory/lab.ts';
+
+const here = '--context lab';
+const question = 'Which version of XERV last ran on this data?';
+const version = 'The version that last ran on the kept data is unknown';
+const members = 'The number of Raft members that last ran is unknown';
+
+const shrunk = [
+  'install --backend raft --replicas 5 --xerv-version 0.1.1',
+  'upgrade --replicas 3',
+  'uninstall --keep-data',
+];
+
+test('Reinstall without a file asks for the version, and says that it has guessed the members', async () => {
+  const { wizard } = await openLab(...shrunk);
+  const { screens, last } = await wizard(['Reinstall', '0.1.1', 'tab'], here);
+  expect(screens[1]).toMatchObject({ title: question, value: '' });
+  expect(last?.text).toContain('xerv:0.1.1');
+  expect(last?.text).not.toContain(version);
+  expect(last?.text).toContain(`${members}. 5 volumes are kept`);
+});
+
+test.each([
+  { name: 'an empty answer', keys: ['Reinstall', 'enter', 'tab'], line: here },
+  { name: 'Tab', keys: ['tab'], line: here },
+  { name: 'piped answers', keys: ['Reinstall', 'tab'], line: `${here} --plain` },
+])('after $name, the review warns of the version and names no flag', async ({ keys, line }) => {
+  const { last, screens } = await (await openLab(...shrunk)).wizard(keys, line);
+  expect(screens.some(({ title }) => title === question)).toBe(keys.includes('enter'));
+  expect(last?.text).toContain(version);
+  expect(last?.text).not.toMatch(/--\w/);
+});
+
+test('flags leave nothing to ask or to guess', async () => {
+  const { wizard, run } = await openLab(...shrunk);
+  const { last } = await wizard(['Reinstall', 'tab'], `${here} --xerv-version 0.1.1 --replicas 3`);
+  expect(last?.text).toContain('with data');
+  expect(last?.text).not.toContain('is unknown');
+  expect((await run(`${raft} --dry-run`)).text).not.toContain(members);
+});
+
+test('the saved file leaves nothing to ask or to guess', async () => {
+  const { wizard, run } = await openLab(raft);
+  await run('uninstall --keep-data --yes');
+  const { last } = await wizard(['Reinstall'], here);
+  expect(last?.text).toContain('with data');
+  expect(last?.text).not.toContain('is unknown');
+});
+
+test('one volume means one member', async () => {
+  const { wizard } = await openLab('install --backend raft --replicas 1', 'uninstall --keep-data');
+  const { last } = await wizard(['tab'], here);
+  expect(last?.text).toContain(version);
+  expect(last?.text).not.toContain(members);
+});

@@ -3,6 +3,7 @@ import { isUnauthenticated } from '../api/api-failure.ts';
 import { explainRefusal, readRefusal } from '../failures/refusal.ts';
 import { hasClearCause, tellsOfBusyServer, tellsOfHiccup } from '../hiccups/recognise.ts';
 import type { HelmFailure, Swap } from '../types.ts';
+import { explainFetchFailure } from './fetch-failures.ts';
 
 /** What a helm command was about; messages to the user name it. */
 export interface HelmContext {
@@ -165,14 +166,8 @@ export function classifyHelmError(stderr: string, context: HelmContext): HelmFai
       ...explainRefusal(refusal, context),
     };
   }
-  const registry = findUnreachedRegistry(detail, context);
-  if (registry)
-    return {
-      kind: 'other',
-      message: `helm cannot fetch the chart from ${registry}.`,
-      detail: redact(detail),
-      next: 'Check --chart, and that this machine can reach that host (VPN, proxy).',
-    };
+  const download = explainFetchFailure(detail, context.chart, context.server);
+  if (download) return { kind: 'other', detail: redact(detail), ...download };
   // Only a command about a release contacts the cluster.
   const isLost = tellsOfBusyServer(detail) || (failedRequest.test(detail) && tellsOfHiccup(detail));
   if (context.release && isLost) return lostServer(detail);
@@ -200,18 +195,6 @@ export const isUnclear = ({ kind, detail }: HelmFailure): boolean =>
   kind !== 'forbidden' &&
   !hasClearCause(detail) &&
   (lacksSchema(detail) || !readRefusal(detail));
-
-/** The host that helm could not reach, if that is not the cluster's. Besides the cluster, helm contacts only the chart's. */
-function findUnreachedRegistry(
-  detail: string,
-  { chart = '', server = '' }: HelmContext,
-): string | undefined {
-  const hostOf = (url: string) => (URL.canParse(url) ? new URL(url).host : '');
-  const host = hostOf(/"(https?:\/\/[^"]+)": /.exec(detail)?.[1] ?? '');
-  if (!chart || !host || !tellsOfHiccup(detail)) return undefined;
-  const cluster = hostOf(server);
-  return (cluster ? host !== cluster : host === hostOf(chart)) ? redact(host) : undefined;
-}
 
 /** The text after the first `Error:`, without warnings, log lines and blank lines. */
 function errorPart(stderr: string): string {

@@ -19,7 +19,7 @@ export interface Unrecorded {
 
 /** For an owner that `mayHaveGone`. */
 export const describeDoubt = ({ name }: Owner): string =>
-  `${name} has written to XERV, but may have gone: only its field manager is left.`;
+  `${name} has applied XERV, and may still manage it.`;
 
 /** Explains how the owner affects a change made here. */
 export function describeOwner(

@@ -73,13 +73,14 @@ async function readPlan(
 
   const affected = await readAffected(deps, target, state, signal);
   const removal = await planRemoval(deps.api, target, affected.release, affected.claims, signal);
+  const summary = summarise(target, affected);
   const plan = {
     ...emptyPlan,
     ...removal,
-    ...summarise(target, affected),
+    ...summary,
     failure: await readFailure(deps, state, affected, signal),
     claims: removal.claims.map((claim) => withEndingNamespace(claim, emptyPlan)),
-    warnings: describeRisks(target, state, affected),
+    warnings: describeRisks(target, state, affected, summary.secrets),
     problems: affected.problems,
   };
 
@@ -224,6 +225,7 @@ function describeRisks(
   target: Target,
   state: TargetState,
   { release, manifest, currentObjects, claims, hooks, atRisk, stash }: Affected,
+  secrets: readonly string[],
 ): string[] {
   const namespaceEnds = state.namespace === 'terminating';
   const staying = stayingBehind(currentObjects, manifest)
@@ -232,7 +234,7 @@ function describeRisks(
 
   return [
     ...terminatingNotices(doomedClaims({ claims, namespaceEnds }), target),
-    ...(state.owner ? describeReturn(state.owner, target) : []),
+    ...(state.owner ? describeReturn(state.owner, target, secrets) : []),
     ...(release ? describeUnfinished(release) : []),
     ...warnOfClaimHooks(hooks, target.namespace),
     ...describeUnreadableRecord(manifest),
@@ -245,13 +247,11 @@ function describeRisks(
 }
 
 /** Warns that the tool which manages the release would bring it back. */
-function describeReturn(owner: Owner, target: Target): string[] {
+function describeReturn(owner: Owner, target: Target, secrets: readonly string[]): string[] {
   const { message, next } = describeOwner(owner, target);
-  return [
-    message,
-    'If it applies XERV again, the pods lack the Secrets that this uninstall deletes, such as the API key.',
-    next,
-  ];
+  const names = secrets.map((name) => `Secret ${name}`).join(', ');
+  const lack = `If it applies XERV again, the pods may lack what this uninstall deletes: ${names}.`;
+  return [message, ...(secrets.length > 0 ? [lack] : []), next];
 }
 
 const mayStillRun =

@@ -162,7 +162,27 @@ describe('after a change of the backend', { tags: 'slow' }, () => {
 });
 
 describe('under a tool', () => {
-  test('whose labels are gone, commands say that it may have gone', async () => {
+  test.each([
+    { flags: '--require-api-key', warns: true },
+    { flags: '', warns: false },
+  ])(
+    'an uninstall warns of lost Secrets only if it deletes some: $warns',
+    async ({ flags, warns }) => {
+      const { api, run } = await openLab(`${raft} ${flags}`.trim());
+      api.patch('StatefulSet', 'xerv', {
+        metadata: { managedFields: [{ manager: 'helm' }, { manager: 'kustomize-controller' }] },
+      });
+      const { text } = await run('uninstall --keep-data --yes');
+      expect(text).toContain('may still manage it');
+      expect(/If it applies XERV again.*/.exec(text)?.[0]).toBe(
+        warns
+          ? 'If it applies XERV again, the pods may lack what this uninstall deletes: Secret xerv-api-key.'
+          : undefined,
+      );
+    },
+  );
+
+  test('whose labels are gone, commands say that it may still manage XERV', async () => {
     const { api, run } = await openLab(raft);
     api.patch('StatefulSet', 'xerv', {
       metadata: { managedFields: [{ manager: 'helm' }, { manager: 'kustomize-controller' }] },
@@ -176,9 +196,11 @@ describe('under a tool', () => {
     ])
       expect(await run(line)).toMatchObject({
         code: 0,
-        text: expect.stringContaining('may have gone'),
+        text: expect.stringContaining('may still manage it'),
       });
-    expect((await run('uninstall --yes')).text).toMatch(/may have gone[\s\S]*kubectl .*delete/);
+    expect((await run('uninstall --yes')).text).toMatch(
+      /may still manage it[\s\S]*kubectl .*delete/,
+    );
   });
 
   test('a hand-over frees the fields of Terraform’s helm', async () => {

@@ -1,10 +1,11 @@
 import { looksLikeProduction } from '../../checks/shared/production.ts';
 
-/** The names that EKS, eksctl, GKE and OpenShift generate, in this order. */
+/** The names that EKS, eksctl, GKE, its Connect gateway and OpenShift generate, in this order. */
 const generatedForms = [
   /^arn:aws[\w-]*:eks:(?<region>[\w-]+):(?<account>\d+):cluster\/(?<cluster>[\w-]+)$/,
   /^(?<user>\S+)@(?<cluster>[\w-]+)\.(?<region>[\w-]+)\.eksctl\.io$/,
   /^gke_(?<project>[^\s_]+)_(?<region>[a-z]+-[a-z]+\d+(?:-[a-z])?)_(?<cluster>[^\s_]+)$/,
+  /^connectgateway_(?<project>[^\s_]+)_(?<region>[^\s_]+)_(?<cluster>[^\s_]+)$/,
   /^(?<project>[\w-]*)\/(?:api-)?(?<cluster>[\w-]+):\d+\/(?<user>\S+)$/,
 ];
 
@@ -45,8 +46,11 @@ export function qualifiedContextName(name: string, names: readonly string[]): st
     : undefined;
 }
 
-const split = (name: string): Parts =>
-  generatedForms.map((form) => form.exec(name)?.groups).find(Boolean) ?? { cluster: name };
+function split(name: string): Parts {
+  // vCluster's name ends with its host's context, which must not pass for the virtual cluster.
+  const forms = name.startsWith('vcluster_') ? [] : generatedForms;
+  return forms.map((form) => form.exec(name)?.groups).find(Boolean) ?? { cluster: name };
+}
 
 /** Adds to the cluster's name each part that rules out a namesake, or says production. */
 function propose(own: Parts, all: readonly Parts[], wanted: readonly string[] = []): string {

@@ -7,6 +7,13 @@ test.each<[string, Record<string, string>]>([
   ['eksctl', { 'ops@corp.invalid@blue.eu-west-1.eksctl.io': 'blue' }],
   ['GKE', { 'gke_shop_europe-west4_blue': 'blue', 'gke_shop_us-east1-b_red': 'red' }],
   ['OpenShift', { 'shop/api-blue-corp-invalid:6443/kube:admin': 'blue-corp-invalid' }],
+  ['Connect gateway', { connectgateway_shop_global_blue: 'blue' }],
+  ...['ops@host.eu.eksctl.io', 'shop/api-host:6443/admin'].map(
+    (host): [string, Record<string, string>] => [
+      `a vCluster on ${host}`,
+      { [`vcluster_blue_team_${host}`]: `vcluster_blue_team_${host}` },
+    ],
+  ),
   [
     'chosen names',
     { 'admin@blue': 'admin@blue', 'a/b/c': 'a/b/c', gke_my_old_lab: 'gke_my_old_lab' },

@@ -25,9 +25,9 @@ import { describeCopy } from '../plan/values-file/describe-copy.ts';
 import { keptValuesLines, planKeptValues } from '../plan/values-file/kept-values.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { notice, type Outcome } from '../release/outcome.ts';
-import { uninstallLines } from './layout.ts';
 import { offerRepair, type RepairDialogue } from './offer-repair.ts';
 import { showReview } from './report.ts';
+import { uninstallLines } from './uninstall-review.ts';
 
 export interface UninstallReview {
   readonly plan: UninstallPlan;

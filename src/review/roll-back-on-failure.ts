@@ -29,7 +29,6 @@ import { type HeldOutcome, holdOutcome, type Outcome } from '../release/outcome.
 import { skippedRevisions } from '../release/record/skipped-revisions.ts';
 import { expectedSeconds } from '../release/rollout/expected-seconds.ts';
 import { showUninstall } from './confirm-uninstall.ts';
-import { uninstallLines } from './layout.ts';
 import {
   afterUndo,
   cancelledBeforeUndo,
@@ -40,6 +39,7 @@ import {
 } from './rollback-outcome.ts';
 import { showPlan } from './show-plan.ts';
 import { withLinesAfterUndo, withoutPodAdvice } from './undone-cause.ts';
+import { uninstallLines } from './uninstall-review.ts';
 
 interface FailedChange {
   readonly context: CommandContext;

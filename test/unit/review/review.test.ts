@@ -4,7 +4,8 @@ import type { Finding } from '../../../src/checks/types.ts';
 import { advise } from '../../../src/cli/own-command.ts';
 import { Manifest } from '../../../src/cluster/objects/manifest.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
-import { reviewLines, reviewScreen, uninstallLines } from '../../../src/review/layout.ts';
+import { reviewLines, reviewScreen } from '../../../src/review/layout.ts';
+import { uninstallLines } from '../../../src/review/uninstall-review.ts';
 import { startedAs } from '../../../src/shell/command.ts';
 
 const finding = (check: string, status: string, more: object = {}) =>

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { UninstallPlan } from '../../../src/apply/uninstall/uninstall-plan.ts';
-import { uninstallLines } from '../../../src/review/layout.ts';
+import { uninstallLines } from '../../../src/review/uninstall-review.ts';
 
 test('an uninstall promises no new API key if the release does not use the generated one', () => {
   const plan: Partial<UninstallPlan> = {

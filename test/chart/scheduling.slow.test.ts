@@ -88,3 +88,20 @@ test.concurrent('nodeSelector, tolerations and priority go to the pods, labels a
     imagePullSecrets: [{ name: 'registry' }],
   });
 });
+
+test.concurrent('the pod of helm test gets XERV’s choice of nodes, but not its rules about pods', async () => {
+  const matchExpressions = [{ key: 'kubernetes.io/arch', operator: 'In', values: ['amd64'] }];
+  const nodeAffinity = {
+    requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions }] },
+  };
+  const podAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [term] };
+  const nodes = { nodeSelector: { pool: 'a' }, tolerations: [{ key: 'a', operator: 'Exists' }] };
+  const { objects } = await render({
+    ...nodes,
+    affinity: { nodeAffinity, podAffinity },
+    podAntiAffinity: { type: 'required' },
+  });
+  const { spec } = objects.find(({ kind }) => kind === 'Pod') ?? {};
+  expect(spec).toMatchObject(nodes);
+  expect(spec?.affinity).toEqual({ nodeAffinity });
+});

@@ -75,10 +75,11 @@ spec:
     {{- end }}
     seccompProfile:
       type: RuntimeDefault
-  {{- $nodes := pick .Values "nodeSelector" "tolerations" "priorityClassName" }}
-  {{- $_ := set $nodes "affinity" (pick (.Values.affinity | default dict) "nodeAffinity") }}
-  {{- with include "xerv.scheduling" (dict "Values" $nodes "Chart" .Chart "Release" .Release) | trim }}
+  {{- with include "xerv.nodeChoice" . }}
   {{- . | nindent 2 }}
+  {{- end }}
+  {{- with .Values.priorityClassName }}
+  priorityClassName: {{ . | quote }}
   {{- end }}
   containers:
     - {{ include "xerv.bundled.container" . | indent 6 | trim }}

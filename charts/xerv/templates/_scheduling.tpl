@@ -23,6 +23,16 @@ priorityClassName: {{ . | quote }}
 {{- end }}
 {{- end -}}
 
+{{/*
+Sends a pod that is not XERV's to the nodes of XERV's pods, where its image can be pulled and run.
+The rules that spread XERV's pods apart do not apply to it.
+*/}}
+{{- define "xerv.nodeChoice" -}}
+{{- $nodes := pick .Values "nodeSelector" "tolerations" -}}
+{{- $_ := set $nodes "affinity" (pick (.Values.affinity | default dict) "nodeAffinity") -}}
+{{- include "xerv.scheduling" (dict "Values" $nodes "Chart" .Chart "Release" .Release) | trim -}}
+{{- end -}}
+
 {{/* The user's affinity, plus the chart's podAntiAffinity unless the user set one. */}}
 {{- define "xerv.affinity" -}}
 {{- $affinity := .Values.affinity | default dict -}}

@@ -36,13 +36,8 @@ imagePullSecrets:
 securityContext:
   {{- . | nindent 2 }}
 {{- end }}
-{{- with include "xerv.stringMap" (list .Values.nodeSelector) }}
-nodeSelector:
-  {{- . | nindent 2 }}
-{{- end }}
-{{- with .Values.tolerations }}
-tolerations:
-  {{- toYaml . | nindent 2 }}
+{{- with include "xerv.nodeChoice" . }}
+{{ . }}
 {{- end }}
 containers:
   - {{ include "xerv.test.container" . | indent 4 | trim }}

@@ -252,8 +252,9 @@ function newCheckLines({ findings, review }: Plan, linesOf: FindingLayout): read
 
 /** Sums up in one line what passed, and what does not change. */
 function allClearLines(plan: Plan): readonly Line[] {
-  // Below a failure, or the warning of a forgotten file, these words would mislead.
-  const stays = !isRefused(plan) && !plan.preview.forgottenFiles && 'Nothing else changes';
+  // Below a failure, or where a forgotten file or a patch may be lost, these words would mislead.
+  const mayLoseMore = plan.preview.forgottenFiles || plan.review.mayDropPatches;
+  const stays = !isRefused(plan) && !mayLoseMore && 'Nothing else changes';
   const summary = [describePassed(plan), stays].filter(Boolean).join('. ');
   return summary ? [{ text: `${summary}.`, sign: 'done' }] : [];
 }

@@ -12,6 +12,7 @@ import { findOutdated } from '../../release/start-inputs/outdated.ts';
 import { type Difference, describeTransition } from '../../values/diff.ts';
 import { renderOnCluster } from '../cluster-render/cluster-render.ts';
 import { describeClusterRender } from '../cluster-render/notices.ts';
+import { findLostPatches } from '../compare/patches.ts';
 import { readDescription, reviewDescription } from '../input/description.ts';
 import { unknownHooks } from '../render.ts';
 import { otherValues } from '../values/other-values.ts';
@@ -23,6 +24,7 @@ import { warnOfEarlyHooks } from './early-hooks.ts';
 import { describeInstall } from './install.ts';
 import { warnOfKeptData } from './kept-data.ts';
 import { describeLimits } from './limits.ts';
+import { warnOfLostPatches } from './lost-patches.ts';
 import { describeNewRaft } from './new-raft.ts';
 import type { Notice, Warning } from './notice.ts';
 import { describeMovedPasswords, releaseNotices, valuesNotices } from './notices.ts';
@@ -71,6 +73,8 @@ interface ChangeRows {
   readonly earlierWarnings?: readonly Finding[];
   /** Whether the pods stay, although an input such as a Secret changed after they started. */
   readonly isOutdated?: boolean;
+  /** Whether the change drops patches of a post-renderer, or that could not be ruled out. */
+  readonly mayDropPatches?: boolean;
 }
 
 /** Writes the review of an install or upgrade. */
@@ -101,9 +105,13 @@ export async function writeReview(
   const install = await describeFirstInstall(context, planned);
   const description = reviewDescription(readDescription(flags), makesRevision);
   const passwords = describeMovedPasswords(draft.movedPasswords);
+  const lost = makesRevision
+    ? await findLostPatches(draft, manifest.objects, compared.objects, signal)
+    : { patches: [] };
 
   const losses = [
     ...(makesRevision ? warnOfReplacedChart(planned) : []),
+    ...warnOfLostPatches(lost.patches),
     ...(files.forgotten ? [files.forgotten.message] : []),
     ...change.risks,
     ...raftNotices,
@@ -149,6 +157,7 @@ export async function writeReview(
       ...inputAndOutput,
     ],
     isOutdated: outdated?.isOutdated ?? false,
+    mayDropPatches: lost.patches.length > 0 || lost.isIncomplete === true,
   };
 }
 

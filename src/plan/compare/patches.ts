@@ -1,0 +1,146 @@
+// A post-renderer edits the manifest before helm records it. The values show nothing of that, so an
+// upgrade without the post-renderer drops its patches.
+
+import { isDeepStrictEqual } from 'node:util';
+import { DeployError } from '../../base/errors.ts';
+import { unique } from '../../base/text.ts';
+import { oldestKubernetes } from '../../base/versions.ts';
+import { mentionsLookup, mentionsRevision } from '../../cluster/helm/cluster-use.ts';
+import { describeName, findById } from '../../cluster/objects/identity.ts';
+import { type ManifestObject, parseManifest } from '../../cluster/objects/manifest.ts';
+import type { StoredRelease } from '../../cluster/types.ts';
+import type { PlannedObject } from '../../release/preview.ts';
+import { restoredRevision } from '../../release/record/description.ts';
+import { segmentsOf } from '../../values/field-segments.ts';
+import type { Tree } from '../../values/tree.ts';
+import { renderOptions } from '../cluster-render/cluster-render.ts';
+import type { Draft } from '../draft.ts';
+import { type RenderOptions, renderValues } from '../render.ts';
+import { readField } from './field-path.ts';
+import { compareObjects } from './fields.ts';
+
+/** A field of the live revision that its values do not explain, and that the upgrade changes. */
+export interface Patch {
+  readonly object: string;
+  /** Empty if the whole object was added or removed. */
+  readonly path: string;
+}
+
+export interface LostPatches {
+  readonly patches: readonly Patch[];
+  /** Set if some or all of the live revision could not be rendered again, so that it may have more. */
+  readonly isIncomplete?: boolean;
+}
+
+type Objects = readonly ManifestObject[];
+
+/** Renders the live values again if another tool made the revision, and compares the result with helm's record. */
+export async function findLostPatches(
+  draft: Draft,
+  wanted: Objects,
+  planned: readonly PlannedObject[],
+  signal: AbortSignal,
+): Promise<LostPatches> {
+  const { live, session } = draft;
+  const changing = planned.filter(({ action }) => action !== 'unchanged' && action !== 'kept');
+  if (!live || changing.length === 0 || !hasBundledVersion(draft, live) || isOurs(draft, live))
+    return { patches: [] };
+
+  // No other object depends on `extraObjects`, so the rest can be compared without them.
+  const { extraObjects: _, ...withoutExtras } = live.values;
+  if (variesByRender(withoutExtras)) return { patches: [], isIncomplete: true };
+  const isIncomplete = variesByRender(live.values);
+  const values = isIncomplete ? withoutExtras : live.values;
+
+  const recorded = live.manifest.objects;
+  const baselines: Objects[] = [];
+  let patches: Patch[] = [];
+  for (const options of [renderOptions(draft, signal), earliestOptions(draft, recorded, signal)]) {
+    const baseline = await renderValues(session.helm, values, options).catch(ignoreRefusal);
+    if (baseline === undefined) return { patches: [], isIncomplete: true };
+    baselines.push(parseManifest(baseline));
+
+    patches = changing.flatMap(({ id, ...name }) => {
+      const [before, after, ...plain] = [recorded, wanted, ...baselines].map(
+        (objects) => findById(objects, id, session.target.namespace) as Tree | undefined,
+      );
+      if (isIncomplete && !plain[0]) return [];
+      return lostPaths(before, after, plain).map((path) => ({ object: describeName(name), path }));
+    });
+    if (patches.length === 0) break;
+  }
+  return { patches, isIncomplete };
+}
+
+const hasBundledVersion = ({ chart, chartName, chartVersion }: Draft, live: StoredRelease) =>
+  chart.bundled && live.chartName === chartName && live.chartVersion === chartVersion;
+
+/** This program marks the revisions that it rolls out. A rollback copies a manifest, which any tool may have made. */
+function isOurs({ state: { history } }: Draft, live: StoredRelease): boolean {
+  if (!history || restoredRevision(live) !== undefined) return false;
+  return [
+    history.ranRevisions,
+    history.failedRevisions,
+    history.unwritableRevisions,
+    history.halfwayRevisions,
+    history.mixedRevisions,
+  ].some((marked) => marked?.includes(live.revision));
+}
+
+const randomOrTime = /\{\{[^}]*\b(?:rand[A-Z]\w*|gen[A-Z]\w*|uuidv4|htpasswd|bcrypt|now)\b/;
+
+/** Whether a template in the values may give another result each time. */
+function variesByRender(values: Tree): boolean {
+  const source = JSON.stringify(values);
+  return mentionsLookup(source) || mentionsRevision(source) || randomOrTime.test(source);
+}
+
+/**
+ * helm does not record the cluster's version and APIs, which may have grown since. These options
+ * render a first install on the least that the cluster may have had.
+ */
+function earliestOptions(draft: Draft, recorded: Objects, signal: AbortSignal): RenderOptions {
+  return {
+    ...renderOptions(draft, signal),
+    kubeVersion: `v${oldestKubernetes}.0`,
+    apiVersions: unique(recorded.map(({ apiVersion }) => apiVersion)),
+    isUpgrade: false,
+  };
+}
+
+function ignoreRefusal(error: unknown): undefined {
+  if (!(error instanceof DeployError)) throw error;
+}
+
+/**
+ * Finds the fields of a recorded object that differ both in every plain render and after the change.
+ * An object is undefined where its manifest lacks it.
+ */
+function lostPaths(
+  recorded: Tree | undefined,
+  wanted: Tree | undefined,
+  plain: readonly (Tree | undefined)[],
+): string[] {
+  if ([wanted, ...plain].every((other) => !other !== !recorded)) return [''];
+  const [current] = plain;
+  if (!recorded || !wanted || !current) return [];
+
+  // A patch may have added a whole map, of which the change touches only some keys.
+  const changed = compareObjects(recorded, wanted).map(({ path }) => path);
+  const candidates = compareObjects(current, recorded).flatMap(({ path }) => {
+    const inside = changed.filter((one) => isWithin(one, path));
+    return inside.length > 0 ? inside : [path];
+  });
+  // To Kubernetes, a field that is null is absent.
+  const read = (object: Tree | undefined, path: string) => readField(object ?? {}, path) ?? null;
+  return candidates.filter((path) =>
+    [wanted, ...plain].every(
+      (other) => !isDeepStrictEqual(read(other, path), read(recorded, path)),
+    ),
+  );
+}
+
+function isWithin(path: string, parent: string): boolean {
+  const start = segmentsOf(parent);
+  return isDeepStrictEqual(segmentsOf(path).slice(0, start.length), start);
+}

@@ -40,34 +40,59 @@ const restartsOf = ({ restarts }: PodState) => restarts > 0 && countRestarts(res
 export function layOutPods(
   pods: readonly PodState[],
   columns: number,
-  { showsState = true, showsAge = true, noteOf }: PodLayout = {},
+  layout: PodLayout = {},
 ): string[] {
-  const detailsOf = (pod: PodState) => {
-    const age = showsAge && pod.state === 'ready' ? formatAge(pod.ageSeconds) : undefined;
-    return joinCells(age?.padStart(showsState ? 0 : 4), describeReason(pod), restartsOf(pod));
-  };
-  const rowsWith = (nameWidth: number, stateWidth: number) =>
-    pods.map((pod) => {
-      const name = pod.name.length > nameWidth ? `…${pod.name.slice(1 - nameWidth)}` : pod.name;
-      const state = stateWidth > 0 && pod.state.padEnd(stateWidth);
-      const row = joinCells(name.padEnd(nameWidth), state, detailsOf(pod));
-      const noted = joinCells(row, noteOf?.(pod));
-      return noted.length <= columns ? noted : row;
-    });
+  const rows = fitWithNodes(pods, columns, layout) ?? fitWithoutNodes(pods, columns, layout);
+  return rows.map((row) => truncate(row.trimEnd(), columns));
+}
 
-  const nameWidth = widest(pods.map(({ name }) => name));
-  const rows = rowsWith(nameWidth, showsState ? widest(pods.map(({ state }) => state)) : 0);
+/** Ends each row with the longest form of its node that fits. Returns undefined if none does. */
+function fitWithNodes(
+  pods: readonly PodState[],
+  columns: number,
+  layout: PodLayout,
+): string[] | undefined {
+  const rows = alignCells(pods, columns, layout);
   // Without a limit, the nodes do not line up, because one long row would push them all far out.
   const nodeColumn = columns === Infinity ? 0 : widest(rows);
-  const withNodes = nodeForms(pods.map(({ node = '' }) => node)).map((nodes) =>
-    rows.map((row, index) => joinCells(row.padEnd(nodeColumn), nodes[index])),
-  );
+  return nodeForms(pods.map(({ node = '' }) => node))
+    .map((nodes) => rows.map((row, index) => joinCells(row.padEnd(nodeColumn), nodes[index])))
+    .find((form) => widest(form) <= columns);
+}
 
-  const nameRoom = Math.max(minNameWidth, columns - widest(pods.map(detailsOf)) - 2);
-  const fitting =
-    [...withNodes, rows].find((form) => widest(form) <= columns) ??
-    rowsWith(Math.min(nameWidth, nameRoom), 0);
-  return fitting.map((row) => truncate(row.trimEnd(), columns));
+/** If the rows are still too wide, drops the state and cuts the names to make room for the details. */
+function fitWithoutNodes(pods: readonly PodState[], columns: number, layout: PodLayout): string[] {
+  const rows = alignCells(pods, columns, layout);
+  if (widest(rows) <= columns) return rows;
+
+  const detailsWidth = widest(pods.map((pod) => detailsOf(pod, layout)));
+  const nameRoom = Math.max(minNameWidth, columns - detailsWidth - 2);
+  return alignCells(pods, columns, layout, { nameRoom, dropsState: true });
+}
+
+/** Puts the names, states and details into columns, and adds each note that fits. */
+function alignCells(
+  pods: readonly PodState[],
+  columns: number,
+  layout: PodLayout,
+  { nameRoom = Infinity, dropsState = false } = {},
+): string[] {
+  const { showsState = true, noteOf } = layout;
+  const nameWidth = Math.min(nameRoom, widest(pods.map(({ name }) => name)));
+  const stateWidth = widest(pods.map(({ state }) => state));
+
+  return pods.map((pod) => {
+    const name = pod.name.length > nameWidth ? `…${pod.name.slice(1 - nameWidth)}` : pod.name;
+    const state = showsState && !dropsState && pod.state.padEnd(stateWidth);
+    const row = joinCells(name.padEnd(nameWidth), state, detailsOf(pod, layout));
+    const noted = joinCells(row, noteOf?.(pod));
+    return noted.length <= columns ? noted : row;
+  });
+}
+
+function detailsOf(pod: PodState, { showsState = true, showsAge = true }: PodLayout): string {
+  const age = showsAge && pod.state === 'ready' ? formatAge(pod.ageSeconds) : undefined;
+  return joinCells(age?.padStart(showsState ? 0 : 4), describeReason(pod), restartsOf(pod));
 }
 
 /** Returns the nodes' names in full, then without the domain that all share, and then without their shared start, too. */

@@ -31,6 +31,8 @@ export interface LiveLine {
   readonly begin: () => void;
   /** Call this before any other output. The line returns by itself. */
   readonly erase: () => void;
+  /** False in the background, where a program such as `timeout` also runs its command. */
+  readonly canDraw: () => boolean;
   readonly show: (progress: LiveProgress | undefined) => void;
   /** Names the work while no change runs, once the user has waited for a second. */
   readonly during: <T>(text: string, work: () => Promise<T>) => Promise<T>;
@@ -64,6 +66,8 @@ export function openLiveLine(
   let isAsking = false;
   let isDrawn = false;
 
+  const canDraw = () => hasBegun && isForeground();
+
   function erase(): void {
     if (!isDrawn) return;
     isDrawn = false;
@@ -76,7 +80,7 @@ export function openLiveLine(
   function draw(): void {
     const step = now() - waitingSince >= quietMilliseconds ? tasks.at(-1) : undefined;
     const progress = change ?? (step && { startedAt: waitingSince, step, pods: [] });
-    if (!progress || !hasBegun || isAsking || !isForeground()) {
+    if (!progress || isAsking || !canDraw()) {
       erase();
       return;
     }
@@ -93,6 +97,7 @@ export function openLiveLine(
       hasBegun = true;
     },
     erase,
+    canDraw,
     show: (progress) => {
       change = progress;
     },

@@ -22,7 +22,7 @@ type Write = (text: string) => void;
 /** Some CI services end a job that prints nothing for minutes. */
 const reminderMilliseconds = 60_000;
 
-/** Appends lines. The live line shows the progress of a change; without one, a reminder ends each long silence. */
+/** Appends lines. The live line shows the progress of a change; where none is visible, a reminder ends each long silence. */
 export function createTextReporter(
   write: Write,
   format: (event: ReleaseEvent) => string[],
@@ -30,7 +30,9 @@ export function createTextReporter(
 ): Reporter {
   let progress: LiveProgress | undefined;
   let reminder: NodeJS.Timeout | undefined;
-  const remind = () => progress && write(`${describeSilence(progress, timeAwake(clock))}\n`);
+  const remind = () => {
+    if (progress && !live?.canDraw()) write(`${describeSilence(progress, timeAwake(clock))}\n`);
+  };
 
   return {
     event: (event) => {
@@ -45,7 +47,7 @@ export function createTextReporter(
         clearInterval(reminder);
         reminder = undefined;
       }
-      if (progress && !live) reminder ??= setInterval(remind, reminderMilliseconds).unref();
+      if (progress) reminder ??= setInterval(remind, reminderMilliseconds).unref();
     },
   };
 }

@@ -185,6 +185,7 @@ export async function openLab(...history: readonly string[]) {
 const unseenLiveLine: LiveLine = {
   begin: () => {},
   erase: () => {},
+  canDraw: () => true,
   show: () => {},
   during: (_, work) => work(),
   aside: (question) => question(),

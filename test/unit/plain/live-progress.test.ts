@@ -1,7 +1,8 @@
+import type { WriteStream } from 'node:tty';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { clock } from '../../../src/base/clock.ts';
 import { createEventFormatter } from '../../../src/plain/event-lines.ts';
-import { formatLiveLine } from '../../../src/plain/live-line.ts';
+import { formatLiveLine, openLiveLine } from '../../../src/plain/live-line.ts';
 import { advance, drawBar, type LiveProgress } from '../../../src/plain/live-progress.ts';
 import { createPalette } from '../../../src/plain/palette.ts';
 import { createJsonReporter, createTextReporter } from '../../../src/plain/reporter.ts';
@@ -142,6 +143,25 @@ describe('without a live line', () => {
     expect(lines).toEqual([
       ' 1:59  Still waiting: watch the pods; 3 of 5 updated, 4 ready; xerv-1: waiting for a node\n',
     ]);
+  });
+
+  test('a terminal gets the reminder only while the line cannot be drawn', () => {
+    vi.useFakeTimers();
+    vi.spyOn(clock, 'asleep').mockReturnValue(0);
+    let isForeground = true;
+    const stream = { write: () => true } as unknown as WriteStream;
+    const live = openLiveLine(stream, { palette, unicode: true }, () => isForeground);
+    const write = vi.fn();
+    const reporter = createTextReporter(write, () => [], live);
+    live.begin();
+    for (const event of watching) reporter.event(event);
+
+    vi.advanceTimersByTime(60_000);
+    expect(write).not.toHaveBeenCalled();
+
+    isForeground = false;
+    vi.advanceTimersByTime(60_000);
+    expect(write.mock.calls).toEqual([[expect.stringMatching(/^ 2:00 {2}Still waiting: watch/)]]);
   });
 
   test('JSON gets no line for the progress', () => {

@@ -122,20 +122,27 @@ interface PodLines extends Pick<PodLayout, 'noteOf'> {
 const indent = '   ';
 const signWidth = 2;
 
-/** Returns the pods as lines of a command. A note that does not fit its row gets a second one. */
+/** Returns the pods as lines of a command. A note or a failing pod's node gets a line of its own if it does not fit the row. */
 export function formatPods(
   pods: readonly PodState[],
   palette: Palette,
   { columns, nameWidth, noteOf = () => undefined }: PodLines,
 ): string[] {
+  const room = columns === undefined ? undefined : columns - indent.length - signWidth;
   const rows =
-    columns === undefined
+    room === undefined
       ? pods.map((pod) => joinCells(pipedRow(pod, nameWidth), noteOf(pod)))
-      : layOutPods(pods, columns - indent.length - signWidth, { noteOf });
+      : layOutPods(pods, room, { noteOf });
+  const lacksNodes = room !== undefined && !fitWithNodes(pods, room, { noteOf });
+
   return pods.flatMap((pod, index) => {
     const line = `${indent}${paintSign(pod, palette)} ${rows[index]}`;
     const note = noteOf(pod) ?? '';
-    return line.includes(note) ? [line] : [line, `${indent}    ${note}`];
+    const below = [
+      lacksNodes && pod.state === 'failing' && pod.node && `on node ${pod.node}`,
+      !line.includes(note) && note,
+    ];
+    return [line, ...below.filter(Boolean).map((text) => `${indent}    ${text}`)];
   });
 }
 

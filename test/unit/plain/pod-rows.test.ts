@@ -43,6 +43,20 @@ test('a pipe keeps the whole node before the reason', () => {
   ]);
 });
 
+test.each([
+  { columns: 70, below: [`on node ${eksNode(0)}`] },
+  { columns: 80, below: [] },
+])('a command names a failing pod’s node once in $columns columns', ({ columns, below }) => {
+  const { node: _, ...unplaced } = failing;
+  const lines = formatPods([failing, ready, unplaced], palette, { columns, nameWidth: 0 });
+  expect(lines.map((line) => line.trim())).toEqual([
+    expect.stringContaining('OOMKilled'),
+    ...below,
+    expect.stringContaining('ready'),
+    expect.stringContaining('OOMKilled'),
+  ]);
+});
+
 test('a long answer of XERV stays whole', () => {
   const note = `pipelines: ${'orders, '.repeat(6)}returns`;
   const lines = formatPods([ready], palette, { columns: 80, nameWidth: 0, noteOf: () => note });

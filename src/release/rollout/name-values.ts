@@ -67,13 +67,13 @@ export function namesChangedValue({ suspect }: PossibleCause, context: ValuesCon
   return paths.length > 0 && paths.some(compareWithLastRun(context.failing).has);
 }
 
-/** Whether one of these values differs from the last revision that ran. */
-export function changesAny(
+/** Finds where these values differ from the last revision that ran. */
+export function changesAmong(
   failing: FailingValues | undefined,
   paths: readonly Path[] = [],
-): boolean {
+): Path[] {
   const changed = paths.length > 0 ? compareWithLastRun(failing).paths : [];
-  return changed.some((one) => paths.some((path) => overlap(one, path)));
+  return changed.filter((one) => paths.some((path) => overlap(one, path)));
 }
 
 /** Leaves out an empty value, for which the chart fills the field itself, as with the command of Raft's members. */

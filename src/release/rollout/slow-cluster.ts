@@ -8,8 +8,9 @@ import {
   workloadsOf,
 } from '../../cluster/objects/manifest.ts';
 import { getNode, type Path } from '../../values/tree.ts';
+import type { Diagnosis } from '../events.ts';
 import type { AdviceContext, PossibleCause } from './causes/possible-cause.ts';
-import { changesAny, namesChangedValue, type ValuesContext } from './name-values.ts';
+import { changesAmong, namesChangedValue, type ValuesContext } from './name-values.ts';
 import { allContainersOf } from './pod-state.ts';
 import { readyXervPods, type Snapshot } from './snapshot.ts';
 
@@ -53,7 +54,7 @@ function givesUpEarly(cause: PossibleCause, snapshot: Snapshot, rule: TroubleRul
   return (
     differs(demandsOf) ||
     differs((objects) => imagesOf(objects, cause.unpulledContainer)) ||
-    changesAny(failing, valuesThatCanCause(cause, upgrade.after))
+    changesAmong(failing, valuesThatCanCause(cause, upgrade.after)).length > 0
   );
 }
 
@@ -63,17 +64,30 @@ export function skipsUnreadyMember(snapshot: Snapshot, rule: TroubleRule | undef
   return hasMajority(rule?.staying ?? [], ready);
 }
 
-/** Whether a change of the values can be behind a trouble, which then may not pass by itself. */
-export const mayComeFromChange = (
-  cause: PossibleCause,
+/** A trouble of the cluster that a revision waits for. */
+export interface AwaitedTrouble {
+  readonly diagnosis: Diagnosis;
+  /** The changed values that can be behind it. With any, it may not pass by itself. */
+  readonly suspects: readonly Path[];
+}
+
+/** Returns the main cause, if all causes are troubles of the cluster that point to no changed value. */
+export function findAwaitedTrouble(
+  causes: readonly PossibleCause[],
   context: ValuesContext,
   objects: Objects,
-): boolean =>
-  blamesChange(cause, context) || changesAny(context.failing, valuesThatCanCause(cause, objects));
+): AwaitedTrouble | undefined {
+  const [main] = causes;
+  if (!main || causes.some((cause) => !cause.isTrouble || blamesChange(cause, context)))
+    return undefined;
+  const candidates = causes.flatMap((cause) => valuesThatCanCause(cause, objects));
+  return { diagnosis: main.diagnosis, suspects: changesAmong(context.failing, candidates) };
+}
 
 /** Whether a cause points to a value that differs from the last revision that ran. */
 const blamesChange = (cause: PossibleCause, context: ValuesContext): boolean =>
-  namesChangedValue(cause, context) || changesAny(context.failing, cause.decidingValues);
+  namesChangedValue(cause, context) ||
+  changesAmong(context.failing, cause.decidingValues).length > 0;
 
 /** Webhooks and network plugins act on these. */
 const podMetadata = [['serviceMesh'], ['podLabels'], ['commonLabels'], ['podAnnotations']];

@@ -6,7 +6,6 @@ import { describeLeftRoute } from '../../facts/access/left-routes.ts';
 import { callersOf, liveObjectsOf, readSurroundings } from '../addresses/callers.ts';
 import { describeAutoscalerFault } from '../autoscalers/autoscaler-faults.ts';
 import { findShortfall } from '../autoscalers/autoscaler-minimum.ts';
-import type { Diagnosis } from '../events.ts';
 import { hasPipelines } from '../pods/ask-xerv.ts';
 import { describeState, recoveryCommands } from '../record/describe-state.ts';
 import { isOneOfClaims, type ObjectState, objectProblems } from '../record/object-states.ts';
@@ -25,7 +24,7 @@ import { findPossibleCauses } from '../rollout/diagnose.ts';
 import { withoutPause } from '../rollout/pauses.ts';
 import { looksWrong } from '../rollout/read-snapshot.ts';
 import { type RolloutState, rolloutState } from '../rollout/rollout-state.ts';
-import { mayComeFromChange } from '../rollout/slow-cluster.ts';
+import { type AwaitedTrouble, findAwaitedTrouble } from '../rollout/slow-cluster.ts';
 import type { Target } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
 import { sizeNotices } from '../volumes/claim-sizes.ts';
@@ -75,8 +74,7 @@ interface PodJudgement {
   readonly rollout: RolloutState;
   readonly podHealth: ReleaseHealth;
   readonly possibleCauses: readonly PossibleCause[];
-  /** The main cause, if all causes are troubles of the cluster that name no changed value. */
-  readonly trouble: Diagnosis | undefined;
+  readonly trouble: AwaitedTrouble | undefined;
   /** What is wrong with the number of pods. */
   readonly scaling: Pick<ReleaseJudgement, 'faults' | 'notices'>;
   /** Set if another workload serves in XERV's place. */
@@ -140,10 +138,8 @@ async function diagnosePods(
       : newest;
   const failure = newest && { failing: { values: newest.values, ran } };
   const possibleCauses = findPossibleCauses(snapshot, { target, now, ...failure });
-  const mayPass = possibleCauses.every(
-    (cause) => cause.isTrouble && !mayComeFromChange(cause, { snapshot, ...failure }, objects),
-  );
-  return { possibleCauses, trouble: mayPass ? possibleCauses[0]?.diagnosis : undefined };
+  const trouble = findAwaitedTrouble(possibleCauses, { snapshot, ...failure }, objects);
+  return { possibleCauses, trouble };
 }
 
 /** Says the worst that is wrong with the number of pods. The lesser findings would only repeat it. */

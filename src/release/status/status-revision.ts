@@ -1,4 +1,6 @@
+import { joinWithAnd } from '../../base/text.ts';
 import { describeHook } from '../../cluster/helm/describe-hook.ts';
+import { printPath, summarisePaths } from '../../values/path.ts';
 import type { Diagnosis } from '../events.ts';
 import { describeFailure, describeState, rollBackTo } from '../record/describe-state.ts';
 import { skippedRevisions } from '../record/skipped-revisions.ts';
@@ -8,6 +10,7 @@ import {
   ranBefore,
   stateOf,
 } from '../record/working-revisions.ts';
+import type { AwaitedTrouble } from '../rollout/slow-cluster.ts';
 import type { Target } from '../target.ts';
 import type { Health } from './health.ts';
 
@@ -37,15 +40,12 @@ const awaited: Readonly<Partial<Record<Diagnosis['cause'], string>>> = {
   'no-sandbox': 'a pod’s sandbox',
 };
 
-/**
- * What `status` says about the newest revision, given the health of its pods.
- * @param trouble the main cause, if all causes are troubles of the cluster that the change cannot have caused
- */
+/** What `status` says about the newest revision, given the health of its pods. */
 export function judgeRevision(
   revisions: Revisions,
   health: Health,
   target: Target,
-  trouble?: Diagnosis,
+  trouble?: AwaitedTrouble,
 ): JudgedRevision {
   const { newest, serving, isUnfinished = false } = revisions;
   const back = ranBefore(revisions);
@@ -73,10 +73,10 @@ export function judgeRevision(
     };
   }
   if (trouble && failsNow && stateOf(revisions, newest.revision) !== 'failed') {
-    const goal = awaited[trouble.cause] ?? 'the cluster to accept its pods';
+    const goal = awaited[trouble.diagnosis.cause] ?? 'the cluster to accept its pods';
     const summary = `Revision ${newest.revision} waits for ${goal}; revision ${serving} still serves.`;
     const notice = [
-      'The rollout continues by itself once the cause is gone.',
+      describeOutlook(trouble),
       ...undoAdvice.map((advice) => `If the cause stays: ${advice}`),
     ];
     return { rollout, isFailing: true, isWaiting: true, summary, notices: [notice.join('\n')] };
@@ -92,6 +92,13 @@ export function judgeRevision(
     '\n',
   );
   return { rollout, isFailing: false, summary: recorded, notices: [notice] };
+}
+
+/** Only the cluster's webhooks and plugins know whether a changed value is harmless. So with one, this promises nothing. */
+function describeOutlook({ suspects }: AwaitedTrouble): string {
+  if (suspects.length === 0) return 'The rollout continues by itself once the cause is gone.';
+  const names = summarisePaths(suspects).map((path) => printPath(path));
+  return `The change to ${joinWithAnd(names)} may be the cause.`;
 }
 
 function nameFailedHooks({ newest: { status, namespace, hooks = [] } }: Revisions): string[] {

@@ -236,6 +236,8 @@ test('after Ctrl+C, the last screen has the trouble and the lines that the user�
 });
 
 describe('a revision whose pod does not start', () => {
+  const commit = '--set podAnnotations.commit=1a2b3c';
+
   /** Upgrades without a trial to an image that only the last member tries. */
   async function openWaiting(message: string, pressesCtrlC: boolean, flags = ''): Promise<Lab> {
     const lab = await openLab(raft);
@@ -250,11 +252,11 @@ describe('a revision whose pod does not start', () => {
   }
 
   test('only waits for a busy registry, and the fix comes before the rollback', async () => {
-    const lab = await openWaiting(waiting.message, true);
+    const lab = await openWaiting(waiting.message, true, commit);
 
     const { code, text } = await lab.run('status');
     expect(text).toMatch(
-      /! Revision 2 waits for an image; revision 1 still serves.*busy.*Roll back/s,
+      /! Revision 2 waits for an image; revision 1 still serves.*busy.*by itself.*Roll back/s,
     );
     const json = JSON.parse((await lab.run('status -o json')).stdout);
     expect([code, json.health, json.rollout.state]).toEqual([1, 'failing', 'failed']);
@@ -264,6 +266,45 @@ describe('a revision whose pod does not start', () => {
     expect([last?.sign, last?.cursor === 'Roll back']).toEqual(['warning', false]);
   });
 
+  /** The new pod has had no sandbox for two minutes, so it has not tried its image yet. */
+  async function openWithoutSandbox(): Promise<Lab> {
+    const lab = await openWaiting(waiting.message, true, commit);
+    lab.api.onRequest = () => undefined;
+    const { metadata, status } = lab.api.find('Pod', 'xerv-2') ?? {};
+    Object.assign(status, slowStart);
+    lab.api.put({
+      kind: 'Event',
+      metadata: { name: 'sandbox' },
+      involvedObject: { uid: metadata.uid },
+      reason: 'FailedCreatePodSandBox',
+      message: 'failed to assign an IP address',
+    });
+    vi.setSystemTime(Date.now() + 120_000);
+    return lab;
+  }
+
+  test.each([
+    { goal: 'a pod’s sandbox', value: 'podAnnotations.commit', open: openWithoutSandbox },
+    {
+      goal: 'an image',
+      value: 'serviceAccount.annotations.role',
+      open: () => openWaiting(waiting.message, true, '--set serviceAccount.annotations.role=other'),
+    },
+  ])('waits for $goal without a promise, if $value may be why', async ({ goal, value, open }) => {
+    const lab = await open();
+
+    const { code, text } = await lab.run('status');
+    expect(text).toContain(`! Revision 2 waits for ${goal}; revision 1 still serves.`);
+    expect([code, text.includes('Roll back')]).toEqual([1, true]);
+
+    const { last } = await lab.wizard([]);
+    expect(last?.sign).toBe('warning');
+    for (const shown of [text, JSON.stringify(last?.panel?.notes)]) {
+      expect(shown).toContain(`The change to ${value} may be the cause.`);
+      expect(shown).not.toContain('by itself');
+    }
+  });
+
   test.each([
     { why: 'our wait has run out', message: waiting.message, pressesCtrlC: false },
     {
@@ -271,15 +312,9 @@ describe('a revision whose pod does not start', () => {
       message: 'dial tcp: i/o timeout',
       pressesCtrlC: true,
     },
-    {
-      why: 'the change can be the cause',
-      message: waiting.message,
-      pressesCtrlC: true,
-      flags: '--set serviceAccount.annotations.role=other',
-    },
     { why: 'the cause is no trouble', message: 'x509: unknown authority', pressesCtrlC: true },
-  ])('has failed if $why', async ({ message, pressesCtrlC, flags }) => {
-    const { run } = await openWaiting(message, pressesCtrlC, flags);
+  ])('has failed if $why', async ({ message, pressesCtrlC }) => {
+    const { run } = await openWaiting(message, pressesCtrlC);
     expect((await run('status')).text).toContain('✗ Revision 2 failed; revision 1 still serves.');
   });
 });

@@ -7,6 +7,7 @@ import { findShortfall, type Shortfall } from '../release/autoscalers/autoscaler
 import type { ReleaseEvent } from '../release/events.ts';
 import { concludeDone, concludeFailed, notice, type Outcome } from '../release/outcome.ts';
 import { describeMissingProxies } from '../release/pods/missing-proxies.ts';
+import { describeTimedOutGates } from '../release/pods/timed-out-gates.ts';
 import { objectProblems, readObjectStates } from '../release/record/object-states.ts';
 import { meshProviderOf } from '../release/record/selected-mesh.ts';
 import { withSkipped } from '../release/record/skipped-revisions.ts';
@@ -113,7 +114,11 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
     state: [deployed, ...callers].join(' '),
     next: [...notices, ...nextSteps(attempt, addresses)],
     xerv: progress.xervAnswers,
-    warnings: [...describeHeldPods(held, target), ...warnOfMissingProxies(attempt)],
+    warnings: [
+      ...describeHeldPods(held, target),
+      ...warnOfMissingProxies(attempt),
+      ...describeTimedOutGates(progress.xervPods ?? [], target),
+    ],
     brief: {
       ...(briefOutcome(change, addresses, deployed, newCallers, notices) ?? {
         nextInWizard: [...notices, ...nextStepsInWizard(attempt, addresses)],

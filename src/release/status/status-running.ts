@@ -7,6 +7,7 @@ import { describeAddresses, firstCommands, row } from '../addresses/next-steps.t
 import type { Addresses } from '../addresses/read-addresses.ts';
 import { uncordon } from '../events.ts';
 import { describeMissingProxies } from '../pods/missing-proxies.ts';
+import { describeTimedOutGates } from '../pods/timed-out-gates.ts';
 import type { PossibleCause } from '../rollout/causes/possible-cause.ts';
 import { toDiagnoses } from '../rollout/diagnose.ts';
 import { describeHeldPods } from '../rollout/held-pods.ts';
@@ -72,6 +73,7 @@ export function describeRunning(
       ...(callers.warning ? [callers.warning] : []),
       ...describeHeldPods(rollout.held, target),
       ...missingProxies,
+      ...describeTimedOutGates(podsOf(snapshot), target),
       ...describeMeshRefusals(addresses.values(), target),
       ...leftoverNotices(snapshot, target),
     ],

@@ -63,10 +63,10 @@ function closedGateCause(
 ): PossibleCause {
   const { name, uid } = pod.metadata;
   const quote = (gate: string) => {
-    const condition = conditionOf(pod.status, gate);
-    if (!condition) return 'no controller has set the gate’s condition';
-    const { status, reason, message } = condition;
-    return oneLine([`condition ${status}`, reason, message].filter(Boolean).join(': '));
+    const { status, reason, message } = conditionOf(pod.status, gate) ?? {};
+    // GKE leaves the status of a closed gate empty.
+    const said = [status && `condition ${status}`, reason, message].filter(Boolean).join(': ');
+    return oneLine(said) || 'no controller has set the gate’s condition';
   };
   const subject = gates.length === 1 ? `gate ${gates[0]} is` : `gates ${joinWithAnd(gates)} are`;
   return {

@@ -125,6 +125,14 @@ test('a trouble comes first', async () => {
 });
 
 test.each([
+  ['False', 'condition False: Health checks failed'],
+  ['', 'Health checks failed'],
+])('a closed gate with the status “%s” is quoted as “%s”', async (status, quote) => {
+  const { diagnoses } = await watch({ 0: { pods: [gated('elb/target', status)] } });
+  expect(diagnoses[0]?.evidence).toEqual([quote]);
+});
+
+test.each([
   ['it is open', gated('elb/target', 'True')],
   ['a container is not ready', gated('elb/target', 'False', false)],
   ['it is the trial’s own', gated(trialGate)],

@@ -19,7 +19,9 @@ describeCluster('at 80×24', (cluster) => {
     if (flags !== 'evaluation') await wizard.on(/tab review/, 'tab');
     await wizard.on(/\by install/, 'enter');
     const screen = await wizard.on(/Press y to install/, 'ctrl-c');
-    expect(screen).toMatch(/✓ \d+ checks passed[\s\S]*Creates +\d+ objects[\s\S]*Saves[\s\S]*Limits/);
+    expect(screen).toMatch(
+      /✓ \d+ checks passed[\s\S]*Creates +\d+ objects[\s\S]*Saves[\s\S]*Limits/,
+    );
     expect(screen).not.toContain('↓ more');
     await wizard.exit;
   });

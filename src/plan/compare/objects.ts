@@ -18,7 +18,7 @@ import { claimsInUse } from '../../release/volumes/claim-sizes.ts';
 import { type Holder, isDetached, whyItStays } from '../../release/volumes/holders.ts';
 import { deleteNode, getNode, setNode, type Tree } from '../../values/tree.ts';
 import type { ObjectDryRun } from '../dry-run/dry-run.ts';
-import { dropRemoved } from '../dry-run/helm-3-merge.ts';
+import { dropRemoved, keepAddedPorts } from '../dry-run/helm-3-merge.ts';
 import { applyLocally } from './apply-locally.ts';
 import { compareObjects } from './fields.ts';
 
@@ -149,7 +149,9 @@ export function objectAfter(id: ObjectId, input: ObjectsInput): Tree | undefined
   if (live?.state !== 'present') return stored ?? wanted;
   if (stored && (input.serverSide || dryRun?.needs === 'replacement')) return stored;
   const applied = stored ?? applyLocally(live.object, wanted);
-  return recorded ? dropRemoved(applied, recorded, wanted) : applied;
+  if (!recorded) return applied;
+  const merged = dropRemoved(applied, recorded, wanted);
+  return input.serverSide ? merged : keepAddedPorts(merged, live.object, recorded);
 }
 
 const replicas = ['spec', 'replicas'];

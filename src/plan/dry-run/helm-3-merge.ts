@@ -1,4 +1,4 @@
-import { isList, isTree, type Tree, type TreeNode } from '../../values/tree.ts';
+import { getNode, isList, isTree, setNode, type Tree, type TreeNode } from '../../values/tree.ts';
 
 /**
  * Builds a merge patch (RFC 7386) that has the effect of helm 3's three-way merge, closely enough
@@ -15,6 +15,23 @@ export function mergePatchOf(former: Tree, wanted: Tree): Tree {
       return [key, isTree(node) && isTree(before) ? mergePatchOf(before, node) : node];
     }),
   ]);
+}
+
+const portsPath = ['spec', 'ports'];
+
+function portsOf(service: Tree): Tree[] {
+  const ports = getNode(service, portsPath);
+  return isList(ports) ? ports.filter(isTree) : [];
+}
+
+/** Puts back the ports that others have added to a Service. A merge patch drops them, but helm 3 keeps them. */
+export function keepAddedPorts(stored: Tree, live: Tree, former: Tree): Tree {
+  if (stored.kind !== 'Service') return stored;
+  const known = [stored, former].flatMap(portsOf);
+  const added = portsOf(live).filter(
+    ({ name, port }) => !known.some((one) => one.name === name || one.port === port),
+  );
+  return added.length > 0 ? setNode(stored, portsPath, [...portsOf(stored), ...added]) : stored;
 }
 
 /**

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { mergePatch } from '../../../../src/cluster/api/merge-patch.ts';
-import { mergePatchOf } from '../../../../src/plan/dry-run/helm-3-merge.ts';
+import { keepAddedPorts, mergePatchOf } from '../../../../src/plan/dry-run/helm-3-merge.ts';
 
 const claim = { name: 'data', persistentVolumeClaim: { claimName: 'xerv-data' } };
 const scratch = { name: 'data', emptyDir: {} };
@@ -21,4 +21,17 @@ it('removes fields that only the previous manifest had, and keeps those that oth
     metadata: { labels: { app: 'xerv', theirs: 'too' }, uid: 'u' },
     spec: { volumes: [scratch], paused: true },
   });
+});
+
+it.each([
+  ['stays if someone has added it', { name: 'debug', port: 7100 }, true],
+  ['goes if the change moves it', { name: 'http', port: 8085 }, false],
+  ['goes if the change removes its number', { name: 'renamed', port: 9090 }, false],
+])('a live port of a Service %s', (_, port, stays) => {
+  const service = (...ports: (typeof port)[]) => ({ kind: 'Service', spec: { ports } });
+  const http = { name: 'http', port: 8080 };
+  const former = service(http, { name: 'metrics', port: 9090 });
+  expect(keepAddedPorts(service(http), service(port), former)).toEqual(
+    stays ? service(http, port) : service(http),
+  );
 });

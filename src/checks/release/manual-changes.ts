@@ -34,10 +34,7 @@ function refuseStuckPorts(changes: readonly ManualChange[]): CheckResult {
   const ports = changes.filter(({ portsPatch }) => portsPatch);
   return fail(`A Service’s port was set ${byWhom(ports)}, and helm cannot replace it.`, {
     evidence: changes.map(describeManualChange),
-    remedies: [
-      ...adviseOnPorts(ports, 'Set the ports with kubectl, then try again'),
-      { text: 'With helm 4, the next change of that port needs a patch, too, even in a rollback.' },
-    ],
+    remedies: adviseOnPorts(ports, 'Set the ports with kubectl, then try again'),
     [subjects]: [stuckPortsSubject],
   });
 }

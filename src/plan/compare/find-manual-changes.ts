@@ -16,7 +16,7 @@ import { managersOf, readField, readParent } from './field-path.ts';
 import { namesOf, plannable } from './fields.ts';
 import { keepReplicas, type ObjectsInput, planObjects } from './objects.ts';
 import { readLiveObjects } from './read-live.ts';
-import { findStuckPorts, type PortsInput } from './stuck-ports.ts';
+import { findStuckPorts, isDisownedByPatch, type PortsInput } from './stuck-ports.ts';
 
 export interface ManualChangesInput
   extends Pick<PortsInput, 'wanted' | 'recorded' | 'newest' | 'serverSide'> {
@@ -79,10 +79,11 @@ export async function findManualChanges(
         namesBeside: namesOf([readParent(inRelease, path), readParent(inCluster, path)]),
         ...((extra.has(id) || name.namespace !== undefined) && { isExtra: true }),
       }))
-      .filter(({ by, release, live: current }) => {
+      .filter(({ path, by, release, live: current }) => {
         if (hasValue(current, release, custom.has(id))) return false;
         // The API server itself may have dropped a field that we cannot read.
         if (current === undefined && unreadable.includes(id)) return false;
+        if (release !== undefined && isDisownedByPatch(object.object, path)) return isDeployed;
         // Nobody owns a field that was removed, nor replicas that were scaled to zero.
         return current === undefined || (current === 0 && release !== undefined)
           ? isDeployed

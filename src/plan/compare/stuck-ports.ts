@@ -6,7 +6,7 @@ import { describeObject, findById, idOf, namespaceOf } from '../../cluster/objec
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { listAt } from '../../cluster/objects/rendered.ts';
 import type { ManualChange } from '../../facts/reads/change.ts';
-import { cmd } from '../../shell/command.ts';
+import { type Command, chain, cmd } from '../../shell/command.ts';
 import { isTree, type Tree, type TreeNode } from '../../values/tree.ts';
 import { managersOf } from './field-path.ts';
 import type { ObjectsInput } from './objects.ts';
@@ -15,6 +15,9 @@ export interface PortsInput extends ObjectsInput {
   /** The objects of helm's newest record. After a failed change, they differ from the recorded ones. */
   readonly newest?: readonly ManifestObject[] | undefined;
 }
+
+/** Kubernetes sorts the writes of one second by this name, so it must come after `kubectl-…` and `helm`. */
+const patchManager = 'xerv-port-patch';
 
 const portsOf = (service: unknown): Tree[] =>
   (listAt(service, 'spec', 'ports') as TreeNode[]).filter(isTree);
@@ -55,10 +58,11 @@ function findInService(service: ManifestObject, input: PortsInput): ManualChange
     if (!goal) return [];
     const isRenumbered = goal.port !== port.port;
     const path = `spec.ports[${port.name ?? port.port}].${isRenumbered ? 'port' : 'protocol'}`;
-    const by = managersOf(live.object, path).filter((manager) => !isProgram(manager));
-    if (by.length === 0) return [];
+    const managers = managersOf(live.object, path);
+    const by = managers.filter((manager) => !isProgram(manager));
+    // A port without an owner, as our patch leaves it, is stuck too: helm removes only its own.
+    if (managers.length > 0 && by.length === 0) return [];
 
-    const patch = JSON.stringify({ spec: { ports: correctPorts(current, wanted) } });
     const read = (one: Tree) => (isRenumbered ? Number(one.port) : protocolOf(one));
     return {
       id,
@@ -67,9 +71,34 @@ function findInService(service: ManifestObject, input: PortsInput): ManualChange
       by,
       release: read(goal),
       live: read(port),
-      portsPatch: cmd`kubectl -n ${namespaceOf(service, namespace)} patch service ${service.metadata.name} --type=merge -p ${patch}`,
+      portsPatch: patchPorts(service, namespace, correctPorts(current, wanted)),
     };
   });
+}
+
+/**
+ * Sets the ports, and then gives up their ownership, which would keep helm from moving them again, even in a rollback.
+ * The newest write is the last entry of managedFields. If someone else has written since, the second patch fails.
+ */
+function patchPorts(service: ManifestObject, namespace: string, ports: readonly Tree[]): Command {
+  const patch = (flags: readonly string[], body: object) =>
+    cmd`kubectl -n ${namespaceOf(service, namespace)} patch service ${service.metadata.name} ${flags} -p ${JSON.stringify(body)}`;
+  const lastEntry = '/metadata/managedFields/-1';
+  const disown = [
+    { op: 'test', path: `${lastEntry}/manager`, value: patchManager },
+    { op: 'remove', path: lastEntry },
+  ];
+  return chain(
+    patch(['--type=merge', `--field-manager=${patchManager}`], { spec: { ports } }),
+    '&&',
+    patch(['--type=json'], disown),
+  );
+}
+
+/** Whether a field lost its owner to our patch, which also disowns the other edits of a port, such as its `targetPort`. */
+export function isDisownedByPatch(object: Tree, path: string): boolean {
+  const [, port] = /^(spec\.ports\[.+\])\.(?!port$|protocol$)/.exec(path) ?? [];
+  return port !== undefined && managersOf(object, port).length === 0;
 }
 
 /** Gives each live port its wanted number and protocol. All else stays, such as node ports and the ports that others have added. */

@@ -878,8 +878,8 @@ serviceMesh:
       # Annotate the pods so that they get a proxy, whether or not the namespace is annotated.
       enabled: true
       # Let connections to NATS bypass the proxy. In NATS the server speaks first, so the proxy
-      # would wait ten seconds. Turn it off if NATS is in the mesh and its Service has the
-      # annotation config.linkerd.io/opaque-ports.
+      # would wait ten seconds. Turn it off if NATS is in the mesh and its Service’s port has
+      # the appProtocol linkerd.io/opaque.
       bypassNats: true
       # Ports of the pods that do not speak HTTP, such as those that your flows open. Replaces
       # Linkerd's default list.

@@ -2,6 +2,7 @@
 
 import { defaultPort } from '../../base/backends.ts';
 import { ownLabels } from '../../base/labels.ts';
+import { isProgram } from '../../cluster/objects/field-managers.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { type Service, service } from '../../cluster/objects/objects.ts';
 import { textAt } from '../../cluster/objects/rendered.ts';
@@ -9,7 +10,7 @@ import type { ApiResult, ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { ownOfKind } from '../../facts/own-objects.ts';
 import { readNamespaceMetadata } from '../../facts/reads/namespace.ts';
-import { readService } from '../../facts/reads/service-object.ts';
+import { readManagedService } from '../../facts/reads/service-object.ts';
 import { awaitAll, type ClusterReader, ReadError, unwrap } from '../../facts/reads.ts';
 import { servicesOf } from '../../values/addresses.ts';
 import { endpointsOf } from '../network/endpoints.ts';
@@ -22,6 +23,9 @@ const bypassAnnotations = {
   istio: 'traffic.sidecar.istio.io/excludeOutboundPorts',
   linkerd: 'config.linkerd.io/skip-outbound-ports',
 };
+
+/** The `appProtocol` with which a proxy does not wait for the client. */
+const plainProtocols = { istio: 'tcp', linkerd: 'linkerd.io/opaque' };
 
 const opaquePorts = 'config.linkerd.io/opaque-ports';
 
@@ -83,7 +87,10 @@ async function judgeServer(
   return warnOfProxy(mesh, services);
 }
 
-/** Finds a host's Service as the release renders it and as it runs, because helm keeps what kubectl has added. */
+/**
+ * Finds a host's Service. If the release renders it, helm is about to change the live one.
+ * That one then counts only if a person has edited it, because helm keeps what kubectl has added.
+ */
 async function findServices(
   host: string,
   input: CheckInput,
@@ -94,8 +101,12 @@ async function findServices(
   const rendered = ownOfKind(input, 'Service', service).filter(
     ({ metadata }) => metadata.name === address.name && metadata.namespace === address.namespace,
   );
-  const live = await ifReadable(cluster, (api) => readService(api, address));
-  return live ? [...rendered, live] : rendered;
+  const live = await ifReadable(cluster, (api) => readManagedService(api, address));
+  if (!live) return rendered;
+  const isEdited = live.metadata.managedFields.some(
+    ({ manager = '', subresource }) => !subresource && !isProgram(manager),
+  );
+  return rendered.length === 0 || isEdited ? [...rendered, live] : rendered;
 }
 
 /** An object that cannot be read only turns the warning into a condition. */
@@ -169,9 +180,9 @@ function warnOfProxy(
         },
         {
           text:
-            provider === 'istio'
-              ? 'Or set appProtocol: tcp on the NATS Service’s port.'
-              : `Or annotate the NATS ${services.some(isHeadless) ? 'pods' : 'Service'} with ${opaquePorts}.`,
+            provider === 'linkerd' && services.some(isHeadless)
+              ? `Or annotate the NATS pods with ${opaquePorts}.`
+              : `Or set appProtocol: ${plainProtocols[provider]} on the NATS Service’s port.`,
         },
       ],
     },

@@ -1,7 +1,7 @@
 import * as z from 'zod/mini';
 import { byLabels, paths } from '../../cluster/api/paths.ts';
 import { service } from '../../cluster/objects/objects.ts';
-import { listOf, optionalFlag } from '../../cluster/objects/parts.ts';
+import { listOf, managedMetadata, optionalFlag } from '../../cluster/objects/parts.ts';
 import type { ApiResult, ReadApi } from '../../cluster/types.ts';
 
 interface ServiceReference {
@@ -18,8 +18,17 @@ const endpointSlice = z.object({
   ),
 });
 
-export const readService = (api: ReadApi, { namespace, name }: ServiceReference) =>
-  api.get(`${paths.services(namespace)}/${encodeURIComponent(name)}`, service);
+const managedService = z.extend(service, { metadata: managedMetadata });
+
+const pathOf = ({ namespace, name }: ServiceReference): string =>
+  `${paths.services(namespace)}/${encodeURIComponent(name)}`;
+
+export const readService = (api: ReadApi, reference: ServiceReference) =>
+  api.get(pathOf(reference), service);
+
+/** Reads a Service with its field managers. */
+export const readManagedService = (api: ReadApi, reference: ServiceReference) =>
+  api.get(pathOf(reference), managedService);
 
 /** Counts the ready endpoints of a Service. Endpoints without a condition count as ready. */
 export async function readReadyEndpoints(

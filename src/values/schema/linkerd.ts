@@ -57,7 +57,7 @@ export const linkerdSettings = section('Proxies and routing, if the provider is 
     bypassNats: value(
       z.boolean(),
       true,
-      'Let connections to NATS bypass the proxy. In NATS the server speaks first, so the proxy would wait ten seconds. Turn it off if NATS is in the mesh and its Service has the annotation config.linkerd.io/opaque-ports.',
+      'Let connections to NATS bypass the proxy. In NATS the server speaks first, so the proxy would wait ten seconds. Turn it off if NATS is in the mesh and its Service’s port has the appProtocol linkerd.io/opaque.',
     ),
     opaquePorts: value(
       z.array(port),

@@ -45,6 +45,20 @@ const twoServers = (second: object) =>
     'nats://queue.data.svc,nats://spare.data.svc',
   );
 
+/** The release renders the NATS Service without `appProtocol`, but the live one has it. */
+function declaredBy(...managedFields: object[]): CheckSituation {
+  const metadata = { name: 'queue', namespace: 'data', labels: {}, annotations: {} };
+  const live = {
+    metadata: { ...metadata, managedFields },
+    spec: { ports: [{ port: 4222, appProtocol: 'tcp' }] },
+  };
+  return {
+    ...natsIn('istio', { '/services/queue': live }),
+    objects: [{ apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [{ port: 4222 }] } }],
+  };
+}
+const helm = { manager: 'helm' };
+
 const entry = (host: string, number: number, exportTo?: string[]) => ({
   apiVersion: 'networking.istio.io/v1',
   kind: 'ServiceEntry',
@@ -71,6 +85,10 @@ expectStatuses([
   ['XV-542', 'TCP on another port', natsIn('istio', service({ port: 6222, appProtocol: 'tcp' })), ['warn']],
   ['XV-542', 'TCP on both servers', twoServers({ appProtocol: 'tcp' }), ['pass']],
   ['XV-542', 'TCP on one of two servers', twoServers({}), ['warn']],
+  ['XV-542', 'an appProtocol that the upgrade drops', declaredBy(helm), ['warn']],
+  ['XV-542', 'the same behind a load balancer', declaredBy(helm, { manager: 'cloud', subresource: 'status' }), ['warn']],
+  ['XV-542', 'an appProtocol that kubectl added', declaredBy(helm, { manager: 'kubectl-patch' }), ['pass']],
+  ['XV-542', 'appProtocol linkerd.io/opaque', natsIn('linkerd', service({ appProtocol: 'linkerd.io/opaque' })), ['pass']],
   ['XV-542', 'an opaque port', natsIn('linkerd', service({}, { [opaque]: '25,4200-4300' })), ['pass']],
   ['XV-542', 'appProtocol linkerd.io/tcp', natsIn('linkerd', service({ appProtocol: 'linkerd.io/tcp' })), ['pass']],
   ['XV-542', 'an opaque port of a headless Service', natsIn('linkerd', headless), ['warn']],
@@ -97,3 +115,11 @@ test.each([
     expect([result?.status, result?.message.includes('unless')]).toEqual(['warn', isCondition]);
   },
 );
+
+test.each([
+  ['a Service', service({}), 'set appProtocol: linkerd.io/opaque on the NATS Service’s port'],
+  ['a headless Service', headless, `annotate the NATS pods with ${opaque}`],
+])('XV-542 advises what Linkerd reads for %s', async (_, answers, advice) => {
+  const [result] = await runCheck('XV-542', natsIn('linkerd', answers));
+  expect(result?.remedies?.at(-1)?.text).toBe(`Or ${advice}.`);
+});

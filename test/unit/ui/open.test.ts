@@ -225,6 +225,7 @@ test('behind the request to enlarge the terminal, only Ctrl+C works', async () =
 
   resize({ rows: 9 });
   await untilDrawn('Please enlarge the terminal to 60 columns and 10 rows.');
+  await settled();
   stdin.write('y?\u0003');
   await vi.waitFor(() => expect(interrupt).toHaveBeenCalledOnce());
 
@@ -243,6 +244,7 @@ test('a field keeps its text while the window changes, and takes no paste while 
 
   resize({ rows: 9 });
   await untilDrawn('Please enlarge');
+  await settled();
   stdin.write('\u001b[200~unseen\u001b[201~');
   await settled();
   resize({ rows: 12 });
@@ -649,7 +651,7 @@ test('Ctrl+L prints a command that is too wide whole, and Enter returns to the s
   await untilDrawn('Install the API.\n Press ctrl+l to see this command');
 
   stdin.write('\u000c');
-  await untilDrawn(`\nkubectl apply -f ${url}\n\nPress Enter to return`);
+  await untilDrawn(`\nkubectl apply -f \\\n  ${url}\n\nPress Enter to return`);
   stdin.write('\n');
   await vi.waitFor(() => expect(stdin.readableLength).toBe(0));
   await setTimeout(100);

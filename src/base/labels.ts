@@ -21,6 +21,8 @@ export const ownLabels = {
 export const revisionLabels = {
   /** Its pods became ready. */
   ran: 'create-xerv-deploy/ran-revision',
+  /** Only a later change saw it run, so another tool may have made it. */
+  inherited: 'create-xerv-deploy/inherited-revision',
   /** Its rollout failed or timed out. */
   failed: 'create-xerv-deploy/failed-revision',
   /** Its pods became ready, but could not write their data. */

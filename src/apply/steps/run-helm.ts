@@ -47,7 +47,7 @@ export async function applyWithHelm(
     change.workingRevision !== undefined &&
     !historyBefore?.ranRevisions.includes(change.workingRevision)
   ) {
-    await releases.mark({ ...release, revision: change.workingRevision }, 'ran');
+    await releases.mark({ ...release, revision: change.workingRevision }, 'ran', 'inherited');
     restoreMarks = await releases.rememberMarks(release);
   }
   const restoreCharts = historyBefore && (await rememberCharts(releases, historyBefore));

@@ -77,7 +77,7 @@ const hasBundledVersion = ({ chart, chartName, chartVersion }: Draft, live: Stor
 
 /** This program marks the revisions that it rolls out. A rollback copies a manifest, which any tool may have made. */
 function isOurs({ state: { history } }: Draft, live: StoredRelease): boolean {
-  if (!history || restoredRevision(live) !== undefined) return false;
+  if (!history || history.isInherited || restoredRevision(live) !== undefined) return false;
   return [
     history.ranRevisions,
     history.failedRevisions,

@@ -198,3 +198,10 @@ test('the defaults of another chart get no blame', async () => {
   editRecord(lab.api, 2, ({ chart }) => Object.assign(chart.metadata, { version: '0.19.0' }));
   expect(await review(lab)).not.toContain(blame);
 });
+
+test('the other tool’s revision does not become ours if helm fails before it makes a new one', async () => {
+  const lab = await open(addAlias);
+  lab.api.refuse(/^helm upgrade/);
+  expect((await lab.run('upgrade --log-level warn --yes')).code).toBe(4);
+  expect(await review(lab)).toContain(lostAlias);
+});

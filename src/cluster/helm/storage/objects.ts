@@ -10,6 +10,7 @@ import type {
   ApiResult,
   ReleaseHistory,
   ReleaseStorage,
+  RevisionMark,
   RevisionName,
   StoredRelease,
 } from '../../types.ts';
@@ -52,8 +53,9 @@ const labelled = z.looseObject({ metadata: objectMetadata });
 export function createObjectStorage(api: Api, kind: RecordKind): ReleaseStorage {
   const store: Store = { api, kind };
 
-  const setLabel = async (revision: RevisionName, label: string, value: string | null) => {
-    const body = { metadata: { labels: { [label]: value } } };
+  const setMarks = async (revision: RevisionName, all: RevisionMark[], value: string | null) => {
+    const labels = Object.fromEntries(all.map((how) => [revisionLabels[how], value]));
+    const body = { metadata: { labels } };
     await api.patch(pathOf(kind, toObject(revision)), body, labelled);
   };
 
@@ -62,8 +64,8 @@ export function createObjectStorage(api: Api, kind: RecordKind): ReleaseStorage 
     await api.patch(pathOf(kind, toObject(revision)), body, labelled);
   };
 
-  const mark: ReleaseStorage['mark'] = (revision, how) =>
-    setLabel(revision, revisionLabels[how], String(revision.revision));
+  const mark: ReleaseStorage['mark'] = (revision, ...all) =>
+    setMarks(revision, all, String(revision.revision));
 
   return {
     revision: (wanted, signal) => readRelease(store, toObject(wanted), signal),
@@ -101,7 +103,7 @@ export function createObjectStorage(api: Api, kind: RecordKind): ReleaseStorage 
     noteChart: (revision, note) => setNote(revision, chartKey, JSON.stringify(note)),
 
     mark,
-    unmark: (revision, how) => setLabel(revision, revisionLabels[how], null),
+    unmark: (revision, how) => setMarks(revision, [how], null),
     async rememberMarks({ namespace, name }) {
       const before = await listRevisions(store, namespace, name, undefined);
       return async () => {
@@ -291,6 +293,7 @@ function toHistory(newest: StoredRelease, revisions: readonly StoredRevision[]):
     undoneRevisions: marked(revisions, 'undone'),
     halfwayRevisions: marked(revisions, 'halfway'),
     mixedRevisions: marked(revisions, 'mixed'),
+    ...(marked(revisions.slice(0, 1), 'inherited').length > 0 && { isInherited: true }),
     ...(marked(revisions.slice(0, 1), 'untouched').length > 0 && { isUntouched: true }),
     revisions: revisions.map(({ revision, status }) => ({ revision, status })),
   };

@@ -84,6 +84,8 @@ export interface ReleaseHistory {
   readonly halfwayRevisions?: readonly number[];
   /** Unfinished revisions whose manifest no longer follows from their values. */
   readonly mixedRevisions?: readonly number[];
+  /** Set if only a later change saw the newest revision run, so that another tool may have made it. */
+  readonly isInherited?: true;
   /** Set if an upgrade of the newest revision failed before it touched XERV, and no change has begun since. */
   readonly isUntouched?: true;
   /** Newest first. */
@@ -158,7 +160,7 @@ export interface ReleaseStorage {
    * Notes how the rollout of a revision ended. helm's status does not say so: it is `deployed` as soon
    * as the objects are applied. Does nothing if helm stores releases outside the cluster.
    */
-  mark(revision: RevisionName, mark: RevisionMark): Promise<void>;
+  mark(revision: RevisionName, ...marks: RevisionMark[]): Promise<void>;
   unmark(revision: RevisionName, mark: RevisionMark): Promise<void>;
   /**
    * Keeps the digests beside helm's record until helm next writes it. They derive from passwords, so

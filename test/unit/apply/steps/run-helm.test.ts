@@ -30,7 +30,7 @@ test('the running revision is marked before helm replaces its pods', async () =>
   const { run, requests, marks } = await openChange({ change: { workingRevision: 1 } });
   await run('helm upgrade');
   expect(requests().indexOf('helm upgrade')).toBe(1);
-  expect(marks()).toEqual([['ran'], []]);
+  expect(marks()).toEqual([['ran', 'inherited'], []]);
 });
 
 test('a mark that helm drops is put back', async () => {
@@ -40,7 +40,7 @@ test('a mark that helm drops is put back', async () => {
     api.patch('Secret', 'sh.helm.release.v1.xerv.v1', { metadata: { labels } }),
   );
   await run('helm upgrade');
-  expect(marks()).toEqual([['ran'], []]);
+  expect(marks()).toEqual([['inherited', 'ran'], []]);
 });
 
 test.each([

@@ -34,7 +34,7 @@ interface StartingPoint {
 }
 
 /**
- * Says whose the given files are, and warns if a first install keeps the host of one of them.
+ * Says whose the given files are, and warns if the release takes the host of one of them.
  * @param planned the values file that this change writes
  */
 export async function describeStartingPoints(
@@ -61,9 +61,8 @@ export async function describeStartingPoints(
       'If it is a copy for this release, delete its header.',
       ...(ownFile ? [`This release’s own file is ${ownFile}.`] : []),
     ].join(' ');
-    if (draft.live) return [{ text, kind: 'values' }];
     // Starting a new release from another one's file is the usual way, and leaves nothing to decide.
-    const isUsual = isWrittenNameOf(file.owner, file.path);
+    const isUsual = !draft.live && isWrittenNameOf(file.owner, file.path);
     return [
       isUsual ? { label: 'Starts from', text } : { text, kind: 'values' },
       ...warnOfKeptHosts(draft, file, owner),
@@ -118,8 +117,11 @@ function hostsOf(values: Tree, { hosts }: Route): string[] {
 const isOn = (values: Tree, { hosts }: Route): boolean =>
   getNode(values, hosts.with(-1, 'enabled')) === true;
 
+const servedHosts = (values: Tree): string[] =>
+  routes.flatMap((route) => (isOn(values, route) ? hostsOf(values, route) : []));
+
 function warnOfKeptHosts(
-  { effective, chartDefaults, session }: Draft,
+  { effective, chartDefaults, session, live }: Draft,
   { path, document, owner }: StartingPoint,
   ownerName: string,
 ): Warning[] {
@@ -128,7 +130,9 @@ function warnOfKeptHosts(
   // Without checksums, the host of a copy may be an edit that is meant for this release.
   if (!checksums && !isWrittenNameOf(owner, path)) return [];
   const unedited = coalesce(chartDefaults, checksums ? valuesThatRan(values, checksums) : values);
-  const taken = routes.flatMap((route) => (isOn(unedited, route) ? hostsOf(unedited, route) : []));
+  // A host that the release already serves is shared on purpose, as by two regions.
+  const shared = live ? servedHosts(coalesce(chartDefaults, live.values)) : [];
+  const taken = servedHosts(unedited).filter((host) => !shared.includes(host));
 
   return routes.flatMap((route): Warning[] => {
     const kept = hostsOf(effective, route).filter((host) => taken.includes(host));
@@ -139,6 +143,7 @@ function warnOfKeptHosts(
     const advice = question
       ? advise(step, typedCommand(session.target, { [question]: ['HOST'] }))
       : `${step} in ${printPath(hosts)}.`;
-    return [{ text: `${fact} ${advice}`, kind: 'values', ...(question && { question }) }];
+    // Only a first install gets a key for the question, because a change uses that letter to overwrite.
+    return [{ text: `${fact} ${advice}`, kind: 'values', ...(question && !live && { question }) }];
   });
 }

@@ -133,6 +133,13 @@ describe('staging’s host', () => {
     expect(text).not.toContain('is the host of');
   });
 
+  test.each(['install', 'upgrade'])('gets a warning if a later %s returns to it', async (verb) => {
+    const { production } = await openBoth();
+    await succeed(production, `install -f ${usual} ${ownHost} ${onProd}`);
+
+    expect(await succeed(production, `${verb} -f ${usual} ${onProd}`)).toContain(keepsHost);
+  });
+
   test('has a key in the wizard’s review', async () => {
     const { production } = await openBoth();
 

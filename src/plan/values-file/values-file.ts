@@ -18,6 +18,7 @@ import { compareFile, describeEdits, editsLeft, type LiveValues } from './edits.
 import { describePasswordComments, fileText, headerFor } from './file-text.ts';
 import { includesFile, isStream } from './given-files.ts';
 import { listPaths } from './list-paths.ts';
+import { withoutOthersFiles } from './others-files.ts';
 import { describeHeldPasswords, describeSuspected, findNewPasswords } from './passwords.ts';
 import {
   type Destination,
@@ -128,9 +129,10 @@ export async function planValuesFile(
   const change = { ...file, live, old, topmostFile, isTopmostFile, destination, policy };
   const planned = await planText(context, { ...change, isBundledChart });
 
-  // The next edit goes to the given files, unless this change rewrites one of them.
+  // The next edit goes to the given files, unless this change rewrites one, or all are another release's.
+  const ownFiles = await withoutOthersFiles(context, target, completeFiles);
   let editFiles = completeFiles;
-  if (completeFiles.length === 0 || (isAmongComplete && !areEqual(inFile, values)))
+  if (ownFiles.length === 0 || (isAmongComplete && !areEqual(inFile, values)))
     editFiles = isStream(path) ? [] : [shown];
   const keepsMode = findNewPasswords(values, inFile).length === 0;
   return {

@@ -92,6 +92,14 @@ describe('production starts from staging’s values', () => {
     expect(await read('xerv-values-prod.yaml')).toContain('team: shop');
   });
 
+  test('the next edit goes to production’s own file', async () => {
+    const { production } = await openBoth();
+
+    const text = await succeed(production, `install -f ${usual} ${onProd}`);
+
+    expect(text).toMatch(/After an edit .* -f \.\/xerv-values-prod\.yaml/);
+  });
+
   test('a file on top of it gets the reminders', async () => {
     const { production, write } = await openBoth();
     await write('prod.yaml', 'podLabels: {team: shop}\n');

@@ -42,6 +42,7 @@ const everyPod = {
   'metadata.labels.*': 'commonLabels.*|',
   'spec.imagePullSecrets.#': 'imagePullSecrets.#+|global.imagePullSecrets|imagePullSecrets',
   ...sameName('spec.', '', 'nodeSelector tolerations'),
+  'spec.affinity': 'affinity+',
 };
 
 const asXerv = {
@@ -78,7 +79,6 @@ export const podRows = {
   bundled: {
     ...everyPod,
     'spec.priorityClassName': 'priorityClassName',
-    'spec.affinity': 'affinity+',
   },
   test: { ...everyPod, ...asXerv, 'metadata.annotations.*': 'commonAnnotations.*|' },
 } satisfies Record<string, Rows>;

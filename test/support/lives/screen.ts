@@ -94,6 +94,9 @@ function readTitle(body: readonly string[], width: number): string {
   return textAt(topic).endsWith('?') ? textAt(topic) : textAt(topic + 1);
 }
 
+/** In a narrow window, a label that is a question continues on the next row. */
+const endOfQuestion = /^[a-z][^?]*\?$/;
+
 /** The options are the rows around the cursor whose labels line up. A hint may be indented further. */
 function readOptions(body: readonly string[]): readonly ListRow[] {
   const cursor = body.findIndex((row) => /^ +❯ /.test(row));
@@ -104,7 +107,7 @@ function readOptions(body: readonly string[]): readonly ListRow[] {
   const end = [...body, ''].findIndex((row, index) => index > cursor && isOutside(row, index));
   return body
     .slice(start, end)
-    .filter((row) => row[column] !== ' ')
+    .filter((row) => row[column] !== ' ' && !endOfQuestion.test(row.slice(column)))
     .map((row) => {
       const [label = '', ...hint] = cellsOf(row.slice(column).replace(/^\[.\] /, ''));
       return { label, hint: hint.join(' '), isHighlighted: row[column - 2] === '❯' };

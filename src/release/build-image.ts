@@ -1,28 +1,19 @@
 import { xervCrate } from '../base/xerv-crate.ts';
 import { ownCommand } from '../cli/own-command.ts';
+import { isLocalContext, localClusterOf } from '../cluster/local-clusters.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { type Command, chain, cmd, inTurn } from '../shell/command.ts';
 
 /** Not `latest`: the kubelet would try to pull that, although the node has the image. */
 export const localImage = `xerv:${xervCrate.version}`;
 
-/** Contexts of clusters that run their pods in this machine's Docker engine, and so see its images. */
-const sharesImages = /^(?:orbstack|colima(?:-.+)?|rancher-desktop|docker-desktop)$/;
+const loadCommand = ({ context }: CommandTarget, image: string): Command | undefined =>
+  localClusterOf(context)?.load?.(image);
+
+const sharesImages = (context: string): boolean =>
+  isLocalContext(context) && !localClusterOf(context)?.load;
 
 const kindClusterOf = (context: string): string | undefined => /^kind-(.+)$/.exec(context)?.[1];
-
-/** The command that copies an image to the nodes, if the context is named as kind, k3d or minikube do. */
-function loadCommand({ context }: CommandTarget, image: string): Command | undefined {
-  const kindCluster = kindClusterOf(context);
-  if (kindCluster) return cmd`kind load docker-image ${image} --name ${kindCluster}`;
-  const [, k3dCluster] = /^k3d-(.+)$/.exec(context) ?? [];
-  if (k3dCluster) return cmd`k3d image import ${image} -c ${k3dCluster}`;
-  return context === 'minikube' ? cmd`minikube image load ${image} -p ${context}` : undefined;
-}
-
-/** Whether an image reaches the nodes without a registry. */
-export const isLocalCluster = (target: CommandTarget): boolean =>
-  sharesImages.test(target.context) || loadCommand(target, localImage) !== undefined;
 
 /** Node.js and Kubernetes have different names for these architectures. */
 const kubernetesNames: Readonly<Record<string, string>> = { x64: 'amd64', ppc64: 'ppc64le' };
@@ -45,7 +36,7 @@ export function buildCommands(
   const build = cmd`docker build ${platformFlag(architecture)} -t ${image} -`;
   // A pipe, because Windows PowerShell would write a file as UTF-16.
   const piped = chain(ownCommand(target, 'dockerfile'), '|', build);
-  if (sharesImages.test(target.context)) return piped;
+  if (sharesImages(target.context)) return piped;
   return inTurn(piped, loadCommand(target, image) ?? cmd`docker push ${image}`);
 }
 
@@ -55,7 +46,7 @@ export function buildNotes(
   image: string,
   architecture: string | undefined,
 ): string[] {
-  if (isLocalCluster(target)) return [];
+  if (isLocalContext(target.context)) return [];
   return [
     ...(architecture
       ? []
@@ -73,7 +64,7 @@ const anyLoadCommands = (image: string): string[] => [
 
 /** Lines on how to bring an image from this machine to the nodes, without a registry. */
 export function adviseLoad(target: CommandTarget, image: string): string[] {
-  if (sharesImages.test(target.context)) return [`Build ${image} in the cluster’s Docker engine.`];
+  if (sharesImages(target.context)) return [`Build ${image} in the cluster’s Docker engine.`];
   const command = loadCommand(target, image);
   return command
     ? [`Load the image into the nodes: ${command}`]
@@ -84,12 +75,12 @@ export function adviseLoad(target: CommandTarget, image: string): string[] {
 export function localImageNotes(target: CommandTarget): string[] {
   const { context } = target;
   // Docker Desktop's nodes get local images in each of its modes.
-  if (!isLocalCluster(target) || context === 'docker-desktop') return [];
+  if (!isLocalContext(target.context) || context === 'docker-desktop') return [];
   if (context === 'rancher-desktop')
     return [
       'If the cluster runs on containerd, build with “nerdctl --namespace k8s.io” in place of “docker”.',
     ];
-  if (sharesImages.test(context))
+  if (sharesImages(context))
     return ['If the cluster runs on containerd, push the image to a registry instead.'];
 
   const fullName = `docker.io/library/${localImage}`;
@@ -114,7 +105,7 @@ export function adviseBuild(
   useImage: (image: string) => Command,
 ): string {
   // Docker and --image both refuse the placeholder, so pasting it unchanged does no harm.
-  const image = isLocalCluster(target) ? localImage : `REPOSITORY:${xervCrate.version}`;
+  const image = isLocalContext(target.context) ? localImage : `REPOSITORY:${xervCrate.version}`;
   const commands = inTurn(buildCommands(target, image, architecture), useImage(image));
   return [
     describeSteps(target),
@@ -124,8 +115,9 @@ export function adviseBuild(
 }
 
 function describeSteps(target: CommandTarget): string {
-  if (sharesImages.test(target.context))
+  if (sharesImages(target.context))
     return 'Build XERV’s image in the cluster’s Docker engine, and use it:';
-  if (isLocalCluster(target)) return 'Build XERV’s image, load it into the cluster, and use it:';
+  if (isLocalContext(target.context))
+    return 'Build XERV’s image, load it into the cluster, and use it:';
   return 'Build XERV’s image, push it to a REPOSITORY of yours, and use it:';
 }

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ownCommand } from '../../cli/own-command.ts';
+import { isLocalContext } from '../../cluster/local-clusters.ts';
 import { idOf } from '../../cluster/objects/identity.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { listAt, textAt } from '../../cluster/objects/rendered.ts';
@@ -12,7 +13,6 @@ import { type Exposure, findApi, findXervExposures } from '../../facts/access/ex
 import { mountsOf } from '../../facts/access/mounts.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { apiKeySecretName } from '../../values/api-key.ts';
-import { isLocalCluster } from '../build-image.ts';
 import { requestWithKey } from '../pods/request-command.ts';
 import { apiPortOf } from '../pods/xerv-address.ts';
 import type { Address } from './address.ts';
@@ -141,7 +141,8 @@ export function firstCommands(
 /** Leaves out the node ports of a laptop's cluster, whose nodes' addresses the laptop itself often cannot reach. */
 const reachableExposures = (objects: readonly ManifestObject[], target: CommandTarget) =>
   findXervExposures(objects).filter(
-    ({ object }) => !isLocalCluster(target) || textAt(object, 'spec', 'type') !== 'NodePort',
+    ({ object }) =>
+      !isLocalContext(target.context) || textAt(object, 'spec', 'type') !== 'NodePort',
   );
 
 /** Whether the API has an address that the user's machine should reach. */

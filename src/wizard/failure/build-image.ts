@@ -1,10 +1,6 @@
 import { xervCrate } from '../../base/xerv-crate.ts';
-import {
-  buildCommands,
-  buildNotes,
-  isLocalCluster,
-  localImage,
-} from '../../release/build-image.ts';
+import { isLocalContext } from '../../cluster/local-clusters.ts';
+import { buildCommands, buildNotes, localImage } from '../../release/build-image.ts';
 import type { ContainerValues } from '../../release/events.ts';
 import { policyAssignments } from '../../release/rollout/causes/container-values.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
@@ -27,7 +23,7 @@ export async function buildImage(
   const target = state.cluster?.session.target;
   const image = target && (await guideBuild(state.ui, target, architecture));
   if (!image) return undefined;
-  const policy = isLocalCluster(target) ? [] : policyAssignments(values);
+  const policy = isLocalContext(target.context) ? [] : policyAssignments(values);
   return withEdits(withAnswers(state, { image }), toEdits(policy));
 }
 
@@ -36,7 +32,7 @@ async function guideBuild(
   target: CommandTarget,
   architecture: string | undefined,
 ): Promise<string | undefined> {
-  const isLocal = isLocalCluster(target);
+  const isLocal = isLocalContext(target.context);
   let image: string | undefined;
   for (;;) {
     image = isLocal ? localImage : await askImageName(ui, image);

@@ -1,18 +1,13 @@
 import { bundledServerVersion } from '../../../base/bundled-chart.ts';
 import { advise } from '../../../cli/own-command.ts';
+import { isLocalContext } from '../../../cluster/local-clusters.ts';
 import type { Pod } from '../../../cluster/objects/objects.ts';
 import { xervContainer } from '../../../cluster/objects/xerv-workloads.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
 import type { Command } from '../../../shell/command.ts';
 import { defaultRepository, registryOf } from '../../../values/image-name.ts';
 import { getNode } from '../../../values/tree.ts';
-import {
-  adviseBuild,
-  adviseLoad,
-  isLocalCluster,
-  localImage,
-  localImageNotes,
-} from '../../build-image.ts';
+import { adviseBuild, adviseLoad, localImage, localImageNotes } from '../../build-image.ts';
 import {
   type ContainerValues,
   containerValues,
@@ -450,7 +445,7 @@ function adviseOwnBuild({ pod, values }: FailedPull, context: CauseContext): str
     // A local cluster gets the image without a pull, so its policy can stay.
     upgradeWithImage(
       context,
-      values && !isLocalCluster(context.target) ? values : xervValues,
+      values && !isLocalContext(context.target.context) ? values : xervValues,
       built,
     ),
   );

@@ -1,6 +1,6 @@
-import { ownCommand } from '../cli/own-command.ts';
+import { advise, ownCommand } from '../cli/own-command.ts';
 import type { RevisionMark, RevisionName } from '../cluster/types.ts';
-import type { ReleaseEvent } from '../release/events.ts';
+import type { Diagnosis, ReleaseEvent } from '../release/events.ts';
 import {
   concludeCancelled,
   concludeFailed,
@@ -11,6 +11,7 @@ import {
 import { askXerv } from '../release/pods/ask-xerv.ts';
 import { finishRollback, rollBackTo } from '../release/record/describe-state.ts';
 import type { AdviceContext } from '../release/rollout/causes/possible-cause.ts';
+import { onlyPulls } from '../release/rollout/causes/pull.ts';
 import { releaseShape } from '../release/rollout/read-snapshot.ts';
 import { describeServing } from '../release/rollout/rollout-state.ts';
 import { type WatchOptions, type WatchResult, watchRollout } from '../release/rollout/watch.ts';
@@ -162,8 +163,10 @@ async function* concludeUnready(
         ],
       });
     case 'failing':
-    case 'timeout':
-      await markRevision(attempt, failureMark);
+    case 'timeout': {
+      const isPulling = onlyPulls(result.diagnoses);
+      if (!isPulling) await markRevision(attempt, failureMark);
+      const advice = isPulling ? adviseOnPull(attempt) : rollbackAdvice(attempt);
       return yield* concludeFailed(deps.writes.any(), {
         message: failureMessage(result, change),
         state: `${describeServing(result.state)}${noRollback(change)}`,
@@ -171,19 +174,31 @@ async function* concludeUnready(
         brief: {
           quotedCause: result.diagnoses[0]?.message,
           // A pod that cannot write its data looks healthy, so no later status outdates that failure.
-          unready: failureMark === 'failed' ? describeUnready(attempt) : undefined,
+          unready: failureMark === 'failed' ? describeUnready(attempt, advice) : undefined,
         },
-        next: [status, ...rollbackAdvice(attempt)],
+        next: [status, ...advice],
       });
+    }
   }
 }
 
-function describeUnready(attempt: Attempt) {
+/** Waiting is enough, so this never advises an uninstall. */
+function adviseOnPull(attempt: Attempt): string[] {
+  const { change } = attempt;
+  if (change.action === 'restart') return [];
+  const waitAgain =
+    change.action === 'rollback'
+      ? finishRollback(change.target, change.revision)
+      : advise('Keep waiting', ownCommand(change.target, 'upgrade', '--timeout', '30m'));
+  return [waitAgain, ...(change.workingRevision === undefined ? [] : rollbackAdvice(attempt))];
+}
+
+function describeUnready(attempt: Attempt, undoAdvice: readonly string[]) {
   const revision = ownRevision(attempt)?.revision;
   const stepsLeft = (attempt.progress.laterSteps ?? [])
     .filter(({ members }) => members?.kind !== 'wait')
     .map(({ name }) => name);
-  return revision ? { revision, undoAdvice: rollbackAdvice(attempt), stepsLeft } : undefined;
+  return revision ? { revision, undoAdvice, stepsLeft } : undefined;
 }
 
 /** Returns the record that this change may mark. A command that changes nothing has no consent to write. */
@@ -201,10 +216,14 @@ async function markRevision(attempt: Attempt, mark: RevisionMark): Promise<void>
   if (record && attempt.change.action !== 'restart') await attempt.deps.releases.mark(record, mark);
 }
 
-/** A revision whose Job has failed still ran, so without this mark a bare `rollback` would deploy it again. */
-export async function markUndone(attempt: Attempt): Promise<void> {
+/**
+ * A revision whose Job has failed still ran, so without this mark a bare `rollback` would deploy it again.
+ * A revision that only waited for a pull has no mark yet, and will now never run.
+ */
+export async function markUndone(attempt: Attempt, diagnoses: readonly Diagnosis[]): Promise<void> {
   const { createdRevision, rollout } = attempt.progress;
   if (createdRevision && rollout) await markRevision(attempt, 'undone');
+  else if (onlyPulls(diagnoses)) await markRevision(attempt, 'failed');
 }
 
 function failureMessage(
@@ -212,7 +231,10 @@ function failureMessage(
   { timeoutSeconds }: Change,
 ): string {
   const [diagnosis] = result.diagnoses;
-  if (result.kind === 'failing') return `The rollout failed: ${diagnosis?.message ?? 'see below'}`;
+  // The user can give up the wait for a pull.
+  const ending = onlyPulls(result.diagnoses) ? 'is not finished' : 'failed';
+  if (result.kind === 'failing')
+    return `The rollout ${ending}: ${diagnosis?.message ?? 'see below'}`;
   const waiting = `still waiting for ${result.state.waitingFor.join('; ') || 'the cluster'}`;
   return `The rollout did not finish within ${timeoutSeconds} s: ${diagnosis?.message ?? waiting}`;
 }

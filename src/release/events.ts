@@ -29,6 +29,8 @@ export const changesFirst = Symbol('changesFirst');
 export const scriptedPaths = Symbol('scriptedPaths');
 export const uncordon = Symbol('uncordon');
 export const readyFix = Symbol('readyFix');
+export const isPulling = Symbol('isPulling');
+export const refusal = Symbol('refusal');
 
 export type Assignment = readonly [path: Path, value: Scalar];
 
@@ -77,6 +79,10 @@ export interface Diagnosis {
   readonly [readyFix]?: { readonly step: string; readonly assignments: readonly Assignment[] };
   /** The advice, with its command, if cordoned nodes would have room for the pod. `next` begins with it. */
   readonly [uncordon]?: string;
+  /** Set if the pod only waits for an image that its node is pulling. */
+  readonly [isPulling]?: true;
+  /** The masked words with which a provisioner last refused the PVC. */
+  readonly [refusal]?: string | undefined;
   /** The values behind the part of the pod that has failed. */
   readonly values?: readonly NamedValue[];
   /** Other values that differ from a revision that ran. They need not be the cause. */

@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { commandTable } from '../cli/command-table.ts';
 import type { Plan } from '../plan/plan.ts';
-import { containerLog, type Diagnosis } from '../release/events.ts';
+import { containerLog, type Diagnosis, isPulling } from '../release/events.ts';
 import type { OutcomeEvent } from '../release/outcome.ts';
 import { quoteLog } from '../release/rollout/causes/possible-cause.ts';
 import { describeValues, withCurrentLines } from '../release/rollout/name-values.ts';
@@ -11,6 +11,8 @@ import { type Call, unpack } from '../shell/command.ts';
 
 /** Drops the advice to inspect or delete a failed pod, or to read its log. The evidence stays. */
 export function withoutPodAdvice(diagnosis: Diagnosis): Diagnosis {
+  if (diagnosis[isPulling])
+    return { ...diagnosis, next: 'Run your command again with a longer --timeout.' };
   const lines = diagnosis.next.split('\n').filter((line) => line !== '' && !needsPod(line));
   return { ...diagnosis, next: lines.join('\n') || 'Fix the cause, then run your command again.' };
 }

@@ -28,6 +28,7 @@ import {
 import { describePod } from '../../release/rollout/pod-state.ts';
 import { restartedAt } from '../../release/rollout/pod-template.ts';
 import { addDetails, readSnapshot, releaseShape } from '../../release/rollout/read-snapshot.ts';
+import { withKubeletMessage } from '../../release/rollout/rollout-state.ts';
 import { extendWaits } from '../../release/rollout/slow-cluster.ts';
 import { isPodReady, type RunningWorkload } from '../../release/rollout/snapshot.ts';
 import { findUnproven } from '../../release/rollout/staying-up.ts';
@@ -162,7 +163,7 @@ async function* awaitReplacement(
       const pauses = pod ? [{ pod, seconds: pauseSecondsOf(owner) }] : [];
       yield* timeLimit.allowFor(pauses, time);
       yield progressNews({
-        activity: describePauses(pauses) ?? describeState(name, current.value),
+        activity: describePauses(pauses) ?? describeState(name, current.value, context),
       });
 
       const snapshot = await addDetails(api, namespace, read.value, signal);
@@ -186,8 +187,11 @@ async function* awaitReplacement(
   return explainTimeout(attempt, name, problem, context);
 }
 
-const describeState = (name: string, pod: Pod | undefined): string =>
-  `${name}: ${pod ? describePod(pod, true, 0).reason : 'not created yet'}`;
+function describeState(name: string, pod?: Pod, context?: CauseContext): string {
+  if (!pod) return `${name}: not created yet`;
+  const state = describePod(pod, true, 0);
+  return `${name}: ${(context ? withKubeletMessage(state, pod, context.snapshot) : state).reason}`;
+}
 
 /** Leaves out the causes of other pods, which may be broken until their turn. */
 const aboutPod = (name: string, causes: readonly PossibleCause[]): PossibleCause[] =>

@@ -11,7 +11,7 @@ import { findBlockedUpdates, findStuckPods } from './causes/old-pods.ts';
 import type { AdviceContext, CauseContext, PossibleCause } from './causes/possible-cause.ts';
 import { findPreparationCauses } from './causes/preparation.ts';
 import { findSchedulingCauses } from './causes/scheduling.ts';
-import { unreadyCause } from './causes/unready.ts';
+import { findUnreadyCauses } from './causes/unready.ts';
 import { withPodsAhead } from './movement.ts';
 import { nameValues } from './name-values.ts';
 import {
@@ -82,7 +82,7 @@ function podCauses(workload: WorkloadSnapshot, context: CauseContext): PossibleC
       ];
       return clear.length > 0
         ? clear.map((one) => waitingForController(one, pod, context))
-        : [unreadyCause(pod, context)];
+        : findUnreadyCauses(pod, context);
     });
 }
 

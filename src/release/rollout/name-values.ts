@@ -21,6 +21,7 @@ import {
 } from './causes/container-values.ts';
 import type { CauseContext, FailingValues, PossibleCause } from './causes/possible-cause.ts';
 import { templateOf, valueOfField } from './pod-fields.ts';
+import { containersOf } from './pod-state.ts';
 
 /** Adds the values to a diagnosis: as data, and as the first lines of its advice. */
 export function nameValues(found: PossibleCause, context: CauseContext): PossibleCause {
@@ -49,13 +50,19 @@ export function nameValues(found: PossibleCause, context: CauseContext): Possibl
   const advice = [...describeValues(diagnosis), diagnosis.next];
   if (!diagnosis.next && paths.length === 0)
     advice.push(`See why: ${kubectlCommand(target, 'describe', 'pod', pod.metadata.name)}`);
-  const runsXervImage = !container || hasXervImage(valuesOfContainer(pod, container, context));
   const mayBeImage = ['crash-loop', 'not-ready'].includes(diagnosis.cause) && changes.some(isImage);
-  if (mayBeImage && runsXervImage)
+  if (mayBeImage && failsInXervImage(pod, container, context))
     advice.push(
       advise('Or try another image', upgradeWithImage(context, xervValues, 'REPOSITORY:TAG')),
     );
   return { ...found, diagnosis: { ...diagnosis, next: advice.filter(Boolean).join('\n') } };
+}
+
+/** An image cannot be the cause before its container has started, or once that container is ready. */
+function failsInXervImage(pod: Pod, container: string | undefined, context: CauseContext): boolean {
+  const unready = containersOf(pod).filter(({ ready, state }) => state.running && !ready);
+  const suspects = container ? [container] : unready.map(({ name }) => name);
+  return suspects.some((name) => hasXervImage(valuesOfContainer(pod, name, context)));
 }
 
 export type ValuesContext = Pick<CauseContext, 'snapshot' | 'failing'>;

@@ -15,7 +15,7 @@ export const isOutdated = Symbol('isOutdated');
 export interface PodState {
   readonly name: string;
   readonly state: 'ready' | 'starting' | 'pending' | 'failing' | 'terminating';
-  /** Such as "image being pulled" or "CrashLoopBackOff", or the kubelet's own words. */
+  /** Such as "waiting for its PVC" or "CrashLoopBackOff", or the kubelet's own words. */
   readonly reason: string;
   readonly node?: string;
   readonly restarts: number;
@@ -68,37 +68,48 @@ function judgePod(
   if (hasEnded(pod)) return { state: 'failing', reason: endReason(pod) };
   const failing = containersOf(pod).map(failureOf).find(Boolean);
   if (failing) return { state: 'failing', reason: failing };
-  const scheduled = conditionOf(pod.status, 'PodScheduled');
-  if (!pod.spec.nodeName && scheduled?.status !== 'True')
-    return pendingState(scheduled, hasBoundClaims(pod, claims));
+  if (lacksNode(pod)) return { state: 'pending', reason: pendingReason(pod, claims) };
   return { state: 'starting', reason: startingReason(pod) };
 }
 
-function hasBoundClaims({ spec }: Pod, claims: readonly PersistentVolumeClaim[]): boolean {
-  const names = spec.volumes.flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? []);
-  const bound = claims
-    .filter(({ status }) => status.phase === 'Bound')
-    .map(({ metadata }) => metadata.name);
-  return names.length > 0 && names.every((name) => bound.includes(name));
+const lacksNode = ({ spec, status }: Pod): boolean =>
+  !spec.nodeName && !conditionOf(status, 'PodScheduled', 'True');
+
+/** The scheduler's words for a pod that it turns down because of a PVC. */
+const aboutClaim = /persistentvolumeclaim|persistent volumes/i;
+
+/** The scheduler sets this on a PVC that waits for its first consumer, once it has found a node for that pod. */
+const selectedNode = 'volume.kubernetes.io/selected-node';
+
+const claimsAmong = (pod: Pod, claims: readonly PersistentVolumeClaim[]) =>
+  claims.filter(({ metadata }) => claimsOfPod(pod).includes(metadata.name));
+
+/** The unbound PVCs of a pod, if only they keep it from getting a node. */
+export function findAwaitedClaims(
+  pod: Pod,
+  claims: readonly PersistentVolumeClaim[],
+): PersistentVolumeClaim[] {
+  const { reason, message } = conditionOf(pod.status, 'PodScheduled') ?? {};
+  if (!lacksNode(pod) || reason === 'SchedulingGated') return [];
+  const unbound = claimsAmong(pod, claims).filter(({ status }) => status.phase !== 'Bound');
+  const isAwaited =
+    reason === 'Unschedulable'
+      ? aboutClaim.test(message ?? '')
+      : unbound.some(({ metadata }) => metadata.annotations[selectedNode]);
+  return isAwaited ? unbound : [];
 }
 
-function pendingState(
-  scheduled:
-    | { reason?: string | null | undefined; message?: string | null | undefined }
-    | undefined,
-  isBound: boolean,
-): Pick<PodState, 'state' | 'reason'> {
-  if (scheduled?.reason === 'SchedulingGated')
-    return { state: 'pending', reason: 'held back by a scheduling gate' };
-  if (scheduled?.reason !== 'Unschedulable')
-    return { state: 'pending', reason: 'waiting for a node' };
-  const waitsForClaim = /persistentvolumeclaim|persistent volumes/i.test(scheduled.message ?? '');
+function pendingReason(pod: Pod, claims: readonly PersistentVolumeClaim[]): string {
+  const { reason, message } = conditionOf(pod.status, 'PodScheduled') ?? {};
+  if (findAwaitedClaims(pod, claims).length > 0) return 'waiting for its PVC';
+  if (reason === 'SchedulingGated') return 'held back by a scheduling gate';
+  if (reason !== 'Unschedulable') return 'waiting for a node';
+  if (!aboutClaim.test(message ?? '')) return 'fits on no node yet';
+
   // The scheduler's message stays until its next attempt, which can be minutes after the PVC is bound.
-  if (waitsForClaim && isBound) return { state: 'pending', reason: 'waiting for a node' };
-  return {
-    state: 'pending',
-    reason: waitsForClaim ? 'waiting for its PVC' : 'fits on no node yet',
-  };
+  const bound = claimsAmong(pod, claims);
+  const areAllBound = bound.length > 0 && bound.length === claimsOfPod(pod).length;
+  return areAllBound ? 'waiting for a node' : 'waiting for its PVC';
 }
 
 /** The readiness gates that keep a pod unready although all of its containers are ready. */

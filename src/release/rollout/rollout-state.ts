@@ -3,6 +3,7 @@ import type { PersistentVolumeClaim, Pod, Workload } from '../../cluster/objects
 import type { ClaimState } from '../events.ts';
 import { oneLine } from './causes/possible-cause.ts';
 import { findPreparationFailures } from './causes/preparation.ts';
+import { findOpenPull } from './causes/pull.ts';
 import { findHeldPods, type HeldPods } from './held-pods.ts';
 import { describePod, type PodState, secondsSince } from './pod-state.ts';
 import {
@@ -64,9 +65,15 @@ export function rolloutState(snapshot: Snapshot, now: number): RolloutState {
 }
 
 /** Why a starting pod gets no further, if the snapshot has its events. */
-function withKubeletMessage(state: PodState, pod: Pod, snapshot: Snapshot): PodState {
-  const failure = state.state === 'starting' && findPreparationFailures(pod, snapshot).at(-1);
-  return failure ? { ...state, reason: oneLine(failure.message) } : state;
+export function withKubeletMessage(state: PodState, pod: Pod, snapshot: Snapshot): PodState {
+  if (state.state !== 'starting') return state;
+  const failure = findPreparationFailures(pod, snapshot).at(-1);
+  if (failure) return { ...state, reason: oneLine(failure.message) };
+
+  const pull = findOpenPull(pod, snapshot);
+  if (!pull) return state;
+  const verb = pull.hasFailed ? 'failed to pull' : 'pulling';
+  return { ...state, reason: `${verb} image ${pull.image}` };
 }
 
 function isServing(pod: Pod): boolean {

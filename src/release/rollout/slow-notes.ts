@@ -30,7 +30,8 @@ export function createSlowNotes(announced: AnnouncedWaits): SlowNotes {
 
   return function* (causes, { context, time }, hasTrouble) {
     const unsettled = causes.filter(({ settles }) => settles === 'never');
-    const ids = unsettled.flatMap((cause) => [cause.key, stageOf(cause)]);
+    // A cause that settles counts, too, because a refused PVC changes between both kinds.
+    const ids = causes.flatMap((cause) => [cause.key, stageOf(cause)]);
     starts = new Map(ids.map((id) => [id, starts.get(id) ?? time]));
     const hasLasted = (id: string) => time - (starts.get(id) ?? time) >= slowMilliseconds;
     const slow = hasTrouble ? [] : unsettled.filter(({ key }) => hasLasted(key));

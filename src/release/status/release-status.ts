@@ -83,7 +83,7 @@ export interface ReleaseStatus {
   readonly [isInDoubt]?: boolean;
   /** Set if another command may still be at work on an unfinished change. That change is then a notice, and no problem. */
   readonly [isUnderWay]?: boolean | undefined;
-  /** Set if the newest revision only waits for a trouble of the cluster. It keeps its exit code, but is not shown as failed. */
+  /** Set if the newest revision only waits for a pull or a trouble of the cluster. It keeps its exit code, but is not shown as failed. */
   readonly [onlyWaits]?: boolean | undefined;
   /** Set if another workload serves in XERV's place. */
   readonly [otherWorkload]?: OtherWorkload | undefined;

@@ -20,6 +20,7 @@ import {
   stateOf,
 } from '../record/working-revisions.ts';
 import type { PossibleCause } from '../rollout/causes/possible-cause.ts';
+import { onlyPulls } from '../rollout/causes/pull.ts';
 import { findPossibleCauses } from '../rollout/diagnose.ts';
 import { withoutPause } from '../rollout/pauses.ts';
 import { looksWrong } from '../rollout/read-snapshot.ts';
@@ -194,7 +195,14 @@ function judgeRelease(installed: Installed, judged: PodJudgement): ReleaseJudgem
   if (!newest || !revisions)
     return { health, summary: hidden ?? pods, ...found, problems: failures };
 
-  const newestVerdict = judgeRevision(revisions, podHealth.health, target, judged.trouble);
+  const isPulling = onlyPulls(judged.possibleCauses.map(({ diagnosis }) => diagnosis));
+  const newestVerdict = judgeRevision(
+    revisions,
+    podHealth.health,
+    target,
+    judged.trouble,
+    isPulling,
+  );
   if (newestVerdict.isFailing) health = 'failing';
   const mayBeRunning = health !== 'failing' && mayBeUnderWay(snapshot, podHealth, installed.now);
   const unfinishedChanges = unfinishedProblems(
@@ -205,9 +213,10 @@ function judgeRelease(installed: Installed, judged: PodJudgement): ReleaseJudgem
   );
   if (health === 'healthy' && unfinishedChanges.length > 0) health = 'progressing';
 
-  // The summary of a failed revision or an unfinished uninstall names its fault already.
+  // The summary of a failed or waiting revision, or of an unfinished uninstall, names its fault already.
   const isNamed =
     ['failed', 'uninstalling'].includes(newest.status) ||
+    (newestVerdict.isWaiting && failures.length === 0) ||
     (newestVerdict.isFailing && newestVerdict.rollout.state === 'failed');
   const fault = isNamed ? undefined : (failures[0]?.message ?? hidden);
   const summary = fault ?? `${newestVerdict.summary} ${pods}`;

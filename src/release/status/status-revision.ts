@@ -25,7 +25,7 @@ export interface RevisionStatus {
 export interface JudgedRevision {
   readonly rollout: RevisionStatus;
   readonly isFailing: boolean;
-  /** Set if it only waits for a trouble of the cluster to pass. Scripts still see a failure. */
+  /** Set if it only waits for a pull, or for a trouble of the cluster to pass. */
   readonly isWaiting?: true;
   readonly summary: string;
   readonly notices: readonly string[];
@@ -40,12 +40,16 @@ const awaited: Readonly<Partial<Record<Diagnosis['cause'], string>>> = {
   'no-sandbox': 'a pod’s sandbox',
 };
 
-/** What `status` says about the newest revision, given the health of its pods. */
+/**
+ * What `status` says about the newest revision, given the health of its pods.
+ * @param isPulling whether the pods only wait for images that are on their way
+ */
 export function judgeRevision(
   revisions: Revisions,
   health: Health,
   target: Target,
   trouble?: AwaitedTrouble,
+  isPulling = false,
 ): JudgedRevision {
   const { newest, serving, isUnfinished = false } = revisions;
   const back = ranBefore(revisions);
@@ -56,6 +60,17 @@ export function judgeRevision(
   const undoAdvice =
     back === undefined ? [] : [rollBackTo(target, back, skippedRevisions(revisions, back))];
   const isDeployed = newest.status === 'deployed';
+
+  if (isPulling && isDeployed && stateOf(revisions, newest.revision) === 'unknown') {
+    const isOverdue = health === 'failing';
+    return {
+      rollout: { ...rollout, state: 'unknown' },
+      isFailing: isOverdue,
+      isWaiting: true,
+      summary: describeWaiting(revisions, 'an image'),
+      notices: isOverdue ? undoAdvice.map((advice) => `If you cannot wait: ${advice}`) : [],
+    };
+  }
 
   // A killed job leaves no mark, and by now no older pod may serve.
   if (state === 'unknown' && isDeployed && health === 'failing' && back !== undefined) {
@@ -74,7 +89,7 @@ export function judgeRevision(
   }
   if (trouble && failsNow && stateOf(revisions, newest.revision) !== 'failed') {
     const goal = awaited[trouble.diagnosis.cause] ?? 'the cluster to accept its pods';
-    const summary = `Revision ${newest.revision} waits for ${goal}; revision ${serving} still serves.`;
+    const summary = describeWaiting(revisions, goal);
     const notice = [
       describeOutlook(trouble),
       ...undoAdvice.map((advice) => `If the cause stays: ${advice}`),
@@ -92,6 +107,11 @@ export function judgeRevision(
     '\n',
   );
   return { rollout, isFailing: false, summary: recorded, notices: [notice] };
+}
+
+function describeWaiting({ newest, serving }: Revisions, goal: string): string {
+  const serves = serving === undefined ? '' : `; revision ${serving} still serves`;
+  return `Revision ${newest.revision} waits for ${goal}${serves}.`;
 }
 
 /** Only the cluster's webhooks and plugins know whether a changed value is harmless. So with one, this promises nothing. */

@@ -4,7 +4,7 @@ import type { Line } from '../../plain/line.ts';
 import { formatLogText } from '../../plain/log-lines.ts';
 import { createPalette } from '../../plain/palette.ts';
 import { wrapForScreen } from '../../plain/wrap.ts';
-import { containerLog, type Diagnosis } from '../../release/events.ts';
+import { containerLog, type Diagnosis, refusal } from '../../release/events.ts';
 import { unpack } from '../../shell/command.ts';
 
 /** The palette for texts on a screen, which adds the colours itself. */
@@ -31,10 +31,10 @@ function readLog(diagnosis: Diagnosis) {
   return { log, errorAt };
 }
 
-/** The last line of the log that reports an error. */
+/** The last line of the log that reports an error, or a provisioner's refusal. */
 export function errorLineOf(diagnosis: Diagnosis): string | undefined {
   const { log, errorAt } = readLog(diagnosis);
-  return errorAt === undefined ? undefined : log[errorAt];
+  return errorAt === undefined ? diagnosis[refusal] : log[errorAt];
 }
 
 /**

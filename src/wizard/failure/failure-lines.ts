@@ -1,7 +1,7 @@
 import type { Problem } from '../../base/errors.ts';
 import { adviceForKeys } from '../../cli/own-command.ts';
 import type { Line } from '../../plain/line.ts';
-import { type Diagnosis, rejectedPipeline, uncordon } from '../../release/events.ts';
+import { type Diagnosis, isPulling, rejectedPipeline, uncordon } from '../../release/events.ts';
 import { describeCopies } from '../../release/file-copies.ts';
 import { isAboutImage } from '../../release/rollout/causes/image.ts';
 import {
@@ -78,6 +78,7 @@ function onlyOnce(): (text: string) => boolean {
 /** The advice that no option of the menu carries out. */
 function manualAdvice(diagnosis: Diagnosis): string[] {
   if (diagnosis[uncordon]) return [diagnosis[uncordon]];
+  if (diagnosis[isPulling]) return [diagnosis.next];
   const definition = diagnosis[rejectedPipeline];
   if (definition) return [`Correct ${definition}, then try again.`];
   const values = describeValues(diagnosis);

@@ -1,8 +1,10 @@
 import { exitCodes } from '../../base/exit-codes.ts';
+import { capitalise } from '../../base/text.ts';
 import { formatLines } from '../../plain/line.ts';
 import { readLiveState } from '../../plan/target/live-state.ts';
 import { rejectedPipeline } from '../../release/events.ts';
 import { nameSkipped } from '../../release/record/skipped-revisions.ts';
+import { onlyPulls } from '../../release/rollout/causes/pull.ts';
 import { withCurrentFiles } from '../files/reread-files.ts';
 import { endingOf } from '../follow.ts';
 import { showLogs } from '../home/inspect.ts';
@@ -16,7 +18,7 @@ import { detailsKey, type KeyAction, type Option, roomyRows } from '../ui.ts';
 import { noColors } from './evidence.ts';
 import { failureLines } from './failure-lines.ts';
 import { editablePlaces, openFile, openOption } from './open-file.ts';
-import { awaitsUncordon, repairs } from './rollout-fixes.ts';
+import { hintOnRetry, repairs } from './rollout-fixes.ts';
 
 const imageKey: KeyAction = { id: 'image', key: 'i', label: 'another image' };
 
@@ -45,10 +47,7 @@ export async function recover(
   for (;;) {
     const places = await editablePlaces(state, failure.event.diagnoses);
     const options = recoveryOptions(failure, places.map(openOption), isScripted(state));
-    const ending = failure.event.brief?.isConflict
-      ? 'stopped: someone else changed the release'
-      : 'failed';
-    const title = `${failure.title} ${ending}`;
+    const title = `${failure.title} ${describeEnding(failure)}`;
     const whole = failureLines(failure, editorProblem);
     const linesAt = (rows: number) =>
       state.context.terminal.draws
@@ -89,6 +88,11 @@ export async function recover(
     failure = result ?? failure;
     if (result) selected = undefined;
   }
+}
+
+function describeEnding({ event }: Failure): string {
+  if (event.brief?.isConflict) return 'stopped: someone else changed the release';
+  return onlyPulls(event.diagnoses) ? 'is not finished' : 'failed';
 }
 
 /** Numbered lines show the whole failure, so they need no key for the details. */
@@ -155,12 +159,13 @@ function recoveryOptions(
     return [leave, { ...retry, hint: 'Review your change against the release as it is now.' }];
 
   const skips = skippedRevisions.length > 0 && { hint: `Skips ${nameSkipped(skippedRevisions)}.` };
-  const retriesFirst = awaitsUncordon(event.diagnoses) && !isPiped;
+  const hint = isPiped ? undefined : hintOnRetry(event.diagnoses);
+  const retriesFirst = hint !== undefined;
   const later = event.diagnoses.some((one) => one[rejectedPipeline])
     ? [retry, edit]
     : [edit, retry];
   return [
-    ...(retriesFirst ? [{ ...retry, hint: 'Once you have uncordoned the nodes.' }] : []),
+    ...(retriesFirst ? [{ ...retry, hint: `${capitalise(hint)}.` }] : []),
     ...(workingRevision === undefined || !hasTouched
       ? []
       : [{ value: 'rollback', label: `Roll back to revision ${workingRevision}`, ...skips }]),

@@ -6,6 +6,7 @@ import {
   uncordon,
 } from '../../release/events.ts';
 import { isAboutImage, lacksDefaultImage } from '../../release/rollout/causes/image.ts';
+import { onlyPulls } from '../../release/rollout/causes/pull.ts';
 import { type WizardState, withChoices } from '../state.ts';
 import { buildImage } from './build-image.ts';
 import { changeImage, changeMemory } from './change-container.ts';
@@ -31,6 +32,12 @@ export const isOutOfMemory = ({ cause }: Diagnosis): boolean => cause === 'out-o
 /** Whether the pods only wait for cordoned nodes, so that neither a value nor a rollback helps. */
 export const awaitsUncordon = (diagnoses: readonly Diagnosis[]): boolean =>
   diagnoses.length > 0 && diagnoses.every((diagnosis) => uncordon in diagnosis);
+
+/** Says when or why to try again, if that is all it takes. */
+export function hintOnRetry(diagnoses: readonly Diagnosis[]): string | undefined {
+  if (awaitsUncordon(diagnoses)) return 'once you have uncordoned the nodes';
+  return onlyPulls(diagnoses) ? 'keep waiting for the pull' : undefined;
+}
 
 /** Whether the values make the container, unlike an injected sidecar. */
 export const isChangeable = (diagnosis: Diagnosis): boolean =>

@@ -3,7 +3,7 @@ import { manualChoicesOf } from '../../plan/status/status-manual-changes.ts';
 import { isPending } from '../../release/record/release-state.ts';
 import { faults, isUnderWay, onlyWaits } from '../../release/status/release-status.ts';
 import { isApiKeyEnabled } from '../../values/api-key.ts';
-import { awaitsUncordon, repairs } from '../failure/rollout-fixes.ts';
+import { awaitsUncordon, hintOnRetry, repairs } from '../failure/rollout-fixes.ts';
 import { askCallers, opensApi } from '../questions/ask-callers.ts';
 import { changeSetting } from '../questions/settings.ts';
 import type { Failure, ReviewResult, Switched } from '../results.ts';
@@ -158,9 +158,7 @@ const repairEntries: readonly Entry[] = [
   {
     label: 'Try again',
     hint: ({ status, isScripted }) =>
-      awaitsUncordon(status.diagnoses) && !isScripted
-        ? 'once you have uncordoned the nodes'
-        : 'once you have removed the cause',
+      (!isScripted && hintOnRetry(status.diagnoses)) || 'once you have removed the cause',
     isOffered: (situation) =>
       needsRepair(situation) &&
       !lacksObjects(situation) &&

@@ -105,7 +105,6 @@ describe('Released volumes', () => {
         message: expect.stringContaining('PersistentVolume disk-1 is Released'),
         next: expect.stringContaining('kubectl --context lab patch pv disk-1 disk-2'),
       },
-      { message: 'xerv-0 is not ready: waiting for its PVC' },
     ]);
     expect(diagnose(snapshot, { target, now })[0]?.message).toContain('no free PersistentVolume');
     expect(describePod(pod, true, now, [makeClaim('a', { phase: 'Bound' })]).reason).toBe(

@@ -5,13 +5,20 @@ import {
   releasedRemedies,
 } from '../../../checks/shared/released-volumes.ts';
 import { advise, ownCommand } from '../../../cli/own-command.ts';
-import type { PersistentVolumeClaim } from '../../../cluster/objects/objects.ts';
+import type { Event, PersistentVolumeClaim } from '../../../cluster/objects/objects.ts';
 import { claimName } from '../../../cluster/objects/stateful-set-claims.ts';
 import { kubectlCommand, onCluster } from '../../../shell/cluster-commands.ts';
 import type { Path } from '../../../values/tree.ts';
+import { refusal } from '../../events.ts';
 import { xervWorkloads } from '../snapshot.ts';
 import { upgradeWithValues } from './container-values.ts';
-import { type CauseContext, eventsOf, type PossibleCause, quoteEvent } from './possible-cause.ts';
+import {
+  type CauseContext,
+  eventsOf,
+  oneLine,
+  type PossibleCause,
+  quoteEvent,
+} from './possible-cause.ts';
 
 /** Finds why a PVC gets no volume. Waiting for its pod (WaitForFirstConsumer) is normal. */
 export function findClaimCauses(
@@ -33,6 +40,7 @@ export function findClaimCauses(
         message: `${name} gets no volume: ${found.message}`,
         evidence: [...found.evidence, ...classEvidence(context)],
         next: found.next ?? describeCommand(name, context),
+        ...(found.refusal && { [refusal]: found.refusal }),
       },
     },
   ];
@@ -44,7 +52,10 @@ interface ClaimFailure extends Pick<PossibleCause, 'settles' | 'isTrouble'> {
   readonly group?: string;
   readonly evidence: readonly string[];
   readonly next?: string;
+  readonly refusal?: string;
 }
+
+const classNotFound = /storageclass(?:\.storage\.k8s\.io)? "([^"]*)" not found/i;
 
 function lostVolume(claim: PersistentVolumeClaim): ClaimFailure {
   return {
@@ -73,15 +84,9 @@ function unbound(claim: PersistentVolumeClaim, context: CauseContext): ClaimFail
 
   if (!newest) return undefined;
   const said = newest.message ?? '';
-  // This event also appears while a healthy provisioner works.
-  if (newest.reason === 'ExternalProvisioning')
-    return {
-      settles: 'never',
-      message: 'its provisioner has not created one yet',
-      evidence: [quoteEvent(newest)],
-    };
+  if (newest.reason === 'ExternalProvisioning') return awaitedProvisioner(newest, events);
 
-  const missing = /storageclass(?:\.storage\.k8s\.io)? "([^"]*)" not found/i.exec(said);
+  const missing = classNotFound.exec(said);
   if (missing) return missingClass(claim, missing[1] ?? '', [quoteEvent(newest)], context);
   if (/no storage class is set/i.test(said))
     return { settles: 'now', ...withoutClass(claim, context), evidence: [quoteEvent(newest)] };
@@ -92,11 +97,30 @@ function unbound(claim: PersistentVolumeClaim, context: CauseContext): ClaimFail
       evidence: [quoteEvent(newest)],
       next: `Create a PersistentVolume of that class, or free one that is Released; the PVC then binds by itself. See them all: ${kubectlCommand({ ...context.target, namespace: '' }, 'get', 'pv')}`,
     };
+  return { settles: 'claim', ...failedProvisioner(newest) };
+}
+
+const failedProvisioner = (event: Event): Omit<ClaimFailure, 'settles'> => ({
+  isTrouble: event.reason === 'ProvisioningFailed',
+  message: 'the provisioner failed',
+  evidence: [quoteEvent(event)],
+  refusal: oneLine(event.message),
+});
+
+/**
+ * Kubernetes repeats its routine event every 15 s, whether the provisioner works or has refused. So the
+ * last refusal stays in sight, but it ends no wait: the next try may be under way.
+ */
+function awaitedProvisioner(routine: Event, events: readonly Event[]): ClaimFailure {
+  // The routine event proves that the class exists by now.
+  const refused = events.findLast(
+    ({ reason, message }) => reason === 'ProvisioningFailed' && !classNotFound.test(message ?? ''),
+  );
+  if (refused) return { settles: 'never', ...failedProvisioner(refused) };
   return {
-    settles: 'claim',
-    isTrouble: newest.reason === 'ProvisioningFailed',
-    message: 'the provisioner failed',
-    evidence: [quoteEvent(newest)],
+    settles: 'never',
+    message: 'its provisioner has not created one yet',
+    evidence: [quoteEvent(routine)],
   };
 }
 

@@ -15,8 +15,8 @@ import type { CauseContext, PossibleCause } from './possible-cause.ts';
 export function withMeshCutOff(found: PossibleCause, context: CauseContext): PossibleCause {
   const { suspect, diagnosis } = found;
   const { meshCutOff } = context;
-  if (!meshCutOff || !suspect || !['not-ready', 'crash-loop'].includes(diagnosis.cause))
-    return found;
+  if (!meshCutOff || !suspect || suspect.isBlameless) return found;
+  if (!['not-ready', 'crash-loop'].includes(diagnosis.cause)) return found;
   const awaitsProxy = containersOf(suspect.pod).some(
     ({ name, ready }) => Object.hasOwn(asksForProxy, name) && !ready,
   );

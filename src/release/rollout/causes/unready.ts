@@ -4,8 +4,15 @@ import { conditionOf, type Pod } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
 import { nameContainer } from '../name-container.ts';
 import { containerField } from '../pod-fields.ts';
-import { awaitedInitContainer, containersOf, describePod, findClosedGates } from '../pod-state.ts';
+import {
+  awaitedInitContainer,
+  containersOf,
+  describePod,
+  findAwaitedClaims,
+  findClosedGates,
+} from '../pod-state.ts';
 import type { Snapshot } from '../snapshot.ts';
+import { findClaimCauses } from './claim.ts';
 import {
   type CauseContext,
   containerFlag,
@@ -17,12 +24,20 @@ import {
   type PossibleCause,
   quoteEvent,
 } from './possible-cause.ts';
+import { pullCause } from './pull.ts';
 
 /**
  * The last resort for a pod that is not ready, if no other cause explains why. The pod may only be slow,
  * so this cause never ends a rollout early.
  */
-export function unreadyCause(pod: Pod, context: CauseContext): PossibleCause {
+export function findUnreadyCauses(pod: Pod, context: CauseContext): PossibleCause[] {
+  const { snapshot } = context;
+  const claims = findAwaitedClaims(pod, snapshot.claims);
+  if (claims.some((claim) => findClaimCauses(claim, context).length > 0)) return [];
+  return [pullCause(pod, snapshot) ?? unreadyCause(pod, context)];
+}
+
+function unreadyCause(pod: Pod, context: CauseContext): PossibleCause {
   const gates = findClosedGates(pod);
   if (gates.length > 0) return closedGateCause(pod, gates, context);
 
@@ -30,9 +45,9 @@ export function unreadyCause(pod: Pod, context: CauseContext): PossibleCause {
   const { name, uid } = pod.metadata;
   const container = findAwaitedContainer(pod, snapshot);
   const subject = container ? nameContainer(pod, container, snapshot) : name;
-  const { why, next, fields, isSymptom } = container
+  const { why, next, fields, isSymptom, isBlameless } = container
     ? explainContainer(pod, container, context)
-    : explainWholePod(pod, snapshot);
+    : explainWholePod(pod, context);
 
   // Without a container to suspect, any log may hold the reason.
   const logs = containersOf(pod)
@@ -44,7 +59,7 @@ export function unreadyCause(pod: Pod, context: CauseContext): PossibleCause {
     key: `${uid}/unready`,
     group: `unready ${container} ${why}`,
     settles: 'never',
-    suspect: { pod, container, fields, ...(isSymptom && { isSymptom }) },
+    suspect: { pod, container, fields, isBlameless, ...(isSymptom && { isSymptom }) },
     diagnosis: {
       cause: 'not-ready',
       object: `Pod ${name}`,
@@ -121,7 +136,12 @@ function explainContainer(
   };
 }
 
-function explainWholePod(pod: Pod, snapshot: Snapshot): Explanation {
-  const { reason } = describePod(pod, true, 0, snapshot.claims);
-  return { why: `is not ready: ${reason}`, fields: [], next: '' };
+function explainWholePod(pod: Pod, { snapshot, target }: CauseContext): Explanation {
+  const why = `is not ready: ${describePod(pod, true, 0, snapshot.claims).reason}`;
+  const claims = findAwaitedClaims(pod, snapshot.claims).map(({ metadata }) => metadata.name);
+  if (claims.length === 0) return { why, fields: [], next: '' };
+
+  // The PVCs have no events that explain them, as when those have expired.
+  const next = `See why: ${kubectlCommand(target, 'describe', 'pvc', ...claims)}`;
+  return { why, fields: [], isBlameless: true, next };
 }

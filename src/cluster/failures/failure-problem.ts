@@ -1,6 +1,7 @@
 import type { Problem } from '../../base/errors.ts';
 import { commandOf } from '../../shell/command.ts';
 import { withEntries } from '../kubeconfig/locate-entry.ts';
+import { adviseStart, localClusterOf } from '../local-clusters.ts';
 import type { ApiFailure } from '../types.ts';
 import { explainConnection } from './connection-hints.ts';
 import { type FailureContext, settingOf } from './failure-context.ts';
@@ -46,6 +47,30 @@ function grantAdvice(why: string, about: FailureContext): string {
     : explainRefusal({ reason: 'forbidden', names: [] }).next;
 }
 
+const loopbackServer = /^https?:\/\/(?:localhost|127(?:\.\d+){3}|\[::1\])(?:[:/]|$)/;
+
+/** Explains a cluster that gives no answer. A stopped VM lets a request time out, where a container refuses it. */
+function explainSilence(
+  isTimeout: boolean,
+  why: string,
+  { access, credentials }: FailureContext,
+): Problem {
+  const context = access?.context ?? credentials?.context;
+  const server = access?.server ?? '';
+  const local = localClusterOf(context ?? '');
+  const start = local && adviseStart(local);
+  const message = `The cluster${server && ` at ${server}`} ${isTimeout ? 'did not answer in time' : 'cannot be reached'}${context ? ` (context ${context})` : ''}.`;
+
+  if (isTimeout) {
+    const retry = 'Try again, or allow more time with --request-timeout.';
+    return { message, why, next: start ? `${retry}\n${start}` : retry };
+  }
+  const general = loopbackServer.test(server)
+    ? 'That address is on this machine. Start the local cluster, or the tunnel to a remote one.'
+    : 'Check that it is up, that this machine can reach it (VPN, proxy), and that the context is the right one.';
+  return { message, why, next: start ?? general };
+}
+
 /** Explains a failed request to the user: what happened, why, what to do next. */
 export function describeApiFailure(failure: ApiFailure, about: FailureContext): Problem {
   if (failure.swap) return failure.swap;
@@ -72,17 +97,8 @@ export function describeApiFailure(failure: ApiFailure, about: FailureContext): 
 
   switch (failure.kind) {
     case 'unreachable':
-      return {
-        message: `The cluster${server} cannot be reached${context}.`,
-        why,
-        next: 'Check that it is up, that this machine can reach it (VPN, proxy), and that the context is the right one.',
-      };
     case 'timeout':
-      return {
-        message: `The cluster${server} did not answer in time${context}.`,
-        why,
-        next: 'Try again, or allow more time with --request-timeout.',
-      };
+      return explainSilence(failure.kind === 'timeout', why, about);
     case 'unauthorized':
       if (anyImpersonation.test(why)) return notImpersonated(why, about);
       if (/system:anonymous/.test(why))

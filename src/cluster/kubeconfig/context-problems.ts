@@ -1,7 +1,11 @@
 import type { Problem } from '../../base/errors.ts';
 import { suggest } from '../../base/suggest.ts';
+import { adviseStart, localClusterOf } from '../local-clusters.ts';
 import { type KubeconfigFile, mergeKubeconfigs } from './kubeconfig-files.ts';
 import { locateEntry } from './locate-entry.ts';
+
+export const getKubeconfig =
+  "Start a local cluster, or get a kubeconfig from a cluster admin or your provider's CLI, and name it with --kubeconfig or KUBECONFIG.";
 
 /**
  * Finds out why a context leads to no cluster, and which file needs the correction.
@@ -23,7 +27,7 @@ export function contextProblems(
       {
         message: 'The kubeconfig has no contexts: it names no cluster.',
         why: lookedIn,
-        next: "Get one from a cluster admin or your provider's CLI, and name it with --kubeconfig or KUBECONFIG.",
+        next: getKubeconfig,
       },
     ];
   if (!context)
@@ -31,7 +35,7 @@ export function contextProblems(
       {
         message: 'The kubeconfig has no current context.',
         why: list,
-        next: `Name one with --context, or set current-context in ${files[0]?.path}.`,
+        next: `Name one with --context, or set current-context in ${files[0]?.path}. If you mean a local cluster that is stopped, start it.`,
       },
     ];
 
@@ -41,13 +45,15 @@ export function contextProblems(
     const close = matches.length > 1 ? undefined : (matches[0] ?? suggest(context, names));
     const choose = close ? `Did you mean --context ${close}?` : 'Name one of them with --context.';
     const currentIn = files.find((file) => file.config.currentContext)?.path;
+    const correct = named ? choose : `${choose} Or correct current-context in ${currentIn}.`;
+    const local = localClusterOf(context);
     return [
       {
         message: named
           ? `The kubeconfig has no context "${context}".`
           : `The kubeconfig's current context "${context}" is not in it.`,
         why: matches.length > 1 ? `These contain it: ${matches.join(', ')}.\n${lookedIn}` : list,
-        next: named ? choose : `${choose} Or correct current-context in ${currentIn}.`,
+        next: local?.losesContext ? adviseStart(local) : correct,
         where: named ? '--context' : 'current-context',
       },
     ];

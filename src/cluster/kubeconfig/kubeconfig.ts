@@ -6,7 +6,7 @@ import { type ExitCode, exitCodes } from '../../base/exit-codes.ts';
 import { contentWarning, describeContent, findHiddenContent } from '../../base/hidden-content.ts';
 import type { Environment } from '../process/child-environment.ts';
 import type { ClusterAccess } from '../types.ts';
-import { contextProblems } from './context-problems.ts';
+import { contextProblems, getKubeconfig } from './context-problems.ts';
 import {
   findKubeconfigFiles,
   type KubeconfigFile,
@@ -229,11 +229,9 @@ function noKubeconfig(request: AccessRequest, location: KubeconfigLocation): Pro
   if (content) return describeContent('KUBECONFIG');
   const { env, root = '/' } = location;
   const found = serverKubeconfigs.map((path) => join(root, path)).find((path) => existsSync(path));
-  const general =
-    "Get one from a cluster admin or your provider's CLI, and name it with --kubeconfig or KUBECONFIG.";
   const forSudo =
     'sudo looks in the home directory of root. Run this without sudo, or name your file with --kubeconfig.';
-  const advice = env.SUDO_USER ? forSudo : general;
+  const advice = env.SUDO_USER ? forSudo : getKubeconfig;
   return {
     message: 'There is no kubeconfig, so there is no cluster to talk to.',
     why: `Looked for ${paths.join(', ')}.`,

@@ -53,6 +53,7 @@ export function findProgram(
     found: false,
     problem: {
       message: `${name} is not on the PATH.`,
+      why: `A shell alias does not count. If the program has another name or place, set ${override} to its path.`,
       next: installationHelp(name, env, platform),
     },
   };

@@ -85,3 +85,46 @@ test.each<[ApiFailure['kind'], string, RegExp, RegExp]>([
   expect(problem.why).toContain(message);
   expect(printed(problem.next)).toMatch(next);
 });
+
+function failureOf(kind: ApiFailure['kind'], context: string, server: string) {
+  // The first request of a command gives the context only with the credentials.
+  const about = {
+    doing: 'ask',
+    access: { server, context: undefined },
+    credentials: { context, kubeconfig: undefined },
+  };
+  return printed(describeApiFailure({ kind, message: 'dial tcp: connection refused' }, about));
+}
+
+test.each([
+  ['kind-my-dev', 'docker start my-dev-control-plane'],
+  ['k3d-my-dev', 'k3d cluster start my-dev'],
+  ['minikube', 'minikube start -p minikube'],
+  ['docker-desktop', 'docker desktop start'],
+  ['rancher-desktop', 'rdctl start'],
+  ['orbstack', 'orb start k8s'],
+  ['colima', 'colima start -p default'],
+  ['colima-work', 'colima start -p work'],
+])('names the stopped cluster %s, and says how to start it', (context, command) => {
+  const { message, next } = failureOf('unreachable', context, 'https://127.0.0.1:1');
+
+  expect(message).toBe(
+    `The cluster at https://127.0.0.1:1 cannot be reached (context ${context}).`,
+  );
+  expect(next?.split('\n').at(-1)).toBe(command);
+  expect(next).not.toContain('VPN');
+});
+
+test.each<[ApiFailure['kind'], string, string, RegExp]>([
+  ['unreachable', 'minikube', 'https://192.0.2.2:8443', /minikube start/],
+  ['timeout', 'minikube', 'https://192.0.2.2:8443', /--request-timeout.*minikube start/s],
+  ['unreachable', 'default', 'https://127.0.0.1:6443', /Start the local cluster, or the tunnel/],
+  ['unreachable', 'default', 'https://[::1]:6443', /Start the local cluster, or the tunnel/],
+  ['unreachable', 'default', 'https://localhost.example', /VPN/],
+  ['timeout', 'default', 'https://192.0.2.2:6443', /--request-timeout\.$/],
+])('%s: the advice fits the context %s at %s', (kind, context, server, advice) => {
+  const { message, next } = failureOf(kind, context, server);
+
+  expect(message).toContain(`(context ${context})`);
+  expect(next).toMatch(advice);
+});

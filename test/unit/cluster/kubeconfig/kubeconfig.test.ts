@@ -165,6 +165,25 @@ describe('refuses', () => {
     });
   });
 
+  test.each([
+    ['names it', work, 'minikube', /minikube start -p minikube/],
+    ['has other contexts', work.replace('current-context: work', ''), undefined, /local cluster/],
+    ['has no other context', '', undefined, /local cluster/],
+  ])(
+    'the context that “minikube stop” has removed, if the user %s',
+    async (_, file, context, next) => {
+      await put('home/.kube/config', file);
+      const error = await refusal(resolve({ ...(context && { context }) }));
+      expect(printed(error.problems[0]?.next)).toMatch(next);
+    },
+  );
+
+  test('the context of a deleted kind cluster, without a command that cannot start it', async () => {
+    await put('home/.kube/config', work);
+    const error = await refusal(resolve({ context: 'kind-dev' }));
+    expect(error.problems[0]?.next).toBe('Name one of them with --context.');
+  });
+
   test('an empty file, which has no context', async () => {
     await put('home/.kube/config', '');
     expect((await refusal(resolve())).problems[0]?.message).toContain('has no contexts');

@@ -55,6 +55,7 @@ describe.skipIf(onWindows)('findProgram', () => {
       found: false,
       problem: {
         message: 'kubectl is not on the PATH.',
+        why: expect.stringMatching(/alias does not count.*XERV_DEPLOY_KUBECTL/),
         next: expect.stringContaining('https://kubernetes.io/docs/tasks/tools/'),
       },
     });

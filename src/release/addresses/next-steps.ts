@@ -68,6 +68,10 @@ export function listAddresses(
   return [inside, ...outside.map(({ text }) => text)];
 }
 
+/** The nodes of a local cluster often live in a network of Docker or of a VM, which their host cannot reach. */
+const isLocalNodePort = ({ object }: Exposure, { context }: CommandTarget): boolean =>
+  isLocalContext(context) && textAt(object, 'spec', 'type') === 'NodePort';
+
 /** An address from outside, with the words for it. */
 export interface OutsideAddress {
   readonly exposure: Exposure;
@@ -84,7 +88,8 @@ export function listOutside(
     if (address.state === 'missing') return `not yet: ${address.why}`;
     const { served = [], partlyServed = [] } = address;
     const urls = [...new Set([...served, ...partlyServed])].join(', ');
-    const where = urls || describeExposure(exposure, objects, target);
+    const caveat = isLocalNodePort(exposure, target) ? ' (if unreachable, use port-forward)' : '';
+    const where = urls ? urls + caveat : describeExposure(exposure, objects, target);
     return address.state === 'exists' ? where : `not checked: ${address.why} Try ${where}`;
   };
   return findXervExposures(objects).map((exposure) => {
@@ -138,12 +143,8 @@ export function firstCommands(
   ];
 }
 
-/** Leaves out the node ports of a laptop's cluster, whose nodes' addresses the laptop itself often cannot reach. */
 const reachableExposures = (objects: readonly ManifestObject[], target: CommandTarget) =>
-  findXervExposures(objects).filter(
-    ({ object }) =>
-      !isLocalContext(target.context) || textAt(object, 'spec', 'type') !== 'NodePort',
-  );
+  findXervExposures(objects).filter((one) => !isLocalNodePort(one, target));
 
 /** Whether the API has an address that the user's machine should reach. */
 export const isOpen = (

@@ -1,4 +1,5 @@
 import { ownCommand } from '../../cli/own-command.ts';
+import { isLocalContext } from '../../cluster/local-clusters.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { oneLine } from '../rollout/causes/possible-cause.ts';
 import type { Reply } from './get.ts';
@@ -25,7 +26,7 @@ export function explainFault(
   target: CommandTarget,
   hasReadyPod: boolean,
 ): Fault {
-  if (reply.kind === 'error') return explainError(base, reply);
+  if (reply.kind === 'error') return explainError(base, reply, target);
   const { status, location } = reply;
   const check = `Check the route’s settings: ${ownCommand(target, 'check', '--reuse-values')}`;
 
@@ -84,6 +85,7 @@ const untrusted = /SELF_SIGNED|UNABLE_TO_(?:VERIFY|GET)|CERT_UNTRUSTED/;
 function explainError(
   { hostname, host }: URL,
   { code, message }: Extract<Reply, { kind: 'error' }>,
+  target: CommandTarget,
 ): Fault {
   const certificate = (what: string, next: string): Fault => ({
     cause: 'certificate',
@@ -116,6 +118,8 @@ function explainError(
   return {
     cause: 'connection',
     message: `This machine gets no connection to ${host}: ${code === 'EPROTO' ? 'TLS fails on that port' : oneLine(message)}.`,
-    next: 'Check that the load balancer listens on this port, and that no allow-list, firewall or missing VPN is in the way. This test uses no HTTP proxy.',
+    next: isLocalContext(target.context)
+      ? `This machine may not reach the nodes of a local cluster. Forward a port instead: ${ownCommand(target, 'port-forward')}`
+      : 'Check that the load balancer listens on this port, and that no allow-list, firewall or missing VPN is in the way. This test uses no HTTP proxy.',
   };
 }

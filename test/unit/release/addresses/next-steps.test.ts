@@ -197,3 +197,20 @@ test.each([
   );
   expect(commands.join().includes('Open the API')).toBe(isKept);
 });
+
+test.each([
+  ['kind-dev', 'NodePort', true],
+  ['kind-dev', 'LoadBalancer', false],
+  ['lab', 'NodePort', false],
+])('on %s, the address of a %s gets a caveat: %s', (context, type, hasCaveat) => {
+  const objects = parse(object('Service', 'xerv', { type, ...ports('http', 8080) }));
+  const url = 'http://192.0.2.2:30080';
+  const addresses: Addresses = new Map(
+    objects.map((one) => [idOf(one, 'flows'), { state: 'exists', served: [url] }]),
+  );
+
+  const outside = describeAddresses(objects, { ...target, context }, { addresses }).at(-1);
+
+  expect(outside).toContain(url);
+  expect(outside?.includes('port-forward')).toBe(hasCaveat);
+});

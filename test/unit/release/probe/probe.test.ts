@@ -145,6 +145,23 @@ test('follows a redirect to another port, but not to another host', async () => 
   expect(xerv.requests.map(({ headers }) => headers.authorization)).toEqual([undefined, undefined]);
 });
 
+test.each([
+  ['kind-dev', /port-forward/],
+  ['prod', /VPN/],
+])('on %s, the advice for a closed port is %s', async (context, advice) => {
+  const { url, close } = await serve(healthy);
+  await close();
+  const outside = { urls: [url], withoutAddress: [], requiresApiKey: false, hasReadyPod: true };
+
+  const probed = await probeAddresses(
+    outside,
+    { ...target, context },
+    new AbortController().signal,
+  );
+
+  expect(probed.results[0]?.next).toMatch(advice);
+});
+
 test('a closed port, and TLS on a port without it, give no connection', async () => {
   const { url, close } = await serve(healthy);
   const withoutTls = await resultOf(url.replace('http', 'https'));

@@ -1,6 +1,6 @@
 import { xervCrate } from '../base/xerv-crate.ts';
 import { ownCommand } from '../cli/own-command.ts';
-import { isLocalContext, localClusterOf } from '../cluster/local-clusters.ts';
+import { isLocalContext, type LocalCluster, localClusterOf } from '../cluster/local-clusters.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { type Command, chain, cmd, inTurn } from '../shell/command.ts';
 
@@ -12,8 +12,6 @@ const loadCommand = ({ context }: CommandTarget, image: string): Command | undef
 
 const sharesImages = (context: string): boolean =>
   isLocalContext(context) && !localClusterOf(context)?.load;
-
-const kindClusterOf = (context: string): string | undefined => /^kind-(.+)$/.exec(context)?.[1];
 
 /** Node.js and Kubernetes have different names for these architectures. */
 const kubernetesNames: Readonly<Record<string, string>> = { x64: 'amd64', ppc64: 'ppc64le' };
@@ -64,35 +62,41 @@ const anyLoadCommands = (image: string): string[] => [
 
 /** Lines on how to bring an image from this machine to the nodes, without a registry. */
 export function adviseLoad(target: CommandTarget, image: string): string[] {
-  if (sharesImages(target.context)) return [`Build ${image} in the cluster’s Docker engine.`];
-  const command = loadCommand(target, image);
-  return command
-    ? [`Load the image into the nodes: ${command}`]
-    : ['On kind, k3d or minikube, load the image into the nodes:', ...anyLoadCommands(image)];
+  const local = localClusterOf(target.context);
+  if (!local)
+    return ['On kind, k3d or minikube, load the image into the nodes:', ...anyLoadCommands(image)];
+  if (!local.load)
+    return [`Build or pull ${image} in the cluster’s Docker engine.`, ...containerdNote(local)];
+  const withPodman = isPodmanName(image) ? podmanCommands(local, image) : [];
+  return [
+    `Load the image into the nodes: ${local.load(image)}`,
+    ...(withPodman.length > 0 ? ['With podman, load it from a file:', ...withPodman] : []),
+  ];
+}
+
+/** podman puts `localhost/` before a name that has no registry. */
+export const isPodmanName = (image: string): boolean => image.startsWith('localhost/');
+
+const containerdNote = ({ onContainerd }: LocalCluster): string[] =>
+  onContainerd ? [`If the cluster runs on containerd, ${onContainerd}.`] : [];
+
+function podmanCommands({ loadFile }: LocalCluster, image: string): string[] {
+  const file = 'xerv-image.tar';
+  return loadFile ? [`  ${cmd`podman save -o ${file} ${image}`}`, `  ${loadFile(file)}`] : [];
 }
 
 /** Lines on why a node may lack {@link localImage} although the user has built it. */
-export function localImageNotes(target: CommandTarget): string[] {
-  const { context } = target;
-  // Docker Desktop's nodes get local images in each of its modes.
-  if (!isLocalContext(target.context) || context === 'docker-desktop') return [];
-  if (context === 'rancher-desktop')
-    return [
-      'If the cluster runs on containerd, build with “nerdctl --namespace k8s.io” in place of “docker”.',
-    ];
-  if (sharesImages(context))
-    return ['If the cluster runs on containerd, push the image to a registry instead.'];
+export function localImageNotes({ context }: CommandTarget): string[] {
+  const local = localClusterOf(context);
+  if (!local) return [];
+  if (!local.load) return containerdNote(local);
 
   const fullName = `docker.io/library/${localImage}`;
   const renamed = `podman calls the image localhost/${localImage}. With podman,`;
-  const kindCluster = kindClusterOf(context);
-  if (!kindCluster) return [`${renamed} build and load it as ${fullName}.`];
-  // `kind load docker-image` always runs docker.
-  return [
-    `${renamed} build it as ${fullName}, and load it from a file:`,
-    `  ${cmd`podman save -o xerv-image.tar ${fullName}`}`,
-    `  ${cmd`kind load image-archive xerv-image.tar --name ${kindCluster}`}`,
-  ];
+  const commands = podmanCommands(local, fullName);
+  return commands.length > 0
+    ? [`${renamed} build it as ${fullName}, and load it from a file:`, ...commands]
+    : [`${renamed} build and load it as ${fullName}.`];
 }
 
 /**

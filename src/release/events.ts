@@ -28,6 +28,7 @@ export const rejectedPipeline = Symbol('rejectedPipeline');
 export const changesFirst = Symbol('changesFirst');
 export const scriptedPaths = Symbol('scriptedPaths');
 export const uncordon = Symbol('uncordon');
+export const imageLoad = Symbol('imageLoad');
 export const readyFix = Symbol('readyFix');
 export const isPulling = Symbol('isPulling');
 export const refusal = Symbol('refusal');
@@ -83,6 +84,8 @@ export interface Diagnosis {
   readonly [isPulling]?: true;
   /** The masked words with which a provisioner last refused the PVC. */
   readonly [refusal]?: string | undefined;
+  /** The lines of `next` that bring an image from this machine to a local cluster's nodes. */
+  readonly [imageLoad]?: readonly string[] | undefined;
   /** The values behind the part of the pod that has failed. */
   readonly values?: readonly NamedValue[];
   /** Other values that differ from a revision that ran. They need not be the cause. */

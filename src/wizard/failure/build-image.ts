@@ -41,7 +41,7 @@ async function guideBuild(
     const reply = await ui.choose({
       title: 'Build XERV’s image',
       lines: [
-        { text: 'Run this in another terminal. It compiles XERV, which takes a while.' },
+        { text: 'Run this in another terminal. It takes about 20 minutes of CPU time.' },
         { text: buildCommands(target, image, architecture), tone: 'strong' },
         ...(notes ? [{ text: '' }, { text: notes }] : []),
       ],

@@ -1,7 +1,13 @@
 import type { Problem } from '../../base/errors.ts';
 import { adviceForKeys } from '../../cli/own-command.ts';
 import type { Line } from '../../plain/line.ts';
-import { type Diagnosis, isPulling, rejectedPipeline, uncordon } from '../../release/events.ts';
+import {
+  type Diagnosis,
+  imageLoad,
+  isPulling,
+  rejectedPipeline,
+  uncordon,
+} from '../../release/events.ts';
 import { describeCopies } from '../../release/file-copies.ts';
 import { isAboutImage } from '../../release/rollout/causes/image.ts';
 import {
@@ -82,6 +88,7 @@ function manualAdvice(diagnosis: Diagnosis): string[] {
   const definition = diagnosis[rejectedPipeline];
   if (definition) return [`Correct ${definition}, then try again.`];
   const values = describeValues(diagnosis);
+  if (diagnosis[imageLoad]) return [...diagnosis[imageLoad].map(adviceForKeys), ...values];
   if (isAboutImage(diagnosis) || isOutOfMemory(diagnosis))
     return isChangeable(diagnosis) ? values : [adviceForKeys(diagnosis.next)];
   // The advice begins with the values. The options stand for its commands.

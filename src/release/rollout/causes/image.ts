@@ -5,19 +5,32 @@ import type { Pod } from '../../../cluster/objects/objects.ts';
 import { xervContainer } from '../../../cluster/objects/xerv-workloads.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
 import type { Command } from '../../../shell/command.ts';
-import { defaultRepository, registryOf } from '../../../values/image-name.ts';
+import {
+  defaultRepository,
+  imageVersion,
+  registryOf,
+  splitImage,
+} from '../../../values/image-name.ts';
+import { printPath } from '../../../values/path.ts';
 import { getNode } from '../../../values/tree.ts';
-import { adviseBuild, adviseLoad, localImage, localImageNotes } from '../../build-image.ts';
+import {
+  adviseBuild,
+  adviseLoad,
+  isPodmanName,
+  localImage,
+  localImageNotes,
+} from '../../build-image.ts';
 import {
   type ContainerValues,
   containerValues,
   type Diagnosis,
   hasWrongArchitecture,
+  imageLoad,
   nodeArchitecture,
   nodeName,
 } from '../../events.ts';
 import { nameBriefly } from '../name-container.ts';
-import { containerField } from '../pod-fields.ts';
+import { containerField, valueOfField } from '../pod-fields.ts';
 import { allContainersOf, containersOf } from '../pod-state.ts';
 import {
   adviseWithoutValues,
@@ -133,15 +146,15 @@ export const wrongArchitecture = (pod: Pod, container: string): ImageFailure => 
   },
 });
 
-const notOnNode = (pod: Pod, container: string, image: string): ImageFailure => ({
+const notOnNode = (pull: FailedPull): ImageFailure => ({
   final: true,
-  message: () => `its node does not have the image ${image}, and the pull policy is Never`,
-  next: (context) =>
-    [
-      ...adviseLoad(context.target, image),
-      adviseImage('Or push it to a registry, and let the nodes pull it', pod, container, context),
-    ].join('\n'),
+  message: (image) => `its node does not have the image ${image}, and the pull policy is Never`,
+  load: (context) => adviseLoad(context.target, pull.image),
+  next: (context) => advisePush(pull, context),
 });
+
+const advisePush = ({ pod, container }: FailedPull, context: CauseContext): string =>
+  adviseImage('Or push it to a registry, and let the nodes pull it', pod, container, context);
 
 const architectureOf = ({ spec }: Pod, { snapshot }: CauseContext): string | undefined =>
   snapshot.architectures?.get(spec.nodeName ?? '');
@@ -194,13 +207,15 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
     const [longest] = [...own, ...events.map(quoteEvent)].sort((a, b) => b.length - a.length);
 
     const values = valuesOfContainer(pod, status.name, context);
-    const pull = { said: said.join('\n'), pod, container: status.name, image, values };
+    const isLocal = isLocalContext(context.target.context);
+    const pull = { said: said.join('\n'), pod, container: status.name, image, values, isLocal };
     // The events of a busy registry stay, and must not hide the final answer that it gives later.
     const failure =
       [pull.said, ...said]
         .map((one) => classify({ ...pull, said: one }))
         .find(({ final }) => final) ?? classify(pull);
     const fields = [containerField(pod, status.name, context.snapshot, 'image')];
+    const load = failure.load?.(context);
     return [
       {
         key: `${pod.metadata.uid}/${status.name}/image`,
@@ -215,6 +230,7 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
           object: `Pod ${pod.metadata.name}`,
           image,
           [containerValues]: values,
+          [imageLoad]: isLocal ? load : undefined,
           [nodeName]: pod.spec.nodeName,
           [nodeArchitecture]: architectureOf(pod, context),
           message: `${nameBriefly(pod, status.name, context.snapshot)} cannot start: ${failure.message(image)}`,
@@ -224,8 +240,11 @@ export function findImageCauses(pod: Pod, context: CauseContext): PossibleCause[
           ],
           next: [
             ...(values && !failure.isBusy ? adviseOnRegistry(context) : []),
+            ...(load ?? []),
             failure.next(context),
-          ].join('\n'),
+          ]
+            .filter(Boolean)
+            .join('\n'),
         },
       },
     ];
@@ -237,6 +256,8 @@ interface ImageFailure {
   /** Set if the registry answers, but cannot serve the image at the moment. */
   readonly isBusy?: true;
   readonly message: (image: string) => string;
+  /** How to bring the image to the nodes without a registry. The advice begins with these lines. */
+  readonly load?: (context: CauseContext) => string[];
   readonly next: (context: CauseContext) => string;
 }
 
@@ -248,6 +269,8 @@ interface FailedPull {
   readonly container: string;
   readonly image: string;
   readonly values: ContainerValues | undefined;
+  /** Whether the cluster runs on the user's machine. */
+  readonly isLocal: boolean;
 }
 
 const isDefaultImage = ({ image, values }: FailedPull): boolean =>
@@ -273,7 +296,7 @@ function classify(pull: FailedPull): ImageFailure {
   if (ambiguous.test(said)) return explainShortName(pull);
 
   const connectionFailure = explainRegistryConnection(pull);
-  if (connectionFailure) return withBuildAdvice(connectionFailure, pull);
+  if (connectionFailure) return withOwnImage(connectionFailure, pull);
 
   const isDefault = isDefaultImage(pull);
   const build = (context: CauseContext) => adviseOwnBuild(pull, context);
@@ -287,13 +310,83 @@ function classify(pull: FailedPull): ImageFailure {
       next: build,
     };
 
-  if (isNeverPulled(pod, container)) return notOnNode(pod, container, pull.image);
-  return withBuildAdvice(explainRegistryAnswer(pull), pull);
+  if (isNeverPulled(pod, container)) return notOnNode(pull);
+  return withOwnImage(explainRegistryAnswer(pull), pull);
+}
+
+/** Adds what follows if the user builds the image, so that no registry has it. */
+function withOwnImage(failure: ImageFailure, pull: FailedPull): ImageFailure {
+  const { said, pod, image, values, isLocal } = pull;
+  if (isDefaultImage(pull)) return withBuildAdvice(failure, pull);
+  // A loaded image is found by its tag, and has no digest of a registry.
+  if (!values || splitImage(image).digest || malformed.test(said)) return failure;
+  if (isPodmanName(image)) return explainUnloaded(failure, pull, values);
+  if (registryOf(image)) return failure;
+
+  // Docker Hub has no private image without an account in its name.
+  if (!image.includes('/') && isRefused(said) && failure.final)
+    return explainUnloaded(failure, pull, values);
+  if (!isLocal) return failure;
+  const namesSecret = isRefused(said) && pod.spec.imagePullSecrets.length > 0;
+  if (failure.final && isAbsent(said) && !namesSecret)
+    return explainUnloaded(failure, pull, values);
+  return {
+    ...failure,
+    next: (context) =>
+      [
+        failure.next(context),
+        'Or do without the registry.',
+        ...adviseLoad(context.target, image),
+        ...advisePolicy(pull, context),
+      ].join('\n'),
+  };
+}
+
+/** Explains an image that has to come from the user's machine. */
+function explainUnloaded(
+  { final }: ImageFailure,
+  pull: FailedPull,
+  values: ContainerValues,
+): ImageFailure {
+  const isAlways = alwaysPulls(pull);
+  return {
+    final,
+    message: (image) =>
+      isAlways
+        ? `its node cannot pull ${image}, and the pull policy Always keeps it from using a local image`
+        : `its node does not have the image ${image}, and cannot pull it`,
+    load: (context) => [
+      ...adviseLoad(context.target, pull.image),
+      ...(isAlways
+        ? advisePolicy(pull, context)
+        : [advise('Then try again', upgradeWithImage(context, values, pull.image))]),
+    ],
+    next: (context) => (pull.isLocal ? '' : advisePush(pull, context)),
+  };
+}
+
+/** The trial judges the pod's template, which may lack the API server's default policy. */
+function alwaysPulls({ pod, container, image }: FailedPull): boolean {
+  const policy = allContainersOf(pod.spec).find(({ name }) => name === container)?.imagePullPolicy;
+  return policy ? policy === 'Always' : imageVersion(image) === 'latest';
+}
+
+/** A loaded image is of no use to a node that always pulls. */
+function advisePolicy(pull: FailedPull, context: CauseContext): string[] {
+  if (!alwaysPulls(pull)) return [];
+  const { pod, container } = pull;
+  const { snapshot, failing } = context;
+  const field = containerField(pod, container, snapshot, 'imagePullPolicy');
+  const path = valueOfField(pod, field, snapshot, failing?.values);
+  // Not every container of the chart has a value for its policy.
+  if (!path || !/pullPolicy$/i.test(String(path.at(-1))))
+    return ['Give the image another tag than latest, which a node always pulls.'];
+  const command = upgradeWithValues(context, [[path, 'IfNotPresent']]);
+  return [advise(`Then set ${printPath(path)} to IfNotPresent`, command)];
 }
 
 /** Any other fault can hide that the default image does not exist. Docker Desktop's mirror, for one, answers 500. */
 function withBuildAdvice(failure: ImageFailure, pull: FailedPull): ImageFailure {
-  if (!isDefaultImage(pull)) return failure;
   const doubt = 'The default image may not be published at all.';
   return {
     ...failure,
@@ -303,9 +396,8 @@ function withBuildAdvice(failure: ImageFailure, pull: FailedPull): ImageFailure 
 
 /** Explains why a node does not use the image that was built for a local cluster. */
 function explainLocalImage(pull: FailedPull): ImageFailure {
-  const { said, pod, container } = pull;
-  const policy = allContainersOf(pod.spec).find((one) => one.name === container)?.imagePullPolicy;
-  if (policy === 'Always')
+  const { said } = pull;
+  if (alwaysPulls(pull))
     return {
       final: isAbsent(said),
       message: (image) =>

@@ -898,7 +898,6 @@ test.each([
   ['xerv:0.1.0', 'IfNotPresent', 'pull access denied', /k3d image import.*localhost\/xerv/s],
   ['xerv:0.1.0', 'IfNotPresent', 'no such host', /k3d image import/],
   ['xerv:0.1.0', 'Always', 'pull access denied', /image.pullPolicy=IfNotPresent/],
-  ['team/xerv:0.1.0', 'IfNotPresent', 'pull access denied', /--image-pull-secret/],
 ])(
   'on a local cluster, the advice fits %s with %s after “%s”',
   (image, imagePullPolicy, said, advice) => {

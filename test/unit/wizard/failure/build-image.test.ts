@@ -45,6 +45,7 @@ test('asks for no name on kind', async () => {
 
   expect({ image, fields }).toEqual({ image: 'xerv:0.1.0', fields: [] });
   expect(shown).toContain('kind load docker-image xerv:0.1.0 --name dev');
+  expect(shown).toContain('about 20 minutes of CPU time');
 });
 
 test('asks for no name on OrbStack, and only builds', async () => {

@@ -3,7 +3,7 @@ import type { CommandContext } from '../../command-context.ts';
 import { readTextFile } from '../../files/read-text.ts';
 import { type FileTarget, parseHeader } from '../../values/file/header.ts';
 import { canReach, findOtherRelease, type Place, placeAsNamed } from './values-owner.ts';
-import { defaultName, type FileOwner, isOnCluster, pathOf } from './values-path.ts';
+import { defaultName, type FileOwner, type isOnCluster, pathOf } from './values-path.ts';
 
 /** A release that has a values file in the folder. */
 export interface FolderRelease {
@@ -16,10 +16,12 @@ export interface FolderRelease {
 /**
  * Lists the releases that the headers of the folder's values files name, with the usual file's first.
  * A release is left out if a flag rules it out, or if the kubeconfig does not lead to it.
+ * @param isHere decides whether a header's cluster counts as the target's
  */
 export async function findFolderReleases(
   context: CommandContext,
   target: FileOwner,
+  isHere: typeof isOnCluster,
 ): Promise<FolderRelease[]> {
   const entries = await readdir(pathOf(context, ''), { withFileTypes: true }).catch(() => []);
   const files = entries
@@ -30,7 +32,7 @@ export async function findFolderReleases(
   const found = new Map<string, FolderRelease>();
   for (const file of files) {
     const owner = parseHeader(await readTextFile(pathOf(context, file), context).catch(() => ''));
-    const release = owner && locate(context, file, owner, target);
+    const release = owner && locate(context, file, owner, target, isHere);
     const key = JSON.stringify(release?.place);
     if (release && !found.has(key)) found.set(key, release);
   }
@@ -42,13 +44,14 @@ function locate(
   file: string,
   owner: FileTarget,
   target: FileOwner,
+  isHere: typeof isOnCluster,
 ): FolderRelease | undefined {
-  const otherRelease = findOtherRelease(context, [{ path: file, owner }], target);
+  const otherRelease = findOtherRelease(context, [{ path: file, owner }], target, isHere);
   if (otherRelease && !canReach(context, otherRelease, target)) return undefined;
   // A flag may override a part of the header, and then names a different release than the file does.
   const { context: cluster = '', namespace, release } = otherRelease?.place ?? target;
   if (namespace !== owner.namespace || release !== owner.release) return undefined;
-  if (cluster === (target.context ?? '') && !isOnCluster(context, owner, target)) return undefined;
+  if (cluster === (target.context ?? '') && !isHere(context, owner, target)) return undefined;
   const place = { context: cluster, namespace, release };
   const named = otherRelease ? placeAsNamed(context, otherRelease, target) : place;
   return { place, named, isTarget: !otherRelease };

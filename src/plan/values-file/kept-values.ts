@@ -13,7 +13,13 @@ import { adviseReinstall, answersToMount, type KeptData } from '../../release/vo
 import { chartDefaults } from '../../values/chart-values.ts';
 import type { ValuesDocument } from '../../values/file/document.ts';
 import { checksumsOf, compareValues, valuesThatRan } from '../../values/file/drift.ts';
-import { noChecksums, parseChecksums, parseHeader, withHeader } from '../../values/file/header.ts';
+import {
+  type FileTarget,
+  noChecksums,
+  parseChecksums,
+  parseHeader,
+  withHeader,
+} from '../../values/file/header.ts';
 import { coalesce } from '../../values/merge.ts';
 import { parsePath } from '../../values/path.ts';
 import { isPipelineSecret, onlyFileFor, pipelineSecretPath } from '../../values/pipeline.ts';
@@ -33,7 +39,12 @@ import { isStream } from './given-files.ts';
 import { listPaths } from './list-paths.ts';
 import { describeOutdated, describeSuspected, findNewPasswords } from './passwords.ts';
 import { readUserFiles } from './user-files.ts';
-import { choosePath, describeOtherOwner, fileNameWith } from './values-path.ts';
+import {
+  choosePath,
+  describeOtherOwner,
+  fileNameWith,
+  isFromPreviousCluster,
+} from './values-path.ts';
 import { readWritten } from './written-file.ts';
 
 /**
@@ -283,8 +294,12 @@ export async function hasSavedFile(context: CommandContext, target: Target, inpu
   if (document)
     return input.chosen.files?.some(({ values }) => areEqual(values, document.toTree()));
   const owner = parseHeader(text);
-  return owner !== undefined && !describeOtherOwner(context, '', owner, target);
+  return owner !== undefined && describesData(context, owner, target);
 }
+
+/** The data went with a previous cluster, so its files do not say what ran on today's volumes. */
+const describesData = (context: CommandContext, owner: FileTarget, target: Target): boolean =>
+  !describeOtherOwner(context, '', owner, target) && !isFromPreviousCluster(owner, target);
 
 const findOwnFile = async (context: CommandContext, target: Target) =>
   (await readCandidateFiles(context, target)).findLast(({ isOwn }) => isOwn);
@@ -305,8 +320,7 @@ const pathBeside = (
 
 async function readCandidate(context: CommandContext, target: Target, path: string) {
   const { owner, document, exists } = await readWritten(context, path);
-  const hasOtherOwner =
-    owner !== undefined && describeOtherOwner(context, path, owner, target) !== undefined;
+  const hasOtherOwner = owner !== undefined && !describesData(context, owner, target);
   const isOwn = owner !== undefined && !hasOtherOwner;
   const shown = shownPath(path, context.workingDirectory);
   return { path, shown, document, exists, hasOtherOwner, isOwn };

@@ -1,5 +1,6 @@
 import { serverNames } from '../../base/backends.ts';
 import { hasPassword } from '../../base/url-credentials.ts';
+import { formatIdentity } from '../../cluster/kubeconfig/identity.ts';
 import type { Target } from '../../release/target.ts';
 import { type Difference, removesValue } from '../../values/diff.ts';
 import type { ValuesDocument } from '../../values/file/document.ts';
@@ -15,6 +16,7 @@ import {
   parseChecksums,
   parseHeader,
   updateHeader,
+  withCluster,
 } from '../../values/file/header.ts';
 import { parseDocument } from '../../values/file/parse-document.ts';
 import { overlap } from '../../values/path.ts';
@@ -23,6 +25,7 @@ import { connectionPaths } from '../../values/secrets.ts';
 import { areEqual, deleteNode, getNode, setNode, type Tree } from '../../values/tree.ts';
 import type { LiveValues } from './edits.ts';
 import { headerFor, losesComments } from './file-text.ts';
+import { isFromPreviousCluster } from './values-path.ts';
 
 /** What a change does with a values file that already exists. */
 export type UpdatePolicy =
@@ -135,7 +138,13 @@ export function recordAsApplied(text: string, change: FileChange, revision: numb
   const changesNoValue =
     areEqual(change.live?.values, change.values) && checksums.revision !== undefined;
   if (changesNoValue && areEqual(updated.entries, checksums.entries)) return text;
-  return updateHeader(text, headerFor(change.target, change.shown, updated));
+
+  const { target, shown } = change;
+  const recorded = updateHeader(text, headerFor(target, shown, updated));
+  // The file now describes a release on today's cluster, so it must win over the previous cluster's other files.
+  return isFromPreviousCluster(parseHeader(text), target)
+    ? withCluster(recorded, formatIdentity(target))
+    : recorded;
 }
 
 /** Removes or replaces each URL with a password, because the command has moved that URL to a Secret. */

@@ -32,15 +32,17 @@ export interface OtherRelease {
 /**
  * Compares the target with the header of the last file that has one. Only the parts that came from a
  * default count: a flag or its variable says what the user means.
+ * @param isHere decides whether the header's cluster counts as the target's
  */
 export function findOtherRelease(
   context: CommandContext,
   files: readonly OwnedFile[],
   target: FileOwner,
+  isHere = isOnCluster,
 ): OtherRelease | undefined {
   const { path, owner } = files.findLast((file) => file.owner) ?? {};
   if (!owner) return undefined;
-  const isElsewhere = !namesCluster(context, owner) && !isOnCluster(context, owner, target);
+  const isElsewhere = !namesCluster(context, owner) && !isHere(context, owner, target);
   const namespace = context.flags.text('namespace') ? target.namespace : owner.namespace;
   const release = context.flags.text('release') ? target.release : owner.release;
   if (!isElsewhere && namespace === target.namespace && release === target.release)

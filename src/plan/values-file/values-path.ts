@@ -1,9 +1,11 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
+import { readdir, stat } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
 import { environmentVariable } from '../../base/environment-variable.ts';
 import { isSameCluster, parseIdentity } from '../../cluster/kubeconfig/identity.ts';
 import { listContexts } from '../../cluster/kubeconfig/kubeconfig.ts';
+import { isLocalContext } from '../../cluster/local-clusters.ts';
 import { type CommandContext, isAtTerminal } from '../../command-context.ts';
 import { readTextFile } from '../../files/read-text.ts';
 import { shownPath } from '../../files/shown-path.ts';
@@ -57,16 +59,17 @@ export async function choosePath(
 
   const usual = pathOf(context);
   const { short, long } = secondNamesOf(target);
-  const files = await Promise.all(
-    [defaultName, ...long, short].map(async (name) => {
-      const path = pathOf(context, name);
-      const owner = parseHeader(await readTextFile(path, context).catch(() => ''));
-      return { path, owner, mismatch: owner && describeOtherOwner(context, path, owner, target) };
-    }),
-  );
-  const ownFile = files.find(({ owner, mismatch }) => owner && !mismatch);
+  const read = async (name: string): Promise<Candidate> => {
+    const path = pathOf(context, name);
+    const owner = parseHeader(await readTextFile(path, context).catch(() => ''));
+    return { path, owner, mismatch: owner && describeOtherOwner(context, path, owner, target) };
+  };
+  const files = await Promise.all([defaultName, ...long, short].map(read));
+  const inFolder = await readdir(pathOf(context, '')).catch(() => []);
+  const withIds = await Promise.all(inFolder.filter((name) => hasLocalId(target, name)).map(read));
+  const ownPath = await chooseOwnPath(context, target, [...files, ...withIds]);
   const usualMismatch = files[0]?.mismatch;
-  if (ownFile || !usualMismatch) return { path: ownFile?.path ?? usual };
+  if (ownPath || !usualMismatch) return { path: ownPath ?? usual };
 
   // People also give the short name to files of their own, so only a new file takes it.
   const longPath = files.slice(0, -1).find(({ owner }) => !owner)?.path ?? usual;
@@ -81,11 +84,46 @@ export async function choosePath(
   };
 }
 
+interface Candidate {
+  readonly path: string;
+  readonly owner: FileTarget | undefined;
+  readonly mismatch: string | undefined;
+}
+
+/**
+ * Versions up to 0.21.0 wrote another file each time a local cluster was recreated. The file of
+ * today's cluster wins, then a file that the command reads, and then the newest.
+ */
+async function chooseOwnPath(
+  { flags, workingDirectory }: CommandContext,
+  target: FileOwner,
+  files: readonly Candidate[],
+): Promise<string | undefined> {
+  const own = files.filter(({ owner, mismatch }) => owner && !mismatch);
+  const given = flags.list('values').map((path) => resolve(workingDirectory, path));
+  const preferred =
+    own.find(({ owner }) => !isFromPreviousCluster(owner, target)) ??
+    own.find(({ path }) => given.includes(path));
+  if (preferred) return preferred.path;
+
+  const dated = await Promise.all(
+    own.map(async ({ path }) => ({ path, savedAt: (await stat(path)).mtimeMs })),
+  );
+  return dated.sort((a, b) => b.savedAt - a.savedAt)[0]?.path;
+}
+
+/** Whether the name is that of a local release's file, with the id of any cluster of that name. */
+function hasLocalId({ context: cluster = '', namespace, release }: FileOwner, name: string) {
+  const withoutId = name.replace(/-[0-9a-f]{6}(?=\.yaml$)/, '');
+  const expected = fileNameWith(suffixFor(cluster, `${namespace}-${release}`));
+  return isLocalContext(cluster) && withoutId !== name && withoutId === expected;
+}
+
 /** The names of a release's file if the usual one is taken. Scripts rely on the first of the `long` ones. */
 function secondNamesOf({ context: cluster, identity = '', namespace, release }: FileOwner) {
   const place = `${namespace}-${release}`;
   const name = suffixFor(cluster, place);
-  // Two clusters can have the same name, such as one that was deleted and recreated.
+  // Two clusters can have the same name, as k3s calls each one `default`.
   const id = createHash('sha256').update(identity).digest('hex').slice(0, 6);
   // The kubeconfig's other contexts do not count, so that colleagues get the same name.
   const shortCluster = cluster && shortContextNames([cluster]).get(cluster);
@@ -116,6 +154,7 @@ export function isWrittenNameOf(owner: FileTarget, path: string): boolean {
   const withoutSuffix = name.replace(/-(?:kept|revision-\d+)(?=\.yaml$)/, '');
   return (
     [defaultName, short, ...long].includes(name) ||
+    hasLocalId(owner, name) ||
     (withoutSuffix !== name && withoutSuffix === saved)
   );
 }
@@ -138,8 +177,28 @@ export function describeOtherOwner(
     : `${holds} release: ${release} in namespace ${namespace} on ${cluster}.`;
 }
 
+/**
+ * Whether a file's header names a local cluster that the target's cluster has replaced. Other names
+ * prove nothing: k3s and kubeadm give every server the same one.
+ */
+export function isFromPreviousCluster(
+  owner: FileTarget | undefined,
+  { identity, uid, context: name }: FileOwner,
+): boolean {
+  if (!owner || identity === undefined || owner.context !== name) return false;
+  const isSame = isSameCluster(parseIdentity(owner.cluster), { identity, uid });
+  return isSame === false && isLocalContext(name);
+}
+
+/** Whether a file belongs to the target's cluster. A recreated local cluster inherits its files. */
+export const isOnCluster = (
+  context: CommandContext,
+  owner: FileTarget,
+  target: FileOwner,
+): boolean => isFromPreviousCluster(owner, target) || isOnExactCluster(context, owner, target);
+
 /** Whether a file's header names the target's cluster, whatever its context is called today. */
-export function isOnCluster(
+export function isOnExactCluster(
   context: CommandContext,
   owner: FileTarget,
   { identity, uid, context: name, server }: FileOwner,

@@ -133,6 +133,14 @@ export function updateHeader(text: string, header: string): string {
     .join('');
 }
 
+/** Makes the header name another cluster, and leaves every other line as it is. */
+export function withCluster(text: string, cluster: string): string {
+  const [header] = findHeaders(text);
+  const index = header?.target && header.lines[1 + fields.indexOf('cluster')];
+  const line = `#   cluster: ${cluster}${lineBreakOf(text)}`;
+  return index === undefined ? text : splitLines(text).with(index, line).join('');
+}
+
 /** @param kept how many of this program's headers stay, from the top */
 export function withoutHeaders(text: string, kept = 0): string {
   const removed = new Set(

@@ -1,10 +1,18 @@
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { describeDuration } from '../../base/text.ts';
-import { isOnlySaved, readOwnFile, readUnownedFile } from '../../plan/values-file/written-file.ts';
+import { isFromPreviousCluster } from '../../plan/values-file/values-path.ts';
+import {
+  isOnlySaved,
+  readOwnFile,
+  readUnownedFile,
+  type WrittenFile,
+} from '../../plan/values-file/written-file.ts';
+import { joinImage } from '../../values/image-name.ts';
+import { hasNode } from '../../values/tree.ts';
 import { readValues } from '../files/values-files.ts';
 import { findOffers } from '../sessions/offer.ts';
-import { isScripted, type WizardState } from '../state.ts';
+import { currentValues, isScripted, type WizardState } from '../state.ts';
 import type { Option } from '../ui.ts';
 import { startFrom } from './ask-files.ts';
 import type { OwnData } from './kept-data.ts';
@@ -52,23 +60,33 @@ async function savedFileRow(state: WizardState): Promise<Dated[]> {
   const file = await findSavedFile(state);
   if (!file) return [];
   const { mtimeMs: savedAt } = await stat(resolve(context.workingDirectory, file.shown));
+  // The review reads the file again, and reports an error that an edit has put into it.
+  const withFile = startFrom(state, new Map([[file.shown, file.document?.toTree() ?? {}]]));
+  const start = withFittingAnswers(state, withFile);
   const option = {
     value: '(saved)',
     label: `${state.cluster ? 'Install' : 'Open'} ${file.shown}`,
-    hint: file.owner ? `You saved it ${ago(savedAt)}.` : `Last changed ${ago(savedAt)}.`,
+    hint: describeOrigin(start, file, savedAt),
   } as const;
-  // The review reads the file again, and reports an error that an edit has put into it.
-  const start = startFrom(state, new Map([[file.shown, file.document?.toTree() ?? {}]]));
-  return [{ option, savedAt, state: withFittingAnswers(state, start) }];
+  return [{ option, savedAt, state: start }];
+}
+
+function describeOrigin(start: WizardState, file: WrittenFile, savedAt: number): string {
+  if (!file.owner) return `Last changed ${ago(savedAt)}.`;
+  if (isOnlySaved(file)) return `You saved it ${ago(savedAt)}.`;
+  return hasNode(file.document?.toTree(), ['image', 'repository'])
+    ? `From the previous cluster, with ${joinImage(currentValues(start).values.image)}.`
+    : 'From the previous cluster.';
 }
 
 async function findSavedFile(state: WizardState) {
   const { context, cluster, choices } = state;
   if (cluster?.unrecorded) return undefined;
-  const own = cluster && (await readOwnFile(context, cluster.session.target));
-  if (own) return isOnlySaved(own) ? own : undefined;
+  const target = cluster?.session.target;
+  const own = target && (await readOwnFile(context, target));
+  if (own) return isOnlySaved(own) || isFromPreviousCluster(own.owner, target) ? own : undefined;
   if (isScripted(state)) return undefined;
-  return readUnownedFile(context, cluster?.session.target ?? choices);
+  return readUnownedFile(context, target ?? choices);
 }
 
 async function startFromFile(state: WizardState, path: string): Promise<WizardState | undefined> {

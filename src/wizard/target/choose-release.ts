@@ -6,6 +6,7 @@ import {
   findOtherRelease,
   placeAsNamed,
 } from '../../plan/values-file/values-owner.ts';
+import { isOnCluster, isOnExactCluster } from '../../plan/values-file/values-path.ts';
 import { describeVolumes, type KeptData } from '../../release/volumes/kept-data.ts';
 import { parseHeader } from '../../values/file/header.ts';
 import {
@@ -27,6 +28,9 @@ import {
   releaseOption,
 } from './other-releases.ts';
 
+/** Piped answers expect the questions that a recreated cluster has always had, and no others. */
+const clusterTestOf = (state: WizardState) => (isScripted(state) ? isOnExactCluster : isOnCluster);
+
 /**
  * Asks which release the user means, if the chosen values files belong to another one.
  * @returns undefined if the user goes back
@@ -42,7 +46,7 @@ export async function chooseRelease(
       owner: parseHeader(await readTextFile(path, context).catch(() => '')),
     })),
   );
-  const fileOwner = findOtherRelease(context, files, targetOf(state));
+  const fileOwner = findOtherRelease(context, files, targetOf(state), clusterTestOf(state));
   if (!fileOwner) return state;
   // Another context could ask for a typed name, for which piped answers have no line.
   const place = isScripted(state)
@@ -83,7 +87,7 @@ export async function offerFolderRelease(
 ): Promise<WizardState | undefined> {
   const { ui, context, cluster } = state;
   if (!cluster) return state;
-  const releases = await findFolderReleases(context, cluster.session.target);
+  const releases = await findFolderReleases(context, cluster.session.target, clusterTestOf(state));
   if (releases.every(({ isTarget }) => isTarget)) return state;
   const isInstalled = Boolean(liveOf(state) ?? cluster.unrecorded ?? cluster.isViewOnly);
   const options = await ui.busy('Looking for releases', () =>

@@ -187,29 +187,29 @@ describe('the values file', () => {
       write(file?.shown ?? '', file?.text);
       return [file?.shown, ...notices.map(noticeText)];
     };
-    const kind = { context: 'kind-kind', identity: 'ca:2' };
-    const recreated = { context: 'kind-kind', identity: 'ca:3' };
+    const k3s = { context: 'default', identity: 'ca:2' };
+    const namesake = { context: 'default', identity: 'ca:3' };
     const flows = {
       context: 'arn:aws:eks:eu:1:cluster/prod',
       identity: 'ca:4',
       namespace: 'flows',
     };
     expect(await install({})).toEqual([native('./xerv-values.yaml')]);
-    expect(await install(kind)).toEqual([
-      native('./xerv-values-kind-kind.yaml'),
+    expect(await install(k3s)).toEqual([
+      native('./xerv-values-default.yaml'),
       native(
-        './xerv-values.yaml holds the values of another cluster: lab. This release’s values go to ./xerv-values-kind-kind.yaml.',
+        './xerv-values.yaml holds the values of another cluster: lab. This release’s values go to ./xerv-values-default.yaml.',
       ),
     ]);
-    const [third] = await install(recreated);
-    expect(third).toMatch(/^\.\/xerv-values-kind-kind-[0-9a-f]{6}\.yaml$/);
+    const [third] = await install(namesake);
+    expect(third).toMatch(/^\.\/xerv-values-default-[0-9a-f]{6}\.yaml$/);
     expect(await install(flows)).toContain(
       native('./xerv-values-arn-aws-eks-eu-1-cluster-prod-flows-xerv.yaml'),
     );
     // Each finds its file again.
     expect(await install({})).toEqual([native('./xerv-values.yaml')]);
-    expect(await install(kind)).toEqual([native('./xerv-values-kind-kind.yaml')]);
-    expect(await install(recreated)).toEqual([third]);
+    expect(await install(k3s)).toEqual([native('./xerv-values-default.yaml')]);
+    expect(await install(namesake)).toEqual([third]);
   });
 
   it('of an earlier release of this program is recognised, whoever wrote it', async () => {

@@ -1,0 +1,217 @@
+import { readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { openLab } from '../../../support/memory/lab.ts';
+import type { Seen } from '../../../support/memory/user.ts';
+
+const usual = 'xerv-values.yaml';
+const second = 'xerv-values-kind-kind.yaml';
+const third = 'xerv-values-kind-kind-9b3607.yaml';
+const fileRow = `Install ./${usual}`;
+const install = 'install --image xerv:0.1.0 --memory 3Gi';
+
+const rows = (screen: Seen | undefined) => screen?.options?.map(({ label }) => label) ?? [];
+
+/** Installs XERV from a folder, and then replaces the cluster with an empty one of the same name. */
+async function openRecreated(context = 'kind-kind', line = install) {
+  const lab = await openLab();
+  const { KUBECONFIG = '' } = lab.env;
+  const kubeconfig = JSON.parse(await readFile(KUBECONFIG, 'utf8'));
+  const contexts = [{ ...kubeconfig.contexts[0], name: context }];
+  await writeFile(
+    KUBECONFIG,
+    JSON.stringify({ ...kubeconfig, contexts, 'current-context': context }),
+  );
+
+  const empty = structuredClone(lab.api.objects);
+  const recreate = () => {
+    lab.api.load(empty);
+    lab.api.remove('Namespace', 'kube-system');
+    lab.api.put({ kind: 'Namespace', metadata: { name: 'kube-system' } });
+  };
+  const succeed = async (command: string) => {
+    const result = await lab.run(`${command} --yes`);
+    expect(result.code, result.text).toBe(0);
+    return result.text;
+  };
+  const path = (name: string) => join(lab.directory, name);
+  await succeed(line);
+  recreate();
+  return {
+    ...lab,
+    recreate,
+    succeed,
+    path,
+    read: (name: string) => readFile(path(name), 'utf8'),
+    files: async () => (await readdir(lab.directory)).filter((name) => name.startsWith('xerv-')),
+    container: () => lab.api.find('Deployment', 'xerv')?.spec.template.spec.containers[0],
+  };
+}
+
+describe('commands', () => {
+  test.each(['kind-kind', 'minikube', 'docker-desktop'])(
+    'keep one file for every cluster called %s',
+    async (context) => {
+      const lab = await openRecreated(context);
+      expect(await lab.succeed(`install -f ${usual}`)).not.toContain('another');
+      lab.recreate();
+      await lab.succeed(`install -f ${usual}`);
+      await lab.succeed('upgrade --memory 4Gi');
+      expect(await lab.files()).toEqual([usual]);
+      expect(await lab.read(usual)).toMatch(/revision 2,.*4Gi/s);
+    },
+  );
+
+  test('keep two clusters called default apart', async () => {
+    const lab = await openRecreated('default');
+    const before = await lab.read(usual);
+    expect(rows((await lab.wizard([])).last)).not.toContain(fileRow);
+    expect(await lab.succeed(`install -f ${usual}`)).toContain('another cluster called default');
+    expect(await lab.files()).toEqual(['xerv-values-default.yaml', usual]);
+    expect(await lab.read(usual)).toBe(before);
+  });
+
+  test('keep two local clusters with different names apart', async () => {
+    const lab = await openRecreated();
+    await writeFile(lab.path(usual), (await lab.read(usual)).replaceAll('kind-kind', 'kind-other'));
+    await lab.succeed('install');
+    expect(await lab.files()).toEqual([second, usual]);
+  });
+
+  test('refuse a plan that was saved for the previous cluster', async () => {
+    const lab = await openRecreated();
+    await lab.run(`plan -f ${usual} --out plan.json`);
+    lab.recreate();
+    const { code, text, writes } = await lab.run('install --plan plan.json --yes');
+    expect({ code, writes }).toEqual({ code: 3, writes: [] });
+    expect(text).toContain('cluster');
+  });
+});
+
+describe('a second file, as versions up to 0.21.0 wrote it,', () => {
+  async function withSecondFile(name: string) {
+    const lab = await openRecreated();
+    const first = await lab.read(usual);
+    await rm(lab.path(usual));
+    await lab.succeed(`install --memory 5Gi --values-out ${name}`);
+    await writeFile(lab.path(usual), first);
+    const touch = (file: string) => utimes(lab.path(file), new Date(), new Date(Date.now() + 9000));
+    return { ...lab, first, touch };
+  }
+
+  test.each([second, third])('is updated if %s names today’s cluster', async (name) => {
+    const lab = await withSecondFile(name);
+    await lab.touch(usual);
+    await lab.succeed(`upgrade -f ${usual} --memory 4Gi`);
+    expect(await lab.read(name)).toContain('4Gi');
+    expect(await lab.read(usual)).toBe(lab.first);
+  });
+
+  test.each([second, third])('goes on to the next cluster if %s is the newest', async (name) => {
+    const lab = await withSecondFile(name);
+    await lab.touch(name);
+    lab.recreate();
+    expect((await lab.wizard([`Install ./${name}`, 'y'])).code).toBe(0);
+    await lab.touch(usual);
+    await lab.succeed('upgrade --memory 4Gi');
+    expect(await lab.read(name)).toContain('4Gi');
+    expect(await lab.read(usual)).toBe(lab.first);
+  });
+
+  test('stays as it is if the user installs the older file', async () => {
+    const lab = await withSecondFile(second);
+    await lab.touch(second);
+    const before = await lab.read(second);
+    lab.recreate();
+    await lab.succeed(`install -f ${usual}`);
+    await lab.succeed('upgrade --memory 4Gi');
+    expect(await lab.read(usual)).toContain('4Gi');
+    expect(await lab.read(second)).toBe(before);
+  });
+
+  test('is a usual start for another release', async () => {
+    const lab = await withSecondFile(third);
+    const text = await lab.succeed(`install -f ${third} --release other`);
+    expect(text).toContain('Starts from');
+  });
+});
+
+describe('the wizard', () => {
+  test('offers the file first, with its image', async () => {
+    const lab = await openRecreated();
+    const { screens, code } = await lab.wizard(['enter', 'y']);
+    expect(screens[0]?.cursor).toBe(fileRow);
+    expect(screens[0]?.options?.[0]?.hint).toBe('From the previous cluster, with xerv:0.1.0.');
+    expect(code).toBe(0);
+    expect(lab.container().image).toBe('xerv:0.1.0');
+    expect(await lab.files()).toEqual([usual]);
+  });
+
+  test('leads to the file’s release', async () => {
+    const lab = await openRecreated('kind-kind', `${install} --release demo`);
+    const { screens, last } = await lab.wizard(['enter']);
+    expect(screens[0]?.cursor).toBe('demo in namespace xerv on kind-kind');
+    expect(last?.cursor).toBe(fileRow);
+  });
+
+  test('does not ask whose file it is', async () => {
+    const lab = await openRecreated();
+    expect((await lab.wizard([], `-f ${usual}`)).last?.verb).toBe('install');
+  });
+});
+
+describe('a start from a preset names the copy that keeps the old values', () => {
+  test('in the wizard', async () => {
+    const lab = await openRecreated();
+    const before = await lab.read(usual);
+    const { screens, code } = await lab.wizard(['Evaluation', 'y']);
+    expect(screens[1]?.text).toContain(`${usual}.1`);
+    expect(code).toBe(0);
+    expect(await lab.read(`${usual}.1`)).toBe(before);
+  });
+
+  test('in a command', async () => {
+    const lab = await openRecreated();
+    const before = await lab.read(usual);
+    expect((await lab.run('install --preset evaluation', ['n'])).text).toContain(`${usual}.1`);
+    await lab.succeed('install --preset evaluation');
+    expect(await lab.read(`${usual}.1`)).toBe(before);
+  });
+});
+
+describe('piped answers', () => {
+  test('find the file last, and keep their default', async () => {
+    const lab = await openRecreated();
+    const { last } = await lab.wizard([], '--plain');
+    await rm(lab.path(usual));
+    const without = (await lab.wizard([], '--plain')).last;
+    expect(rows(last)).toEqual([...rows(without), fileRow]);
+    expect(last?.cursor).toBe(without?.cursor);
+  });
+
+  test('get no new question about the folder’s release', async () => {
+    const lab = await openRecreated('kind-kind', `${install} --release demo`);
+    expect((await lab.wizard([], '--plain')).last?.title).toBe('How do you want to run XERV?');
+  });
+
+  test('keep their line for the question about a given file', async () => {
+    const lab = await openRecreated();
+    const { screens, code } = await lab.wizard(['enter', 'y'], `-f ${usual} --plain`);
+    expect(rows(screens[0])).toEqual(['xerv in namespace xerv on kind-kind']);
+    expect(code).toBe(0);
+    expect(await lab.files()).toEqual([usual]);
+  });
+});
+
+test('the previous cluster’s files do not describe data that this cluster keeps', async () => {
+  const lab = await openRecreated('kind-kind', 'install --backend raft --replicas 3');
+  await lab.succeed('install --backend raft --replicas 3 --values-out /dev/null');
+  await lab.succeed('uninstall');
+  await rm(lab.path('xerv-values-kind-kind-xerv-xerv-kept.yaml'));
+  expect((await lab.wizard([])).last?.options?.[0]).toMatchObject({
+    label: 'Reinstall',
+    hint: 'Use that data. Its values file is not here.',
+  });
+  const { text } = await lab.run(`plan -f ${usual} --set image.tag=null`);
+  expect(text).toContain('The version that last ran on the kept data is unknown');
+});

@@ -126,6 +126,7 @@ describe('on a local cluster', () => {
     const { next, load } = pullOf('kind-dev', image, situation);
 
     expect(next).toMatch(advice);
+    expect(next).not.toContain('kind load');
     expect(load).toBeUndefined();
   });
 

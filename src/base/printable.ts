@@ -2,6 +2,11 @@
 const asciiReplacements: Readonly<Record<string, string>> = {
   '…': '...',
   '→': '->',
+  // Words, because `v more` would name the key v.
+  '↑↓': 'up/down',
+  '↑': 'up',
+  '↓': 'down',
+  '│': '|',
   '·': '|',
   '•': '*',
   '–': '-',
@@ -19,7 +24,7 @@ const asciiReplacements: Readonly<Record<string, string>> = {
   '’': "'",
 };
 
-const glyphs = Object.keys(asciiReplacements).join('');
+const signs = new RegExp(Object.keys(asciiReplacements).join('|'), 'g');
 
 /**
  * Characters that make a terminal show something else than the text: control characters except tab
@@ -58,5 +63,5 @@ export function toTerminal(text: string): string {
 
 /** Replaces our special characters with ASCII. Colours, line ends and other people's text stay. */
 export function toAscii(text: string): string {
-  return text.replace(new RegExp(`[${glyphs}]`, 'g'), (one) => asciiReplacements[one] ?? one);
+  return text.replace(signs, (one) => asciiReplacements[one] ?? one);
 }

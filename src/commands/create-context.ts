@@ -49,7 +49,7 @@ export function createContext(
     printYaml: printYamlOn(proc.stdout),
     show,
     ask: terminal.draws
-      ? createAsk(signal, terminal.shell)
+      ? createAsk(signal, terminal)
       : createLineAsk({ stdin: proc.stdin, write: show, signal }),
     signal,
     writes: createWrites(),

@@ -1,7 +1,7 @@
 import type { Key } from 'node:readline';
 import { confirm, input, select } from '@inquirer/prompts';
-import { toTerminal } from '../base/printable.ts';
-import type { Shell } from '../shell/dialects.ts';
+import { toAscii, toTerminal } from '../base/printable.ts';
+import type { Terminal } from '../cli/terminal.ts';
 import { type LineInput, type LineReader, openLineReader } from './line-reader.ts';
 import { wrap } from './wrap.ts';
 
@@ -29,35 +29,46 @@ export interface Ask {
 /** Thrown when the user cancels a question with Ctrl+C. */
 export class AskCancelled extends Error {}
 
+/** Inquirer chooses its signs without a look at the locale. */
+const asciiTheme = {
+  prefix: { done: toAscii('✓') },
+  icon: { cursor: toAscii('❯') },
+  style: { keysHelpTip: () => toAscii('↑↓ move   enter select') },
+};
+
 /**
  * @param signal ends an open question with AskCancelled
  */
-export function createAsk(signal: AbortSignal, shell: Shell): Ask {
+export function createAsk(
+  signal: AbortSignal,
+  { shell, unicode }: Pick<Terminal, 'shell' | 'unicode'>,
+): Ask {
   const context = { signal };
+  const theme = unicode ? {} : asciiTheme;
+  const spell = (text: string) => (unicode ? text : toAscii(text));
+  // Inquirer neither cleans its text nor wraps it between words.
+  const toMessage = (text: string) =>
+    wrap(toTerminal(spell(text)), process.stdout.columns - '? '.length, shell);
+
   return {
     confirm: (question) =>
-      answered(() => confirm({ message: toMessage(question, shell), default: false }, context)),
-    choose: (question, choices) =>
-      answered(() => select({ message: toMessage(question, shell), choices }, context)),
+      answered(() => confirm({ message: toMessage(question), default: false, theme }, context)),
+    choose: (question, given) => {
+      const choices = given.map((choice) => ({ ...choice, name: spell(choice.name) }));
+      return answered(() => select({ message: toMessage(question), choices, theme }, context));
+    },
     typed: async (question, expected) => {
-      const message = toMessage(question, shell);
       const validate = (text: string) =>
-        text.trim() === '' ||
-        confirms(text, expected) ||
-        toMessage(describeWrongWord(expected), shell);
-      const theme = { validationFailureMode: 'clear' } as const;
-      return confirms(await answered(() => input({ message, validate, theme }, context)), expected);
+        text.trim() === '' || confirms(text, expected) || toMessage(describeWrongWord(expected));
+      const clearing = { ...theme, validationFailureMode: 'clear' } as const;
+      const ask = () => input({ message: toMessage(question), validate, theme: clearing }, context);
+      return confirms(await answered(ask), expected);
     },
   };
 }
 
 export const describeWrongWord = ({ word }: ExpectedWord): string =>
   `That is not ${word}. Try again, or press Enter to cancel.`;
-
-/** Inquirer neither cleans its text nor wraps it between words. */
-function toMessage(question: string, shell: Shell): string {
-  return wrap(toTerminal(question), process.stdout.columns - '? '.length, shell);
-}
 
 /**
  * Opens the input without the keys that were pressed so far, because nobody can answer a question before it is asked.

@@ -4,6 +4,7 @@ import type { Line } from '../plain/line.ts';
 import type { Panel } from '../wizard/ui.ts';
 import { findCutAddresses } from './cut-addresses.ts';
 import { columnGap, fitPanel, labelWidth } from './fit-panel.ts';
+import { ellipsisReserve } from './header.ts';
 import { Mark } from './Lines.tsx';
 import { Look } from './Look.ts';
 import { listRowsIn } from './low-list.ts';
@@ -28,6 +29,7 @@ export function Overview({
   readonly optionRows: number;
 }) {
   const { isLow, gap } = useWindow();
+  const { unicode, shell } = useContext(Look);
   const hasFailure = [...panel.pods, ...panel.notes].some(({ sign }) => sign === 'failed');
   const wantedRows = hasFailure ? Math.min(optionRows, optionRowsOnFailure) : optionRows;
   const menuRows = isLow ? listRowsIn(rows, wantedRows) : wantedRows;
@@ -35,9 +37,9 @@ export function Overview({
   const room = Math.max(leastRows, rows - menuRows - gap);
   const { pods, facts, longFacts, notes, podColumns, hasGap } = fitPanel(
     panel,
-    columns,
+    unicode ? columns : columns - ellipsisReserve,
     room,
-    useContext(Look).shell,
+    shell,
   );
   const shown = [...facts, ...longFacts].map(({ text }) => text);
   useWholeLines(panel.facts.flatMap(({ text }) => findCutAddresses(text, shown)));

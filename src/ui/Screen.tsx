@@ -1,5 +1,6 @@
 import { Box, type DOMElement, useBoxMetrics } from 'ink';
 import { type ReactNode, useContext, useEffect, useRef, useState } from 'react';
+import { toAscii } from '../base/printable.ts';
 import { counted } from '../base/text.ts';
 import { neededScreenSize } from '../cli/terminal.ts';
 import { type Line, type Sign, spellKey } from '../plain/line.ts';
@@ -132,6 +133,7 @@ const rowsAbovePinned = 9;
 function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
   const { title, subtitle, lines = [], trail, neededRows = 6, follow, pinned, keys = [] } = props;
   const { columns, rows, isLow } = useWindow();
+  const spell = useSpelling();
   const wholeTrail = trail && frameRows + trail.topics.length + neededRows <= rows && trail;
   const { viewport, content, isMeasured, offset, last, hidesFollowed } = useScrolling({
     follow: follow && { ...follow, top: follow.top + (wholeTrail ? wholeTrail.current + 1 : 0) },
@@ -159,7 +161,7 @@ function Frame(props: ScreenProps & { readonly isHelp?: boolean }) {
     </>
   );
   const rowsWith = (own: readonly string[]) =>
-    keyRows(listKeys({ ...props, keys: own }, { offset, last }), columns - 2);
+    keyRows(listKeys({ ...props, keys: own }, { offset, last }, spell), columns - 2);
   return (
     <Box flexDirection="column" width={columns} height={rows} paddingX={1}>
       <Header columns={columns - 2} />
@@ -223,6 +225,11 @@ function usePinning(pinned: ScreenProps['pinned']) {
   return { pinnedBox, bottomBox, splitsText, isPinned };
 }
 
+/** Spells a text as `Text` draws it, so that it can be measured. The name of an arrow is wider than its sign. */
+function useSpelling(): (text: string) => string {
+  return useContext(Look).unicode ? (text) => text : toAscii;
+}
+
 function Header({ columns }: { readonly columns: number }) {
   const { brand, text } = fitHeader(useContext(Look).place, columns);
   return (
@@ -279,9 +286,10 @@ interface MoreRowProps {
 /** Counts the lines out of sight, and gives a hint. It stays when it is empty, so that nothing moves. */
 function MoreRow({ below, above = 0, hint }: MoreRowProps) {
   const { columns } = useWindow();
+  const spell = useSpelling();
   const down = below > 0 ? `↓ ${counted(below, 'more line')}` : '';
   const both = [down, above > 0 && `↑ ${above} above`].filter(Boolean).join('   ');
-  const counts = !hint || `${both}   ${hint}`.length <= columns - 2 ? both : down;
+  const counts = !hint || spell(`${both}   ${hint}`).length <= columns - 2 ? both : down;
   return (
     <Box flexShrink={0} height={1} columnGap={3}>
       {counts !== '' && (
@@ -302,6 +310,7 @@ function MoreRow({ below, above = 0, hint }: MoreRowProps) {
 function listKeys(
   props: ScreenProps,
   { offset, last }: Record<'offset' | 'last', number>,
+  spell: (text: string) => string,
 ): readonly ListedKey[] {
   const { keys = [], actions = [], follow, pagesOnEnter, backLabel, isTyping } = props;
   const [down, up] = follow ? ['pgdn', 'pgup'] : [pagesOnEnter ? 'enter' : '↓', '↑'];
@@ -316,18 +325,20 @@ function listKeys(
     ...(last > 0 ? [{ text: `${offset < last ? down : up} more` }] : []),
     ...(backLabel ? [{ text: `esc ${backLabel}` }] : []),
     ...(hasHelp(props) ? [{ text: '? help' }] : []),
-  ];
+  ].map((key) => ({ ...key, text: spell(key.text) }));
 }
 
 /** The room inside the frame, for a screen that lays out its content itself. A long title takes some of it. */
 export function useContentSize(props: ScreenProps): Record<'columns' | 'rows', number> {
   const { columns: width, rows, isLow } = useWindow();
+  const spell = useSpelling();
   const columns = width - 2;
   const furtherTitleRows = countRows([{ text: headingOf(props, isLow) }], columns) - 1;
   if (!isLow) return { columns, rows: rows - frameRows - furtherTitleRows };
 
   // Every row counts here, and the content is likely to scroll.
-  const furtherKeyRows = keyRows(listKeys(props, { offset: 0, last: 1 }), columns).length - 1;
+  const furtherKeyRows =
+    keyRows(listKeys(props, { offset: 0, last: 1 }, spell), columns).length - 1;
   const usedRows = frameRows - (props.banner ? 0 : 1) + (props.bottom ? 1 : 0);
   return { columns, rows: rows - usedRows - furtherTitleRows - furtherKeyRows };
 }

@@ -10,7 +10,7 @@ export const describePlace = ({ context, namespace, version }: Place): string =>
   joinParts(context, namespace && `namespace ${namespace}`, version && `Kubernetes ${version}`);
 
 /** Without Unicode, an ellipsis takes this many more columns. */
-const ellipsisReserve = 2;
+export const ellipsisReserve = 2;
 const minNamespaceColumns = 8;
 
 /** Fits the header into one row. The context gives way last. */

@@ -66,7 +66,7 @@ export function openInkUi(options: InkUiOptions): Ui {
   // Do not set `concurrent`: Ink would then call Promise.withResolvers, which Node.js 20 lacks.
   const app = render(frame(<Busy text="Starting" messages={[]} />), {
     stdin,
-    stdout,
+    stdout: unicode ? stdout : withAsciiCuts(stdout),
     alternateScreen: true,
     exitOnCtrlC: false,
     patchConsole: false,
@@ -151,6 +151,17 @@ export function openInkUi(options: InkUiOptions): Ui {
       await app.waitUntilExit();
     },
   };
+}
+
+/**
+ * Ink ends a row that it cuts with an ellipsis, and has no option for another sign. The layout is
+ * done by then, so the replacement takes one column.
+ */
+function withAsciiCuts(stdout: NodeJS.WriteStream): NodeJS.WriteStream {
+  const write = (text: string, done?: () => void) => stdout.write(text.replaceAll('…', '~'), done);
+  return new Proxy(stdout, {
+    get: (target, key) => (key === 'write' ? write : Reflect.get(target, key)),
+  });
 }
 
 /** Leaves the screen and the keyboard to another program while `work` runs. */

@@ -7,7 +7,7 @@ import { openInkUi } from '../../src/ui/open.tsx';
 import { noFolders } from './folders.ts';
 
 /** Draws the wizard's screens on streams in memory, by default at 80×24. */
-export function openScreens(folders = noFolders, { columns = 80, rows = 24 } = {}) {
+export function openScreens(folders = noFolders, { columns = 80, rows = 24, unicode = true } = {}) {
   const nothing = () => {};
   const terminal = { isTTY: true, columns, rows };
   const keyboard = { ...terminal, setRawMode: nothing, ref: nothing, unref: nothing };
@@ -23,7 +23,7 @@ export function openScreens(folders = noFolders, { columns = 80, rows = 24 } = {
   const ui = openInkUi({
     stdin: stdin as unknown as NodeJS.ReadStream,
     stdout: stdout as unknown as NodeJS.WriteStream,
-    unicode: true,
+    unicode,
     shell: 'posix',
     folders,
     signal: new AbortController().signal,

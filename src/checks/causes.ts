@@ -1,4 +1,5 @@
 import { emptyClaimsSubject } from './shared/empty-claims.ts';
+import { podResources } from './shared/unit-slips.ts';
 import { type CheckId, type Finding, subjects } from './types.ts';
 
 /** The checks that this file mentions, named after what they look at. */
@@ -12,6 +13,7 @@ const checks = {
   storageClass: 'XV-301',
   volumeGrowth: 'XV-307',
   volumeQuota: 'XV-309',
+  units: 'XV-310',
   keda: 'XV-405',
   verticalAutoscaler: 'XV-415',
   istio: 'XV-501',
@@ -121,6 +123,21 @@ const explanations: readonly Explanation[] = [
       { check: checks.metricsSeries },
     ],
   },
+  {
+    cause: { check: checks.dryRun, quotes: /spec\.(?:rules\[\d+\]\.host|tls\[\d+\]\.hosts)/ },
+    symptoms: [
+      { check: checks.ingressCertificate },
+      { check: checks.keyInTransit, about: ['Ingress'] },
+    ],
+  },
+  {
+    cause: { check: checks.dryRun, quotes: /spec\.hostnames\[/ },
+    symptoms: [{ check: checks.gateway, about: ['httpRoute.hostnames'] }],
+  },
+  ...podResources.map((name) => ({
+    cause: { check: checks.units, about: [name] },
+    symptoms: [{ check: checks.dryRun, quotes: RegExp(`equal to ${name} limit|fractional byte`) }],
+  })),
 
   missingAddOn(checks.keda, 'keda.sh'),
   missingAddOn(checks.verticalAutoscaler, 'autoscaling.k8s.io'),

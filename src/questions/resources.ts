@@ -9,7 +9,7 @@ type Resource = 'cpu' | 'memory';
 /** Accepted formats of each resource: the common ones of Kubernetes' quantities. */
 const forms: Readonly<Record<Resource, { readonly form: RegExp; readonly example: string }>> = {
   cpu: { form: /^(\d+m|\d+(\.\d{1,3})?)$/, example: '500m:2' },
-  memory: { form: /^\d+(\.\d+)?(Ki|Mi|Gi|Ti|k|M|G|T)?$/, example: '1Gi:4Gi' },
+  memory: { form: /^\d+(\.\d+)?(Ki|Mi|Gi|Ti|m|k|M|G|T)?$/, example: '1Gi:4Gi' },
 };
 
 /** Avoids `1Gi to 4Gi`, which reads like an old and a new amount. */

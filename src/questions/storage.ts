@@ -9,7 +9,7 @@ import { refuseWithoutUnit } from './parse.ts';
 import { accept, onlyFor, type Purpose, type Question, reject } from './question.ts';
 
 /** A size in a format that the API server accepts (resource.Quantity). */
-const quantity = /^[1-9]\d*(\.\d+)?(Ki|Mi|Gi|Ti|Pi|Ei|k|M|G|T|P|E)?$/;
+const quantity = /^[1-9]\d*(\.\d+)?(Ki|Mi|Gi|Ti|Pi|Ei|m|k|M|G|T|P|E)?$/;
 /** The name of a StorageClass; `-` means none. */
 const className = /^(-|[a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$/;
 

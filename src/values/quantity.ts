@@ -54,6 +54,11 @@ export function findMissingUnit(
       ? { says: `${amount} CPUs`, meant: `${number}m` }
       : undefined;
   if (!(amount > 0 && amount < 2 ** 20)) return undefined;
+  if (text.endsWith('m'))
+    return {
+      says: `${Number(amount.toPrecision(12))} bytes, because m means thousandths`,
+      meant: `${number}Mi`,
+    };
   const unit = resource === 'memory' && Number(number) >= 64 ? 'Mi' : 'Gi';
   return { says: `${amount} bytes`, meant: `${number}${unit}` };
 }

@@ -13,10 +13,10 @@ import {
 } from '../../src/cluster/objects/value-table.ts';
 import { overlap, parsePath, printPath } from '../../src/values/path.ts';
 import { describeValues, leavesOf } from '../../src/values/schema/describe.ts';
-import { leaves, setNode, type Tree, type TreeNode } from '../../src/values/tree.ts';
+import { getNode, leaves, setNode, type Tree, type TreeNode } from '../../src/values/tree.ts';
 import { chart, type KubernetesObject, render } from '../support/render.ts';
 
-const kinds = ['Pod', 'Deployment', 'StatefulSet', 'Service', 'Ingress'];
+const kinds = ['Pod', 'Deployment', 'StatefulSet', 'Service', 'Ingress', 'HTTPRoute'];
 const table = 'src/cluster/objects/value-table.ts';
 const here = 'test/chart/value-table.slow.test.ts';
 const pathOf = (name: string) => parsePath(name) ?? [];
@@ -39,7 +39,14 @@ afterAll(() => rm(bareChart, { recursive: true }));
 
 async function objectsFor(values: Tree): Promise<readonly KubernetesObject[]> {
   const { objects } = await render(values, { chart: bareChart });
-  return objects.filter(({ kind }) => kinds.includes(kind));
+  return objects.filter(({ kind }) => kinds.includes(kind)).map(withKnownFields);
+}
+
+/** The table knows only the host names of an HTTPRoute. */
+function withKnownFields(object: KubernetesObject): KubernetesObject {
+  if (object.kind !== 'HTTPRoute') return object;
+  const hostnames = getNode(object, ['spec', 'hostnames']) ?? [];
+  return { ...object, metadata: { name: 'route' }, spec: { hostnames } };
 }
 
 /** A mark has five digits, so that it survives as a number and as a part of a text. */
@@ -70,6 +77,7 @@ const forms: Readonly<Record<string, () => TreeNode>> = {
     text(),
     { host: text(), paths: [text(), { path: text(), pathType: text(), port: number() }] },
   ],
+  'httpRoute.hostnames': () => [text()],
   'ingress.tls': () => [{ secretName: text(), hosts: [text()] }, { secretName: text() }],
 };
 
@@ -244,6 +252,7 @@ test('a switch without a row changes no pod, Service or Ingress', async () => {
     'externalAutoscaler',
     'keda.enabled',
     'ingress.enabled',
+    'httpRoute.enabled',
     'metrics.exposeOutside',
     'serviceMesh.linkerd.trafficSplit.enabled',
   ];

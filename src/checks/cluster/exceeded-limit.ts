@@ -4,6 +4,7 @@ import { locateValue, nameValue } from '../../values/name-value.ts';
 import { printPath } from '../../values/path.ts';
 import { hasNode, type Path } from '../../values/tree.ts';
 import { orElse } from '../results.ts';
+import { findUnitSlip, podResources } from '../shared/unit-slips.ts';
 import type { Remedy } from '../types.ts';
 
 /** Names the limit that a request exceeds, which the user's files may not show, and offers to raise it. */
@@ -18,7 +19,12 @@ export function explainExceededLimit(
     : `${printPath(limitPath)} (the chart’s default)`;
   const why = `${request} is above the limit of ${limit} in ${limitName}`;
 
-  const resource = requestPath.at(-1);
+  // A wrong unit makes a CPU request huge, or any other limit tiny. No fix may copy that amount.
+  const resource = String(requestPath.at(-1));
+  const [path, amount] = resource === 'cpu' ? [requestPath, request] : [limitPath, limit];
+  const slip = podResources.includes(resource) && findUnitSlip(path, amount);
+  if (slip) return { why: `${why}. ${amount} is ${slip.says}`, remedies: [slip.fix] };
+
   const changes = [{ path: limitPath, value: request }];
   if (hasNode(given, requestPath))
     return { why, remedies: [{ text: `Raise the ${resource} limit to ${request}.`, changes }] };

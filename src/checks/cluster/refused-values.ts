@@ -7,13 +7,15 @@ import { listAt } from '../../cluster/objects/rendered.ts';
 import { valueBehind } from '../../cluster/objects/value-behind.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { templatePodOf } from '../../facts/reads/change.ts';
+import { hostName } from '../../questions/parse.ts';
+import { addressIn } from '../../questions/pasted-url.ts';
 import { findChangedValues } from '../../values/changed-values.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
 import { isInSecurityContext } from '../../values/dropping-nulls.ts';
 import { userValues } from '../../values/layers.ts';
 import { locateValue, nameValue } from '../../values/name-value.ts';
 import { printPath, summarisePaths, upToList } from '../../values/path.ts';
-import { getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
+import { getNode, hasNode, isList, leaves, type Path, type Tree } from '../../values/tree.ts';
 import { fail, orElse } from '../results.ts';
 import type { CheckResult, Remedy, ValueChange } from '../types.ts';
 import { explainExceededLimit } from './exceeded-limit.ts';
@@ -23,6 +25,13 @@ import { type DryRunResult, isPodResult } from './refusals.ts';
 interface RefusedValue extends RefusedField {
   readonly result: DryRunResult;
   readonly path: Path;
+}
+
+interface Explanation {
+  readonly why?: string;
+  readonly remedies?: readonly Remedy[];
+  /** The part of the API server's words to show. By default, all of them. */
+  readonly quote?: string;
 }
 
 /**
@@ -79,7 +88,7 @@ function trace(result: DryRunResult, input: CheckInput, injectsByDefault: boolea
   const found = fields.flatMap((one): RefusedValue[] => {
     const path = findValue(object, [...above, ...one.field], input);
     return path && !doubtful.includes(one) && !clashesWithLivePort(object, one)
-      ? [{ ...one, result, path }]
+      ? [{ ...one, result, path: findItem(input.given, path, getNode(sent, one.field)) }]
       : [];
   });
   const isComplete = found.length > 0 && found.length === fields.length;
@@ -87,6 +96,13 @@ function trace(result: DryRunResult, input: CheckInput, injectsByDefault: boolea
 }
 
 const template = ['spec', 'template'];
+
+/** If the chart has copied a text from a list, as it does with the hosts of a TLS entry, finds it there. */
+function findItem(given: Tree, path: Path, refused: unknown): Path {
+  const list = getNode(given, path);
+  const items = isList(list) ? [...leaves(list, path)] : [];
+  return items.find(({ node }) => node === refused)?.path ?? path;
+}
 
 /** The API server validates a Service with its live ports merged in, so its index may mean none of ours. */
 function clashesWithLivePort(object: ManifestObject, { said }: RefusedField): boolean {
@@ -142,9 +158,10 @@ export function findValue(
 
 function describeValue(refused: RefusedValue, input: CheckInput): CheckResult {
   const { result, path, said, exceeded } = refused;
-  const { why, remedies } = exceeded
+  const explanation: Explanation = exceeded
     ? explainExceededLimit(path, exceeded, input)
-    : explainValue(refused, input);
+    : (explainHost(refused, input) ?? explainValue(refused, input));
+  const { why, remedies, quote = said } = explanation;
   const name = (one: Path) => nameValue(locateValue(one, input.layers ?? []));
   const changes = isAboutFields(result) && !exceeded ? changesBehind(path, input).map(name) : [];
   const noun = changes.length > 1 ? 'changes' : 'change';
@@ -156,7 +173,7 @@ function describeValue(refused: RefusedValue, input: CheckInput): CheckResult {
         ]
       : ['The', 'Correct that value.'];
   return fail(`${start} API server refuses ${name(path)}${why ? `: ${why}` : ''}.`, {
-    evidence: [`${result.object}: ${said}`],
+    evidence: [`${result.object}: ${quote}`],
     remedies: remedies ?? [{ text: advice }],
   });
 }
@@ -170,6 +187,46 @@ function changesBehind(path: Path, { live, given, layers = [] }: CheckInput): Pa
   return summarisePaths(changed.paths).sort((one, other) => distance(one) - distance(other));
 }
 
+/** Explains a URL or an IP address in the place of a host name. */
+function explainHost(
+  { path, said }: RefusedValue,
+  { given, values }: CheckInput,
+): Explanation | undefined {
+  const value = getNode(given, path);
+  const isHost = /\.(?:host|(?:hosts|hostnames)\[\d+\]): /.test(said);
+  if (!isHost || typeof value !== 'string') return undefined;
+  const { host } = addressIn(value) ?? { host: value };
+  // Any part of a URL but its host may be a password.
+  const quote = host === value ? said : said.replace(/: ".*/s, '');
+
+  if (path[1] === 'hosts' && /^\d+(?:\.\d+){3}$/.test(host)) {
+    const isInMap = path.at(-1) === 'host';
+    const anyHost =
+      !isInMap && values.ingress.hosts.length === 1
+        ? { path: upToList(path), value: [] }
+        : { path, value: isInMap ? '' : {} };
+    return {
+      why: 'an IP address cannot be the host of an Ingress',
+      quote,
+      remedies: [
+        {
+          text: 'Use a name that nip.io resolves to that address.',
+          changes: [{ path, value: `${host}.nip.io` }],
+        },
+        {
+          ...orElse('set no host, so that the Ingress answers at any address.'),
+          changes: [anyHost],
+        },
+      ],
+    };
+  }
+
+  if (host === value) return undefined;
+  if (!hostName.test(host)) return { quote };
+  const remedies = [{ text: 'Give only its host.', changes: [{ path, value: host }] }];
+  return { why: 'it is a URL', quote, remedies };
+}
+
 /** The keys that only one of the two security contexts has. */
 const securityKeys = {
   podSecurityContext:
@@ -180,8 +237,8 @@ const securityKeys = {
 
 function explainValue(
   { result, path, field, said, isUnknown }: RefusedValue,
-  { given, target, values }: CheckInput,
-): { readonly why?: string; readonly remedies?: readonly Remedy[] } {
+  { given, target }: CheckInput,
+): Explanation {
   const value = getNode(given, path);
   // The wizard removes a value with null, which stays in a list item or in a map of the user's.
   const isDropped = isInSecurityContext(path) || hasNode(chartDefaults, path);
@@ -201,26 +258,6 @@ function explainValue(
     return {
       why: `${key} is a setting of ${home === 'securityContext' ? 'a container, not of the pod' : 'the pod, not of a container'}`,
       remedies: [{ text: `Move it to ${home}.${key}.`, ...removal({ path: [home, key], value }) }],
-    };
-  }
-
-  if (path[1] === 'hosts' && typeof value === 'string' && /^\d+(?:\.\d+){3}$/.test(value)) {
-    const isOnly = key !== 'host' && values.ingress.hosts.length === 1;
-    const anyHost = isOnly
-      ? { path: upToList(path), value: [] }
-      : { path, value: key === 'host' ? '' : {} };
-    return {
-      why: 'an IP address cannot be the host of an Ingress',
-      remedies: [
-        {
-          text: 'Use a name that nip.io resolves to that address.',
-          changes: [{ path, value: `${value}.nip.io` }],
-        },
-        {
-          ...orElse('set no host, so that the Ingress answers at any address.'),
-          changes: [anyHost],
-        },
-      ],
     };
   }
 

@@ -1,14 +1,13 @@
 import type { CheckInput } from '../../facts/check-input.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
 import { printPath } from '../../values/path.ts';
-import { findMissingUnit, parseQuantity } from '../../values/quantity.ts';
+import { parseQuantity } from '../../values/quantity.ts';
 import { getNode, type Path } from '../../values/tree.ts';
 import { fail, pass } from '../results.ts';
-import type { Check, CheckResult } from '../types.ts';
+import { findUnitSlip, podResources } from '../shared/unit-slips.ts';
+import { type Check, type CheckResult, subjects } from '../types.ts';
 import { isWithin, liveVolume, possibleSizes } from './possible-volumes.ts';
 import { dataVolume } from './volume-size.ts';
-
-const resources = { cpu: 'cpu', memory: 'memory', 'ephemeral-storage': 'storage' } as const;
 
 /** Amounts without a unit, which Kubernetes accepts. */
 export const unitChecks: readonly Check[] = [
@@ -24,10 +23,8 @@ export const unitChecks: readonly Check[] = [
     run: async (input, cluster) => {
       const { path: size } = dataVolume(input) ?? {};
       const found = [
-        ...Object.entries(resources).flatMap(([name, resource]) =>
-          ['requests', 'limits'].flatMap((kind) =>
-            judgeAmount(input, ['resources', kind, name], resource),
-          ),
+        ...podResources.flatMap((name) =>
+          ['requests', 'limits'].flatMap((kind) => judgeAmount(input, ['resources', kind, name])),
         ),
         ...(size ? await judgeSize(input, size, cluster) : []),
       ];
@@ -42,7 +39,7 @@ async function judgeSize(
   path: Path,
   cluster: ClusterReader,
 ): Promise<CheckResult[]> {
-  const [found] = judgeAmount(input, path, 'storage');
+  const [found] = judgeAmount(input, path);
   if (!found) return [];
   const live = await liveVolume(input, cluster);
   const meant = parseQuantity(String(found.remedies?.[0]?.changes?.[0]?.value));
@@ -51,19 +48,15 @@ async function judgeSize(
   return [{ ...found, remedies: [keep] }];
 }
 
-function judgeAmount(
-  { effective, live }: CheckInput,
-  path: Path,
-  resource: (typeof resources)[keyof typeof resources],
-): CheckResult[] {
+function judgeAmount({ effective, live }: CheckInput, path: Path): CheckResult[] {
   const amount = String(getNode(effective, path) ?? '');
-  const missing = findMissingUnit(resource, amount);
-  if (!missing || String(getNode(live, path)) === amount) return [];
-  const { says, meant } = missing;
+  const slip = findUnitSlip(path, amount);
+  if (!slip || String(getNode(live, path)) === amount) return [];
   return [
-    fail(`${printPath(path)} is ${says}.`, {
+    fail(`${printPath(path)} is ${slip.says}.`, {
       evidence: [`${printPath(path)}: ${amount}`],
-      remedies: [{ text: 'Write the unit.', changes: [{ path, value: meant }] }],
+      remedies: [slip.fix],
+      [subjects]: [String(path.at(-1))],
     }),
   ];
 }

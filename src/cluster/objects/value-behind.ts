@@ -12,7 +12,7 @@ import {
 } from './value-table.ts';
 import { apiKeyVariable, authContainer, xervContainer } from './xerv-workloads.ts';
 
-/** A Pod, Deployment, StatefulSet, Service or Ingress of the chart, rendered or live. */
+/** A Pod, Deployment, StatefulSet, Service, Ingress or HTTPRoute of the chart, rendered or live. */
 interface ChartObject {
   readonly kind: string;
   readonly metadata?: unknown;
@@ -66,7 +66,7 @@ const named = (items: readonly TreeNode[], name: unknown) =>
   items.findLast((item) => getNode(item, ['name']) === name);
 
 function rowsOfObject(object: ChartObject): Rows {
-  const { every, workload, canary, everyService, service, ingress } = objectRows;
+  const { every, workload, canary, everyService, service, ingress, httpRoute } = objectRows;
   if (labelOf(object, ownLabels.bundled)) return every;
   switch (object.kind) {
     case 'Deployment':
@@ -76,6 +76,8 @@ function rowsOfObject(object: ChartObject): Rows {
       const isMain = !isCanary(object) && !labelOf(object, ownLabels.service);
       return { ...every, ...everyService, ...(isMain && service) };
     }
+    case 'HTTPRoute':
+      return { ...every, ...httpRoute };
     default:
       return { ...every, ...(object.kind === 'Ingress' && ingress) };
   }

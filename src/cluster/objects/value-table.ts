@@ -238,4 +238,5 @@ export const objectRows = {
     [`${path}.backend`]: `${givenPath}.port|server.apiPort`,
     [`${path}.backend.service.name`]: name,
   },
+  httpRoute: { 'spec.hostnames': 'httpRoute.hostnames+' },
 } satisfies Record<string, Rows>;

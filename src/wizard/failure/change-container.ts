@@ -8,6 +8,7 @@ import {
 } from '../../release/rollout/causes/container-values.ts';
 import { isImageName } from '../../values/image-name.ts';
 import { printPath } from '../../values/path.ts';
+import { findMissingUnit } from '../../values/quantity.ts';
 import { toEdits } from '../choices/edits.ts';
 import { findQuestion } from '../questions/path.ts';
 import { askSetting } from '../questions/settings.ts';
@@ -42,10 +43,13 @@ export async function changeMemory(
   if (!values || hasXervResources(values)) return askSetting(state, 'memory');
   const reply = await state.ui.type({
     title: `Which memory limit for ${printPath(values.resources.slice(0, -1))}?`,
-    check: (text) =>
-      !text.includes(':') && findQuestion('memory').write(text.trim()).ok
-        ? undefined
-        : { message: 'That is not an amount', next: 'Give a size with its unit, such as 512Mi' },
+    check: (text) => {
+      const answer = findQuestion('memory').write(text.trim());
+      if (answer.ok && !text.includes(':')) return undefined;
+      return !answer.ok && findMissingUnit('memory', text)
+        ? answer.problem
+        : { message: 'That is not an amount', next: 'Give a size with its unit, such as 512Mi' };
+    },
   });
   if (reply.kind !== 'chosen') return undefined;
   return withEdits(state, toEdits([memoryAssignment(values, reply.value.trim())]));

@@ -108,6 +108,9 @@ describe('questions', () => {
     ['persistence-size', '100k', '100000 bytes', '100Gi'],
     ['memory', '256Mi:512', '512 bytes', '512Mi'],
     ['memory', '4', '4 bytes', '4Gi'],
+    ['memory', '256Mi:700m', '0.7 bytes, because m means thousandths', '700Mi'],
+    ['memory', '32m', '0.032 bytes, because m means thousandths', '32Mi'],
+    ['storage-size', '500m', '0.5 bytes, because m means thousandths', '500Mi'],
     ['cpu', '500', '500 CPUs', '500m'],
   ])('%s: refuses %s and names the unit', (id, text, says, meant) => {
     expect(answer(id, text)).toEqual({

@@ -188,6 +188,11 @@ const further: readonly Change[] = [
   },
   { what: 'KEDA 2.16 on Redis', on: 'add-ons', values: keda({}), facts: oldKeda('2.16.1') },
   {
+    what: 'a URL as KEDA’s address of Redis',
+    on: 'add-ons',
+    values: keda({ triggers: { redisStreams: { address: 'redis://redis.example.com' } } }),
+  },
+  {
     what: 'a mesh that lets nothing out',
     on: 'add-ons',
     values: istio(

@@ -3,7 +3,7 @@ import { describeRefusedValues } from '../../../../src/checks/cluster/refused-va
 import { toApiFailure } from '../../../../src/cluster/api/api-failure.ts';
 import type { ManifestObject } from '../../../../src/cluster/objects/manifest.ts';
 import { stackLayers } from '../../../../src/plan/input/stack-layers.ts';
-import { printPath } from '../../../../src/values/path.ts';
+import { parsePath, printPath } from '../../../../src/values/path.ts';
 import { notePasswords } from '../../../../src/values/redact.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { checkInput, runCheck } from '../../../support/check-input.ts';
@@ -318,3 +318,90 @@ test('XV-102 prints no password about a container that a webhook may have added'
   expect(JSON.stringify(results)).toMatch(/A webhook may.*Invalid value/);
   expectNoSecret(results, 'Hunter');
 });
+
+test.each([
+  { resource: 'memory', request: '256Mi', limit: '512m', path: 'limits.memory', value: '512Mi' },
+  { resource: 'cpu', request: '500', limit: '2', path: 'requests.cpu', value: '500m' },
+])('XV-102 corrects the unit of $path, and spares the other amount', async (row) => {
+  const { resource, request, limit, path, value } = row;
+  const resources = { requests: { [resource]: request }, limits: { [resource]: limit } };
+  const spec = { template: { spec: { containers: [{ name: 'xerv', resources }] } } };
+  const field = 'spec.template.spec.containers[0].resources.requests';
+  const results = await runCheck('XV-102', {
+    values: { resources },
+    objects: [object('Deployment', 'xerv', spec)],
+    facts: {
+      dryRun: [
+        invalid('Deployment/xerv', [field, `must be less than or equal to ${resource} limit`]),
+      ],
+    },
+  });
+  expect(results[0]?.remedies).toEqual([
+    { text: 'Write the unit.', changes: [{ path: parsePath(`resources.${path}`), value }] },
+  ]);
+});
+
+const pasted = 'https://Hunter1:Hunter2@XERV.example.com:8443/ui?key=Hunter3';
+const [rule, certificate] = ['spec.rules[0].host', 'spec.tls[0].hosts[0]'];
+
+test.each([
+  { given: { ingress: { hosts: [pasted] } }, fields: [rule], path: 'ingress.hosts[0]' },
+  {
+    given: { ingress: { hosts: [{ host: pasted }] } },
+    fields: [rule],
+    path: 'ingress.hosts[0].host',
+  },
+  {
+    given: { ingress: { tls: [{ hosts: [pasted] }] } },
+    fields: [certificate],
+    path: 'ingress.tls[0].hosts[0]',
+  },
+  {
+    // The chart copies the host into a TLS entry that has none.
+    given: { ingress: { hosts: [pasted], tls: [{ secretName: 'tls' }] } },
+    fields: [certificate, rule],
+    path: 'ingress.hosts[0]',
+  },
+  {
+    given: { httpRoute: { hostnames: [pasted] } },
+    fields: ['spec.hostnames[0]'],
+    path: 'httpRoute.hostnames[0]',
+  },
+])('XV-102 proposes the host of a URL in $path, refused at $fields', async (row) => {
+  const results = await refuseHost(pasted, row.given, row.fields);
+  expect(results).toMatchObject([
+    {
+      message: `The API server refuses ${row.path} (--set): it is a URL.`,
+      remedies: [{ changes: [{ path: parsePath(row.path), value: 'xerv.example.com' }] }],
+    },
+  ]);
+  expectNoSecret(results, 'Hunter');
+});
+
+test.each([
+  { host: 'http://192.0.2.10/', proposal: '192.0.2.10.nip.io' },
+  { host: 'https://not_a_host/', proposal: undefined },
+  { host: 'Xerv.example.com', proposal: undefined },
+])('XV-102 proposes no host for $host that Kubernetes would refuse', async ({ host, proposal }) => {
+  const [result] = await refuseHost(host, { ingress: { hosts: [host] } }, [rule]);
+  expect(result?.status).toBe('fail');
+  expect(result?.remedies?.[0]?.changes?.[0]?.value).toBe(proposal);
+});
+
+test('XV-102 proposes no host for a URL in a value that is no host', async () => {
+  const dryRun = [invalid('Pod/xerv-*', ['spec.nodeSelector[site]', 'Invalid value'])];
+  const given = { nodeSelector: { site: 'https://example.com' } };
+  const results = await runCheck('XV-102', { values: given, objects, facts: { dryRun } });
+  expect(results).toMatchObject([{ remedies: [{ text: 'Correct that value.' }] }]);
+});
+
+function refuseHost(host: string, given: Tree, fields: readonly string[]) {
+  const kind = 'httpRoute' in given ? 'HTTPRoute' : 'Ingress';
+  const spec = { rules: [{ host }], tls: [{ hosts: [host] }], hostnames: [host] };
+  const causes = fields.map((field): [string, string] => [field, `Invalid value: "${host}": …`]);
+  return runCheck('XV-102', {
+    values: given,
+    objects: [object(kind, 'xerv', spec)],
+    facts: { dryRun: [invalid(`${kind}/xerv`, ...causes)] },
+  });
+}

@@ -1,6 +1,7 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { Diagnosis } from '../../../../src/release/events.ts';
 import type { NamedValue } from '../../../../src/values/name-value.ts';
+import { changeMemory } from '../../../../src/wizard/failure/change-container.ts';
 import { changeValue } from '../../../../src/wizard/failure/change-value.ts';
 import { recover } from '../../../../src/wizard/failure/failure-menu.ts';
 import type { Failure } from '../../../../src/wizard/results.ts';
@@ -63,6 +64,16 @@ test.each([
 ])('the wizard changes the container that failed: %#', async (state, text, changed) => {
   const { containers } = await openMenu({ diagnoses: [failureOf('second', state)] }, text);
   expect(containers).toEqual([...named('first'), { name: 'second', ...changed }]);
+});
+
+test.each([
+  ['512m', 'That is 0.512 bytes, because m means thousandths'],
+  ['1Gi:2Gi', 'That is not an amount'],
+])('the field for a sidecar’s memory explains %s', async (text, message) => {
+  const type = vi.fn<Ui['type']>(async () => ({ kind: 'back' }));
+  const state = await stateWith({ ...followScript([]).ui, type });
+  await changeMemory(state, failureOf('second', killed));
+  expect(await type.mock.calls[0]?.[0].check?.(text)).toMatchObject({ message });
 });
 
 test('the menu offers only what fits the failure', async () => {

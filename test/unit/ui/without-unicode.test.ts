@@ -5,6 +5,8 @@ import { openScreens } from '../../support/screens.ts';
 
 const long = 'k8s-workflows-'.repeat(9);
 const options = [{ value: 'other', label: 'Other…' }];
+// With arrows instead of their names, this key would still fit into a row with wide gaps.
+const actions = [{ id: 'edit', key: 'e', label: 'x'.repeat(28) }];
 const topics = [
   { label: 'Image', answer: long },
   { label: 'Backend', answer: '' },
@@ -12,7 +14,11 @@ const topics = [
 const panel = { pods: [], facts: [{ label: 'Outside', text: `http://${long}` }], notes: [] };
 
 test.each<[string, (ui: Ui) => unknown, RegExp]>([
-  ['the keys of a list', (ui) => ui.choose({ title: 'Size', options }), /up\/down move/],
+  [
+    'the keys of a list',
+    (ui) => ui.choose({ title: 'Size', options, actions }),
+    /up\/down move.*\? help$/,
+  ],
   [
     'a row that Ink cuts',
     (ui) => ui.choose({ title: 'Size', options, trail: { topics, current: 1, isFollowUp: false } }),
@@ -27,7 +33,7 @@ test.each<[string, (ui: Ui) => unknown, RegExp]>([
 ])('without Unicode, a screen draws %s in ASCII', async (_, open, expected) => {
   const { ui, untilDrawn, settled } = openScreens(noFolders, { unicode: false });
   open(ui);
-  await untilDrawn('? help');
+  await untilDrawn('help');
   const screen = await settled();
   expect(screen).toMatch(expected);
   expect(screen).not.toMatch(/\P{ASCII}/u);

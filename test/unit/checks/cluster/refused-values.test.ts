@@ -324,22 +324,28 @@ test.each([
   { resource: 'cpu', request: '500', limit: '2', path: 'requests.cpu', value: '500m' },
 ])('XV-102 corrects the unit of $path, and spares the other amount', async (row) => {
   const { resource, request, limit, path, value } = row;
-  const resources = { requests: { [resource]: request }, limits: { [resource]: limit } };
-  const spec = { template: { spec: { containers: [{ name: 'xerv', resources }] } } };
-  const field = 'spec.template.spec.containers[0].resources.requests';
-  const results = await runCheck('XV-102', {
-    values: { resources },
-    objects: [object('Deployment', 'xerv', spec)],
-    facts: {
-      dryRun: [
-        invalid('Deployment/xerv', [field, `must be less than or equal to ${resource} limit`]),
-      ],
-    },
-  });
-  expect(results[0]?.remedies).toEqual([
+  const [result] = await refuseRequest(resource, request, limit);
+  expect(result?.remedies).toEqual([
     { text: 'Write the unit.', changes: [{ path: parsePath(`resources.${path}`), value }] },
   ]);
 });
+
+test('XV-102 asks for no unit in a number of GPUs', async () => {
+  const [result] = await refuseRequest('nvidia.com/gpu', '2', '1');
+  expect(result?.remedies?.[0]?.text).toBe('Raise the nvidia.com/gpu limit to 2.');
+});
+
+function refuseRequest(resource: string, request: string, limit: string) {
+  const resources = { requests: { [resource]: request }, limits: { [resource]: limit } };
+  const spec = { template: { spec: { containers: [{ name: 'xerv', resources }] } } };
+  const field = 'spec.template.spec.containers[0].resources.requests';
+  const said = `must be less than or equal to ${resource} limit`;
+  return runCheck('XV-102', {
+    values: { resources },
+    objects: [object('Deployment', 'xerv', spec)],
+    facts: { dryRun: [invalid('Deployment/xerv', [field, said])] },
+  });
+}
 
 const pasted = 'https://Hunter1:Hunter2@XERV.example.com:8443/ui?key=Hunter3';
 const [rule, certificate] = ['spec.rules[0].host', 'spec.tls[0].hosts[0]'];

@@ -78,6 +78,10 @@ const explanations: readonly Explanation[] = [
     symptoms: [{ check: checks.immutableFields, about: [emptyClaimsSubject] }],
   },
   {
+    cause: { check: checks.immutableFields, about: [emptyClaimsSubject] },
+    symptoms: [{ check: checks.dryRun, quotes: /can be (?:resized|expanded)|for bound claims/ }],
+  },
+  {
     cause: { check: checks.volumeGrowth },
     symptoms: [{ check: checks.dryRun, quotes: /can be resized/ }],
   },

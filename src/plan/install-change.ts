@@ -1,5 +1,4 @@
 import { findMeshCutOff } from '../checks/network/network-policy-mesh.ts';
-import { keptVolumesOf } from '../checks/release/kept-volumes.ts';
 import { takeOverCheck } from '../checks/release/take-over.ts';
 import { type Hook, hooksToRun } from '../cluster/helm/hooks.ts';
 import { toChartNote } from '../cluster/helm/storage/chart-note.ts';
@@ -57,7 +56,6 @@ export function toInstallChange(
     chartNote: draft.chart.bundled ? undefined : toChartNote(draft.chart),
     notes: {
       layers: draft.layers,
-      keptVolumes: keptVolumesOf(findings),
       blockedPaths: Object.fromEntries(
         findings.flatMap(({ closes, message }) => (closes ? [[closes, message]] : [])),
       ),

@@ -1,3 +1,4 @@
+import { letsVolumesGrow } from '../cluster/objects/resizing.ts';
 import type { FactValue } from '../facts/facts.ts';
 import { findMissingUnit, isSmaller } from '../values/quantity.ts';
 import { replicaRange, scalerOf } from '../values/scale.ts';
@@ -140,7 +141,7 @@ function classQuestion({ write, ...parts }: StorageParts): Question {
 
 function describeClass(one: FactValue<'storageClasses'>[number]): string {
   return words(
-    one.allowVolumeExpansion ? 'can grow' : 'cannot grow',
+    letsVolumesGrow(one) ? 'can grow' : 'cannot grow',
     one.reclaimPolicy === 'Retain' && 'kept when its PVC is deleted',
     one.provisioner,
   );

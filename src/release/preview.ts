@@ -38,6 +38,9 @@ export interface PlannedObject extends ObjectChange {
   readonly id: ObjectId;
 }
 
+/** Marks a PVC whose provisioner cannot resize its volume. As a symbol, it stays out of JSON. */
+export const fixedSize = Symbol('fixedSize');
+
 /** What happens to a PVC and its data. */
 export interface PlannedData {
   readonly claim: string;
@@ -45,6 +48,8 @@ export interface PlannedData {
   /** `kept`: no longer used; `untouched`: the user's own. */
   readonly fate: 'used' | 'created' | 'kept' | 'untouched' | 'deleted';
   readonly message: string;
+  /** Set only if the values ask for a larger volume. */
+  readonly [fixedSize]?: true;
 }
 
 /** Pods that stop or restart. */

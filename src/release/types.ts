@@ -120,7 +120,7 @@ interface ChangeNotes {
   readonly onlyStoresValues?: boolean;
   /** Set if no container of the current image has ever started. */
   readonly isImageUnstarted?: boolean;
-  /** Says which class or access mode the existing PVCs keep, against the values. */
+  /** Says which class, access mode or size the existing PVCs keep, against the values. */
   readonly keptVolumes?: readonly string[];
   /** Access paths to the API that will not work, and why. */
   readonly blockedPaths?: BlockedPaths;

@@ -1,4 +1,5 @@
-import { ownCommand } from '../../cli/own-command.ts';
+import type { Problem } from '../../base/errors.ts';
+import { advise, ownCommand } from '../../cli/own-command.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import {
@@ -8,9 +9,11 @@ import {
   persistentVolumeClaim,
   pod as podSchema,
 } from '../../cluster/objects/objects.ts';
+import { hasFixedSize } from '../../cluster/objects/resizing.ts';
 import type { ApiResult } from '../../cluster/types.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import { concludeCancelled, notice } from '../../release/outcome.ts';
+import { readRevision } from '../../release/record/working-revisions.ts';
 import { claimsOfPod } from '../../release/rollout/pod-state.ts';
 import { templateClaims } from '../../release/volumes/claim-sizes.ts';
 import { isSmaller } from '../../values/quantity.ts';
@@ -77,8 +80,9 @@ export async function* awaitVolumes(
   for await (const time of poll(deps, { pauseMilliseconds, limit: Infinity, signal })) {
     const small = await findSmallClaims(attempt, ({ status }) => status.capacity.storage);
     if (!small.ok) return stepFailed(await loseSight(attempt, small.failure, 'read the PVCs'));
-    if (small.value.length === 0) return undefined;
-    const end = yield* handleStalledClaims(attempt, small.value, history, time);
+    const growing = small.value.filter(({ claim }) => !hasFixedSize(claim));
+    if (growing.length === 0) return undefined;
+    const end = yield* handleStalledClaims(attempt, growing, history, time);
     if (end) return end;
   }
   return concluded(
@@ -118,7 +122,10 @@ async function* handleStalledClaims(
         return undefined;
       }
     }
-    if (stalledFor >= stuckMilliseconds) return stepFailed(stuckProblem(claim, requestedSize));
+    if (stalledFor >= stuckMilliseconds) {
+      const wayOut = await adviseRollback(attempt, claims);
+      return stepFailed(stuckProblem(claim, requestedSize, wayOut));
+    }
   }
   return undefined;
 }
@@ -182,7 +189,41 @@ function conditionsOf({ status }: PersistentVolumeClaim): string[] {
     .map(({ type, message }) => (message ? `${type}: ${redact(message)}` : type));
 }
 
-function stuckProblem(claim: PersistentVolumeClaim, requestedSize: string) {
+/**
+ * Every later change would wait for these volumes again, so this names the newest revision that ran
+ * and for which they are large enough. After a second attempt, that is no longer the previous one.
+ */
+async function adviseRollback(
+  { deps, change: { target }, signal }: Attempt,
+  stuck: readonly SmallClaim[],
+): Promise<string[]> {
+  const release = { namespace: target.namespace, name: target.release };
+  const read = await deps.releases.history(release, signal);
+  if (!read.ok || !read.value) return [];
+
+  for (const revision of read.value.ranRevisions) {
+    const earlier = await readRevision(deps, read.value.newest, revision, signal);
+    const sizes = new Map(templateClaims(earlier?.manifest.objects ?? []));
+    const fits = stuck.every(
+      ({ claim: { metadata, status } }) =>
+        !isSmaller(String(status.capacity.storage), sizes.get(metadata.name) ?? '0'),
+    );
+    if (earlier && fits)
+      return [
+        advise(
+          `If the volume never grows, roll back to revision ${revision}, which does not need the larger size`,
+          ownCommand(target, 'rollback', String(revision)),
+        ),
+      ];
+  }
+  return [];
+}
+
+function stuckProblem(
+  claim: PersistentVolumeClaim,
+  requestedSize: string,
+  wayOut: readonly string[],
+): Problem {
   const { name } = claim.metadata;
   const conditions = conditionsOf(claim);
   return {
@@ -191,6 +232,9 @@ function stuckProblem(claim: PersistentVolumeClaim, requestedSize: string) {
       conditions.length > 0
         ? `The PVC says: ${conditions.join('; ')}.`
         : 'The PVC does not say why: its driver may not be resizing it.',
-    next: 'Some drivers grow a volume only while no pod uses it. If so, scale XERV to 0, then up again. See the events of the PVC and the log of its CSI driver.',
+    next: [
+      'Some drivers grow a volume only while no pod uses it. If so, scale XERV to 0, then up again. See the events of the PVC and the log of its CSI driver.',
+      ...wayOut,
+    ].join('\n'),
   };
 }

@@ -10,7 +10,7 @@ import {
   sizeField,
   workloadDifferences,
 } from '../../cluster/objects/immutable-fields.ts';
-import { allWorkloadsOf } from '../../cluster/objects/manifest.ts';
+import { allWorkloadsOf, claimsOf, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { persistentVolumeClaim, workload } from '../../cluster/objects/objects.ts';
 import { readFields } from '../../cluster/objects/read-fields.ts';
 import type { ApiResult, ReadApi } from '../../cluster/types.ts';
@@ -19,10 +19,11 @@ import { claims } from '../../facts/reads/claims.ts';
 import { currentWorkload } from '../../facts/reads/workload.ts';
 import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
-import { isSmaller } from '../../values/quantity.ts';
+import { isSmaller, parseQuantity } from '../../values/quantity.ts';
 import type { Path } from '../../values/tree.ts';
 import { findExtraObject } from '../cluster/extra-objects.ts';
 import { orPass, report, unanswered } from '../results.ts';
+import { bytesText } from '../shared/amounts.ts';
 import {
   adviseDeleting,
   type EmptyClaims,
@@ -30,7 +31,7 @@ import {
   findEmptyStatefulSet,
   isUnbound,
 } from '../shared/empty-claims.ts';
-import { storageClassPath } from '../storage/claims.ts';
+import { newClaims, storageClassPath } from '../storage/claims.ts';
 import { type Check, type CheckResult, type Remedy, subjects } from '../types.ts';
 import {
   describeKept,
@@ -67,16 +68,17 @@ async function findProblems(
   api: ReadApi,
   cluster: ClusterReader,
 ): Promise<CheckResult[]> {
-  const [workloads, pvcs, keptSettings] = await Promise.all([
+  const [workloads, pvcs, keptSettings, emptyGrowth] = await Promise.all([
     compareWorkloads(input, api),
     compareClaims(input, api),
     findKeptSettings(input.objects, cluster),
+    findEmptyGrowth(input, api, cluster),
   ]);
   const comparisons = [...workloads, ...pvcs];
 
   const changes = comparisons.flatMap(({ differences }) => differences);
   const shrinking = changes.filter(wouldShrink);
-  const refusals = changes
+  const refusals = [...changes, ...emptyGrowth]
     .filter((difference) => isRefused(difference, input))
     .map(
       (difference): Refusal => ({
@@ -92,12 +94,14 @@ async function findProblems(
   );
 
   // A setting that has a failure needs no warning.
-  const warnings = keptSettings
-    .filter((setting) => !refusals.some(({ keptSetting }) => keptSetting === setting))
-    .flatMap((setting) => judgeKeptSetting(setting, workloads, input));
+  const warnings = await Promise.all(
+    keptSettings
+      .filter((setting) => !refusals.some(({ keptSetting }) => keptSetting === setting))
+      .map((setting) => judgeKeptSetting(setting, workloads, input, api)),
+  );
 
   const answers = comparisons.map(({ live }) => live);
-  return [...failures, ...warnings, ...unanswered('the live workload and PVCs', answers)];
+  return [...failures, ...warnings.flat(), ...unanswered('the live workload and PVCs', answers)];
 }
 
 /** A guided step can replace a StatefulSet. Only a rollback may give it a smaller claim template, and its PVCs keep their size. */
@@ -138,17 +142,47 @@ function compareClaims(
   );
 }
 
+/** Kubernetes lets only a bound PVC grow, so the size of an empty one is immutable, too. One PVC stands for all. */
+async function findEmptyGrowth(
+  input: CheckInput,
+  api: ReadApi,
+  cluster: ClusterReader,
+): Promise<ImmutableDifference[]> {
+  const wanted = newClaims(input.objects, []);
+  if (wanted.length === 0) return [];
+  const pending = (await cluster.hint(claims))?.filter(({ phase }) => phase === 'Pending') ?? [];
+  for (const { name, size: live } of pending) {
+    const size = wanted.find((one) => one.name === name)?.size ?? 0;
+    const field = sizeField.slice(1);
+    const growth = {
+      kind: 'PersistentVolumeClaim',
+      name,
+      field,
+      live,
+      wanted: bytesText(size),
+    } as const;
+    if (size > parseQuantity(live) && (await findEmptyClaims(growth, input, api))) return [growth];
+  }
+  return [];
+}
+
 /** Warns that existing PVCs keep a setting that differs from their claim template. */
-function judgeKeptSetting(
+async function judgeKeptSetting(
   setting: KeptSetting,
   workloads: readonly Comparison[],
-  { isRollback }: CheckInput,
-): CheckResult[] {
+  input: CheckInput,
+  api: ReadApi,
+): Promise<CheckResult[]> {
   const { live } = workloads.find(({ name }) => name === setting.statefulSet) ?? {};
   const isNew = live?.ok === true && !live.value;
   // Another default class changes nothing for a running release, until it adds a PVC.
   if (setting.isDefault && !isNew && setting.added === 0) return [];
-  return [warnOfKept(setting, isNew && !isRollback)];
+  const empty = await findEmptyClaims(
+    { kind: 'StatefulSet', name: setting.statefulSet, field: setting.field },
+    input,
+    api,
+  );
+  return [warnOfKept(setting, isNew && !input.isRollback, empty && adviseReplacing(input, empty))];
 }
 
 /** Reports a refusal as a failure, with a way out: undo the change, or delete empty PVCs. */
@@ -169,16 +203,6 @@ async function reportRefusal(
         : advise(difference, input, keptSetting),
   };
 
-  // A class that has given no volume is probably the mistake, so the fix must not return to it.
-  const emptyClaims = await findEmptyClaims(difference, input, api);
-  if (emptyClaims) {
-    const next = `No volume exists yet. Make room for new PVCs, then run this again.\n${adviseDeleting(input.target, emptyClaims)}`;
-    return {
-      ...report('fail', { ...problem, next }),
-      [subjects]: [objectSubject, emptyClaimsSubject],
-    };
-  }
-
   // The chart's values for volumes do not reach an extra object.
   const { namespace } = input.target;
   const id =
@@ -186,19 +210,35 @@ async function reportRefusal(
       ? coreId(kind, name, namespace)
       : workloadId(difference, namespace);
   const fixes = findExtraObject(id, input) ? [] : await offerLiveValue(difference, input, cluster);
-  return { ...report('fail', problem, fixes), [subjects]: [objectSubject] };
+
+  const empty = await findEmptyClaims(difference, input, api);
+  if (!empty) return { ...report('fail', problem, fixes), [subjects]: [objectSubject] };
+
+  // A class or an access mode that has given no volume is probably the mistake, so no fix returns to it.
+  const next = adviseReplacing(input, empty);
+  return {
+    ...report('fail', { ...problem, next }, isSize(difference) ? fixes : []),
+    [subjects]: [objectSubject, emptyClaimsSubject],
+  };
 }
 
-/** Finds the PVCs whose class would change, if none of them has a volume yet. */
+/** Finds the PVCs whose field would change, if they can be deleted because none has a volume yet. */
 async function findEmptyClaims(
-  { kind, name, field }: ImmutableDifference,
+  { kind, name, field }: Pick<ImmutableDifference, 'kind' | 'name' | 'field'>,
   input: CheckInput,
   api: ReadApi,
 ): Promise<EmptyClaims | undefined> {
-  if (!field.endsWith('storageClassName')) return undefined;
-  if (kind === 'StatefulSet') {
+  if (kind !== 'PersistentVolumeClaim') {
+    const isOfTemplate = field.startsWith('spec.volumeClaimTemplates');
+    const isXervs = workloadsOf(input.objects).some((one) => one.name === name);
+    const empty = isOfTemplate && isXervs ? await findEmptyStatefulSet(input, api) : undefined;
+    return (empty?.statefulSet ?? name) === name ? empty : undefined;
+  }
+
+  // A StatefulSet would create a single deleted PVC again, as it was.
+  if (!claimsOf(input.objects).some(({ metadata }) => metadata.name === name)) {
     const empty = await findEmptyStatefulSet(input, api);
-    return empty?.statefulSet === name ? empty : undefined;
+    return empty?.names.includes(name) ? empty : undefined;
   }
   const live = await api.get(
     `${paths.claims(input.target.namespace)}/${name}`,
@@ -207,8 +247,13 @@ async function findEmptyClaims(
   return live.ok && isUnbound(live.value) ? { names: [name] } : undefined;
 }
 
-function wouldShrink({ field, live, wanted }: ImmutableDifference): boolean {
-  return `.${field}`.endsWith(sizeField) && isSmaller(wanted, live);
+const adviseReplacing = ({ target }: CheckInput, empty: EmptyClaims): string =>
+  `No volume exists yet. Make room for new PVCs, then run this again.\n${adviseDeleting(target, empty)}`;
+
+const isSize = ({ field }: ImmutableDifference): boolean => `.${field}`.endsWith(sizeField);
+
+function wouldShrink(difference: ImmutableDifference): boolean {
+  return isSize(difference) && isSmaller(difference.wanted, difference.live);
 }
 
 /** Says how to go on: undo the change or, where that helps, replace the object. */
@@ -278,7 +323,7 @@ export const immutableFieldCheck: Check = {
   category: 'release',
   title: 'No immutable field would change',
   why: 'Selectors, claim templates and some other fields of an existing object are immutable; the upgrade would fail halfway.',
-  fix: 'Keep the field’s value, or uninstall with --keep-data and install again. Existing PVCs keep their class and access mode even then, which is a warning: others need new PVCs and a copy of the data. For an object of extraObjects, replace only that object.',
+  fix: 'Keep the field’s value, or uninstall with --keep-data and install again. Existing PVCs keep their class and access mode even then, which is a warning: others need new PVCs and a copy of the data. Delete a PVC that never got a volume, and the change creates it anew. For an object of extraObjects, replace only that object.',
   reads: 'the live workload and PVCs, compared with what is rendered',
   anyChart: true,
   stopsHelm: true,

@@ -106,8 +106,15 @@ export function describeKept({ noun, kept }: KeptSetting): string {
 export const describeMove = ({ noun }: KeptSetting): string =>
   `Another ${noun} needs new PVCs and a copy of the data.`;
 
-/** @param canChange whether the values may still change the claim template */
-export function warnOfKept(setting: KeptSetting, canChange: boolean): CheckResult {
+/**
+ * @param canChange whether the values may still change the claim template
+ * @param replacement how to replace the PVCs, if they hold no data
+ */
+export function warnOfKept(
+  setting: KeptSetting,
+  canChange: boolean,
+  replacement?: string,
+): CheckResult {
   const { added, wanted, matching, path } = setting;
   const gets =
     added === 0
@@ -115,7 +122,7 @@ export function warnOfKept(setting: KeptSetting, canChange: boolean): CheckResul
       : `the ${counted(added, 'new volume')} get${added === 1 ? 's' : ''}`;
   return warn(`${describeKept(setting)}. Only ${gets} ${wanted}.`, {
     remedies: [
-      { text: describeMove(setting) },
+      { text: replacement ?? describeMove(setting) },
       ...(canChange && matching
         ? [{ text: `Stay with ${matching}.`, changes: [{ path, value: matching }] }]
         : []),

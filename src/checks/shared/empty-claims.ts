@@ -10,14 +10,14 @@ import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 
-/** PVCs that never got a volume. They can be replaced by PVCs of another class without a loss. */
+/** PVCs that never got a volume. Other PVCs can replace them without a loss. */
 export interface EmptyClaims {
   readonly names: readonly string[];
-  /** It would create them again with the old class. None of its pods has a volume. */
+  /** It would create them again from its old template. None of its pods has a volume. */
   readonly statefulSet?: string | undefined;
 }
 
-/** Marks a result about such PVCs, so that `causes.ts` reports their StorageClass as the one cause. */
+/** Marks a result about such PVCs, so that `causes.ts` reports one cause for them. */
 export const emptyClaimsSubject = 'emptyClaims';
 
 /** Whether the PVC has no volume, and so no data. */
@@ -25,12 +25,18 @@ export const isUnbound = (
   claim: PersistentVolumeClaim | undefined,
 ): claim is PersistentVolumeClaim => claim?.status.phase === 'Pending' && !claim.spec.volumeName;
 
-/** Finds the PVCs of the release's StatefulSet, if it is certain that none has a volume. */
+/**
+ * Finds the PVCs of the release's StatefulSet, if it is certain that none has a volume.
+ * After an uninstall, those are the PVCs that the new StatefulSet would use again.
+ */
 export async function findEmptyStatefulSet(
-  { current, target }: Pick<CheckInput, 'current' | 'target'>,
+  { current, objects, target }: Pick<CheckInput, 'current' | 'objects' | 'target'>,
   api: ReadApi,
 ): Promise<EmptyClaims | undefined> {
-  const set = workloadsOf(current?.running ?? []).find(({ kind }) => kind === 'StatefulSet');
+  const [running, wanted] = [current?.running ?? [], objects].map((side) =>
+    workloadsOf(side).find(({ kind }) => kind === 'StatefulSet'),
+  );
+  const set = running ?? wanted;
   if (!set) return undefined;
   const { volumeClaimTemplates, replicas } = set.object.spec;
   const answers = await Promise.all(
@@ -43,7 +49,7 @@ export async function findEmptyStatefulSet(
   if (answers.some(({ ok }) => !ok)) return undefined;
   const claims = answers.flatMap((answer) => (answer.ok && answer.value ? [answer.value] : []));
   if (claims.length === 0 || !claims.every(isUnbound)) return undefined;
-  return { names: claims.map(({ metadata }) => metadata.name), statefulSet: set.name };
+  return { names: claims.map(({ metadata }) => metadata.name), statefulSet: running?.name };
 }
 
 /** Returns the steps that delete them, one on each line. */

@@ -1,3 +1,4 @@
+import { letsVolumesGrow } from '../../cluster/objects/resizing.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
 import { limitRanges } from '../../facts/reads/limit-ranges.ts';
@@ -53,7 +54,7 @@ export async function possibleSizes(input: CheckInput, cluster: ClusterReader): 
   const existing = found.filter(({ name }) => wanted.some((one) => one.name === name));
   const stuck = existing.filter(
     ({ storageClass }) =>
-      classes && !classes.some((one) => one.name === storageClass && one.allowVolumeExpansion),
+      classes && !classes.some((one) => one.name === storageClass && letsVolumesGrow(one)),
   );
   const bounds = ranges
     .flatMap((range) => range.limits)

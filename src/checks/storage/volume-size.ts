@@ -1,3 +1,4 @@
+import { canResize, letsVolumesGrow } from '../../cluster/objects/resizing.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { claims } from '../../facts/reads/claims.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
@@ -8,7 +9,7 @@ import { replicaRange } from '../../values/scale.ts';
 import { getNode } from '../../values/tree.ts';
 import { fail, orElse, pass, skip, warn } from '../results.ts';
 import { bytesText } from '../shared/amounts.ts';
-import type { Check, CheckResult, Remedy } from '../types.ts';
+import { type Check, type CheckResult, type Remedy, unnumbered } from '../types.ts';
 import { isWithin, possibleSizes } from './possible-volumes.ts';
 
 /** The size of the volumes. */
@@ -28,8 +29,8 @@ export const volumeSizeChecks: readonly Check[] = [
     id: 'XV-307',
     category: 'storage',
     title: 'The volumes can grow',
-    why: 'Only a StorageClass with allowVolumeExpansion lets a PVC grow. With any other class a larger volume means a new one, and the data must be moved.',
-    fix: 'Keep the size, or set allowVolumeExpansion in the StorageClass if its driver supports that.',
+    why: 'Only a StorageClass with allowVolumeExpansion lets a PVC grow, and only if its provisioner can resize volumes. Those of kind, k3s, minikube and Docker Desktop cannot. A larger volume then means a new one, and the data must be moved.',
+    fix: 'Keep the size, or set allowVolumeExpansion in the StorageClass if its CSI driver supports that.',
     reads: 'PVC sizes, live and requested; their StorageClasses',
     applies: ({ live }) => live !== undefined,
     run: judgeGrowth,
@@ -149,31 +150,47 @@ async function judgeGrowth(input: CheckInput, cluster: ClusterReader): Promise<C
   const { path, size } = dataVolume(input, runsAlone ? 1 : undefined) ?? {};
   if (!path || !size) return pass('There is no volume.');
 
-  const growing = existing.filter((claim) => parseQuantity(claim.size) < parseQuantity(size));
+  // XV-903 says how to replace a PVC that has no volume yet.
+  const growing = existing.filter(
+    (claim) => claim.phase !== 'Pending' && parseQuantity(claim.size) < parseQuantity(size),
+  );
   if (growing.length === 0) return pass('No volume grows.');
 
   const classes = await cluster.read(storageClasses);
-  const findClass = (name: string) => classes.find((one) => one.name === name);
-  const stuck = growing.filter(
-    ({ storageClass }) => !findClass(storageClass)?.allowVolumeExpansion,
-  );
-  const [first] = stuck;
-  if (!first) return pass('Their classes let them grow.');
+  const stuck = growing
+    .map((claim) => ({ claim, used: classes.find(({ name }) => name === claim.storageClass) }))
+    .filter(({ used }) => !used || !letsVolumesGrow(used));
+  if (stuck.length === 0) return pass('Their classes let them grow.');
 
   const largest = growing.reduce((one, other) =>
     parseQuantity(one.size) >= parseQuantity(other.size) ? one : other,
   );
-  return fail(`The volumes cannot grow to ${size}.`, {
-    evidence: stuck.map((claim) => {
-      const why = findClass(claim.storageClass) ? 'allowVolumeExpansion: false' : 'not there';
-      return `PVC ${claim.name}: ${claim.size}, StorageClass ${claim.storageClass || '(none)'}: ${why}`;
-    }),
-    remedies: [
-      { text: `Leave them at ${largest.size}.`, changes: [{ path, value: largest.size }] },
-      {
-        ...orElse('allow it in the class, if its driver supports it:'),
-        command: cmd`kubectl patch storageclass ${first.storageClass} -p ${'allowVolumeExpansion: true'}`,
-      },
-    ],
-  });
+  const leave = {
+    text: `Leave them at ${largest.size}.`,
+    changes: [{ path, value: largest.size }],
+  };
+  const evidence = stuck.map(
+    ({ claim, used }) =>
+      `PVC ${claim.name}: ${claim.size}, StorageClass ${claim.storageClass || '(none)'}: ${describeLimit(used)}`,
+  );
+  const isUpToProvisioner = stuck.every(({ used }) => used && !canResize(used.provisioner));
+  const message = `The volumes cannot grow to ${size}${isUpToProvisioner ? ': their provisioner cannot resize them' : ''}.`;
+
+  // The API server accepts a larger request if the class allows it, whatever the provisioner can do.
+  if (stuck.every(({ used }) => used?.allowVolumeExpansion))
+    return { ...warn(message, { evidence, remedies: [leave] }), [unnumbered]: true };
+
+  const patchable = stuck.find(({ used }) => used && canResize(used.provisioner))?.used;
+  const allow = patchable && {
+    ...orElse('allow it in the class, if its driver supports it:'),
+    command: cmd`kubectl patch storageclass ${patchable.name} -p ${'allowVolumeExpansion: true'}`,
+  };
+  return fail(message, { evidence, remedies: allow ? [leave, allow] : [leave] });
+}
+
+function describeLimit(used: { readonly provisioner: string } | undefined): string {
+  if (!used) return 'not there';
+  return canResize(used.provisioner)
+    ? 'allowVolumeExpansion: false'
+    : `provisioner ${used.provisioner}`;
 }

@@ -20,7 +20,7 @@ import { findLostMajority } from '../steps/majority.ts';
 import type { StepsInput } from '../steps/steps-input.ts';
 import { planTerminatingClaims } from '../steps/terminating-claims.ts';
 import type { Notice } from '../summary/notice.ts';
-import { planData } from './data.ts';
+import { describeFixedSizes, planData } from './data.ts';
 import { findDeletedElsewhere } from './data-elsewhere.ts';
 import { keepNotes, keptClaimNames } from './departing.ts';
 import { asWorkload } from './disruption.ts';
@@ -88,6 +88,7 @@ export async function compareWithLive(
     pipelines,
     restarts: password.restarts,
     notices: [
+      ...describeFixedSizes(data).map((text) => ({ label: 'Volumes', text })),
       ...keepNotes(cluster.departing, cluster.objects),
       ...warnOfClaimHooks(
         (effects.runsHelm && input.change.hooks) || [],

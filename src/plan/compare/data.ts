@@ -1,6 +1,6 @@
 import { isRetained, type TerminatingClaim } from '../../checks/shared/terminating-claims.ts';
 import { allWorkloadsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
-import type { PlannedData } from '../../release/preview.ts';
+import { fixedSize, type PlannedData } from '../../release/preview.ts';
 import {
   type ClaimSize,
   chartClaims,
@@ -13,7 +13,7 @@ import { isSmaller } from '../../values/quantity.ts';
 import { asWorkload } from './disruption.ts';
 import type { WorkloadChange } from './stopping-pods.ts';
 
-type KnownClaim = Pick<ReleaseClaim, 'name' | 'size' | 'owner' | 'volume'>;
+type KnownClaim = Pick<ReleaseClaim, 'name' | 'size' | 'owner' | 'volume' | typeof fixedSize>;
 
 export interface DataInput {
   readonly wanted: readonly ManifestObject[];
@@ -48,7 +48,10 @@ export function planData(input: DataInput): PlannedData[] {
     });
     const wantedSize = sizes.get(claim);
     if (wantedSize !== undefined)
-      return planned('used', describeUse(entry, wantedSize, usedBefore.has(claim)));
+      return {
+        ...planned('used', describeUse(entry, wantedSize, usedBefore.has(claim))),
+        ...(entry[fixedSize] && isSmaller(size, wantedSize) && { [fixedSize]: true }),
+      };
 
     // A retention policy deletes a PVC whoever made it, and even if the new pods name it.
     const isProtected = claimsToKeep.includes(claim);
@@ -125,11 +128,25 @@ function policyFor(claim: string, { running, workloads }: DataInput) {
 }
 
 /** A PVC from an earlier install still has its data: a raft member continues from there. */
-function describeUse({ size }: KnownClaim, wanted: string, wasUsed: boolean): string {
+function describeUse(claim: KnownClaim, wanted: string, wasUsed: boolean): string {
+  const { size } = claim;
   const use = wasUsed ? 'stays in use, with its data' : 'is used again, with its old data';
   if (isSmaller(wanted, size)) return `${use}; keeps its ${size}, as volumes cannot shrink`;
   if (!isSmaller(size, wanted)) return use;
+  if (claim[fixedSize]) return `${use}; keeps its ${size}, as its provisioner cannot resize it`;
   return `${use}; grows to ${wanted}, and cannot shrink again`;
+}
+
+/** Says which volumes stay smaller than the values ask for. The review and the outcome both show it. */
+export function describeFixedSizes(data: readonly PlannedData[]): string[] {
+  const fixed = data.filter((entry) => entry[fixedSize]);
+  const sizes = [...new Set(fixed.map(({ size }) => size))].join(' or ');
+  if (fixed.length === 0) return [];
+  return fixed.length === 1
+    ? [`PVC ${fixed[0]?.claim} keeps its ${sizes}, because its provisioner cannot resize it.`]
+    : [
+        `${fixed.length} volumes keep their ${sizes}, because their provisioner cannot resize them.`,
+      ];
 }
 
 /** Returns the PVCs that a manifest implies. They stand in for live PVCs that cannot be read. */

@@ -5,7 +5,7 @@ import type { Pod } from '../../cluster/objects/objects.ts';
 import { isCutShort } from '../../facts/unreadable.ts';
 import type { XervAccess } from '../../release/pods/request-xerv.ts';
 import { apiPodsOf } from '../../release/pods/running-pods.ts';
-import type { PlannedObject, Preview } from '../../release/preview.ts';
+import { fixedSize, type PlannedObject, type Preview } from '../../release/preview.ts';
 import { documentsOf } from '../../release/record/stored-manifest.ts';
 import { unfinishedChange } from '../../release/record/unfinished-change.ts';
 import type { Change, ReleaseReader } from '../../release/types.ts';
@@ -88,12 +88,14 @@ export async function findEffects(
   return { ...causes, ...pods, ...trials, untried, pipelines, apiKey, outside, superseded };
 }
 
+/** Finds the PVCs whose volumes the change waits for. */
 function findSmallClaims(
   manifest: readonly ManifestObject[],
   { claims }: ClusterState,
 ): Effects['smallClaims'] {
   const sizes = new Map(templateClaims(manifest));
-  return (claims.ok ? claims.value : []).flatMap(({ name, size }) => {
+  const resizable = claims.ok ? claims.value.filter((claim) => !claim[fixedSize]) : [];
+  return resizable.flatMap(({ name, size }) => {
     const wanted = sizes.get(name);
     return wanted !== undefined && isSmaller(size, wanted) ? [{ name, wanted }] : [];
   });

@@ -28,6 +28,7 @@ import { withoutLookedUp } from '../../values/looked-up.ts';
 import { areEqual } from '../../values/tree.ts';
 import { type CheckReport, checkDraft } from '../check-draft.ts';
 import { type Comparison, compareWithLive } from '../compare/compare.ts';
+import { describeFixedSizes } from '../compare/data.ts';
 import { findStillDeleting, isClaim, warnOfStillDeleting } from '../compare/still-deleting.ts';
 import type { Draft } from '../draft.ts';
 import { checkNextPods } from '../findings/next-pod.ts';
@@ -83,7 +84,10 @@ export async function makeRollbackPlan(
     holders: compared.holders,
     atRisk: preview.forgotten,
     meshCutOff: findMeshCutOff(checked.report.findings),
-    notes: { ...rollback.notes, keptVolumes: keptVolumesOf(findings) },
+    notes: {
+      ...rollback.notes,
+      keptVolumes: [...keptVolumesOf(findings), ...describeFixedSizes(preview.data)],
+    },
   };
   const again = {
     ...request,

@@ -172,9 +172,11 @@ function* statefulSetSteps({ dryRuns, smallClaims, stops }: StepsInput): Iterabl
   if (growing.length > 0)
     yield {
       kind: 'guided',
-      name: `grow PVC ${growing.join(', ')}${smallClaims[0] ? ` to ${smallClaims[0].wanted}` : ''}`,
+      name: smallClaims[0]
+        ? `grow PVC ${growing.join(', ')} to ${smallClaims[0].wanted}`
+        : `raise the size that PVC ${growing.join(', ')} asks for`,
       why: 'before the StatefulSet, which never changes the size of its PVCs',
-      meanwhile: 'nothing stops; a volume that has grown cannot shrink again',
+      meanwhile: 'nothing stops; the size cannot be lowered again',
       doneText: `larger volumes are requested for PVC ${growing.join(', ')}`,
       writes: true,
       run: growVolumes,

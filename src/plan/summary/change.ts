@@ -9,7 +9,7 @@ import {
   type Settings,
   withSwitch,
 } from '../../questions/describe.ts';
-import type { Preview } from '../../release/preview.ts';
+import { fixedSize, type Preview } from '../../release/preview.ts';
 import { wasStopped } from '../../release/record/describe-state.ts';
 import { readRevision } from '../../release/record/working-revisions.ts';
 import type { Change } from '../../release/types.ts';
@@ -169,7 +169,7 @@ function compareImages(former: Objects, wanted: Objects, objects: Preview['objec
   return { version, rows: version ? [version, ...image] : image };
 }
 
-/** Compares the sizes of the volumes themselves, which grow but never shrink, whatever the values say. */
+/** Compares the sizes of the volumes themselves, which never shrink, and may not grow, whatever the values say. */
 function compareSizes(former: Rendered, wanted: Rendered, data: Preview['data']) {
   const formerSizes = dataSizes(former.objects);
   const newSizes = dataSizes(wanted.objects);
@@ -178,14 +178,15 @@ function compareSizes(former: Rendered, wanted: Rendered, data: Preview['data'])
   const bySize = data
     .filter(({ fate }) => fate !== 'created')
     .sort((a, b) => Number(isSmaller(b.size, a.size)) - Number(isSmaller(a.size, b.size)));
-  const smallest = bySize.find(({ claim, fate }) => fate === 'used' && newSizes.has(claim))?.size;
+  const smallestUsed = bySize.find(({ claim, fate }) => fate === 'used' && newSizes.has(claim));
+  const smallest = smallestUsed?.size;
 
   // A move to or from Raft leaves one set of volumes for another.
   const sharesVolumes = [...formerSizes.keys()].some((claim) => newSizes.has(claim));
   const real = sharesVolumes ? smallest : bySize.find(({ claim }) => formerSizes.has(claim))?.size;
   const before = real || recorded;
   if (!smallest || !after) return { before, after, grows: false };
-  const grows = isSmaller(smallest, after);
+  const grows = isSmaller(smallest, after) && !smallestUsed[fixedSize];
   return { before, after: grows ? after : smallest, grows };
 }
 

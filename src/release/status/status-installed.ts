@@ -302,7 +302,7 @@ function listNotices(installed: Installed, judged: Judgement, running: Running):
     ...installed.stashNotices,
     ...outdated.notices,
     ...outdated.movingTags,
-    ...(newest ? sizeNotices(target, objects, judged.rollout.claims) : []),
+    ...(newest ? sizeNotices(target, objects, snapshot.claims) : []),
     ...running.notices,
   ];
 }

@@ -7,11 +7,14 @@ import {
   workloadsOf,
   xervWorkloadsIn,
 } from '../../cluster/objects/manifest.ts';
+import type { PersistentVolumeClaim } from '../../cluster/objects/objects.ts';
+import { hasFixedSize } from '../../cluster/objects/resizing.ts';
 import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
 import { beyondSync } from '../../shell/command.ts';
 import { isSmaller } from '../../values/quantity.ts';
+import { describeClaim } from '../rollout/rollout-state.ts';
 
 /** A PVC's name and its size in the manifest. */
 export type ClaimSize = readonly [name: string, size: string];
@@ -57,14 +60,17 @@ function claimSize({ metadata, spec }: ReturnType<typeof claimsOf>[number]): Cla
   return [metadata.name, String(spec.resources.requests.storage ?? '')];
 }
 
-/** A notice about PVCs that are smaller than the values say, because the values grew later. */
+/** A notice about PVCs that can grow, and are smaller than the values say. */
 export function sizeNotices(
   target: CommandTarget,
   objects: readonly ManifestObject[],
-  claims: readonly { readonly name: string; readonly size: string }[],
+  claims: readonly PersistentVolumeClaim[],
 ): string[] {
   const wanted = new Map(templateClaims(objects));
-  const small = claims.filter(({ name, size }) => isSmaller(size, wanted.get(name) ?? size));
+  const small = claims
+    .filter((claim) => !hasFixedSize(claim))
+    .map(describeClaim)
+    .filter(({ name, size }) => isSmaller(size, wanted.get(name) ?? size));
   const [first] = small;
   if (!first) return [];
   const names = small.map(({ name, size }) => `${name} (${size})`).join(', ');

@@ -1,0 +1,22 @@
+// Which volumes can grow. A few old provisioners had a resizer of their own, so a provisioner's name is
+// a reason not to wait for a volume, and never a reason to refuse a change.
+
+import type { PersistentVolumeClaim } from './objects.ts';
+
+/**
+ * Kubernetes resizes only the volumes of CSI drivers, whose names have no slash, and of its own plugins.
+ * Other provisioners, such as `rancher.io/local-path`, use a library that cannot resize.
+ */
+export const canResize = (provisioner: string): boolean =>
+  provisioner !== 'kubernetes.io/no-provisioner' &&
+  /^(?:kubernetes\.io\/|[^/]*$)/.test(provisioner);
+
+/** Whether the volumes of a StorageClass grow when their PVCs ask for more. */
+export const letsVolumesGrow = (storageClass: {
+  readonly provisioner: string;
+  readonly allowVolumeExpansion: boolean;
+}): boolean => storageClass.allowVolumeExpansion && canResize(storageClass.provisioner);
+
+/** Whether a PVC names a provisioner that cannot resize. This needs no right to read StorageClasses. */
+export const hasFixedSize = ({ metadata }: PersistentVolumeClaim): boolean =>
+  !canResize(metadata.annotations['volume.kubernetes.io/storage-provisioner'] ?? '');

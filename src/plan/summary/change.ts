@@ -205,11 +205,11 @@ const sizeQuestions: readonly QuestionId[] = ['storage-size', 'persistence-size'
 function withAmounts(
   row: ChangedRow,
   replicas: number | undefined,
-  { before, after }: ReturnType<typeof compareSizes>,
+  { before, after, grows }: ReturnType<typeof compareSizes>,
 ): ChangedRow {
   if (row.id === 'replicas') return { ...row, replicas };
   const isSize = row.id === 'volumes' && row.ids?.every((id) => sizeQuestions.includes(id));
-  return isSize && before && after ? { ...row, grows: isSmaller(before, after) } : row;
+  return isSize && before && after ? { ...row, grows } : row;
 }
 
 /** Shortens the texts for a before-and-after row, whose label already names the setting. */

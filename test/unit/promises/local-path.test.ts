@@ -123,6 +123,7 @@ describe('a PVC that never got a volume', () => {
         for (const name of api.names(kind)) api.remove(kind, name);
       const again = await run(upgrade);
       expect(again.code, again.text).toBe(0);
+      expect(again.text).not.toContain('Volumes grew');
     },
   );
 

@@ -56,6 +56,7 @@ async function wait(
   };
   const deps = {
     api,
+    releases: { history: async () => ({ ok: true, value: undefined }) },
     typedTimeoutSeconds,
     now: () => time,
     sleep: async (milliseconds: number) => {

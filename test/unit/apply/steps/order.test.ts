@@ -82,7 +82,7 @@ test('new members join only when the running ones have changed and are ready', a
     },
   ];
   expectOrder(steps({ dryRuns, objects }), [
-    'grow PVC',
+    'raise the size',
     'replace StatefulSet',
     'helm upgrade --install xerv, still',
     'watch these 3 pods',

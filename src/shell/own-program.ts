@@ -1,9 +1,7 @@
-import { existsSync, lstatSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, lstatSync, realpathSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative, resolve, sep } from 'node:path';
-import * as z from 'zod/mini';
 import { type Command, cmd } from './command.ts';
-
-const name = 'create-xerv-deploy';
+import { findLauncher, packageName as name, readSource } from './launchers.ts';
 
 /**
  * How the user starts this program again.
@@ -20,6 +18,10 @@ export function findOwnProgram(
   if (env.XERV_PLAYGROUND)
     return cmd`npm ${relative(root, here) === '' ? [] : ['--prefix', root]} start -s --`;
 
+  const folders = (env.PATH ?? '').split(delimiter);
+  const launcher = findLauncher(root, folders[0]);
+  if (launcher) return launcher;
+
   const isInstalled = root.split(sep).includes('node_modules');
   if (isInstalled && /^(?:exec|init|run(?:-script)?)$/.test(env.npm_command ?? '')) {
     const source = findInProject(resolve(here)) === resolve(root) ? [name] : findNpxSource(root);
@@ -27,10 +29,11 @@ export function findOwnProgram(
   }
 
   const script = join(root, 'bin', `${name}.js`);
-  const onPath = (env.PATH ?? '')
-    .split(delimiter)
+  const onPath = folders
     // Package managers add these for one run.
-    .filter((folder) => !folder.endsWith(join('node_modules', '.bin')))
+    .filter(
+      (folder) => !folder.endsWith(join('node_modules', '.bin')) && folder !== env.BERRY_BIN_FOLDER,
+    )
     .map((folder) => join(folder, name))
     .find((file) => existsSync(file));
   if (onPath && realpathSync(onPath) === script) return undefined;
@@ -47,34 +50,18 @@ function findInProject(folder: string): string | undefined {
   return dirname(folder) === folder ? undefined : findInProject(dirname(folder));
 }
 
-const registryVersion = /^[~^]?\d+\.\d+\.\d+[\w.+-]*$/;
 /** A query, or any user name but SSH's `git`, may be a token. */
 const gitWithoutLogin = /^(?:git\+ssh:\/\/git@|git(?:\+\w+)?:|github:|gitlab:|bitbucket:)[^@?]+$/;
 
-/**
- * Returns the arguments with which npx fetches the package in its cache again. Unless the package came
- * from the registry, its name may lead to someone else's.
- */
+/** Returns the arguments with which npx fetches a package again that it took from Git or from a file. */
 function findNpxSource(root: string): readonly string[] | undefined {
   const entry = resolve(root, '../..');
   if (basename(dirname(entry)) !== '_npx') return undefined;
 
-  const source = readSource(entry) ?? '';
-  if (registryVersion.test(source)) return [name];
+  const source = readSource(entry);
   if (gitWithoutLogin.test(source)) return ['--allow-git=all', source];
   if (!source.startsWith('file:')) return undefined;
   const tarball = resolve(entry, source.slice('file:'.length));
   // Without the prefix, npx takes an absolute path for a program.
   return existsSync(tarball) ? [`file:${tarball}`] : undefined;
-}
-
-/** Each entry of npx's cache is a project that depends on the fetched package. */
-function readSource(entry: string): string | undefined {
-  const manifest = z.object({ dependencies: z.object({ [name]: z.string() }) });
-  try {
-    return manifest.parse(JSON.parse(readFileSync(join(entry, 'package.json'), 'utf8')))
-      .dependencies[name];
-  } catch {
-    return undefined;
-  }
 }

@@ -1,9 +1,13 @@
+import { createHash } from 'node:crypto';
 import { realpath, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { version } from '../../../package.json';
 import { unpack } from '../../../src/shell/command.ts';
+import { findLauncher } from '../../../src/shell/launchers.ts';
 import { findOwnProgram } from '../../../src/shell/own-program.ts';
 import { foldersWith } from '../../support/folders.ts';
+import { printed } from '../../support/printed.ts';
 
 const name = 'create-xerv-deploy';
 const cache = '_npx/09f79b2f';
@@ -30,7 +34,7 @@ async function commandFor(folder: string, source: string | undefined): Promise<s
 }
 
 test.each([
-  ['^0.16.0', `npx ${name}`],
+  ['^0.16.0', `npx -y ${name}@${version}`],
   ['file:../../ours.tgz', 'npx file:TOP/ours.tgz'],
   ['file:../../deleted.tgz', byPath],
   ['github:team/ours#v1', 'npx --allow-git=all github:team/ours#v1'],
@@ -52,4 +56,69 @@ test.each([
   ['pnpm/dlx/5f3a', byPath],
 ])('the command leads to the package in %s', async (folder, command) => {
   expect(await commandFor(folder, 'file:../ours.tgz')).toEqual(command);
+});
+
+test('the bare name stays bare', async () => {
+  const typed = createHash('sha512').update(name).digest('hex').slice(0, 16);
+  expect(await commandFor(`_npx/${typed}`, '^0.16.0')).toBe(`npx ${name}`);
+});
+
+test.each([
+  ['cache/pnpm/dlx/31f5e45a/mygrll1g-eye', '^0.16.0', `pnpm dlx ${name}@${version}`],
+  ['cache/pnpm/dlx/31f5e45a/mygrll1g-eye', 'file:../ours.tgz', undefined],
+  ['project', '^0.16.0', undefined],
+])('pnpm 11 runs the package from its store, for %s and %s', async (project, source, command) => {
+  const { workingDirectory } = await foldersWith(`${project}/package.json`);
+  const folder = join(workingDirectory, project);
+  await writeFile(
+    join(folder, 'package.json'),
+    JSON.stringify({ dependencies: { [name]: source } }),
+  );
+  const root = `/home/ana/.local/share/pnpm/store/v11/links/@/${name}/0.16.0/2e121dfd/node_modules/${name}/`;
+  const found = findLauncher(root, join(folder, 'node_modules/.bin'));
+  expect(found && printed(found)).toBe(command);
+});
+
+// The folders on Linux are recorded, with shorter hashes. Those on macOS and Windows follow each launcher's docs and issues.
+const pinned = `${name}@${version}`;
+const installed = `node_modules/${name}/`;
+const onWindows = (path: string) => `C:/Users/ana/AppData/Local/${path}`.replaceAll('/', '\\');
+const inPnpm = (source: string) => `node_modules/.pnpm/${name}@${source}/${installed}`;
+const inYarn = (source: string) => `.yarn/unplugged/${name}-${source}-3c1f0a9b2e/${installed}`;
+const macTemporary = '/private/var/folders/vc/_lb14ht90zx6np/T';
+
+test.each([
+  [`pnpm dlx ${pinned}`, `/home/ana/.cache/pnpm/dlx/700af428/mygrln0m-f2y/${inPnpm('0.22.0')}`],
+  [
+    `pnpm dlx ${pinned}`,
+    `/Users/ana/Library/Caches/pnpm/dlx/700af428/1a2dee-4ad5/${inPnpm('0.22.0')}`,
+  ],
+  [`pnpm dlx ${pinned}`, onWindows(`pnpm-cache/dlx/3luta7pb/1913ac-5f0/${inPnpm('0.22.0')}`)],
+  [`pnpm dlx ${pinned}`, onWindows(`pnpm/store/v3/tmp/dlx-2596/${inPnpm('0.22.0')}`)],
+  [undefined, `/home/ana/.cache/pnpm/dlx/700af428/mygrln0m-f2y/${inPnpm('file+..+ours.tgz')}`],
+  [undefined, `/home/ana/shop/${inPnpm('0.22.0')}`],
+
+  [`yarn dlx -q ${pinned}`, `/tmp/xfs-5f0c2d1a/dlx-4120/${inYarn('npm-0.22.0')}`],
+  [`yarn dlx -q ${pinned}`, `${macTemporary}/xfs-5f0c2d1a/dlx-4120/${inYarn('npm-0.22.0')}`],
+  [`yarn dlx -q ${pinned}`, onWindows(`Temp/xfs-5f0c2d1a/dlx-4120/${inYarn('npm-0.22.0')}`)],
+  [undefined, `/tmp/xfs-5f0c2d1a/dlx-4120/${inYarn('file')}`],
+  [`yarn ${name}`, `/home/ana/shop/${inYarn('npm-0.22.0')}`],
+  [undefined, `/home/ana/.config/yarn/global/${installed}`],
+
+  [`bunx ${pinned}`, `/tmp/bunx-1000-${name}@latest/${installed}`],
+  [`bunx ${pinned}`, `${macTemporary}/bunx-501-${name}@0.22.0/${installed}`],
+  [`bunx ${pinned}`, onWindows(`Temp/bunx-1558969007-${name}@latest/${installed}`)],
+  [undefined, `/home/ana/.bun/install/global/${installed}`],
+
+  [`deno run -A npm:${pinned}`, `/home/ana/.cache/deno/npm/localhost_4873/${name}/0.22.0/`],
+  [
+    `deno run -A npm:${pinned}`,
+    `/Users/ana/Library/Caches/deno/npm/registry.example/${name}/0.22.0/`,
+  ],
+  [`deno run -A npm:${pinned}`, onWindows(`deno/npm/registry.example/${name}/0.22.0/`)],
+  [`deno run -A npm:${pinned}`, `/home/ana/shop/node_modules/.deno/${name}@0.22.0/${installed}`],
+  [undefined, `C:\\Users\\ana\\AppData\\Roaming\\npm\\node_modules\\${name}\\`],
+])('%s starts the package in %s', (command, root) => {
+  const found = findLauncher(root);
+  expect(found && printed(found)).toBe(command);
 });

@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { constants, rmSync } from 'node:fs';
+import { constants, fsync, rmSync } from 'node:fs';
 import {
   access,
   chmod,
+  type FileHandle,
   lstat,
   open,
   readdir,
@@ -14,6 +15,7 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { promisify } from 'node:util';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { findHiddenContent } from '../base/hidden-content.ts';
@@ -137,11 +139,14 @@ async function readIfExists(path: string): Promise<Buffer | undefined> {
   }
 }
 
+/** Yarn's Plug'n'Play replaces Node's file handles with its own, whose `sync` only throws. */
+const flush = ({ fd }: FileHandle): Promise<void> => promisify(fsync)(fd);
+
 async function writeAndFlush(path: string, bytes: Buffer, mode: number): Promise<void> {
   const file = await open(path, 'wx', mode);
   try {
     await file.writeFile(bytes);
-    await file.sync();
+    await flush(file);
   } finally {
     await file.close();
   }
@@ -193,7 +198,7 @@ async function keepBackup(file: string, bytes: Buffer, mode: number): Promise<st
 /** Makes the rename survive a power failure. Ignores errors: not every system supports it. */
 async function flushDirectory(path: string): Promise<void> {
   const directory = await open(path, 'r').catch(() => undefined);
-  await directory?.sync().catch(() => undefined);
+  if (directory) await flush(directory).catch(() => undefined);
   await directory?.close();
 }
 

@@ -1,23 +1,21 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { open } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { createCleanup } from '../../../src/files/cleanup.ts';
 import { writeFileAtomically } from '../../../src/files/write-file.ts';
+import { spyOnFlush } from '../../support/flush.ts';
 import { foldersWith } from '../../support/folders.ts';
 
 test('a file stays as it is if the disk has no room for its backup', async () => {
   const { workingDirectory: folder } = await foldersWith();
   const path = join(folder, 'values.yaml');
   writeFileSync(path, 'old');
-  const handle = await open(path);
-  await handle.close();
   // The new content is flushed first, and the backup second.
-  const flush = vi
-    .spyOn(Object.getPrototypeOf(handle), 'sync')
-    .mockResolvedValueOnce(undefined)
-    .mockRejectedValueOnce(Object.assign(new Error('full'), { code: 'ENOSPC' }));
-  onTestFinished(() => flush.mockRestore());
+  spyOnFlush()
+    .mockImplementationOnce((_, done) => done(null))
+    .mockImplementationOnce((_, done) =>
+      done(Object.assign(new Error('full'), { code: 'ENOSPC' })),
+    );
 
   const options = { mode: 0o600, backup: true, cleanup: createCleanup() };
   await expect(writeFileAtomically(path, 'new', options)).rejects.toThrow('values.yaml');

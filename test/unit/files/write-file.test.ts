@@ -5,6 +5,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { createCleanup } from '../../../src/files/cleanup.ts';
 import { writeFileAtomically } from '../../../src/files/write-file.ts';
 import { expectMode } from '../../support/file-mode.ts';
+import { spyOnFlush } from '../../support/flush.ts';
 import { foldersWith } from '../../support/folders.ts';
 
 async function openFile() {
@@ -26,9 +27,9 @@ async function openFile() {
 }
 
 test('the text is flushed to a private file beside the old one, which is then renamed', async () => {
-  const { path, handles, files, contents, write } = await openFile();
+  const { path, files, contents, write } = await openFile();
   let flushed = {};
-  vi.spyOn(handles, 'sync').mockImplementationOnce(async () => {
+  spyOnFlush().mockImplementationOnce((_, done) => {
     const [temporary = ''] = files();
     expectMode(temporary, 0o600);
     flushed = {
@@ -36,17 +37,26 @@ test('the text is flushed to a private file beside the old one, which is then re
       texts: contents(),
       old: readFileSync(path, 'utf8'),
     };
+    done(null);
   });
   await write();
   expect(flushed).toEqual({ inode: statSync(path).ino, texts: ['new', 'old'], old: 'old' });
 });
 
-test.each(['writeFile', 'sync'] as const)(
-  'a full disk at %s leaves only the old file',
-  async (call) => {
-    const { handles, contents, write } = await openFile();
-    vi.spyOn(handles, call).mockRejectedValue(Object.assign(new Error('full'), { code: 'ENOSPC' }));
-    await expect(write()).rejects.toMatchObject({ exitCode: 1 });
-    expect(contents()).toEqual(['old']);
-  },
-);
+test('the file is written where a handle cannot flush, as under Yarn 4', async () => {
+  const { handles, contents, write } = await openFile();
+  vi.spyOn(handles, 'sync').mockImplementation(() => {
+    throw new Error('Method not implemented.');
+  });
+  await write();
+  expect(contents()).toEqual(['new', 'old']);
+});
+
+test.each(['write', 'flush'])('a full disk at the %s leaves only the old file', async (step) => {
+  const { handles, contents, write } = await openFile();
+  const full = Object.assign(new Error('full'), { code: 'ENOSPC' });
+  if (step === 'write') vi.spyOn(handles, 'writeFile').mockRejectedValue(full);
+  else spyOnFlush().mockImplementation((_, done) => done(full));
+  await expect(write()).rejects.toMatchObject({ exitCode: 1 });
+  expect(contents()).toEqual(['old']);
+});

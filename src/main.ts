@@ -8,7 +8,12 @@ import { trimVariables } from './cli/environment-flags.ts';
 import { helpFor } from './cli/help.ts';
 import { opensWizard, withoutWizard, withWizard } from './cli/opens-wizard.ts';
 import { type Invocation, parseInvocation } from './cli/parse.ts';
-import { type Cancellation, finalExitCode, listenForSignals } from './cli/signals.ts';
+import {
+  type Cancellation,
+  finalExitCode,
+  listenForSignals,
+  watchTerminal,
+} from './cli/signals.ts';
 import { detectTerminal, neededScreenSize } from './cli/terminal.ts';
 import type { CommandContext } from './command-context.ts';
 import { createContext } from './commands/create-context.ts';
@@ -52,6 +57,7 @@ async function main(proc: NodeJS.Process): Promise<void> {
     ? (await import('./wizard/wizard.ts')).wizard
     : await loadCommand(invocation, output.terminal, proc.stdout);
   const cancellation = listenForSignals(proc);
+  watchTerminal(proc, cancellation);
   for (const notice of [...warnings, ...invocation.notices]) output.showOnStderr(`${notice}\n`);
 
   const { signal } = cancellation;
@@ -167,8 +173,6 @@ async function openUi(
     return openPlainUi({ ...common, stdout: context.stdout, say: show, palette });
   }
 
-  // A terminal can vanish without SIGHUP, and a live screen would then keep the process alive.
-  stdin.once('end', cancellation.hangUp);
   if (!terminal.colors) env.FORCE_COLOR = '0';
   const { openInkUi } = await import('./ui/open.tsx');
   return openInkUi({ ...common, stdout, unicode: terminal.unicode, shell: terminal.shell });
@@ -207,7 +211,7 @@ function untilWritten(stream: NodeJS.WriteStream): Promise<void> {
 
 /**
  * Reports a failed write to stdout, which must not exit as a success. A reader that stops early,
- * such as `| head`, is not an error.
+ * such as `| head`, is not an error, and neither is a closed window.
  * @param exitCode undefined keeps the command's own
  */
 function watchOutput(
@@ -217,7 +221,8 @@ function watchOutput(
 ): void {
   let isReported = false;
   proc.stdout.on('error', (error) => {
-    if (isReported || errorCode(error) === 'EPIPE') return;
+    const hasLostReader = errorCode(error) === (proc.stdout.isTTY ? 'EIO' : 'EPIPE');
+    if (isReported || hasLostReader) return;
     isReported = true;
     const problem = describeFileProblem('write', 'standard output', error);
     for (const line of formatProblems([problem], palette)) showOnStderr(`${line}\n`);

@@ -65,13 +65,15 @@ describeCluster('leaving the wizard', (cluster) => {
     const { run, env, directory, namespace } = await newPlace(cluster);
     expect(await run(['install', '--yes'])).toMatchObject({ code: 0 });
     // In a session of its own, the wizard gets no signal from the terminal.
-    const args = ['--wait', process.execPath, program, '--namespace', namespace];
+    const wizard = [process.execPath, program, '--namespace', namespace];
+    const args = ['--wait', 'sh', '-c', '"$@" 2>ending; echo "code $?" >>ending', 'sh', ...wizard];
     const terminal = openTerminal('setsid', args, { env, cwd: directory });
     await terminal.until(/Change settings/, 60_000);
 
     process.kill(terminal.pid, 'SIGKILL');
 
     await untilNoneRuns(`--namespace ${namespace}`, 30_000);
+    expect(await readFile(join(directory, 'ending'), 'utf8')).toBe('code 129\n');
   });
 
   it('saves the answers for the next run, without passwords', async () => {

@@ -23,7 +23,7 @@ export const chartVersionCheck: Check = {
   id: 'XV-904',
   category: 'release',
   title: 'You do not downgrade the chart or roll back to an older XERV',
-  why: 'An older XERV may not read the data that a newer one has written. A rollback can lead to an older XERV, and so can an upgrade with an older chart. npx keeps the version that it downloaded first, so your copy of this program may be old.',
+  why: 'An older XERV may not read the data that a newer one has written. A rollback can lead to an older XERV, and so can an upgrade with an older chart. Your copy of this program may be old if you have pinned its version, or installed it globally or in a project.',
   fix: `For an upgrade, use the newest version of this program, or name your fork with --chart. Before a rollback, back up the volumes. ${backupGuide}`,
   reads:
     "the chart version in helm's release record; in a rollback, the XERV versions of both revisions",

@@ -39,7 +39,6 @@ export function commandLinePage(): string {
     '',
     'Paste a printed command as it is: it names your cluster, and starts this program as you did.',
     'After `npx`, `pnpm dlx`, `yarn dlx`, `bunx` or `deno run`, it also names this version, unless you typed the bare `npx create-xerv-deploy`.',
-    '`bun create` refuses `-n` and `-f`, and `yarn create` of Yarn 1 loses your quotes, so use `bunx` or `npx` with flags.',
     '',
     'Commands work in bash, zsh and fish 3.4 or newer. In PowerShell, and on Windows outside Git Bash, they are written for PowerShell.',
     'In CI on Linux and macOS, they are written for PowerShell only if `SHELL` names `pwsh`.',

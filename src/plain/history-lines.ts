@@ -1,6 +1,7 @@
 import { widthOf } from '../base/printable.ts';
 import type { HistoryEntry } from '../release/record/history-entry.ts';
 import { indented } from './indented.ts';
+import { readableColumns } from './measure.ts';
 import type { Palette } from './palette.ts';
 import { formatTable } from './table.ts';
 import { wrap } from './wrap.ts';
@@ -51,8 +52,6 @@ export function formatHistory(
   return (fits ? table : formatWrapped(rows, palette, columns)) + legend;
 }
 
-/** Sentences are hard to read in fewer columns than this. */
-const readableColumns = 24;
 const gap = 2;
 
 /** Wraps the texts within the last column, or below their revisions if that column is too narrow. */

@@ -4,7 +4,7 @@ import { toAscii } from '../base/printable.ts';
 import { counted } from '../base/text.ts';
 import { neededScreenSize } from '../cli/terminal.ts';
 import { type Line, type Sign, spellKey } from '../plain/line.ts';
-import { countRows } from '../wizard/failure/evidence.ts';
+import { countRows } from '../plain/measure.ts';
 import type { Banner, KeyAction, Trail } from '../wizard/ui.ts';
 import { Help } from './Help.tsx';
 import { fitHeader } from './header.ts';

@@ -1,3 +1,5 @@
+import { readableColumns } from '../plain/measure.ts';
+
 interface Row {
   readonly label: string;
   readonly hint: string;
@@ -5,8 +7,6 @@ interface Row {
   readonly onOneLine?: true | undefined;
 }
 
-/** Sentences are hard to read in fewer columns than this. */
-const readableColumns = 24;
 const gap = 2;
 
 /**

@@ -3,8 +3,8 @@
 
 import { truncate } from '../base/text.ts';
 import { type Line, labelColumnWidth } from '../plain/line.ts';
+import { charactersIn, countRows } from '../plain/measure.ts';
 import { printCommands } from '../shell/print.ts';
-import { charactersIn, countRows } from '../wizard/failure/evidence.ts';
 
 /** The options get half of the rows, unless they need fewer. */
 export const listRowsIn = (rows: number, optionCount: number): number =>

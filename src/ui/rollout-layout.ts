@@ -5,11 +5,11 @@ import { adviceForKeys } from '../cli/own-command.ts';
 import { briefEvidence, briefValues, latestEvidence } from '../plain/brief-evidence.ts';
 import type { Line } from '../plain/line.ts';
 import { besideProgress, describeTimeLeft, type LiveProgress } from '../plain/live-progress.ts';
+import { charactersIn, countRows } from '../plain/measure.ts';
 import { layOutPods, podSigns } from '../plain/pod-rows.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { adviseOnTrouble } from '../release/rollout/grace-wait.ts';
 import type { PodState } from '../release/rollout/pod-state.ts';
-import { charactersIn, countRows } from '../wizard/failure/evidence.ts';
 
 interface RolloutLayout {
   /** The steps that have ended, and the notices. */

@@ -2,16 +2,14 @@ import { counted, truncate } from '../../base/text.ts';
 import { briefEvidence } from '../../plain/brief-evidence.ts';
 import type { Line } from '../../plain/line.ts';
 import { formatLogText } from '../../plain/log-lines.ts';
+import { charactersIn, countRows } from '../../plain/measure.ts';
 import { createPalette } from '../../plain/palette.ts';
-import { wrapForScreen } from '../../plain/wrap.ts';
 import { containerLog, type Diagnosis, refusal } from '../../release/events.ts';
 import { unpack } from '../../shell/command.ts';
 
 /** The palette for texts on a screen, which adds the colours itself. */
 export const noColors = createPalette({ colors: false, unicode: true });
 
-/** The width of an indented line at 80 columns. */
-const columns = 76;
 const maxStatusLines = 2;
 const maxErrorRows = 3;
 /** The first pattern finds the errors of Rust, Redis and NATS. The second is for other programs. */
@@ -73,23 +71,6 @@ export function firstLines(texts: readonly string[], rows: number): readonly Lin
   const shown =
     fitting.length > 0 ? fitting : lines.slice(0, 1).map((line) => shorten(line, rows - 1));
   return [...shown, restLine(lines.length - shown.length)];
-}
-
-/**
- * Estimates the rows that these lines take behind a sign.
- * @param room the columns inside the frame; by default those of an 80-column terminal
- */
-export function countRows(lines: readonly Line[], room = columns + 2): number {
-  const width = room - 2;
-  return lines
-    .flatMap(({ text }) => wrapForScreen(text, width, 'posix').split('\n'))
-    .reduce((sum, row) => sum + Math.max(1, Math.ceil(row.length / width)), 0);
-}
-
-/** Estimates how many characters fit in these rows behind a sign. `room` is as for `countRows`. */
-export function charactersIn(rows: number, room = columns + 2): number {
-  // Wrapping between words leaves the end of a row empty.
-  return rows <= 1 ? room - 2 : rows * (room - 14);
 }
 
 const faint = (text: string): Line => ({ text, tone: 'faint' });

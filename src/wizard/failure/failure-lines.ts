@@ -1,6 +1,7 @@
 import type { Problem } from '../../base/errors.ts';
 import { adviceForKeys } from '../../cli/own-command.ts';
 import type { Line } from '../../plain/line.ts';
+import { countRows } from '../../plain/measure.ts';
 import {
   type Diagnosis,
   imageLoad,
@@ -18,7 +19,7 @@ import {
 import { unpack } from '../../shell/command.ts';
 import { outcomeWithNotices } from '../kept-notices.ts';
 import type { Failure } from '../results.ts';
-import { countRows, evidenceLines, firstLines } from './evidence.ts';
+import { evidenceLines, firstLines } from './evidence.ts';
 import { isChangeable, isOutOfMemory } from './rollout-fixes.ts';
 
 /**

@@ -105,7 +105,7 @@ test.each([
   [`yarn ${name}`, `/home/ana/shop/${inYarn('npm-0.22.0')}`],
   [undefined, `/home/ana/.config/yarn/global/${installed}`],
 
-  [`bunx ${pinned}`, `/tmp/bunx-1000-${name}@latest/${installed}`],
+  [`bunx ${pinned}`, `/home/ana/.bun/install/cache/.bunx-1000/${name}@latest/${installed}`],
   [`bunx ${pinned}`, `${macTemporary}/bunx-501-${name}@0.22.0/${installed}`],
   [`bunx ${pinned}`, onWindows(`Temp/bunx-1558969007-${name}@latest/${installed}`)],
   [undefined, `/home/ana/.bun/install/global/${installed}`],

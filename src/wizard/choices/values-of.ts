@@ -166,21 +166,19 @@ export function valuesOf(choices: Choices, sources: ValueSources): ChosenValues 
   }
 }
 
-/** Removes a `replicaCount` outside the autoscaler's range, unless a file or an edit gives it. */
+/** Removes a `replicaCount` outside the autoscaler's range if an answer or a preset gives it. The user's own stays. */
 function withoutIdleReplicas(
   merged: Merged,
   merge: (answers: Choices['answers'], sets: Merged['chosen']['sets']) => Merged,
 ): Merged {
-  const { values, layers, chosen } = merged;
+  const { values, chosen } = merged;
   const { min, max } = replicaRange(values);
-  const isIdle = values.replicaCount < min || values.replicaCount > max;
-  const origin = originOf(layers, ['replicaCount'])?.kind;
-  if (!isIdle || origin === 'file' || origin === 'set') return merged;
+  if (values.replicaCount >= min && values.replicaCount <= max) return merged;
 
   const { replicas: _, ...answers } = chosen.answers;
   const unanswered = merge(answers, chosen.sets);
-  const isStored = typeof getNode(unanswered.given, ['replicaCount']) === 'number';
-  return isStored ? merge(answers, [...chosen.sets, setFlag('replicaCount', null)]) : unanswered;
+  const isOfPreset = originOf(unanswered.layers, ['replicaCount'])?.kind === 'preset';
+  return isOfPreset ? merge(answers, [...chosen.sets, setFlag('replicaCount', null)]) : unanswered;
 }
 
 /** Returns the layers of the typed flags alone, so that the review can name those without effect. */

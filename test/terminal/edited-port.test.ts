@@ -30,7 +30,9 @@ describeCluster('a Service’s port that was edited by hand', (cluster) => {
     const upgrade = ['upgrade', '--set=server.apiPort=8085'];
     const refused = await change(...upgrade, '--manual-changes=overwrite');
     expect(refused.code, refused.stderr).toBe(3);
-    expect(refused.stderr).toContain('Callers notice');
+    expect(refused.stderr).toMatch(
+      /Callers notice.*If the second patch fails.*even in a rollback/s,
+    );
     expect(refused.stderr).not.toMatch(/XV-102|--manual-changes/);
     expect(await paste(patchIn(refused.stderr))).toMatchObject({ code: 0 });
     expect(await ports()).toEqual([{ ...http, port: 8085 }, ...others]);

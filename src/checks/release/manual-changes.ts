@@ -46,7 +46,8 @@ export function adviseOnPorts(
 ): { text: string; command: Command }[] {
   const patches = new Set(changes.flatMap(({ portsPatch }) => portsPatch ?? []));
   if (patches.size === 0) return [];
-  return [{ text: `${step}. Callers notice this at once:`, command: inTurn(...patches) }];
+  const text = `${step}. Callers notice this at once. If the second patch fails, the port is still set, but its next change needs a patch, too, even in a rollback:`;
+  return [{ text, command: inTurn(...patches) }];
 }
 
 /** Whether a finding is about ports that only a patch repairs, so that no screen offers a choice. */

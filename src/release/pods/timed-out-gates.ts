@@ -1,6 +1,7 @@
 import { counted } from '../../base/text.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import { kubectlCommand } from '../../shell/cluster-commands.ts';
+import { isPodReady } from '../rollout/snapshot.ts';
 import type { Target } from '../target.ts';
 
 /**
@@ -8,7 +9,9 @@ import type { Target } from '../target.ts';
  * GKE never updates an open gate, so the load balancer may have reached the pods since.
  */
 export function describeTimedOutGates(xervPods: readonly Pod[], target: Target): string[] {
+  // GKE also opens the gate of a pod that keeps crashing, which does not make it ready.
   const names = xervPods
+    .filter(isPodReady)
     .filter(({ status }) =>
       status.conditions.some((one) => one.reason === 'LoadBalancerNegTimeout'),
     )

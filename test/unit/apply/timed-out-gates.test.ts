@@ -25,3 +25,15 @@ test.each([
   }
   expect(JSON.parse((await run('status -o json')).stdout).health).toBe('healthy');
 });
+
+test('a pod that is not ready gets no warning of its open gate', async () => {
+  const { api, run } = await openLab('install');
+  for (const pod of api.all('Pod'))
+    pod.status.conditions = [
+      { type: 'Ready', status: 'False' },
+      { type, status: 'True', reason: 'LoadBalancerNegTimeout' },
+    ];
+  const { text } = await run('status');
+  expect(text).toContain('0 of 1 pods are ready');
+  expect(text).not.toContain('GKE');
+});

@@ -11,6 +11,10 @@ const registryPath = /\/v2\/.+\/(?:tags\/list|manifests\/|blobs\/)/;
 const wantsLogin =
   /basic credential not found|credential required for basic auth|status code 40[13]\b| : 40[13] \w/;
 
+/** helm 3.12 and 3.13 put no URL in quotes. A policy on images may quote the same words from its own registry. */
+const oldWantsLogin =
+  /^(?![\s\S]*admission webhook)[\s\S]*(?:pull access denied|unexpected status from \w+ request to \S+ 40[13]\b)/;
+
 /** The program passes helm no flag for a connection, so users fetch such a chart themselves. */
 const pullWith = (flag: string): string =>
   `Download the chart with helm pull ${flag}, and give that archive to --chart.`;
@@ -25,6 +29,9 @@ export function explainFetchFailure(
   chart = '',
   server = '',
 ): Pick<HelmFailure, 'message' | 'next'> | undefined {
+  if (chart.startsWith('oci://') && oldWantsLogin.test(detail))
+    return explainLogin(hostOf(chart), chart);
+
   const url = /(?:"|failed to fetch )(https?:\/\/[^"\s]+)"? ?: /.exec(detail)?.[1] ?? '';
   const [host, cluster] = [hostOf(url), hostOf(server)];
   if (!chart || !host || host === cluster) return undefined;
@@ -39,13 +46,7 @@ export function explainFetchFailure(
   // The API server quotes the same words about a webhook.
   const isChartHost = host === hostOf(chart) || registryPath.test(url) || /\.tgz(?:\?|$)/.test(url);
   if (!isChartHost) return undefined;
-  if (wantsLogin.test(detail))
-    return {
-      message: `${shown} wants a login for the chart, or does not accept yours.`,
-      next: chart.startsWith('oci://')
-        ? `Check --chart, and log in: ${cmd`helm registry login ${redact(hostOf(chart))}`}`
-        : pullWith('--username USER'),
-    };
+  if (wantsLogin.test(detail)) return explainLogin(host, chart);
   if (detail.includes('x509: certificate signed by unknown authority'))
     return {
       message: `helm does not trust the authority that signed the certificate of ${shown}.`,
@@ -54,4 +55,13 @@ export function explainFetchFailure(
   if (detail.includes('server gave HTTP response to HTTPS client'))
     return { message: `${shown} answers only without TLS.`, next: pullWith('--plain-http') };
   return undefined;
+}
+
+function explainLogin(host: string, chart: string): Pick<HelmFailure, 'message' | 'next'> {
+  return {
+    message: `${redact(host)} wants a login for the chart, or does not accept yours.`,
+    next: chart.startsWith('oci://')
+      ? `Check --chart, and log in: ${cmd`helm registry login ${redact(hostOf(chart))}`}`
+      : pullWith('--username USER'),
+  };
 }

@@ -10,6 +10,7 @@ const manifest =
   'failed to perform "FetchReference" on source: GET "https://charts.test:5000/v2/xerv/manifests/1.0.0"';
 const untrusted =
   'tls: failed to verify certificate: x509: certificate signed by unknown authority';
+const oldRefusal = 'unexpected status from GET request to https://login.test/token: 403 Forbidden';
 const login = /wants a login.*helm registry login charts\.test:5000$/;
 
 function explain(chart: string, words: string): string {
@@ -28,6 +29,8 @@ test.each([
     `GET ${tags}: GET "https://login.test/token": unexpected status code 403: denied: denied`,
     login,
   ],
+  [registry, 'pull access denied, repository does not exist or may require authorization', login],
+  [registry, `failed to authorize: failed to fetch anonymous token: ${oldRefusal}`, login],
   [archive, `failed to fetch ${archive} : 401 Unauthorized`, /wants a login.*pull --username/],
   [registry, `${manifest}: ${untrusted}`, /does not trust.*pull --ca-file/],
   ['team/xerv', `Get "${archive}": ${untrusted}`, /does not trust.*pull --ca-file/],
@@ -42,6 +45,7 @@ test.each([
     'failed to perform "FetchReference" on source: charts.test/xerv:1: not found',
   ],
   ['the cluster', `cluster unreachable: Get "https://api.test/version": ${untrusted}`],
+  ['a policy on images', `admission webhook "images.test" denied the request: ${oldRefusal}`],
   ['a webhook', `Post "https://policy.system.svc:443/validate": ${untrusted}`],
 ])('%s gets no advice about the registry’s login or certificate', (_, words) => {
   expect(explain(registry, words)).not.toMatch(/helm pull|registry login/);

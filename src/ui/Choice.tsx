@@ -120,6 +120,7 @@ export function Choice(props: ChoiceProps) {
         </>
       }
       hint={hint}
+      onEndVisible={screen.onFooterVisible}
       childrenText={[...options, ...notes].map((row) => Object.values(row).join(' ')).join('\n')}
     >
       {lines.length > 0 && !around && (

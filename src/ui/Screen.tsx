@@ -58,7 +58,7 @@ export interface ScreenProps {
   /** Takes the empty row below the content, so that nothing moves. */
   readonly hint?: string | undefined;
   /** Called once the content is measured, and whenever its end, or the pinned lines, come into view or leave it. */
-  readonly onEndVisible?: (isVisible: boolean) => void;
+  readonly onEndVisible?: ((isVisible: boolean) => void) | undefined;
   readonly children?: ReactNode;
   /** What the children say, so that the help explains its words. */
   readonly childrenText?: string;

@@ -191,6 +191,8 @@ export interface ChoiceScreen extends Screen {
   readonly preview?: (value: string) => readonly TopicRow[];
   /** Notes below the options. */
   readonly footer?: readonly Line[];
+  /** Called whenever the footer comes into sight or leaves it. Numbered lines always show it. */
+  readonly onFooterVisible?: (isVisible: boolean) => void;
   readonly advise?: (value: string, signal: AbortSignal) => Promise<Advice>;
   /** The sign before the title. */
   readonly sign?: Sign;

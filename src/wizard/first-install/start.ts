@@ -116,8 +116,14 @@ async function chooseStart(
     const chosen = await completeStart(state, left, { kind: 'chosen', value: selected });
     if (chosen) return { kind: 'chosen', state: chosen };
   }
+
+  // In a low window, the note on XERV's limits may be out of sight. The review then repeats it.
+  let isFooterVisible = true;
+  const onFooterVisible = (isVisible: boolean) => {
+    isFooterVisible = isVisible;
+  };
   for (;;) {
-    const reply = await showFirst(state, { ...screen, selected });
+    const reply = await showFirst(state, { ...screen, selected, onFooterVisible });
     if (reply.kind === 'moved') return reply;
     if (reply.kind === 'back') return { kind: 'quit' };
     selected = reply.value;
@@ -129,7 +135,7 @@ async function chooseStart(
     const session = left.find((row) => isSession(row) && row.option.value === selected);
     if (session) return continueFrom(state, session);
     const chosen = await completeStart(state, left, reply);
-    const hasSeenLimits = showsLimits(ownData, left);
+    const hasSeenLimits = showsLimits(ownData, left) && isFooterVisible;
     if (chosen) return { kind: 'chosen', state: { ...chosen, hasSeenLimits } };
   }
 }

@@ -7,26 +7,37 @@ import type { Api, ApiResult, Helm, HelmFailure, HelmResult, ReleaseStorage } fr
 export interface Writes {
   /**
    * Notes a write before it is sent, because its answer may get lost.
+   * @param what is empty for a write that leaves nothing behind, such as the reservation of a Secret
    * @returns a function that retracts the note, for a write that certainly did not happen
    */
   readonly note: (what: string) => () => void;
   readonly any: () => boolean;
-  /** One sentence on what was written. */
+  /** One sentence on what the current change has written. */
   readonly describe: (ifNothing?: string) => string;
+  /** Ends the current change, for a wizard that may make another one. */
+  readonly endChange: () => void;
 }
 
 export function createWrites(): Writes {
   const notes = new Set<{ readonly what: string }>();
+  let hasEarlier = false;
+  const any = () => hasEarlier || notes.size > 0;
   return {
     note: (what) => {
       const note = { what };
       notes.add(note);
       return () => void notes.delete(note);
     },
-    any: () => notes.size > 0,
-    describe: (ifNothing = 'Nothing was changed.') => {
-      const written = new Set([...notes].map(({ what }) => what));
-      return written.size === 0 ? ifNothing : `Changed so far: ${[...written].join(', ')}.`;
+    any,
+    describe: (ifNothing) => {
+      const written = new Set([...notes].flatMap(({ what }) => what || []));
+      if (written.size > 0) return `Changed so far: ${[...written].join(', ')}.`;
+      if (notes.size === 0 && ifNothing !== undefined) return ifNothing;
+      return any() ? 'Nothing else was changed.' : 'Nothing was changed.';
+    },
+    endChange: () => {
+      hasEarlier = any();
+      notes.clear();
     },
   };
 }
@@ -35,7 +46,7 @@ export function createWrites(): Writes {
 export const forbiddenWrites: Writes = {
   ...createWrites(),
   note: (what) => {
-    throw new Error(`A step tried to change ${what} without consent.`);
+    throw new Error(`A step tried to change ${what || 'the cluster'} without consent.`);
   },
 };
 
@@ -62,22 +73,35 @@ export function noteApiWrites(api: Api, writes: Writes): Api {
 export function notePodWrites(runInPod: RunInPod, writes: Writes): RunInPod {
   return async (command, signal) => {
     if (command.readOnly) return runInPod(command, signal);
-    const takeBack = writes.note(`pods/${command.pod}`);
+    const takeBack = writes.note(`pod ${command.pod}`);
     const result = await runInPod(command, signal);
     if (!result.ran && (result.isForbidden || result.swap)) takeBack();
     return result;
   };
 }
 
-/** As kubectl names it, such as `secrets/xerv-redis`. */
+/** The words for the resources that the program writes itself. */
+const nouns: Readonly<Record<string, string>> = {
+  deployments: 'Deployment',
+  horizontalpodautoscalers: 'HorizontalPodAutoscaler',
+  namespaces: 'namespace',
+  persistentvolumeclaims: 'PVC',
+  persistentvolumes: 'volume',
+  pods: 'pod',
+  secrets: 'Secret',
+  statefulsets: 'StatefulSet',
+};
+
+/** Names an object as a review does, such as `Secret xerv-redis`. Any other kind gets kubectl's name. */
 function objectAt(path: string, body?: unknown): string {
-  const [resource, name = getNode(body, ['metadata', 'name'])] = path
+  const [resource = '', name = getNode(body, ['metadata', 'name'])] = path
     .replace(/\?.*/, '')
     .replace(/^\/(?:api|apis\/[^/]+)\/[^/]+\/(?:namespaces\/[^/]+\/)?/, '')
     .split('/');
-  if (path.endsWith(`fieldManager=${reservationManager}`))
-    return `a temporary reservation of ${resource}/${name}`;
-  return String(name).startsWith('sh.helm.release.') ? 'helm’s record' : `${resource}/${name}`;
+  if (path.endsWith(`fieldManager=${reservationManager}`)) return '';
+  if (String(name).startsWith('sh.helm.release.')) return 'helm’s record';
+  const noun = nouns[resource];
+  return noun ? `${noun} ${name}` : `${resource}/${name}`;
 }
 
 /** helm's message when another helm process wrote the new record. */

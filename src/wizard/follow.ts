@@ -52,6 +52,7 @@ export async function follow(
     context,
   };
   ended.push(followed);
+  context.writes.endChange();
   context.concluded(outcome.exitCode);
   if (event.outcome === 'done') await deleteSavedAnswers(context, choices);
 

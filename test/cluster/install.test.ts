@@ -157,7 +157,7 @@ describeCluster('install', (cluster) => {
     expect(result.outcome).toBe('cancelled');
     const name = change.secrets[0]?.name;
     expect(outcomeOf(events).state).toBe(
-      `No release xerv was created. Changed so far: secrets/${name}. The new Secret ${name} was removed. ./v.yaml contains the new values, but they are not applied. The URL of redis with its password is not in it: set XERV_DEPLOY_REDIS_URL again.`,
+      `No release xerv was created. Changed so far: Secret ${name}. The new Secret ${name} was removed. ./v.yaml contains the new values, but they are not applied. The URL of redis with its password is not in it: set XERV_DEPLOY_REDIS_URL again.`,
     );
     expect(await ourSecrets(target.namespace)).toEqual([]);
   });

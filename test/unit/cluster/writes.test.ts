@@ -22,7 +22,7 @@ test('without consent, only a read-only command runs in a pod', async () => {
   const run = vi.fn<RunInPod>(async () => success);
   const guarded = notePodWrites(run, forbiddenWrites);
 
-  await expect(guarded(command)).rejects.toThrow('pods/xerv-0');
+  await expect(guarded(command)).rejects.toThrow('pod xerv-0');
   expect(run).not.toHaveBeenCalled();
   expect(await guarded({ ...command, readOnly: true })).toEqual(success);
 });
@@ -73,7 +73,7 @@ describe.each<{ method: string; write: (api: Api) => Promise<unknown> }>([
         writes,
       ),
     );
-    expect(writes.describe('nothing')).toBe(counts ? 'Changed so far: secrets/key.' : 'nothing');
+    expect(writes.describe('nothing')).toBe(counts ? 'Changed so far: Secret key.' : 'nothing');
   });
 });
 
@@ -105,4 +105,20 @@ test('a session writes nothing without consent', async () => {
   await expect(withoutConsent.api.delete(path)).rejects.toThrow('without consent');
   await expect(withoutConsent.helm.rollback({} as never)).rejects.toThrow('without consent');
   await expect(withoutConsent.runInPod(command)).rejects.toThrow('without consent');
+});
+
+test('the wizard lists only what the cancelled change has written', async () => {
+  const { api, wizard, pressCtrlC } = await openLab('install');
+  const keys = ['a', 'b'].flatMap((team) => [
+    'Change settings',
+    'Any value',
+    `podLabels.team=${team}`,
+    'y',
+  ]);
+  const { text } = await wizard(() => {
+    // The second change stops before its first step.
+    if (keys.length === 1) api.before(/^GET/, pressCtrlC);
+    return keys.shift();
+  }, '--context lab');
+  expect(text).toContain('Release xerv is still at revision 2. Nothing else was changed.');
 });

@@ -109,7 +109,5 @@ test.each<[string, Step['run'], Situation]>([
 test('a reservation does not read like a changed Secret', async () => {
   const attempt = changeIn({ object: { metadata: { name: 'xerv-api-key' } } });
   await reserveSecrets(attempt, ['xerv-api-key']);
-  expect(attempt.deps.writes.describe()).toBe(
-    'Changed so far: a temporary reservation of secrets/xerv-api-key.',
-  );
+  expect(attempt.deps.writes.describe()).toBe('Nothing else was changed.');
 });

@@ -11,9 +11,8 @@ const registryPath = /\/v2\/.+\/(?:tags\/list|manifests\/|blobs\/)/;
 const wantsLogin =
   /basic credential not found|credential required for basic auth|status code 40[13]\b| : 40[13] \w/;
 
-/** helm 3.12 and 3.13 put no URL in quotes. A policy on images may quote the same words from its own registry. */
-const oldWantsLogin =
-  /^(?![\s\S]*admission webhook)[\s\S]*(?:pull access denied|unexpected status from \w+ request to \S+ 40[13]\b)/;
+/** helm 3.12 and 3.13 put no URL in quotes. */
+const oldWantsLogin = /pull access denied|unexpected status from \w+ request to \S+ 40[13]\b/;
 
 /** The program passes helm no flag for a connection, so users fetch such a chart themselves. */
 const pullWith = (flag: string): string =>

@@ -37,13 +37,16 @@ const restartsOf = ({ restarts }: PodState) => restarts > 0 && countRestarts(res
  * Returns one row for each pod, without its sign: `xerv-0  failing  CrashLoopBackOff  2 restarts  node-a`.
  * If a row is too wide, the nodes get shorter and then go. After them, the state and the start of the name go.
  */
-export function layOutPods(
+export const layOutPods = (
   pods: readonly PodState[],
   columns: number,
   layout: PodLayout = {},
-): string[] {
-  const rows = fitWithNodes(pods, columns, layout) ?? fitWithoutNodes(pods, columns, layout);
-  return rows.map((row) => truncate(row.trimEnd(), columns));
+): string[] => fitPods(pods, columns, layout).rows;
+
+function fitPods(pods: readonly PodState[], columns: number, layout: PodLayout) {
+  const withNodes = fitWithNodes(pods, columns, layout);
+  const rows = withNodes ?? fitWithoutNodes(pods, columns, layout);
+  return { rows: rows.map((row) => truncate(row.trimEnd(), columns)), lacksNodes: !withNodes };
 }
 
 /** Ends each row with the longest form of its node that fits. Returns undefined if none does. */
@@ -128,12 +131,11 @@ export function formatPods(
   palette: Palette,
   { columns, nameWidth, noteOf = () => undefined }: PodLines,
 ): string[] {
-  const room = columns === undefined ? undefined : columns - indent.length - signWidth;
-  const rows =
-    room === undefined
-      ? pods.map((pod) => joinCells(pipedRow(pod, nameWidth), noteOf(pod)))
-      : layOutPods(pods, room, { noteOf });
-  const lacksNodes = room !== undefined && !fitWithNodes(pods, room, { noteOf });
+  const piped = (pod: PodState) => joinCells(pipedRow(pod, nameWidth), noteOf(pod));
+  const { rows, lacksNodes } =
+    columns === undefined
+      ? { rows: pods.map(piped), lacksNodes: false }
+      : fitPods(pods, columns - indent.length - signWidth, { noteOf });
 
   return pods.flatMap((pod, index) => {
     const line = `${indent}${paintSign(pod, palette)} ${rows[index]}`;

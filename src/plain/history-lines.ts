@@ -85,9 +85,8 @@ function formatWrapped(rows: readonly Row[], palette: Palette, columns: number):
   return `${[heading, ...lines].join('\n')}\n`;
 }
 
-/** Wraps without a hanging indent, which `wrap` leaves out for an indented text. */
 const wrapFlush = (texts: readonly string[], columns: number): string[] =>
-  texts.flatMap((text) => wrap(` ${text}`, columns + 1).split('\n')).map((line) => line.slice(1));
+  texts.flatMap((text) => wrap(text, columns, 'posix', { hangs: false }).split('\n'));
 
 export const joinLines = (text: string): string => text.replaceAll(/\s*\n\s*/g, ' ');
 

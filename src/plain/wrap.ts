@@ -9,15 +9,22 @@ const indent = /^(?:\u001b\[\d+m)* */;
 /**
  * Wraps printed text between words. A long command continues as a shell reads it, so that it can be
  * copied. A pipe or a file has no `columns`, so its lines stay whole.
+ * @param hangs whether a paragraph without an indent continues two columns further right
  */
-export function wrap(text: string, columns: number | undefined, shell: Shell = 'posix'): string {
+export function wrap(
+  text: string,
+  columns: number | undefined,
+  shell: Shell = 'posix',
+  { hangs = true } = {},
+): string {
   if (columns === undefined || columns < 20) return printCommands(text, shell);
   return text
     .split('\n')
     .map((line) => {
       const whole = printCommands(line, shell);
       if (widthOf(whole) <= columns) return whole;
-      return (isLabelledCommand(line) ? alignCommand : breakBetweenWords)(line, columns, shell);
+      if (isLabelledCommand(line)) return alignCommand(line, columns, shell);
+      return breakBetweenWords(line, columns, shell, hangs);
     })
     .join('\n');
 }
@@ -80,9 +87,10 @@ function commandRows(
   return rows.replace(/^/gm, ' '.repeat(spaces));
 }
 
-function breakBetweenWords(text: string, columns: number, shell: Shell): string {
+function breakBetweenWords(text: string, columns: number, shell: Shell, hangs: boolean): string {
   const [lead = ''] = indent.exec(text) ?? [];
-  const hanging = ' '.repeat(widthOf(lead) + extraIndent(text, withoutColours(lead), columns));
+  const start = widthOf(lead);
+  const hanging = ' '.repeat(start + extraIndent(text, columns, hangs && start === 0));
   const lines: string[] = [];
   let line = lead;
   // A packed command has no spaces, so it counts as one word.
@@ -106,10 +114,10 @@ function breakBetweenWords(text: string, columns: number, shell: Shell): string 
 }
 
 /** Continuation lines start below the text that follows a number, a label or a sign. */
-function extraIndent(line: string, lead: string, columns: number): number {
+function extraIndent(line: string, columns: number, hangs: boolean): number {
   const text = withoutColours(line).trimStart();
   const [label = ''] = /^(?:\d+\. |\S+(?: \S+)? {2,})/.exec(text) ?? [];
   if (label !== '' && widthOf(label) < columns / 3) return widthOf(label);
   const beginsWithSign = /^[^\p{L}\p{N}\s] /u.test(text);
-  return beginsWithSign || lead === '' ? 2 : 0;
+  return beginsWithSign || hangs ? 2 : 0;
 }

@@ -19,10 +19,12 @@ import { type RenderOptions, renderValues } from '../render.ts';
 import { readField } from './field-path.ts';
 import { compareObjects } from './fields.ts';
 
+/** The path of a patch that has added or removed an object. */
+export const wholeObject = '';
+
 /** A field of the live revision that its values do not explain, and that the upgrade changes. */
 export interface Patch {
   readonly object: string;
-  /** Empty if the whole object was added or removed. */
   readonly path: string;
 }
 
@@ -121,7 +123,11 @@ function lostPaths(
   wanted: Tree | undefined,
   plain: readonly (Tree | undefined)[],
 ): string[] {
-  if ([wanted, ...plain].every((other) => !other !== !recorded)) return [''];
+  const others = [wanted, ...plain];
+  const isAddedByPatch = recorded && others.every((other) => other === undefined);
+  const isRemovedByPatch = !recorded && others.every((other) => other !== undefined);
+  if (isAddedByPatch || isRemovedByPatch) return [wholeObject];
+
   const [current] = plain;
   if (!recorded || !wanted || !current) return [];
 
@@ -134,9 +140,7 @@ function lostPaths(
   // To Kubernetes, a field that is null is absent.
   const read = (object: Tree | undefined, path: string) => readField(object ?? {}, path) ?? null;
   return candidates.filter((path) =>
-    [wanted, ...plain].every(
-      (other) => !isDeepStrictEqual(read(other, path), read(recorded, path)),
-    ),
+    others.every((other) => !isDeepStrictEqual(read(other, path), read(recorded, path))),
   );
 }
 

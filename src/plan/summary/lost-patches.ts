@@ -1,5 +1,5 @@
 import { cut, joinWithAnd, unique } from '../../base/text.ts';
-import type { Patch } from '../compare/patches.ts';
+import { type Patch, wholeObject } from '../compare/patches.ts';
 
 /** A patch such as a common label reaches every object. */
 const maxObjectsOfField = 2;
@@ -9,7 +9,7 @@ export function warnOfLostPatches(patches: readonly Patch[]): string[] {
   if (patches.length === 0) return [];
   const fields = unique(patches.map(({ path }) => path)).map((path) => {
     const objects = patches.filter((patch) => patch.path === path).map(({ object }) => object);
-    if (path === '') return `all of ${joinWithAnd(objects)}`;
+    if (path === wholeObject) return `all of ${joinWithAnd(objects)}`;
     return `${path} of ${joinWithAnd(cut(objects, maxObjectsOfField, 'objects'))}`;
   });
   return [

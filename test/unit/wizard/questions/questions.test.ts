@@ -45,7 +45,10 @@ describe('the questions before the review', () => {
     expect(seen[4]?.current).toMatch(/^Type its URL… redis:.*@cache:6379$/);
     expectNoSecret(seen[4]?.current, 'wr0ng');
     expect(seen[5]?.current).toBe(wrong);
-    expect(seen.at(-1)).toMatchObject({ title: 'How many replicas?', current: /^3/ });
+    expect(seen.at(-1)).toMatchObject({
+      title: 'How many replicas?',
+      current: expect.stringMatching(/^3/),
+    });
   });
 
   it('cover what Custom promises', async () => {

@@ -122,7 +122,7 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
     brief: {
       ...(briefOutcome(change, addresses, deployed, newCallers, notices) ?? {
         nextInWizard: [...notices, ...nextStepsInWizard(attempt, addresses)],
-        firstSteps: firstSteps(attempt, addresses),
+        firstSteps: { advice: notices, stepsIn: (place) => firstSteps(attempt, addresses, place) },
       }),
       result: result.join(' '),
       ...(held && { pastResult: `The ${change.action} is applied.` }),

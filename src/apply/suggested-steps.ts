@@ -57,20 +57,19 @@ export function nextStepsInWizard({ change, progress }: Attempt, addresses: Addr
 }
 
 /** For a terminal: the addresses, and one command each to reach the API, to look again and to apply an edit. */
-export function firstSteps(attempt: Attempt, addresses: Addresses) {
+export function firstSteps(
+  attempt: Attempt,
+  addresses: Addresses,
+  place: 'command' | 'wizard',
+): string[] {
   const { change } = attempt;
   const reachability = { closed: change.notes.blockedPaths, addresses };
-  const stepsWith = (lookAgain: string) => [
+  return [
     ...describeAddresses(change.manifest.objects, change.target, reachability),
     ...firstContact(attempt, isOpen(change.manifest.objects, change.target, reachability)),
-    lookAgain,
+    place === 'wizard' ? openWizard(change) : showStatus(change),
     ...afterAnEdit(change),
   ];
-  return {
-    all: nextSteps(attempt, addresses),
-    inCommand: stepsWith(showStatus(change)),
-    inWizard: stepsWith(openWizard(change)),
-  };
 }
 
 /** The one command that the user still needs to reach the API. With an address, that is the one for the key. */

@@ -1,7 +1,6 @@
-import { withFirstSteps } from '../release/addresses/first-steps.ts';
 import type { Diagnosis, ReleaseEvent, SlowNote } from '../release/events.ts';
 import { describeCopies } from '../release/file-copies.ts';
-import type { OutcomeEvent } from '../release/outcome.ts';
+import { type OutcomeEvent, withFirstSteps } from '../release/outcome.ts';
 import { describeValues } from '../release/rollout/name-values.ts';
 import type { Target } from '../release/target.ts';
 import { briefEvidence, briefValues, latestEvidence } from './brief-evidence.ts';
@@ -48,7 +47,7 @@ export function createEventFormatter(
 /** Shortens an event for a person who watches the live line. Returns undefined if that line says it all. */
 function atTerminal(event: ReleaseEvent): ReleaseEvent | undefined {
   if (event.type === 'notice') return besideProgress(event);
-  return event.type === 'outcome' ? withFirstSteps(event, 'inCommand') : event;
+  return event.type === 'outcome' ? withFirstSteps(event, 'command') : event;
 }
 
 /**

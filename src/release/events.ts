@@ -177,6 +177,12 @@ export interface NoticeEvent {
   };
 }
 
+/** Replaces `next` at a terminal after a first install. It has three commands at most, so that the verdict stays in sight. */
+interface FirstSteps {
+  readonly advice: readonly string[];
+  readonly stepsIn: (place: 'command' | 'wizard') => readonly string[];
+}
+
 /**
  * Events of install, upgrade, rollback and uninstall. Text output, NDJSON and the wizard show them.
  * `brief` is what people read instead, without what they know already. NDJSON leaves it out.
@@ -241,8 +247,7 @@ export type ReleaseEvent =
         readonly next?: readonly string[];
         /** Replaces `next` at the end of the plain wizard, after a first install. */
         readonly nextInWizard?: readonly string[];
-        /** A first install's addresses and commands: `all` that `next` has, and the few for a terminal. */
-        readonly firstSteps?: Readonly<Record<'all' | 'inCommand' | 'inWizard', readonly string[]>>;
+        readonly firstSteps?: FirstSteps;
         /** The lines of `next` that say how to reach XERV. A later change may outdate them. */
         readonly addresses?: readonly string[];
         /** The texts in `next` that the next change of the release outdates. */

@@ -55,6 +55,23 @@ export async function* conclude(
   return { outcome, exitCode };
 }
 
+/** Adds advice to an outcome that is already made. */
+export function withAdvice(event: OutcomeEvent, advice: readonly string[]): OutcomeEvent {
+  const { next, firstSteps } = event.brief ?? {};
+  const brief = event.brief && {
+    ...event.brief,
+    ...(next && { next: [...next, ...advice] }),
+    ...(firstSteps && { firstSteps: { ...firstSteps, advice: [...firstSteps.advice, ...advice] } }),
+  };
+  return { ...event, next: [...event.next, ...advice], ...(brief && { brief }) };
+}
+
+/** Ends a first install at a terminal with its advice, and then its few steps. */
+export function withFirstSteps(event: OutcomeEvent, place: 'command' | 'wizard'): OutcomeEvent {
+  const first = event.brief?.firstSteps;
+  return first ? { ...event, next: [...first.advice, ...first.stepsIn(place)] } : event;
+}
+
 /** Passes each event of an action through `map`. */
 export async function* mapEvents(
   events: AsyncGenerator<ReleaseEvent, Outcome>,

@@ -5,10 +5,9 @@ import { deleteSavedAnswers } from '../files/session-files.ts';
 import { createEventFormatter } from '../plain/event-lines.ts';
 import { formatLines } from '../plain/line.ts';
 import { advance, type LiveProgress } from '../plain/live-progress.ts';
-import { withFirstSteps } from '../release/addresses/first-steps.ts';
 import type { NoticeEvent, ReleaseEvent } from '../release/events.ts';
 import { describeCopies, withCopies } from '../release/file-copies.ts';
-import { mapEvents, type Outcome } from '../release/outcome.ts';
+import { mapEvents, type Outcome, withFirstSteps } from '../release/outcome.ts';
 import type { Change } from '../release/types.ts';
 import { withCurrentAdvice } from './current-advice.ts';
 import { keepNotices, noticeLines, outcomeWithNotices, withoutOutdated } from './kept-notices.ts';
@@ -40,7 +39,7 @@ export async function follow(
     .follow(title, keepNotices(withCopies(keepTrouble(events, context)), notices))
     .finally(withdraw);
   const event = context.terminal.draws
-    ? withFirstSteps(whole, 'inWizard')
+    ? withFirstSteps(whole, 'wizard')
     : { ...whole, next: whole.brief?.nextInWizard ?? whole.next };
   const followed = {
     outcome,

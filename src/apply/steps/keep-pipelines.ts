@@ -1,7 +1,7 @@
 import { ownCommand } from '../../cli/own-command.ts';
 import { apiWorkloadsOf } from '../../cluster/objects/manifest.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
-import { notice } from '../../release/outcome.ts';
+import { notice, withAdvice } from '../../release/outcome.ts';
 import { listIds } from '../../release/pipelines/forgotten.ts';
 import {
   findLost,
@@ -167,6 +167,5 @@ export async function withSavedPipelines(
     return { ...reviewed, file };
   });
 
-  const brief = event.brief?.next && { ...event.brief, next: [...event.brief.next, ...advice] };
-  return { ...event, saved: shown, next: [...event.next, ...advice], ...(brief && { brief }) };
+  return withAdvice({ ...event, saved: shown }, advice);
 }

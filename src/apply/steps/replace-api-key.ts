@@ -2,7 +2,7 @@ import { ownCommand } from '../../cli/own-command.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { isBusy, retry } from '../../cluster/api/retry.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
-import type { OutcomeEvent } from '../../release/outcome.ts';
+import { type OutcomeEvent, withAdvice } from '../../release/outcome.ts';
 import type { PlannedSecret } from '../../values/secrets.ts';
 import { ownFields } from '../field-manager.ts';
 import { stepFailure } from './prepare.ts';
@@ -43,6 +43,5 @@ export function withNewApiKey(
         ]),
     `${isDone ? 'Print the new API key' : 'The API key stays replaced. Print it'}: ${ownCommand(target, 'api-key')}`,
   ];
-  const brief = event.brief?.next && { ...event.brief, next: [...event.brief.next, ...advice] };
-  return { ...event, next: [...event.next, ...advice], ...(brief && { brief }) };
+  return withAdvice(event, advice);
 }

@@ -1,7 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { withFirstSteps } from '../../../src/release/addresses/first-steps.ts';
-import type { OutcomeEvent } from '../../../src/release/outcome.ts';
+import { type OutcomeEvent, withAdvice, withFirstSteps } from '../../../src/release/outcome.ts';
 import { eksContext } from '../../support/cloud-names.ts';
 import { type Lab, openLab } from '../../support/memory/lab.ts';
 
@@ -93,11 +92,9 @@ test('a pipe and JSON keep every command', async () => {
 });
 
 test('the advice around the commands stays', () => {
-  const firstSteps = { all: ['one', 'two'], inCommand: ['short'], inWizard: [] };
-  const event = { next: ['before', 'one', 'two', 'after'], brief: { firstSteps } };
-  expect(withFirstSteps(event as unknown as OutcomeEvent, 'inCommand').next).toEqual([
-    'before',
-    'after',
-    'short',
-  ]);
+  const firstSteps = { advice: ['before'], stepsIn: () => ['short'] };
+  const made = { next: ['before', 'one', 'two'], brief: { firstSteps } };
+  const event = withAdvice(made as unknown as OutcomeEvent, ['after']);
+  expect(event.next).toEqual(['before', 'one', 'two', 'after']);
+  expect(withFirstSteps(event, 'command').next).toEqual(['before', 'after', 'short']);
 });

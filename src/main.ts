@@ -12,7 +12,6 @@ import {
   type Cancellation,
   finalExitCode,
   listenForSignals,
-  watchTerminal,
 } from './cli/signals.ts';
 import { detectTerminal, neededScreenSize } from './cli/terminal.ts';
 import type { CommandContext } from './command-context.ts';
@@ -23,6 +22,7 @@ import { describeFileProblem, errorCode } from './files/file-problem.ts';
 import { sayOn } from './plain/output.ts';
 import { createPalette } from './plain/palette.ts';
 import { formatProblems } from './plain/problems.ts';
+import { watchTerminal } from './plain/watch-terminal.ts';
 import { findOwnProgram } from './shell/own-program.ts';
 import type { OpenEditor, Ui } from './wizard/ui.ts';
 

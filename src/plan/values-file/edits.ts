@@ -3,8 +3,10 @@ import { counted } from '../../base/text.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import type { Release, ReleaseStorage } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
+import { countSettings } from '../../questions/describe.ts';
 import { isInstalled } from '../../release/record/release-state.ts';
 import type { Target } from '../../release/target.ts';
+import { chartDefaults, typedValues, withoutOtherShapes } from '../../values/chart-values.ts';
 import { mayHoldPassword } from '../../values/credentials.ts';
 import { type Difference, describeValue } from '../../values/diff.ts';
 import type { ValuesDocument } from '../../values/file/document.ts';
@@ -22,6 +24,7 @@ import {
   parseChecksums,
   parseHeader,
 } from '../../values/file/header.ts';
+import { coalesce } from '../../values/merge.ts';
 import { printPath } from '../../values/path.ts';
 import { setFlag } from '../../values/set-flag.ts';
 import { areEqual, getNode, isTree, type Tree } from '../../values/tree.ts';
@@ -151,11 +154,19 @@ function agreesWithFile(values: Tree, difference: Difference): boolean {
   return areEqual(isTree(node) ? undefined : node, valueAfter(difference));
 }
 
+/** One changed setting is one edit, even if it writes several values. */
+function numberOf(edits: readonly Difference[]): number {
+  const paths = edits.map(({ path }) => path);
+  const edited = withoutOtherShapes(coalesce(chartDefaults, withEdits({}, edits)));
+  return countSettings(paths, typedValues(edited));
+}
+
 export function countEdits(
   { shown }: Pick<ComparedFile, 'shown'>,
-  { length }: readonly Difference[],
+  edits: readonly Difference[],
 ): string {
-  return `${shown} has ${counted(length, 'edit')} that ${length === 1 ? 'does' : 'do'} not run yet`;
+  const count = numberOf(edits);
+  return `${shown} has ${counted(count, 'edit')} that ${count === 1 ? 'does' : 'do'} not run yet`;
 }
 
 /** Names edits, with the command that applies them. */
@@ -166,7 +177,7 @@ export function describeEdits(
 ): string[] {
   if (edits.length === 0) return [];
   const start = `${countEdits(file, edits)}: ${listPaths(edits)}.`;
-  const apply = edits.length === 1 ? 'Apply it' : 'Apply them';
+  const apply = numberOf(edits) === 1 ? 'Apply it' : 'Apply them';
   const install = ownCommand(target, 'install', '-f', file.shown);
   const onlyInRelease = file.newer.filter((change) => !file.edits.includes(change));
   // Installing the whole file would undo the newer changes, so flags are the better advice.

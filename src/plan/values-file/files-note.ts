@@ -30,7 +30,7 @@ import {
 import { isStream } from './given-files.ts';
 import { findLeftBehind, type LeftBehind, type NotedChange } from './left-behind.ts';
 import { describeMerge, type FileMerge } from './merged-files.ts';
-import { ownNoteOf, withoutOthersFiles } from './others-files.ts';
+import { markStartingPoint, namesStartingPoint, withoutOthersFiles } from './others-files.ts';
 import { differOnlyInImage } from './user-files.ts';
 
 /** The result of comparing a change with the user's files. */
@@ -64,8 +64,7 @@ export async function compareUserFiles(
   original: Draft,
   { input, startsFromLive, saved, layers }: FilesRequest,
 ): Promise<FilesReport> {
-  const draft = await withOwnNote(context, original);
-  const { target } = draft.session;
+  const { target } = original.session;
   const writtenValues = (await findGivenOwnFile(context, target, input))?.document.toTree();
   const typed = input.layers.flatMap(({ origin }) => (origin.kind === 'file' ? origin.path : []));
   // An edit of the written file leaves the user's files behind, as a flag does.
@@ -78,7 +77,15 @@ export async function compareUserFiles(
     ? (saved.filesNote?.files ?? [])
     : portable.flatMap((path) => (path === undefined || isOnlyWritten ? [] : path));
 
-  const oldNote = draft.live?.filesNote;
+  const stored = original.live?.filesNote;
+  const marked = stored && (await markStartingPoint(context, target, stored, !!writtenValues));
+  const givesNotedFile = marked?.files.some((noted) =>
+    given.some((path) => isSameFile(noted, path)),
+  );
+  // A release that has moved on to its own file no longer needs the file that it started from.
+  const oldNote = marked?.startingPoint === 'left' && !givesNotedFile ? undefined : marked;
+  const draft = withNote(original, oldNote);
+
   // The written file holds the values of all other files, unless it was one of them.
   const hasAllValues = isOnlyWritten && !(await notesWrittenFile(context, draft));
   const all = saved
@@ -101,19 +108,21 @@ export async function compareUserFiles(
       ? describeMerge(draft, typed, lacking || isOnlyWritten ? undefined : oldNote)
       : undefined;
   const common = { forgotten, forgottenAdvice, merge };
-  const ownGiven = await withoutOthersFiles(context, target, given);
-  if (ownGiven.length === 0)
-    return { ...(await changeWithoutFiles(context, draft, forgotten)), ...common };
+  if (given.length === 0)
+    return {
+      ...(await changeWithoutFiles(context, withNote(draft, marked), forgotten)),
+      ...common,
+    };
 
-  const unnamed = Math.max(all.length - given.length, (startsFromLive && oldNote?.unnamed) || 0);
-  const filesNote = saved?.filesNote ?? {
-    ...noteWithFiles(draft, given, startsFromLive),
-    ...(unnamed > 0 && { unnamed }),
-  };
+  const unnamed = all.length - given.length;
+  const filesNote =
+    saved?.filesNote ??
+    (await markStartingPoint(
+      context,
+      target,
+      noteWithFiles(draft, given, unnamed, startsFromLive),
+    ));
 
-  const givesNotedFile = oldNote?.files.some((noted) =>
-    given.some((path) => isSameFile(noted, path)),
-  );
   const withoutFlags = valuesOf(draft, ['file', 'preset']);
   const undone = changes.filter(
     (change) =>
@@ -132,7 +141,7 @@ export async function compareUserFiles(
     ...common,
     explainsRemovals:
       !lacking && cameFromFiles(draft, changes.filter(removesValue), saved?.filesNote),
-    undone: givesNotedFile ? describeUndone(ownGiven, undone) : [],
+    undone: givesNotedFile ? describeUndone(given, undone) : [],
     ...(await findLeftBehind(context, draft, {
       files: filesNote.files,
       changes: byFlags,
@@ -147,12 +156,8 @@ async function notesWrittenFile(context: CommandContext, { live, session }: Draf
   return own.some(isWrittenName);
 }
 
-async function withOwnNote(context: CommandContext, draft: Draft): Promise<Draft> {
-  const { live, session } = draft;
-  if (!live?.filesNote) return draft;
-  const filesNote = await ownNoteOf(context, session.target, live.filesNote);
-  return { ...draft, live: { ...live, filesNote } };
-}
+const withNote = (draft: Draft, filesNote: FilesNote | undefined): Draft =>
+  draft.live ? { ...draft, live: { ...draft.live, filesNote } } : draft;
 
 /**
  * Whether these values count as those of the last deploy's files, because nothing else has changed
@@ -184,20 +189,27 @@ export async function changeWithoutFiles(
   draft: Draft,
   forgotten?: ForgottenFiles,
 ): Promise<FilesReport> {
-  const oldNote = await ownNoteOf(context, draft.session.target, draft.live?.filesNote);
+  const oldNote = draft.live?.filesNote;
   if (!oldNote) return { filesNote: undefined, undone: [], leftBehind: [] };
   const change: NotedChange = { files: oldNote.files, changes: changesOf(draft), hasFiles: false };
   const changed = new Set([...oldNote.changed, ...change.changes.map(nameOf)]);
+  // Editing a forgotten file to match the release would delete its settings there, too.
+  // Another release's file must never get this release's values.
+  const isSilent = forgotten || (await namesStartingPoint(context, draft.session.target, oldNote));
   return {
     filesNote: { ...oldNote, changed: [...changed] },
     undone: [],
-    // Editing a forgotten file to match the release would delete its settings there, too.
-    ...(forgotten ? { leftBehind: [] } : await findLeftBehind(context, draft, change)),
+    ...(isSilent ? { leftBehind: [] } : await findLeftBehind(context, draft, change)),
   };
 }
 
 /** Returns the note for a command with files. A value leaves it once the files decide it again. */
-function noteWithFiles(draft: Draft, given: readonly string[], startsFromLive: boolean): FilesNote {
+function noteWithFiles(
+  draft: Draft,
+  given: readonly string[],
+  givenUnnamed: number,
+  startsFromLive: boolean,
+): FilesNote {
   const oldNote = draft.live?.filesNote;
   const ofFiles = valuesOf(draft, ['file']);
   const withPresets = valuesOf(draft, ['file', 'preset']);
@@ -216,9 +228,11 @@ function noteWithFiles(draft: Draft, given: readonly string[], startsFromLive: b
   // A command that starts from the live values still builds on the earlier files.
   const layered = [...(startsFromLive ? (oldNote?.files ?? []) : []), ...given];
   const files = layered.filter((path, index) => layered.lastIndexOf(path) === index);
+  const unnamed = Math.max(givenUnnamed, (startsFromLive && oldNote?.unnamed) || 0);
   return {
     files: files.slice(-maxNotedFiles),
     changed: [...new Set([...stillChanged, ...newlyChanged.map(nameOf)])],
+    ...(unnamed > 0 && { unnamed }),
   };
 }
 

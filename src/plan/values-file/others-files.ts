@@ -1,5 +1,5 @@
 // A file that this program saved for one release may be the start of another. Advice to edit it would
-// put production's values into staging's file, so it never counts among the second release's files.
+// put production's values into staging's file, so only warnings count it among the second release's files.
 import { resolve } from 'node:path';
 import type { FilesNote } from '../../cluster/helm/storage/files-note.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -29,14 +29,29 @@ export async function withoutOthersFiles(
 }
 
 /**
- * Drops a note that names only other releases' files, as versions up to 0.20.0 wrote it. Beside the
- * user's own files, such a file stays in the note, because a deploy without it loses values.
+ * Whether the note names only other releases' files. A folder without them relies on the note's mark,
+ * which ends when the user deletes a header.
  */
-export async function ownNoteOf(
+export async function namesStartingPoint(
   context: CommandContext,
   target: Target,
-  note: FilesNote | undefined,
-): Promise<FilesNote | undefined> {
-  const own = await withoutOthersFiles(context, target, note?.files ?? []);
-  return own.length > 0 ? note : undefined;
+  { files, startingPoint }: FilesNote,
+): Promise<boolean> {
+  if (!startingPoint) return (await withoutOthersFiles(context, target, files)).length === 0;
+  const found = await Promise.all(
+    files.map((path) => readWritten(context, resolve(context.workingDirectory, path))),
+  );
+  return found.every(({ exists, owner }) => !exists || owner);
+}
+
+/** @param usesOwnFile whether the command deploys from the file that this program writes */
+export async function markStartingPoint(
+  context: CommandContext,
+  target: Target,
+  note: FilesNote,
+  usesOwnFile = false,
+): Promise<FilesNote> {
+  const { startingPoint = 'used', ...unmarked } = note;
+  if (!(await namesStartingPoint(context, target, note))) return unmarked;
+  return { ...note, startingPoint: usesOwnFile ? 'left' : startingPoint };
 }

@@ -54,20 +54,26 @@ export async function describeStartingPoints(
 
   const ownFile = await findOwnFile(context, target, planned);
   return files.flatMap((file): Notice[] => {
-    const name = file.path === '-' ? 'Standard input' : file.path;
     const owner = describeOwner(context, file.owner, target);
-    const text = [
-      `${name} belongs to ${owner}.`,
-      'If it is a copy for this release, delete its header.',
-      ...(ownFile ? [`This release’s own file is ${ownFile}.`] : []),
-    ].join(' ');
-    // Starting a new release from another one's file is the usual way, and leaves nothing to decide.
-    const isUsual = !draft.live && isWrittenNameOf(file.owner, file.path);
-    return [
-      isUsual ? { label: 'Starts from', text } : { text, kind: 'values' },
-      ...warnOfKeptHosts(draft, file, owner),
-    ];
+    return [describeFile(draft, file, owner, ownFile), ...warnOfKeptHosts(draft, file, owner)];
   });
+}
+
+/** A file with a name that this program writes is a starting point. Any other file is the user's own. */
+function describeFile(
+  { live }: Draft,
+  { path, owner }: StartingPoint,
+  ownerName: string,
+  ownFile: string | undefined,
+): Notice {
+  if (!isWrittenNameOf(owner, path)) {
+    const name = path === '-' ? 'standard input' : path;
+    return { text: `The header of ${name} still names ${ownerName}.`, kind: 'values' };
+  }
+  const destination = ownFile ? ` This release’s values go to ${ownFile}.` : '';
+  const text = `${path} belongs to ${ownerName}.${destination}`;
+  // Starting a new release from another one's file is the usual way, and leaves nothing to decide.
+  return live ? { text, kind: 'values' } : { label: 'Starts from', text };
 }
 
 /** Returns undefined if the release has no file, and gets none. */
@@ -138,8 +144,9 @@ function warnOfKeptHosts(
     const kept = hostsOf(effective, route).filter((host) => taken.includes(host));
     if (!isOn(effective, route) || kept.length === 0) return [];
     const { question, hosts } = route;
-    const fact = `${joinWithAnd(kept)} ${kept.length === 1 ? 'is the host' : 'are the hosts'} of ${ownerName}, so requests may never reach this release.`;
-    const step = 'Give it a host of its own';
+    const origin = kept.length === 1 ? `host ${kept[0]} comes` : `hosts ${joinWithAnd(kept)} come`;
+    const fact = `The ${origin} from ${ownerName}. If that release still runs, requests may never reach this one.`;
+    const step = 'In that case, give this release a host of its own';
     const advice = question
       ? advise(step, typedCommand(session.target, { [question]: ['HOST'] }))
       : `${step} in ${printPath(hosts)}.`;

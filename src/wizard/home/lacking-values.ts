@@ -1,6 +1,7 @@
 import { joinWithAnd } from '../../base/text.ts';
 import { refersToOwnSecret } from '../../plan/values/inherited-values.ts';
 import { listPaths } from '../../plan/values-file/list-paths.ts';
+import { namesStartingPoint } from '../../plan/values-file/others-files.ts';
 import { choosesImage, readUserFiles } from '../../plan/values-file/user-files.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
 import { hasNode } from '../../values/tree.ts';
@@ -18,11 +19,11 @@ export async function findLackingValues(
   const live = liveOf(state);
   const target = state.cluster?.session.target;
   if (!target || !live?.filesNote?.changed.length) return undefined;
+  if (await namesStartingPoint(state.context, target, live.filesNote)) return undefined;
   const { files: noted, changed } = live.filesNote;
   const values = live.values;
   const deployed = { target, values, chartDefaults, isBundledChart: true };
   const { paths, files, sets, differs } = await readUserFiles(state.context, deployed, noted);
-  if (paths.length === 0) return undefined;
 
   const lacking = changed
     .map(pathOf)

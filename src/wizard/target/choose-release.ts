@@ -2,6 +2,7 @@ import { readTextFile } from '../../files/read-text.ts';
 import type { FoundReleases } from '../../plan/target/find-releases.ts';
 import { findFolderReleases } from '../../plan/values-file/folder-releases.ts';
 import {
+  canReach,
   describeFileOwner,
   findOtherRelease,
   placeAsNamed,
@@ -63,12 +64,13 @@ export async function chooseRelease(
     label: describeFileOwner(targetOf(state)),
     hint: describeTargetForFile(state),
   };
-  return askWhich(
-    state,
-    fileOwner.message,
-    fileOwner.isReachable ? [ownerOption, targetOption] : [targetOption],
-    backLabel,
-  );
+  const { message, isReachable } = fileOwner;
+  if (!isReachable) return askWhich(state, message, [targetOption], backLabel);
+  // Piped answers keep their numbers. Their default must not move to a release that they never meant.
+  if (isScripted(state) || !place.context || canReach(context, fileOwner, targetOf(state)))
+    return askWhich(state, message, [ownerOption, targetOption], backLabel);
+  const why = `${message} The kubeconfig has no context "${place.context}".`;
+  return askWhich(state, why, [targetOption], backLabel);
 }
 
 function describeTargetForFile(state: WizardState): string {

@@ -17,6 +17,11 @@ export const filesNote = z.object({
   unnamed: z.optional(z.int().check(z.minimum(1))),
   /** The paths of the values that have changed without these files since. */
   changed: z.array(z.string()),
+  /**
+   * Set if this program saved all of the files for other releases, which another folder cannot see.
+   * `left` means that the release has since been deployed from its own file.
+   */
+  startingPoint: z.optional(z.enum(['used', 'left'])),
 });
 
 export type FilesNote = z.infer<typeof filesNote>;

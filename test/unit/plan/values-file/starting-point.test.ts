@@ -1,4 +1,4 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { withoutHeaders } from '../../../../src/values/file/header.ts';
@@ -9,7 +9,9 @@ const onProd = '--context prod --confirm=xerv';
 const stagingHost = 'staging.example.test';
 const ownHost = '--ingress-host www.example.test';
 const belongs = 'belongs to xerv in namespace xerv on lab.';
-const keepsHost = `${stagingHost} is the host of xerv in namespace xerv on lab`;
+const stillNames = 'The header of prod.yaml still names xerv in namespace xerv on lab.';
+const keepsHost = `The host ${stagingHost} comes from xerv in namespace xerv on lab. If that release still runs,`;
+const own = 'xerv-values-prod.yaml';
 
 /** Installs staging, and opens an empty cluster for production in the same folder. */
 async function openBoth() {
@@ -40,23 +42,23 @@ describe('production starts from staging’s values', () => {
   const same = (text: string) => text;
 
   test.each([
-    { kind: 'the written file', name: usual, edit: same, isOthers: true, reminds: false },
-    { kind: 'a copy', name: 'prod.yaml', edit: same, isOthers: true, reminds: true },
+    {
+      kind: 'the written file',
+      name: usual,
+      edit: same,
+      says: `${usual} ${belongs} This release’s values go to ./${own}.`,
+      reminds: false,
+    },
+    { kind: 'a copy', name: 'prod.yaml', edit: same, says: stillNames, reminds: true },
     {
       kind: 'a copy with a name like ours',
       name: 'xerv-values-live.yaml',
       edit: same,
-      isOthers: true,
+      says: stillNames.replace('prod.yaml', 'xerv-values-live.yaml'),
       reminds: true,
     },
-    {
-      kind: 'a copy without its header',
-      name: 'prod.yaml',
-      edit: withoutHeaders,
-      isOthers: false,
-      reminds: true,
-    },
-  ])('in $kind', async ({ name, edit, isOthers, reminds }) => {
+    { kind: 'a copy without its header', name: 'prod.yaml', edit: withoutHeaders, reminds: true },
+  ])('in $kind', async ({ name, edit, says, reminds }) => {
     const { production, read, write, saved } = await openBoth();
     await write(name, edit(saved));
 
@@ -64,9 +66,9 @@ describe('production starts from staging’s values', () => {
     const installed = await succeed(production, `install -f ${name} ${ownHost} ${onProd}`);
     const changed = await succeed(production, `upgrade --log-level debug ${onProd}`);
 
-    const whose = `${name} ${belongs} If it is a copy for this release, delete its header. This release’s own file is ./xerv-values-prod.yaml.`;
-    for (const text of [planned, installed]) expect(text.includes(whose), text).toBe(isOthers);
-    expect(planned.includes(keepsHost)).toBe(isOthers);
+    const story = /\S+ belongs to .*|The header of .*/;
+    for (const text of [planned, installed]) expect(story.exec(text)?.[0], text).toBe(says);
+    expect(planned.includes(keepsHost)).toBe(says !== undefined);
     expect(installed).not.toContain(keepsHost);
     for (const text of [installed, changed]) expect(text.includes(`${name} lacks`)).toBe(reminds);
     expect(/Changed without|files differ/.test(await homeOf(production))).toBe(reminds);
@@ -88,7 +90,7 @@ describe('production starts from staging’s values', () => {
 
     expect(first).not.toContain('belongs to');
     expect(second).toContain(belongs);
-    expect(second).not.toMatch(/is the host of|lacks/);
+    expect(second).not.toMatch(/comes from|lacks/);
     expect(await read('xerv-values-prod.yaml')).toContain('team: shop');
   });
 
@@ -111,7 +113,7 @@ describe('production starts from staging’s values', () => {
     expect(await homeOf(production)).toContain('Changed without prod.yaml: ingress.hosts');
   });
 
-  test('a note of 0.20.0 that names the file is dropped', async () => {
+  test('a note of 0.20.0 that names the file leads to no reminder', async () => {
     const { production, write, saved } = await openBoth();
     // Without its header, the file is noted as 0.20.0 noted it.
     await write(usual, withoutHeaders(saved));
@@ -127,18 +129,113 @@ describe('production starts from staging’s values', () => {
   });
 });
 
+describe('a release that keeps deploying from another release’s file', () => {
+  const inFolder = `prod/${usual}`;
+  const labels = 'podLabels: {team: shop}\n';
+
+  /** Installs production from a file that has staging's header and one more line. */
+  async function deployFrom(name: string) {
+    const both = await openBoth();
+    await mkdir(join(both.staging.directory, 'prod'));
+    await both.write(name, both.saved + labels);
+    const change = (line: string) => succeed(both.production, `${line} ${onProd}`);
+    await change(`install -f ${name}`);
+    return { ...both, change };
+  }
+
+  test.each([usual, inFolder, 'prod.yaml'])('learns that %s undoes a hotfix', async (name) => {
+    const { change } = await deployFrom(name);
+    expect(await change(`install -f ${name}`)).not.toContain('undoes');
+    await change('upgrade --set podLabels.team=hotfix');
+
+    expect(await change(`install -f ${name}`)).toContain(
+      `The release was changed without ${name}. This command undoes 1 newer change: podLabels.team`,
+    );
+  });
+
+  test('learns that a deploy without the file removes values, and how to get them back', async () => {
+    const { change } = await deployFrom(usual);
+
+    const text = await change('install --preset evaluation');
+
+    expect(text).toContain(`The last deploy used ${usual}, but this one does not.`);
+    expect(text).toContain(`To get them back, deploy again with ${usual}`);
+  });
+
+  test('learns that an upgrade keeps a deleted line', async () => {
+    const { change, write, saved } = await deployFrom(usual);
+    await write(usual, saved);
+
+    expect(await change(`upgrade -f ${usual}`)).toContain('keeps 1 value that your files lack');
+  });
+
+  test('gets no numbered copy for a deleted line', async () => {
+    const { change, write, read, saved, staging } = await deployFrom(usual);
+    await write(usual, saved);
+
+    await change(`install -f ${usual}`);
+
+    expect(await read(own)).not.toContain('team: shop');
+    expect(await readdir(staging.directory)).not.toContain(`${own}.1`);
+  });
+
+  test('is not sent to that file from another folder', async () => {
+    const { change, production } = await deployFrom(inFolder);
+    production.moveTo((await openLab()).directory);
+
+    expect(await change('upgrade --log-level debug')).not.toContain(inFolder);
+    expect(await homeOf(production)).not.toContain(inFolder);
+  });
+
+  test('gets reminders once the header is deleted', async () => {
+    const { change, write, read } = await deployFrom(inFolder);
+    await write(inFolder, withoutHeaders(await read(inFolder)));
+
+    expect(await change('upgrade --log-level debug')).toContain(`${inFolder} lacks this change`);
+  });
+
+  describe('until it moves on to its own file', () => {
+    test('is no longer told to give the other one', async () => {
+      const { change } = await deployFrom(usual);
+      await change(`install -f ${own} --memory 3Gi`);
+      await change('upgrade --log-level debug');
+
+      expect(await change('install --preset evaluation')).not.toContain('The last deploy used');
+    });
+
+    test('may delete a line there, and add a second file', async () => {
+      const { change, read, write } = await deployFrom(usual);
+      await write(own, (await read(own)).replace(/^podLabels:.*\n(?: .*\n)*/m, ''));
+      await write('more.yaml', 'podAnnotations: {team: shop}\n');
+
+      const text = await change(`install -f ${own} -f more.yaml`);
+
+      expect(text).toContain('podLabels.team');
+      expect(text).not.toContain('The last deploy used');
+    });
+
+    test('still learns what the other file undoes', async () => {
+      const { change, read, write } = await deployFrom(usual);
+      await write(own, (await read(own)).replace('team: shop', 'team: hotfix'));
+      await change(`install -f ${own}`);
+
+      expect(await change(`install -f ${usual}`)).toContain('undoes 1 newer change');
+    });
+  });
+});
+
 describe('staging’s host', () => {
   test.each([
-    ['edited in a copy', '-f prod.yaml'],
-    ['not served', `-f ${usual} --set ingress.enabled=false`],
-  ])('gets no warning if it is %s', async (_, given) => {
+    ['edited in a copy', '-f prod.yaml', stillNames],
+    ['not served', `-f ${usual} --set ingress.enabled=false`, belongs],
+  ])('gets no warning if it is %s', async (_, given, whose) => {
     const { production, write, saved } = await openBoth();
     await write('prod.yaml', saved.replace(`- ${stagingHost}`, '- www.example.test'));
 
     const text = await succeed(production, `plan ${given} --context prod`);
 
-    expect(text).toContain(belongs);
-    expect(text).not.toContain('is the host of');
+    expect(text).toContain(whose);
+    expect(text).not.toContain('comes from');
   });
 
   test.each(['install', 'upgrade'])('gets a warning if a later %s returns to it', async (verb) => {
@@ -160,7 +257,7 @@ describe('staging’s host', () => {
     expect(before?.text).toContain(keepsHost);
     expect(question).toMatchObject({ title: 'Which host name?', value: stagingHost });
     expect(after?.text).toContain('www.example.test');
-    expect(after?.text).not.toMatch(/is the host of|lacks/);
+    expect(after?.text).not.toMatch(/comes from|lacks/);
   });
 });
 
@@ -178,3 +275,25 @@ test.each([`-f ${usual}`, ''])(
     expect(screens.at(-1)?.cursor).toBe('shop in namespace xerv on prod');
   },
 );
+
+describe('a file whose context is not in the kubeconfig', () => {
+  async function choose(line: string) {
+    const { production, write, saved } = await openBoth();
+    await write(usual, saved.replace('context: lab', 'context: laptop'));
+    return (await production.wizard([], `-f ${usual} ${line}`)).last;
+  }
+
+  test('does not lead the wizard there', async () => {
+    const screen = await choose('');
+
+    expect(screen?.options?.map(({ label }) => label)).toEqual(['xerv in namespace xerv on lab']);
+    expect(screen?.text).toContain('The kubeconfig has no context "laptop".');
+  });
+
+  test('keeps the numbers and the default of piped answers', async () => {
+    const screen = await choose('--plain');
+
+    expect(screen?.options).toHaveLength(2);
+    expect(screen?.cursor).toBe('xerv in namespace xerv on laptop');
+  });
+});

@@ -8,11 +8,7 @@ import { trimVariables } from './cli/environment-flags.ts';
 import { helpFor } from './cli/help.ts';
 import { opensWizard, withoutWizard, withWizard } from './cli/opens-wizard.ts';
 import { type Invocation, parseInvocation } from './cli/parse.ts';
-import {
-  type Cancellation,
-  finalExitCode,
-  listenForSignals,
-} from './cli/signals.ts';
+import { type Cancellation, finalExitCode, listenForSignals } from './cli/signals.ts';
 import { detectTerminal, neededScreenSize } from './cli/terminal.ts';
 import type { CommandContext } from './command-context.ts';
 import { createContext } from './commands/create-context.ts';

@@ -141,7 +141,7 @@ export async function compareUserFiles(
     ...common,
     explainsRemovals:
       !lacking && cameFromFiles(draft, changes.filter(removesValue), saved?.filesNote),
-    undone: givesNotedFile ? describeUndone(given, undone) : [],
+    undone: givesNotedFile || filesNote.startingPoint ? describeUndone(given, undone) : [],
     ...(await findLeftBehind(context, draft, {
       files: filesNote.files,
       changes: byFlags,
@@ -225,8 +225,9 @@ function noteWithFiles(
     (change) =>
       !isDecidedBy(draft.live && !isNoted(oldNote, change) ? ofFiles : withPresets, change.path),
   );
-  // A command that starts from the live values still builds on the earlier files.
-  const layered = [...(startsFromLive ? (oldNote?.files ?? []) : []), ...given];
+  // A command that starts from the live values still builds on the earlier files, unless those are another release's.
+  const earlier = startsFromLive && !oldNote?.startingPoint ? (oldNote?.files ?? []) : [];
+  const layered = [...earlier, ...given];
   const files = layered.filter((path, index) => layered.lastIndexOf(path) === index);
   const unnamed = Math.max(givenUnnamed, (startsFromLive && oldNote?.unnamed) || 0);
   return {

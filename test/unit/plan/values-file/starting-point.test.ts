@@ -194,6 +194,33 @@ describe('a release that keeps deploying from another release’s file', () => {
     expect(await change('upgrade --log-level debug')).toContain(`${inFolder} lacks this change`);
   });
 
+  describe('and merges another file', () => {
+    async function merge() {
+      const deployed = await deployFrom(usual);
+      await deployed.write('more.yaml', 'podAnnotations: {a: one, b: two}\n');
+      await deployed.change('upgrade -f more.yaml');
+      return deployed;
+    }
+
+    test('is not told that its own files need the first one', async () => {
+      const { change, read, write } = await merge();
+      await write('more.yaml', 'podAnnotations: {b: two}\n');
+      await write(own, (await read(own)).replace(/^ *a: one\n/m, ''));
+
+      const text = await change(`install -f ${own} -f more.yaml`);
+
+      expect(text).toContain('podAnnotations.a');
+      expect(text).not.toContain('The last deploy used');
+    });
+
+    test('still learns what the first one undoes', async () => {
+      const { change } = await merge();
+      await change('upgrade --set podLabels.team=hotfix');
+
+      expect(await change(`install -f ${usual}`)).toContain('undoes 1 newer change');
+    });
+  });
+
   describe('until it moves on to its own file', () => {
     test('is no longer told to give the other one', async () => {
       const { change } = await deployFrom(usual);

@@ -32,7 +32,7 @@ import type { ValuesInput } from '../input/values-input.ts';
 import type { Session } from '../session.ts';
 import { listPaths } from './list-paths.ts';
 import { describeHeldPasswords, dropsPassword } from './passwords.ts';
-import { describeOtherOwner, namedPath } from './values-path.ts';
+import { describeOtherOwner, isFromPreviousCluster, namedPath } from './values-path.ts';
 import { readOwnFile, readWritten } from './written-file.ts';
 
 /** The release that a values file is compared with. */
@@ -101,8 +101,9 @@ export async function compareOwnFile(
   context: CommandContext,
   { target, releases }: Pick<Session, 'target' | 'releases'>,
 ): Promise<ComparedFile | undefined> {
-  const { shown, document } = (await readOwnFile(context, target)) ?? {};
-  if (!shown || !document) return undefined;
+  const { shown, document, owner } = (await readOwnFile(context, target)) ?? {};
+  // A file that still names the previous cluster has not made this release.
+  if (!shown || !document || isFromPreviousCluster(owner, target)) return undefined;
   const { signal } = context;
   const read = await releases.history(
     { namespace: target.namespace, name: target.release },

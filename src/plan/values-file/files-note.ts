@@ -77,13 +77,12 @@ export async function compareUserFiles(
     ? (saved.filesNote?.files ?? [])
     : portable.flatMap((path) => (path === undefined || isOnlyWritten ? [] : path));
 
-  const stored = original.live?.filesNote;
-  const marked = stored && (await markStartingPoint(context, target, stored, !!writtenValues));
-  const givesNotedFile = marked?.files.some((noted) =>
-    given.some((path) => isSameFile(noted, path)),
+  const { marked, oldNote, givesNotedFile } = await readNote(
+    context,
+    original,
+    given,
+    writtenValues !== undefined,
   );
-  // A release that has moved on to its own file no longer needs the file that it started from.
-  const oldNote = marked?.startingPoint === 'left' && !givesNotedFile ? undefined : marked;
   const draft = withNote(original, oldNote);
 
   // The written file holds the values of all other files, unless it was one of them.
@@ -142,7 +141,7 @@ export async function compareUserFiles(
     explainsRemovals:
       !lacking && cameFromFiles(draft, changes.filter(removesValue), saved?.filesNote),
     undone: givesNotedFile || filesNote.startingPoint ? describeUndone(given, undone) : [],
-    ...(await findLeftBehind(context, draft, {
+    ...(await remindOfFiles(context, draft, filesNote, {
       files: filesNote.files,
       changes: byFlags,
       hasFiles: true,
@@ -154,6 +153,26 @@ export async function compareUserFiles(
 async function notesWrittenFile(context: CommandContext, { live, session }: Draft) {
   const own = await withoutOthersFiles(context, session.target, live?.filesNote?.files ?? []);
   return own.some(isWrittenName);
+}
+
+/**
+ * Reads the release's note of files. `marked` is the note to store again, and `oldNote` the one to compare with.
+ * @param usesOwnFile whether the command deploys from the file that this program writes
+ */
+async function readNote(
+  context: CommandContext,
+  { live, session }: Draft,
+  given: readonly string[],
+  usesOwnFile: boolean,
+) {
+  const stored = live?.filesNote;
+  const marked = stored && (await markStartingPoint(context, session.target, stored, usesOwnFile));
+  const givesNotedFile = marked?.files.some((noted) =>
+    given.some((path) => isSameFile(noted, path)),
+  );
+  // A release that has moved on to its own file no longer needs the file that it started from.
+  const oldNote = marked?.startingPoint === 'left' && !givesNotedFile ? undefined : marked;
+  return { marked, oldNote, givesNotedFile };
 }
 
 const withNote = (draft: Draft, filesNote: FilesNote | undefined): Draft =>
@@ -193,14 +212,23 @@ export async function changeWithoutFiles(
   if (!oldNote) return { filesNote: undefined, undone: [], leftBehind: [] };
   const change: NotedChange = { files: oldNote.files, changes: changesOf(draft), hasFiles: false };
   const changed = new Set([...oldNote.changed, ...change.changes.map(nameOf)]);
-  // Editing a forgotten file to match the release would delete its settings there, too.
-  // Another release's file must never get this release's values.
-  const isSilent = forgotten || (await namesStartingPoint(context, draft.session.target, oldNote));
   return {
     filesNote: { ...oldNote, changed: [...changed] },
     undone: [],
-    ...(isSilent ? { leftBehind: [] } : await findLeftBehind(context, draft, change)),
+    // Editing a forgotten file to match the release would delete its settings there, too.
+    ...(forgotten ? { leftBehind: [] } : await remindOfFiles(context, draft, oldNote, change)),
   };
+}
+
+/** Says what the note's files lack, unless they are another release's, which must never get this release's values. */
+async function remindOfFiles(
+  context: CommandContext,
+  draft: Draft,
+  note: FilesNote,
+  change: NotedChange,
+): Promise<LeftBehind> {
+  const isOthers = await namesStartingPoint(context, draft.session.target, note);
+  return isOthers ? { leftBehind: [] } : findLeftBehind(context, draft, change);
 }
 
 /** Returns the note for a command with files. A value leaves it once the files decide it again. */

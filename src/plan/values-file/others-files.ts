@@ -30,7 +30,7 @@ export async function withoutOthersFiles(
 
 /**
  * Whether the note names only other releases' files. A folder without them relies on the note's mark,
- * which ends when the user deletes a header.
+ * which ends when the user deletes a header, unless the release has left those files.
  */
 export async function namesStartingPoint(
   context: CommandContext,
@@ -38,6 +38,7 @@ export async function namesStartingPoint(
   { files, startingPoint }: FilesNote,
 ): Promise<boolean> {
   if (!startingPoint) return (await withoutOthersFiles(context, target, files)).length === 0;
+  if (startingPoint === 'left') return true;
   const found = await Promise.all(
     files.map((path) => readWritten(context, resolve(context.workingDirectory, path))),
   );

@@ -28,7 +28,7 @@ import {
   type UpdatePolicy,
 } from './rewrite.ts';
 import { explainUnwritten, findUnapplied, type GivenValues } from './unwritten.ts';
-import { choosePath, describeOtherOwner, namedPath } from './values-path.ts';
+import { choosePath, describeOtherOwner, isFromPreviousCluster, namedPath } from './values-path.ts';
 import {
   isOnlySaved,
   isUnowned,
@@ -156,9 +156,13 @@ interface WantedChange extends Omit<FileChange, 'checksums'>, GivenValues {
 
 /** @returns the file's text, the `values` that it will hold, and the notices about it */
 async function planText(context: CommandContext, change: WantedChange) {
-  const { old, policy, isTopmostFile, values } = change;
-  const isOtherChoice = !isTopmostFile && !areEqual(old.document?.toTree(), values);
-  if (policy === 'replace-unapplied' && (isOnlySaved(old) || isUnowned(old)) && isOtherChoice)
+  const { old, policy, isTopmostFile, values, live, target } = change;
+  const inFile = old.document?.toTree();
+  const isUnapplied = policy === 'replace-unapplied' && (isOnlySaved(old) || isUnowned(old));
+  // The checksums of a previous cluster's file would pass its values off as this release's.
+  const isUnrelated =
+    live && isFromPreviousCluster(old.owner, target) && !areEqual(inFile, live.values);
+  if ((isUnapplied || isUnrelated) && !isTopmostFile && !areEqual(inFile, values))
     return planReplacement(change);
   return old.document ? planEdit(context, change, old.document) : planNewFile(context, change);
 }

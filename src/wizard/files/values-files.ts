@@ -55,7 +55,8 @@ export async function existingFiles(paths: readonly string[]): Promise<string[]>
 /** Returns the user's files from which the release was deployed. This folder may lack them. */
 export function deployedFiles(state: WizardState): readonly string[] {
   const { workingDirectory } = state.context;
-  const noted = liveOf(state)?.filesNote?.files ?? [];
+  const note = liveOf(state)?.filesNote;
+  const noted = note && !note.startingPoint ? note.files : [];
   return noted.map((path) => shownPath(resolve(workingDirectory, path), workingDirectory));
 }
 

@@ -179,6 +179,28 @@ describe('a start from a preset names the copy that keeps the old values', () =>
   });
 });
 
+describe('a release that someone installed without the file', () => {
+  test('replaces it, and names the copy that keeps the old values', async () => {
+    const lab = await openRecreated();
+    const before = await lab.read(usual);
+    await lab.succeed('install --memory 5Gi --values-out /dev/null');
+    expect((await lab.run('status')).text).not.toContain(usual);
+
+    expect((await lab.run('upgrade --memory 4Gi', ['n'])).text).toContain(`${usual}.1`);
+    await lab.succeed('upgrade --memory 4Gi');
+
+    expect(await lab.read(`${usual}.1`)).toBe(before);
+    expect(await lab.read(usual)).not.toContain('repository: xerv');
+  });
+
+  test('needs no copy if it has the file’s values', async () => {
+    const lab = await openRecreated();
+    await lab.succeed(`install -f ${usual} --values-out /dev/null`);
+    await lab.succeed('upgrade --memory 4Gi');
+    expect(await lab.files()).toEqual([usual]);
+  });
+});
+
 describe('piped answers', () => {
   test('find the file last, and keep their default', async () => {
     const lab = await openRecreated();

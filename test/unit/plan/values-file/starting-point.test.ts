@@ -241,6 +241,25 @@ describe('a release that keeps deploying from another release’s file', () => {
       expect(text).not.toContain('The last deploy used');
     });
 
+    test('is not sent to the other one by a saved plan', async () => {
+      const { change, read, write, production, staging } = await deployFrom(inFolder);
+      await write(own, (await read(own)).replace('team: shop', 'team: mine'));
+      const plan = join(staging.directory, 'plan.json');
+      await succeed(production, `plan -f ${own} --context prod --out ${plan}`);
+      production.moveTo((await openLab()).directory);
+
+      expect(await change(`install --plan ${plan}`)).not.toContain(inFolder);
+    });
+
+    test('is not sent to the other one after that has lost its header', async () => {
+      const { change, read, write, production } = await deployFrom(usual);
+      await change(`install -f ${own} --memory 3Gi`);
+      await write(usual, withoutHeaders(await read(usual)));
+
+      expect(await homeOf(production)).not.toMatch(/Changed without|files differ/);
+      expect(await change('upgrade --log-level debug')).not.toContain(`${usual} lacks`);
+    });
+
     test('still learns what the other file undoes', async () => {
       const { change, read, write } = await deployFrom(usual);
       await write(own, (await read(own)).replace('team: shop', 'team: hotfix'));

@@ -8,8 +8,7 @@ import type { PersistentVolumeClaim } from './objects.ts';
  * Other provisioners, such as `rancher.io/local-path`, use a library that cannot resize.
  */
 export const canResize = (provisioner: string): boolean =>
-  provisioner !== 'kubernetes.io/no-provisioner' &&
-  /^(?:kubernetes\.io\/|[^/]*$)/.test(provisioner);
+  !provisioner.includes('/') || provisioner.startsWith('kubernetes.io/');
 
 /** Whether the volumes of a StorageClass grow when their PVCs ask for more. */
 export const letsVolumesGrow = (storageClass: {

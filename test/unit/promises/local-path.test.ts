@@ -38,6 +38,15 @@ describe('a volume that cannot grow', () => {
     expect(text).not.toContain('patch storageclass');
   });
 
+  test.each(['disk.csi.example.com', 'kubernetes.io/aws-ebs', 'kubernetes.io/no-provisioner'])(
+    'is not assumed for %s',
+    async (provisioner) => {
+      const { api, run } = await openLab(withRaft);
+      api.patch('StorageClass', 'standard', { provisioner, allowVolumeExpansion: false });
+      expect((await run('upgrade --storage-size 20Gi --yes')).text).toContain('patch storageclass');
+    },
+  );
+
   test.each(backends)(
     'blocks no change of $backend if its class allows it all the same',
     async ({ install, section }) => {

@@ -1,6 +1,6 @@
 import { advise, ownCommand } from '../cli/own-command.ts';
 import type { RevisionMark, RevisionName } from '../cluster/types.ts';
-import type { Diagnosis, ReleaseEvent } from '../release/events.ts';
+import type { ReleaseEvent } from '../release/events.ts';
 import {
   concludeCancelled,
   concludeFailed,
@@ -165,7 +165,7 @@ async function* concludeUnready(
     case 'failing':
     case 'timeout': {
       const isPulling = onlyPulls(result.diagnoses);
-      if (!isPulling) await markRevision(attempt, failureMark);
+      await markRevision(attempt, isPulling ? 'pulling' : failureMark);
       const advice = isPulling ? adviseOnPull(attempt) : rollbackAdvice(attempt);
       return yield* concludeFailed(deps.writes.any(), {
         message: failureMessage(result, change),
@@ -216,14 +216,10 @@ async function markRevision(attempt: Attempt, mark: RevisionMark): Promise<void>
   if (record && attempt.change.action !== 'restart') await attempt.deps.releases.mark(record, mark);
 }
 
-/**
- * A revision whose Job has failed still ran, so without this mark a bare `rollback` would deploy it again.
- * A revision that only waited for a pull has no mark yet, and will now never run.
- */
-export async function markUndone(attempt: Attempt, diagnoses: readonly Diagnosis[]): Promise<void> {
+/** A revision whose Job has failed still ran, so without this mark a bare `rollback` would deploy it again. */
+export async function markUndone(attempt: Attempt): Promise<void> {
   const { createdRevision, rollout } = attempt.progress;
   if (createdRevision && rollout) await markRevision(attempt, 'undone');
-  else if (onlyPulls(diagnoses)) await markRevision(attempt, 'failed');
 }
 
 function failureMessage(

@@ -25,6 +25,8 @@ export const revisionLabels = {
   inherited: 'create-xerv-deploy/inherited-revision',
   /** Its rollout failed or timed out. */
   failed: 'create-xerv-deploy/failed-revision',
+  /** Its rollout timed out during a pull. It counts as failed only once another revision has replaced it. */
+  pulling: 'create-xerv-deploy/pulling-revision',
   /** Its pods became ready, but could not write their data. */
   unwritable: 'create-xerv-deploy/unwritable-revision',
   /** Its pods became ready, but the change then failed, and was rolled back automatically. */

@@ -118,7 +118,7 @@ async function* undoChange(
 
   const undone = yield* holdOutcome(undo.start());
   if (action.action === 'rollback' && undone.event.outcome === 'done')
-    await markUndone(failed.attempt, diagnoses);
+    await markUndone(failed.attempt);
   // The rollback has taken over the saved pipelines, so the failed change must not report them again.
   const { progress } = failed.attempt;
   if (progress.savedPipelines?.isStashed && undone.event.saved) delete progress.savedPipelines;

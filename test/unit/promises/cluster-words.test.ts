@@ -74,6 +74,19 @@ describe('a pull that outlasts the time limit', () => {
     expect(last?.options?.[0]).toMatchObject({ hint: 'keep waiting for the pull' });
   });
 
+  test('does not count as having run once another revision replaces it', async () => {
+    const lab = await openLab('install');
+    slowDown(lab);
+    expect((await lab.run(`upgrade ${label} --yes`)).code).toBe(4);
+    slowDown(lab, 0);
+    expect((await lab.run('upgrade --set podLabels.team=b --yes')).code).toBe(0);
+
+    const { code, text } = await lab.run('rollback --yes');
+
+    expect(code, text).toBe(0);
+    expect(text).toContain('Revision 1 is restored');
+  });
+
   test('lets the wizard keep waiting first', async () => {
     const lab = await openLab(raft);
     slowDown(lab);

@@ -15,6 +15,7 @@ export const objectPrefix = 'sh.helm.release.v1.';
 export const marks: readonly RevisionMark[] = [
   'ran',
   'failed',
+  'pulling',
   'unwritable',
   'undone',
   'halfway',

@@ -288,7 +288,10 @@ function toHistory(newest: StoredRelease, revisions: readonly StoredRevision[]):
     newest,
     deployedRevision: revisions.find(({ status }) => status === 'deployed')?.revision,
     ranRevisions: marked(revisions, 'ran'),
-    failedRevisions: marked(revisions, 'failed'),
+    failedRevisions: [
+      ...marked(revisions, 'failed'),
+      ...marked(revisions, 'pulling').filter((revision) => revision !== newest.revision),
+    ],
     unwritableRevisions: marked(revisions, 'unwritable'),
     undoneRevisions: marked(revisions, 'undone'),
     halfwayRevisions: marked(revisions, 'halfway'),

@@ -77,12 +77,10 @@ export async function compareUserFiles(
     ? (saved.filesNote?.files ?? [])
     : portable.flatMap((path) => (path === undefined || isOnlyWritten ? [] : path));
 
-  const { marked, oldNote, givesNotedFile } = await readNote(
-    context,
-    original,
-    given,
-    writtenValues !== undefined,
-  );
+  const { marked, oldNote, givesNotedFile } = await readNote(context, original, given, {
+    usesOwnFile: writtenValues !== undefined,
+    startsFromLive,
+  });
   const draft = withNote(original, oldNote);
 
   // The written file holds the values of all other files, unless it was one of them.
@@ -157,21 +155,23 @@ async function notesWrittenFile(context: CommandContext, { live, session }: Draf
 
 /**
  * Reads the release's note of files. `marked` is the note to store again, and `oldNote` the one to compare with.
- * @param usesOwnFile whether the command deploys from the file that this program writes
+ * `usesOwnFile` says that the command deploys from the file that this program writes.
  */
 async function readNote(
   context: CommandContext,
   { live, session }: Draft,
   given: readonly string[],
-  usesOwnFile: boolean,
+  { usesOwnFile, startsFromLive }: Record<'usesOwnFile' | 'startsFromLive', boolean>,
 ) {
   const stored = live?.filesNote;
   const marked = stored && (await markStartingPoint(context, session.target, stored, usesOwnFile));
   const givesNotedFile = marked?.files.some((noted) =>
     given.some((path) => isSameFile(noted, path)),
   );
-  // A release that has moved on to its own file no longer needs the file that it started from.
-  const oldNote = marked?.startingPoint === 'left' && !givesNotedFile ? undefined : marked;
+  // A release no longer needs the file that it started from once it moves on to its own, or merges another.
+  const merges = startsFromLive && given.length > 0;
+  const hasMovedOn = marked?.startingPoint === 'left' || (marked?.startingPoint && merges);
+  const oldNote = hasMovedOn && !givesNotedFile ? undefined : marked;
   return { marked, oldNote, givesNotedFile };
 }
 
@@ -253,9 +253,8 @@ function noteWithFiles(
     (change) =>
       !isDecidedBy(draft.live && !isNoted(oldNote, change) ? ofFiles : withPresets, change.path),
   );
-  // A command that starts from the live values still builds on the earlier files, unless those are another release's.
-  const earlier = startsFromLive && !oldNote?.startingPoint ? (oldNote?.files ?? []) : [];
-  const layered = [...earlier, ...given];
+  // A command that starts from the live values still builds on the earlier files.
+  const layered = [...(startsFromLive ? (oldNote?.files ?? []) : []), ...given];
   const files = layered.filter((path, index) => layered.lastIndexOf(path) === index);
   const unnamed = Math.max(givenUnnamed, (startsFromLive && oldNote?.unnamed) || 0);
   return {

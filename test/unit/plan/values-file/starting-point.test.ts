@@ -213,6 +213,13 @@ describe('a release that keeps deploying from another release’s file', () => {
       expect(text).not.toContain('The last deploy used');
     });
 
+    test('gets a warning and a copy if it then installs only that file', async () => {
+      const { change, read } = await merge();
+
+      expect(await change('install -f more.yaml')).toMatch(/undoes \d+ newer changes/);
+      expect(await read(`${own}.1`)).toContain('team: shop');
+    });
+
     test('still learns what the first one undoes', async () => {
       const { change } = await merge();
       await change('upgrade --set podLabels.team=hotfix');

@@ -136,8 +136,11 @@ export async function compareUserFiles(
   return {
     filesNote,
     ...common,
+    // Beside a starting point, the written file may be the only record of a preset's values.
     explainsRemovals:
-      !lacking && cameFromFiles(draft, changes.filter(removesValue), saved?.filesNote),
+      !lacking &&
+      !filesNote.startingPoint &&
+      cameFromFiles(draft, changes.filter(removesValue), saved?.filesNote),
     undone: givesNotedFile || filesNote.startingPoint ? describeUndone(given, undone) : [],
     ...(await remindOfFiles(context, draft, filesNote, {
       files: filesNote.files,

@@ -1,4 +1,4 @@
-import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { withoutHeaders } from '../../../../src/values/file/header.ts';
@@ -169,14 +169,14 @@ describe('a release that keeps deploying from another release’s file', () => {
     expect(await change(`upgrade -f ${usual}`)).toContain('keeps 1 value that your files lack');
   });
 
-  test('gets no numbered copy for a deleted line', async () => {
-    const { change, write, read, saved, staging } = await deployFrom(usual);
-    await write(usual, saved);
+  test('gets a numbered copy of the values that only its own file had', async () => {
+    const { production, read } = await openBoth();
+    await succeed(production, `install -f ${usual} --preset network-secure ${onProd}`);
 
-    await change(`install -f ${usual}`);
+    await succeed(production, `install -f ${usual} ${onProd}`);
 
-    expect(await read(own)).not.toContain('team: shop');
-    expect(await readdir(staging.directory)).not.toContain(`${own}.1`);
+    expect(await read(own)).not.toContain('networkPolicy');
+    expect(await read(`${own}.1`)).toContain('networkPolicy');
   });
 
   test('is not sent to that file from another folder', async () => {

@@ -174,7 +174,8 @@ async function readNote(
   // A release no longer needs the file that it started from once it moves on to its own, or merges another.
   const merges = startsFromLive && given.length > 0;
   const hasMovedOn = marked?.startingPoint === 'left' || (marked?.startingPoint && merges);
-  const oldNote = hasMovedOn && !givesNotedFile ? undefined : marked;
+  // Its own file may have the other one's name, and so pass for it.
+  const oldNote = hasMovedOn && (usesOwnFile || !givesNotedFile) ? undefined : marked;
   return { marked, oldNote, givesNotedFile };
 }
 

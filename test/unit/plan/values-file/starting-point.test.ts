@@ -248,6 +248,19 @@ describe('a release that keeps deploying from another release’s file', () => {
       expect(text).not.toContain('The last deploy used');
     });
 
+    test('is not told to give the other one, if both have the same name', async () => {
+      const { production, staging, write } = await openBoth();
+      await mkdir(join(staging.directory, 'prod'));
+      await write('prod/more.yaml', 'podAnnotations: {a: one, b: two}\n');
+      production.moveTo(join(staging.directory, 'prod'));
+      const both = `-f ${usual} -f more.yaml ${onProd}`;
+      await succeed(production, `install -f ../${usual} ${onProd}`);
+      await succeed(production, `upgrade ${both}`);
+      await write('prod/more.yaml', 'podAnnotations: {b: two}\n');
+
+      expect(await succeed(production, `install ${both}`)).not.toContain(`../${usual}`);
+    });
+
     test('is not sent to the other one by a saved plan', async () => {
       const { change, read, write, production, staging } = await deployFrom(inFolder);
       await write(own, (await read(own)).replace('team: shop', 'team: mine'));

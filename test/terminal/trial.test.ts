@@ -90,7 +90,7 @@ describeCluster('the trial before an upgrade stops a pod', (cluster) => {
     // If the newest revision does not run, the way back after a failed trial must be named.
     const crash = await run(['upgrade', '--xerv-version', '0.1.1-crash-loop', '--yes']);
     expect(crash.code).toBe(4);
-    expect(crash.stdout).toContain("without the trial's answer: its container xerv exited");
+    expect(crash.stdout).toContain('so the upgrade continued: container xerv exited');
     expect(await run(['upgrade', ...typo, '--yes'])).toMatchObject({ code: 4 });
     expect(await run(['rollback', '--yes'])).toMatchObject({
       code: 3,

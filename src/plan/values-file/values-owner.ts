@@ -8,7 +8,14 @@ import { readTargetState } from '../../release/record/target-state.ts';
 import type { Target } from '../../release/target.ts';
 import { type FileTarget, parseHeader } from '../../values/file/header.ts';
 import type { Session } from '../session.ts';
-import { choosePath, defaultName, type FileOwner, isOnCluster, pathOf } from './values-path.ts';
+import {
+  choosePath,
+  defaultName,
+  type FileOwner,
+  isOnCluster,
+  isOnExactCluster,
+  pathOf,
+} from './values-path.ts';
 
 /** A given values file, and the release that its header names. */
 export interface OwnedFile {
@@ -147,7 +154,8 @@ export async function refuseOtherRelease(
   session: Session,
 ): Promise<void> {
   const { target } = session;
-  const otherRelease = findOtherRelease(context, files, target);
+  // Two local clusters can have one name at the same time, so a name is not enough to overwrite a release.
+  const otherRelease = findOtherRelease(context, files, target, isOnExactCluster);
   if (!otherRelease) return;
   const { release } = target;
   const { kind } = await readTargetState(session, target, context.signal);

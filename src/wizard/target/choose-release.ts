@@ -29,8 +29,12 @@ import {
   releaseOption,
 } from './other-releases.ts';
 
-/** Piped answers expect the questions that a recreated cluster has always had, and no others. */
-const clusterTestOf = (state: WizardState) => (isScripted(state) ? isOnExactCluster : isOnCluster);
+/**
+ * A local cluster's name is not enough to overwrite a release. And piped answers expect the questions
+ * that a recreated cluster has always had.
+ */
+const clusterTestOf = (state: WizardState) =>
+  liveOf(state) || isScripted(state) ? isOnExactCluster : isOnCluster;
 
 /**
  * Asks which release the user means, if the chosen values files belong to another one.

@@ -102,7 +102,7 @@ describe('a second file, as versions up to 0.21.0 wrote it,', () => {
   test.each([second, third])('is updated if %s names today’s cluster', async (name) => {
     const lab = await withSecondFile(name);
     await lab.touch(usual);
-    await lab.succeed(`upgrade -f ${usual} --memory 4Gi`);
+    await lab.succeed(`upgrade -f ${usual} --memory 4Gi --context kind-kind`);
     expect(await lab.read(name)).toContain('4Gi');
     expect(await lab.read(usual)).toBe(lab.first);
   });
@@ -191,6 +191,18 @@ describe('a release that someone installed without the file', () => {
 
     expect(await lab.read(`${usual}.1`)).toBe(before);
     expect(await lab.read(usual)).not.toContain('repository: xerv');
+  });
+
+  test('is not overwritten with the file unless the user names its cluster', async () => {
+    const lab = await openRecreated();
+    await lab.succeed('install --memory 5Gi --values-out /dev/null');
+
+    const { code, text, writes } = await lab.run(`install -f ${usual} --yes`);
+    expect({ code, writes }).toEqual({ code: 2, writes: [] });
+    expect(text).toContain('another cluster called kind-kind');
+    expect((await lab.wizard([], `-f ${usual}`)).last?.title).toMatch(/^Which release/);
+
+    await lab.succeed(`install -f ${usual} --context kind-kind`);
   });
 
   test('needs no copy if it has the file’s values', async () => {

@@ -112,13 +112,13 @@ export function memoryHelm(
       if (swap) return { ok: false, failure: stoppedBySwap(swap) };
       api.helmRuns.push({ request, hookSeconds: options.noHooks ? 0 : hookSeconds(options) });
       const mishap = api.onRequest(request);
+      const about = { release: options.release, namespace: options.namespace };
       if (mishap === 'unclear' || mishap === 'unclear with lock') {
         api.writes.push(request);
         if (mishap === 'unclear with lock') lock();
-        return { ok: false, failure: classifyHelmError(`Error: ${gatewayWords}`, options) };
+        return { ok: false, failure: classifyHelmError(`Error: ${gatewayWords}`, about) };
       }
-      if (mishap === 'locked')
-        return { ok: false, failure: classifyHelmError(lockedWords, options) };
+      if (mishap === 'locked') return { ok: false, failure: classifyHelmError(lockedWords, about) };
       const isHiccup = mishap === 'cut' || mishap === 'lost';
       if (mishap && !isHiccup)
         return {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { createWrites } from '../../../src/cluster/writes.ts';
 import { createPalette } from '../../../src/plain/palette.ts';
 import { notice, progressNews, step } from '../../../src/release/outcome.ts';
 import { completeEnding, follow } from '../../../src/wizard/follow.ts';
@@ -86,7 +87,8 @@ test('Ctrl+C keeps the note about helm’s hooks', async () => {
   }
   const { signal } = ctrlC;
   const cleanup = { add: () => () => {} };
-  const context = { signal, cleanup, terminal: { draws: true }, concluded: () => {} };
+  const writes = createWrites();
+  const context = { signal, cleanup, writes, terminal: { draws: true }, concluded: () => {} };
   let last: unknown;
   const ui = {
     follow: async (_: string, shown: AsyncIterable<unknown>) => {

@@ -73,7 +73,9 @@ describeCluster('leaving the wizard', (cluster) => {
     process.kill(terminal.pid, 'SIGKILL');
 
     await untilNoneRuns(`--namespace ${namespace}`, 30_000);
-    expect(await readFile(join(directory, 'ending'), 'utf8')).toBe('code 129\n');
+    // Between the two, the program shows the cursor again.
+    const ending = /^Cancelled\. Nothing was changed\.\n\S*code 129\n$/;
+    expect(await readFile(join(directory, 'ending'), 'utf8')).toMatch(ending);
   });
 
   it('saves the answers for the next run, without passwords', async () => {

@@ -9,7 +9,7 @@ import { storageClasses } from '../../facts/reads/storage-classes.ts';
 import { awaitAll, type ClusterReader } from '../../facts/reads.ts';
 import type { Path } from '../../values/tree.ts';
 import { warn } from '../results.ts';
-import type { CheckResult, Finding } from '../types.ts';
+import type { CheckResult } from '../types.ts';
 
 /** A setting in which existing PVCs differ from the claim template of their StatefulSet. */
 export interface KeptSetting {
@@ -129,9 +129,3 @@ export function warnOfKept(
     ],
   });
 }
-
-/** The sentences for the outcome. XV-903 warns of nothing else. */
-export const keptVolumesOf = (findings: readonly Finding[]): readonly string[] =>
-  findings
-    .filter(({ check, status }) => check === 'XV-903' && status === 'warn')
-    .map(({ message }) => message);

@@ -1,4 +1,5 @@
 import { isRetained, type TerminatingClaim } from '../../checks/shared/terminating-claims.ts';
+import type { Finding } from '../../checks/types.ts';
 import { allWorkloadsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { fixedSize, type PlannedData } from '../../release/preview.ts';
 import {
@@ -147,6 +148,15 @@ export function describeFixedSizes(data: readonly PlannedData[]): string[] {
     : [
         `${fixed.length} volumes keep their ${sizes}, because their provisioner cannot resize them.`,
       ];
+}
+
+/** Says in the outcome which volumes do not follow the values. XV-903 warns of nothing else. */
+export function describeKeptVolumes(
+  findings: readonly Finding[],
+  data: readonly PlannedData[],
+): string[] {
+  const kept = findings.filter(({ check, status }) => check === 'XV-903' && status === 'warn');
+  return [...kept.map(({ message }) => message), ...describeFixedSizes(data)];
 }
 
 /** Returns the PVCs that a manifest implies. They stand in for live PVCs that cannot be read. */

@@ -7,7 +7,6 @@ import { isNewer } from '../../base/versions.ts';
 import { catalogue } from '../../checks/catalogue.ts';
 import { chartVersionCheck } from '../../checks/cluster/versions.ts';
 import { findMeshCutOff, meshPortsCheck } from '../../checks/network/network-policy-mesh.ts';
-import { keptVolumesOf } from '../../checks/release/kept-volumes.ts';
 import type { Check, Finding } from '../../checks/types.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -28,7 +27,7 @@ import { withoutLookedUp } from '../../values/looked-up.ts';
 import { areEqual } from '../../values/tree.ts';
 import { type CheckReport, checkDraft } from '../check-draft.ts';
 import { type Comparison, compareWithLive } from '../compare/compare.ts';
-import { describeFixedSizes } from '../compare/data.ts';
+import { describeKeptVolumes } from '../compare/data.ts';
 import { findStillDeleting, isClaim, warnOfStillDeleting } from '../compare/still-deleting.ts';
 import type { Draft } from '../draft.ts';
 import { checkNextPods } from '../findings/next-pod.ts';
@@ -86,7 +85,7 @@ export async function makeRollbackPlan(
     meshCutOff: findMeshCutOff(checked.report.findings),
     notes: {
       ...rollback.notes,
-      keptVolumes: [...keptVolumesOf(findings), ...describeFixedSizes(preview.data)],
+      keptVolumes: describeKeptVolumes(findings, preview.data),
     },
   };
   const again = {

@@ -1,13 +1,12 @@
 import type { SteppedChange } from '../../apply/steps/step.ts';
 import { changesSecretsVolumesOrPods, isFinalHelm } from '../../apply/steps/step-kind.ts';
-import { keptVolumesOf } from '../../checks/release/kept-volumes.ts';
 import type { CommandContext } from '../../command-context.ts';
 import type { Preview } from '../../release/preview.ts';
 import { skippedByUndo } from '../../release/record/skipped-revisions.ts';
 import { lastWorkingRevision } from '../../release/record/working-revisions.ts';
 import type { InstallChange } from '../../release/types.ts';
 import type { Difference } from '../../values/diff.ts';
-import { describeFixedSizes } from '../compare/data.ts';
+import { describeKeptVolumes } from '../compare/data.ts';
 import { findBlockingClaim } from '../rollback/larger-claims.ts';
 import type { Planned } from './planned.ts';
 import { completePreview } from './preview.ts';
@@ -41,7 +40,7 @@ export async function summarise(
     notes: {
       ...withoutSteps.notes,
       blockingClaim,
-      keptVolumes: [...keptVolumesOf(planned.findings), ...describeFixedSizes(preview.data)],
+      keptVolumes: describeKeptVolumes(planned.findings, preview.data),
       editedPipeline: compared.pipelines.edited,
       summary: review.summary ?? [],
       skippedRevisions: skippedByUndo(revisions, steps.some(isFinalHelm)),

@@ -24,7 +24,7 @@ import { poll } from './poll.ts';
 import { reportHolders } from './steps/keep-holders.ts';
 import { describeUnusedClaims, findUnusedMemberClaims } from './steps/scale-members.ts';
 import type { Attempt } from './steps/step.ts';
-import { firstSteps, nextSteps, nextStepsInWizard, testAddress } from './suggested-steps.ts';
+import { firstSteps, nextSteps, testAddress } from './suggested-steps.ts';
 import { describeRestarts } from './watched-pods.ts';
 
 /** Reports the result after the last step, if the cluster has every object of the release. */
@@ -121,7 +121,6 @@ export async function* concludeRollout(attempt: Attempt): AsyncGenerator<Release
     ],
     brief: {
       ...(briefOutcome(change, addresses, deployed, newCallers, notices) ?? {
-        nextInWizard: [...notices, ...nextStepsInWizard(attempt, addresses)],
         firstSteps: { advice: notices, stepsIn: (place) => firstSteps(attempt, addresses, place) },
       }),
       result: result.join(' '),

@@ -13,6 +13,7 @@ import {
   row,
 } from '../release/addresses/next-steps.ts';
 import type { Addresses } from '../release/addresses/read-addresses.ts';
+import type { StepsPlace } from '../release/events.ts';
 import { hasPipelines } from '../release/pods/ask-xerv.ts';
 import { apiKeyHeader } from '../release/pods/request-command.ts';
 import type { Change } from '../release/types.ts';
@@ -43,31 +44,21 @@ export function nextSteps(
   ];
 }
 
-/** For the plain wizard. Its home screen has an entry for each of the other commands. */
-export function nextStepsInWizard({ change, progress }: Attempt, addresses: Addresses): string[] {
+/** Returns the addresses, and the commands to reach the API, to look again and to apply an edit. */
+export function firstSteps(attempt: Attempt, addresses: Addresses, place: StepsPlace): string[] {
+  const { change, progress } = attempt;
   const { target, manifest } = change;
   const reachability = { closed: change.notes.blockedPaths, addresses };
+  const request = progress.rollout?.wanted ? reachApi(manifest.objects, target, reachability) : [];
+  // The plain wizard has no screen to fit, so it shows both the key and a request.
+  const contact =
+    place === 'plain-wizard'
+      ? [...printApiKey(manifest.objects, target), ...request.slice(-1)]
+      : firstContact(attempt, isOpen(manifest.objects, target, reachability));
   return [
     ...describeAddresses(manifest.objects, target, reachability),
-    ...printApiKey(manifest.objects, target),
-    ...(progress.rollout?.wanted ? reachApi(manifest.objects, target, reachability).slice(-1) : []),
-    openWizard(change),
-    ...afterAnEdit(change),
-  ];
-}
-
-/** For a terminal: the addresses, and one command each to reach the API, to look again and to apply an edit. */
-export function firstSteps(
-  attempt: Attempt,
-  addresses: Addresses,
-  place: 'command' | 'wizard',
-): string[] {
-  const { change } = attempt;
-  const reachability = { closed: change.notes.blockedPaths, addresses };
-  return [
-    ...describeAddresses(change.manifest.objects, change.target, reachability),
-    ...firstContact(attempt, isOpen(change.manifest.objects, change.target, reachability)),
-    place === 'wizard' ? openWizard(change) : showStatus(change),
+    ...contact,
+    place === 'command' ? showStatus(change) : openWizard(change),
     ...afterAnEdit(change),
   ];
 }

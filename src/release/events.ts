@@ -177,10 +177,13 @@ export interface NoticeEvent {
   };
 }
 
-/** Replaces `next` at a terminal after a first install. It has three commands at most, so that the verdict stays in sight. */
+/** Where a person reads the outcome of a first install. */
+export type StepsPlace = 'command' | 'wizard' | 'plain-wizard';
+
+/** Replaces `next` after a first install. It has few commands, so that the verdict stays in sight. */
 interface FirstSteps {
   readonly advice: readonly string[];
-  readonly stepsIn: (place: 'command' | 'wizard') => readonly string[];
+  readonly stepsIn: (place: StepsPlace) => readonly string[];
 }
 
 /**
@@ -245,8 +248,6 @@ export type ReleaseEvent =
         readonly diagnoses?: readonly Diagnosis[];
         readonly problems?: readonly Problem[];
         readonly next?: readonly string[];
-        /** Replaces `next` at the end of the plain wizard, after a first install. */
-        readonly nextInWizard?: readonly string[];
         readonly firstSteps?: FirstSteps;
         /** The lines of `next` that say how to reach XERV. A later change may outdate them. */
         readonly addresses?: readonly string[];

@@ -1,6 +1,13 @@
 import type { Problem } from '../base/errors.ts';
 import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
-import type { Diagnosis, NoticeLife, ProgressNews, ReleaseEvent, StepState } from './events.ts';
+import type {
+  Diagnosis,
+  NoticeLife,
+  ProgressNews,
+  ReleaseEvent,
+  StepState,
+  StepsPlace,
+} from './events.ts';
 import type { XervAnswer } from './pods/ask-xerv.ts';
 
 export type OutcomeEvent = Extract<ReleaseEvent, { type: 'outcome' }>;
@@ -67,7 +74,7 @@ export function withAdvice(event: OutcomeEvent, advice: readonly string[]): Outc
 }
 
 /** Ends a first install at a terminal with its advice, and then its few steps. */
-export function withFirstSteps(event: OutcomeEvent, place: 'command' | 'wizard'): OutcomeEvent {
+export function withFirstSteps(event: OutcomeEvent, place: StepsPlace): OutcomeEvent {
   const first = event.brief?.firstSteps;
   return first ? { ...event, next: [...first.advice, ...first.stepsIn(place)] } : event;
 }

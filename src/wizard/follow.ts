@@ -38,9 +38,7 @@ export async function follow(
   const { outcome, event: whole } = await ui
     .follow(title, keepNotices(withCopies(keepTrouble(events, context)), notices))
     .finally(withdraw);
-  const event = context.terminal.draws
-    ? withFirstSteps(whole, 'wizard')
-    : { ...whole, next: whole.brief?.nextInWizard ?? whole.next };
+  const event = withFirstSteps(whole, context.terminal.draws ? 'wizard' : 'plain-wizard');
   const followed = {
     outcome,
     event,

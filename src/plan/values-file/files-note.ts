@@ -136,10 +136,9 @@ export async function compareUserFiles(
   return {
     filesNote,
     ...common,
-    // Beside a starting point, the written file may be the only record of a preset's values.
     explainsRemovals:
       !lacking &&
-      !filesNote.startingPoint &&
+      !leavesOutPreset(oldNote, filesNote) &&
       cameFromFiles(draft, changes.filter(removesValue), saved?.filesNote),
     undone: givesNotedFile || filesNote.startingPoint ? describeUndone(given, undone) : [],
     ...(await remindOfFiles(context, draft, filesNote, {
@@ -206,6 +205,10 @@ function cameFromFiles(
   );
 }
 
+/** The values that go with a preset were never lines of the user's files. */
+const leavesOutPreset = (before: FilesNote | undefined, { presets = [] }: FilesNote): boolean =>
+  before?.presets?.some((name) => !presets.includes(name)) ?? false;
+
 /** Returns the report for a change by flags, the wizard or a rollback. */
 export async function changeWithoutFiles(
   context: CommandContext,
@@ -261,10 +264,15 @@ function noteWithFiles(
   const layered = [...(startsFromLive ? (oldNote?.files ?? []) : []), ...given];
   const files = layered.filter((path, index) => layered.lastIndexOf(path) === index);
   const unnamed = Math.max(givenUnnamed, (startsFromLive && oldNote?.unnamed) || 0);
+  const presets = new Set([
+    ...((startsFromLive && oldNote?.presets) || []),
+    ...draft.layers.flatMap(({ origin }) => (origin.kind === 'preset' ? origin.name : [])),
+  ]);
   return {
     files: files.slice(-maxNotedFiles),
     changed: [...new Set([...stillChanged, ...newlyChanged.map(nameOf)])],
     ...(unnamed > 0 && { unnamed }),
+    ...(presets.size > 0 && { presets: [...presets] }),
   };
 }
 

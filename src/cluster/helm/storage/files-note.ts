@@ -15,6 +15,8 @@ export const filesNote = z.object({
   files: z.array(z.string().check(z.refine(isPortablePath))).check(z.maxLength(maxNotedFiles)),
   /** How many more files came from a pipe, or from a path that only one machine has. */
   unnamed: z.optional(z.int().check(z.minimum(1))),
+  /** The presets that were given with the files. */
+  presets: z.optional(z.array(z.string())),
   /** The paths of the values that have changed without these files since. */
   changed: z.array(z.string()),
   /**

@@ -58,7 +58,7 @@ function openSite(files: Readonly<Record<string, Tree>> = team) {
   let secretCount = 0;
   let report: FilesReport | undefined;
   const run = async (command: Command, startsFromLive: boolean) => {
-    const { files: paths = [], preset = {}, flags = {}, folder = home, stdin = {} } = command;
+    const { files: paths = [], preset, flags = {}, folder = home, stdin = {} } = command;
     const context = {
       flags: parseInvocation(['status'], {}).flags,
       workingDirectory: folder,
@@ -67,7 +67,7 @@ function openSite(files: Readonly<Record<string, Tree>> = team) {
     const read = (path: string) =>
       path === '-' ? stdin : parse(readFileSync(resolve(folder, path), 'utf8'));
     const given: Layer[] = [
-      { origin: { kind: 'preset', name: 'any' }, values: preset },
+      ...(preset ? [{ origin: { kind: 'preset', name: 'any' }, values: preset } as const] : []),
       ...paths.map((path): Layer => ({ origin: { kind: 'file', path }, values: read(path) })),
       { origin: { kind: 'flag', flag: '--any' }, values: flags },
     ];

@@ -1,4 +1,4 @@
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { withoutHeaders } from '../../../../src/values/file/header.ts';
@@ -169,9 +169,24 @@ describe('a release that keeps deploying from another release’s file', () => {
     expect(await change(`upgrade -f ${usual}`)).toContain('keeps 1 value that your files lack');
   });
 
-  test('gets a numbered copy of the values that only its own file had', async () => {
+  test.each(['', '--preset network-secure'])(
+    'gets no copy for a deleted line %s',
+    async (preset) => {
+      const { change, write, read, saved, staging } = await deployFrom(usual);
+      await change(`install -f ${usual} ${preset}`);
+      await write(usual, saved);
+
+      await change(`install -f ${usual} ${preset}`);
+
+      expect(await read(own)).not.toContain('team: shop');
+      expect(await readdir(staging.directory)).not.toContain(`${own}.1`);
+    },
+  );
+
+  test('gets a copy of the values that only a preset gave it', async () => {
     const { production, read } = await openBoth();
     await succeed(production, `install -f ${usual} --preset network-secure ${onProd}`);
+    await succeed(production, `upgrade -f ${usual} ${onProd}`);
 
     await succeed(production, `install -f ${usual} ${onProd}`);
 

@@ -134,17 +134,16 @@ export function recordAsApplied(text: string, change: FileChange, revision: numb
   if (!parsed.ok || !parseHeader(text)) return text;
   const checksums = parseChecksums(text) ?? change.checksums;
   const updated = updateChecksums(checksums, parsed.document.toTree(), change.values, revision);
-  // A revision with the same values, such as one for a newer chart, must not show up in Git.
-  const changesNoValue =
-    areEqual(change.live?.values, change.values) && checksums.revision !== undefined;
-  if (changesNoValue && areEqual(updated.entries, checksums.entries)) return text;
-
   const { target, shown } = change;
   const recorded = updateHeader(text, headerFor(target, shown, updated));
   // The file now describes a release on today's cluster, so it must win over the previous cluster's other files.
-  return isFromPreviousCluster(parseHeader(text), target)
-    ? withCluster(recorded, formatIdentity(target))
-    : recorded;
+  if (isFromPreviousCluster(parseHeader(text), target))
+    return withCluster(recorded, formatIdentity(target));
+
+  // A revision with the same values, such as one for a newer chart, must not show up in Git.
+  const changesNoValue =
+    areEqual(change.live?.values, change.values) && checksums.revision !== undefined;
+  return changesNoValue && areEqual(updated.entries, checksums.entries) ? text : recorded;
 }
 
 /** Removes or replaces each URL with a password, because the command has moved that URL to a Secret. */

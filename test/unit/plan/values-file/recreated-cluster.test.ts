@@ -1,6 +1,7 @@
 import { readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { editRecord } from '../../../support/memory/helm.ts';
 import { openLab } from '../../../support/memory/lab.ts';
 import type { Seen } from '../../../support/memory/user.ts';
 
@@ -61,6 +62,20 @@ describe('commands', () => {
       expect(await lab.read(usual)).toMatch(/revision 2,.*4Gi/s);
     },
   );
+
+  test.each(['', '--memory 4Gi'])('take the file again after helm failed %s', async (flags) => {
+    const lab = await openRecreated();
+    const line = `install -f ${usual} ${flags}`;
+    lab.api.onRequest = (request) => /^helm (?!dry-run)/.test(request) && 'unclear with lock';
+    expect((await lab.run(`${line} --yes`)).code).toBe(4);
+    lab.api.onRequest = () => undefined;
+    editRecord(lab.api, 1, ({ info }) => Object.assign(info, { status: 'failed' }));
+
+    expect((await lab.wizard([], `-f ${usual}`)).last?.title).not.toMatch(/^Which release/);
+    await lab.succeed(line);
+    await lab.succeed(`upgrade -f ${usual} --memory 5Gi`);
+    expect(await lab.read(usual)).toContain('5Gi');
+  });
 
   test('keep two clusters called default apart', async () => {
     const lab = await openRecreated('default');

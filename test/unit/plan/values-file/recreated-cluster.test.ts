@@ -2,7 +2,7 @@ import { readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { editRecord } from '../../../support/memory/helm.ts';
-import { openLab } from '../../../support/memory/lab.ts';
+import { openLab, unpullable } from '../../../support/memory/lab.ts';
 import type { Seen } from '../../../support/memory/user.ts';
 
 const usual = 'xerv-values.yaml';
@@ -218,6 +218,19 @@ describe('a release that someone installed without the file', () => {
     expect((await lab.wizard([], `-f ${usual}`)).last?.title).toMatch(/^Which release/);
 
     await lab.succeed(`install -f ${usual} --context kind-kind`);
+  });
+
+  test.each([
+    { kind: 'helm calls it failed, but it ran', status: 'failed', image: '' },
+    { kind: 'helm has applied it, but it never ran', status: 'deployed', image: unpullable },
+  ])('is not overwritten either if $kind', async ({ status, image }) => {
+    const lab = await openRecreated();
+    await lab.run(`install ${image} --values-out /dev/null --yes`);
+    editRecord(lab.api, 1, ({ info }) => Object.assign(info, { status }));
+
+    const { text, writes } = await lab.run(`install -f ${usual} --yes`);
+    expect(writes).toEqual([]);
+    expect(text).toContain('another cluster called kind-kind');
   });
 
   test('needs no copy if it has the file’s values', async () => {

@@ -53,7 +53,7 @@ export function contextProblems(
           ? `The kubeconfig has no context "${context}".`
           : `The kubeconfig's current context "${context}" is not in it.`,
         why: matches.length > 1 ? `These contain it: ${matches.join(', ')}.\n${lookedIn}` : list,
-        next: local?.losesContext ? adviseStart(local) : correct,
+        next: local?.losesContext ? `${correct}\n${adviseStart(local)}` : correct,
         where: named ? '--context' : 'current-context',
       },
     ];

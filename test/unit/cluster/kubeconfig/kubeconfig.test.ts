@@ -166,7 +166,7 @@ describe('refuses', () => {
   });
 
   test.each([
-    ['names it', work, 'minikube', /minikube start -p minikube/],
+    ['names it', work, 'minikube', /with --context\..*minikube start -p minikube/s],
     ['has other contexts', work.replace('current-context: work', ''), undefined, /local cluster/],
     ['has no other context', '', undefined, /local cluster/],
   ])(

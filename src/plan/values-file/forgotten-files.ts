@@ -81,16 +81,22 @@ function listFiles({ files, unnamed = 0 }: FileSet): string {
  */
 export function adviseOnForgotten(
   target: Target,
-  note: FileSet,
+  note: FilesNote,
   given: readonly string[],
 ): string[] {
-  const lacking = listFiles(findLacking(note, given) ?? note);
+  const typed = target.typed?.();
+  const { presets = [] } = note;
+  const lackingPresets = presets.filter((name) => !typed?.flags.get('preset')?.includes(name));
+  const lacking = joinWithAnd([
+    listFiles(findLacking(note, given) ?? note),
+    ...lackingPresets.map((name) => `the preset ${name}`),
+  ]);
   const advice = `This deploy has removed settings. To get them back, deploy again with ${lacking}`;
 
   // The order of the files matters, and only that of the noted ones is known.
   const knowsOrder = !note.unnamed && given.every((path) => note.files.includes(path));
-  const typed = target.typed?.();
   if (!knowsOrder || !typed || typed.flags.has('plan')) return [`${advice}.`];
+  const sources = { ...(lackingPresets.length > 0 && { preset: presets }), values: note.files };
   // A second run must not replace the API key again.
-  return [`${advice}: ${typedCommand(target, { values: note.files, 'new-api-key': [] })}`];
+  return [`${advice}: ${typedCommand(target, { ...sources, 'new-api-key': [] })}`];
 }

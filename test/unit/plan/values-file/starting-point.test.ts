@@ -162,6 +162,16 @@ describe('a release that keeps deploying from another release’s file', () => {
     expect(text).toContain(`To get them back, deploy again with ${usual}`);
   });
 
+  test('learns that a preset gave some of the removed values', async () => {
+    const { change } = await deployFrom(usual);
+    await change(`install -f ${usual} --preset network-secure`);
+
+    const text = await change('install');
+
+    expect(text).toContain(`deploy again with ${usual} and the preset network-secure: `);
+    expect(text).toMatch(/ install .*--preset network-secure/);
+  });
+
   test('learns that an upgrade keeps a deleted line', async () => {
     const { change, write, saved } = await deployFrom(usual);
     await write(usual, saved);

@@ -14,7 +14,7 @@ import { type Watched, whileServerAnswers } from '../helm/watch-server.ts';
 import { dropStaleNote } from './note-change.ts';
 import { stepFailure } from './prepare.ts';
 import type { Attempt, CreatedRevision, StepEnd } from './step.ts';
-import { recordValuesAsApplied } from './write-values.ts';
+import { recordFailedRevision, recordValuesAsApplied } from './write-values.ts';
 
 type HelmChange = InstallChange | RollbackChange;
 type HelmInput = Pick<InstallChange, 'chart' | 'values' | 'description'>;
@@ -82,6 +82,7 @@ export async function applyWithHelm(
   if (!result.ok) {
     if (result.failure.swap) progress.wasStoppedBySwap = true;
     await recordFailure(attempt, run, result.failure);
+    await recordFailedRevision(attempt);
     return { kind: 'helm-failed', failure: result.failure };
   }
   await recordSuccess(attempt, run, result.value);

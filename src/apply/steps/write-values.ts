@@ -73,20 +73,28 @@ async function withLateEdits(file: PlannedFile): Promise<Pick<PlannedFile, 'text
   return file.revise?.(current) ?? { text: file.text, keepsOld: true };
 }
 
-/** Notes in the header that helm has applied the values. */
-export async function recordValuesAsApplied({
-  deps: { cleanup },
-  change: { valuesFile },
-  progress: { createdRevision },
-}: {
+interface HeaderAttempt {
   readonly deps: Pick<ReleaseWriter, 'cleanup'>;
   readonly change: Partial<Pick<HelmFields, 'valuesFile'>>;
   readonly progress: Pick<Progress, 'createdRevision'>;
-}): Promise<void> {
-  if (!valuesFile?.recordAsApplied || !createdRevision) return;
+}
+
+/** Notes in the header that helm has applied the values. */
+export const recordValuesAsApplied = (attempt: HeaderAttempt): Promise<void> =>
+  recordInHeader(attempt, attempt.change.valuesFile?.recordAsApplied);
+
+/** Notes in the header where helm has left a failed revision, so that the file may overwrite it. */
+export const recordFailedRevision = (attempt: HeaderAttempt): Promise<void> =>
+  recordInHeader(attempt, attempt.change.valuesFile?.recordCluster);
+
+async function recordInHeader(
+  { deps: { cleanup }, change: { valuesFile }, progress: { createdRevision } }: HeaderAttempt,
+  record: PlannedFile['recordAsApplied'],
+): Promise<void> {
+  if (!valuesFile || !record || !createdRevision) return;
   const current = await readCurrent(valuesFile.path);
   if (current === undefined) return;
-  const text = valuesFile.recordAsApplied(current, createdRevision.revision);
+  const text = record(current, createdRevision.revision);
   const options = { ...writeOptions, keepsMode: true, backup: false, cleanup };
   // A failed write is not a reason to stop a rollout: the next change renews the header.
   await writeFileAtomically(valuesFile.path, text, options).catch(() => undefined);

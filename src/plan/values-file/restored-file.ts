@@ -20,7 +20,11 @@ export function restoreValuesFile(
   // The notices say why the file keeps the values of the failed change.
   if (failed && !file) return usual;
   if (!failed || !file || isStream(file.path)) return { file: undefined, notices: [], editFiles };
-  const written = [failed.text, failed.recordAsApplied?.(failed.text, revision)];
+  const written = [
+    failed.text,
+    failed.recordAsApplied?.(failed.text, revision),
+    failed.recordCluster?.(failed.text),
+  ];
   // The user has saved the file since the failed change wrote it, so a backup is needed.
   if (!written.includes(file.before)) return { ...usual, file: { ...file, keepsOld: true } };
   // The failed change created the file, so there is no old text.

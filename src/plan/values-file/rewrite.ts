@@ -136,15 +136,19 @@ export function recordAsApplied(text: string, change: FileChange, revision: numb
   const updated = updateChecksums(checksums, parsed.document.toTree(), change.values, revision);
   const { target, shown } = change;
   const recorded = updateHeader(text, headerFor(target, shown, updated));
-  // The file now describes a release on today's cluster, so it must win over the previous cluster's other files.
-  if (isFromPreviousCluster(parseHeader(text), target))
-    return withCluster(recorded, formatIdentity(target));
+  if (isFromPreviousCluster(parseHeader(text), target)) return recordCluster(recorded, target);
 
   // A revision with the same values, such as one for a newer chart, must not show up in Git.
   const changesNoValue =
     areEqual(change.live?.values, change.values) && checksums.revision !== undefined;
   return changesNoValue && areEqual(updated.entries, checksums.entries) ? text : recorded;
 }
+
+/** Moves a previous cluster's file to today's cluster, where it then wins over the release's other files. */
+export const recordCluster = (text: string, target: Target): string =>
+  isFromPreviousCluster(parseHeader(text), target)
+    ? withCluster(text, formatIdentity(target))
+    : text;
 
 /** Removes or replaces each URL with a password, because the command has moved that URL to a Secret. */
 function withoutMovedUrls(file: Tree, wanted: Tree): Tree {

@@ -1,5 +1,6 @@
 import type { Problem } from '../../base/errors.ts';
 import { isReference } from '../../base/variable-references.ts';
+import { isLocalContext } from '../../cluster/local-clusters.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { shownPath } from '../../files/shown-path.ts';
 import { nullDevice } from '../../files/write-file.ts';
@@ -24,11 +25,12 @@ import {
   type Destination,
   type FileChange,
   recordAsApplied,
+  recordCluster,
   rewrite,
   type UpdatePolicy,
 } from './rewrite.ts';
 import { explainUnwritten, findUnapplied, type GivenValues } from './unwritten.ts';
-import { choosePath, describeOtherOwner, isFromPreviousCluster, namedPath } from './values-path.ts';
+import { choosePath, describeOtherOwner, type FileOwner, namedPath } from './values-path.ts';
 import {
   isOnlySaved,
   isUnowned,
@@ -85,7 +87,12 @@ export async function planValuesFile(
     isBundledChart = context.flags.text('chart') === undefined,
   }: FileOptions = {},
 ): Promise<ValuesFileResult> {
-  const { path, notice } = await choosePath(context, target, fallbackPath);
+  const fileOwner = await asFileOwner(context, target, input, {
+    live,
+    fallbackPath,
+    completeFiles,
+  });
+  const { path, notice } = await choosePath(context, fileOwner, fallbackPath);
   const shown = shownPath(path, context.workingDirectory);
   const isAmongComplete = await includesFile(context, completeFiles, path);
   let destination: Destination = 'usual';
@@ -104,7 +111,7 @@ export async function planValuesFile(
     editFiles: completeFiles,
     problems,
   });
-  const otherOwner = old.owner && describeOtherOwner(context, path, old.owner, target);
+  const otherOwner = old.owner && describeOtherOwner(context, path, old.owner, fileOwner);
   if (otherOwner !== undefined) {
     const next = 'Name another file with --values-out, or move this one.';
     if (context.flags.isOn('dry-run')) return withoutFile(`${otherOwner} ${next}`);
@@ -148,6 +155,25 @@ export async function planValuesFile(
   };
 }
 
+/**
+ * An installed release takes a previous cluster's file only if it has the file's values, or gets them now.
+ * Otherwise two running clusters with one name would take the file from each other.
+ */
+async function asFileOwner(
+  context: CommandContext,
+  target: Target,
+  { topmostFile }: GivenValues,
+  { live, fallbackPath, completeFiles = [] }: FileOptions,
+): Promise<FileOwner> {
+  if (!live || !isLocalContext(target.context)) return target;
+  const { path } = await choosePath(context, target, fallbackPath);
+  const { document } = await readWritten(context, path);
+  const given = [...completeFiles, ...(topmostFile ? [topmostFile.path] : [])];
+  const isRelated =
+    areEqual(document?.toTree(), live.values) || (await includesFile(context, given, path));
+  return { ...target, inheritsNoFile: !isRelated };
+}
+
 interface WantedChange extends Omit<FileChange, 'checksums'>, GivenValues {
   readonly live: LiveValues | undefined;
   readonly old: WrittenFile;
@@ -156,14 +182,10 @@ interface WantedChange extends Omit<FileChange, 'checksums'>, GivenValues {
 
 /** @returns the file's text, the `values` that it will hold, and the notices about it */
 async function planText(context: CommandContext, change: WantedChange) {
-  const { old, policy, isTopmostFile, values, live, target } = change;
+  const { old, policy, isTopmostFile, values } = change;
   const inFile = old.document?.toTree();
   const isUnapplied = policy === 'replace-unapplied' && (isOnlySaved(old) || isUnowned(old));
-  // The checksums of a previous cluster's file would pass its values off as this release's.
-  const isUnrelated =
-    live && isFromPreviousCluster(old.owner, target) && !areEqual(inFile, live.values);
-  if ((isUnapplied || isUnrelated) && !isTopmostFile && !areEqual(inFile, values))
-    return planReplacement(change);
+  if (isUnapplied && !isTopmostFile && !areEqual(inFile, values)) return planReplacement(change);
   return old.document ? planEdit(context, change, old.document) : planNewFile(context, change);
 }
 
@@ -256,6 +278,7 @@ function laterUpdates(context: CommandContext, change: FileChange) {
   return {
     recordAsApplied: (current: string, revision: number) =>
       recordAsApplied(current, change, revision),
+    recordCluster: (current: string) => recordCluster(current, change.target),
     revise: (current: string) => {
       const edited = parseWritten(context, current);
       // The user may have taken a password out after the review's warning.

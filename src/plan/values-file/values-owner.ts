@@ -4,7 +4,6 @@ import { typedCommand } from '../../cli/own-command.ts';
 import { listContexts } from '../../cluster/kubeconfig/kubeconfig.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { readTextFile } from '../../files/read-text.ts';
-import { isUnfinishedInstall } from '../../release/record/release-state.ts';
 import { readTargetState } from '../../release/record/target-state.ts';
 import type { Target } from '../../release/target.ts';
 import { type FileTarget, parseHeader } from '../../values/file/header.ts';
@@ -159,12 +158,9 @@ export async function refuseOtherRelease(
   const otherRelease = findOtherRelease(context, files, target, isOnExactCluster);
   if (!otherRelease) return;
   const { release } = target;
-  const { kind, history } = await readTargetState(session, target, context.signal);
+  const { kind } = await readTargetState(session, target, context.signal);
   context.signal.throwIfAborted();
   if (kind === 'nothing') return warnOfOtherRelease(context, files, target);
-  // The header names today's cluster only once helm has succeeded, so a second attempt still finds the previous one.
-  if (isUnfinishedInstall(history) && !findOtherRelease(context, files, target)) return;
-
   const { message, place, isReachable } = otherRelease;
   const isSameName = place.release === release;
   const commandForOwner = typedCommand({ ...target, ...place }, isSameName ? {} : { confirm: [] });

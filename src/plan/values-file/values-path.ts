@@ -20,6 +20,9 @@ export const defaultName = 'xerv-values.yaml';
 /** The release that looks for its file. Without a connection, the wizard does not know its cluster. */
 export type FileOwner = ReleaseName & {
   readonly [Key in 'context' | 'server' | 'identity' | 'uid']?: Target[Key] | undefined;
+} & {
+  /** Set if a previous cluster's files count as another cluster's. */
+  readonly inheritsNoFile?: boolean;
 };
 
 /** Returns the absolute path that --values-out names. Its variable also counts for commands without the flag. */
@@ -183,9 +186,9 @@ export function describeOtherOwner(
  */
 export function isFromPreviousCluster(
   owner: FileTarget | undefined,
-  { identity, uid, context: name }: FileOwner,
+  { identity, uid, context: name, inheritsNoFile }: FileOwner,
 ): boolean {
-  if (!owner || identity === undefined || owner.context !== name) return false;
+  if (!owner || inheritsNoFile || identity === undefined || owner.context !== name) return false;
   const isSame = isSameCluster(parseIdentity(owner.cluster), { identity, uid });
   return isSame === false && isLocalContext(name);
 }

@@ -25,12 +25,6 @@ export function isInstalled(history: ReleaseHistory | undefined): history is Rel
   return history !== undefined && history.newest.status !== 'uninstalled';
 }
 
-/** Whether helm has begun the release, but has finished none of its revisions. */
-export function isUnfinishedInstall(history: ReleaseHistory | undefined): boolean {
-  if (!history || history.ranRevisions.length > 0) return false;
-  return history.revisions.every(({ status }) => status === 'failed' || isPending(status));
-}
-
 export interface ReleaseStateInput {
   readonly target: CommandTarget;
   readonly action: Action;

@@ -8,7 +8,6 @@ import {
   placeAsNamed,
 } from '../../plan/values-file/values-owner.ts';
 import { isOnCluster, isOnExactCluster } from '../../plan/values-file/values-path.ts';
-import { isUnfinishedInstall } from '../../release/record/release-state.ts';
 import { describeVolumes, type KeptData } from '../../release/volumes/kept-data.ts';
 import { parseHeader } from '../../values/file/header.ts';
 import {
@@ -34,10 +33,8 @@ import {
  * A local cluster's name is not enough to overwrite a release. And piped answers expect the questions
  * that a recreated cluster has always had.
  */
-function clusterTestOf(state: WizardState): typeof isOnCluster {
-  const wouldOverwrite = liveOf(state) && !isUnfinishedInstall(state.cluster?.history);
-  return wouldOverwrite || isScripted(state) ? isOnExactCluster : isOnCluster;
-}
+const clusterTestOf = (state: WizardState) =>
+  liveOf(state) || isScripted(state) ? isOnExactCluster : isOnCluster;
 
 /**
  * Asks which release the user means, if the chosen values files belong to another one.

@@ -69,12 +69,20 @@ describe('commands', () => {
     lab.api.onRequest = (request) => /^helm (?!dry-run)/.test(request) && 'unclear with lock';
     expect((await lab.run(`${line} --yes`)).code).toBe(4);
     lab.api.onRequest = () => undefined;
-    editRecord(lab.api, 1, ({ info }) => Object.assign(info, { status: 'failed' }));
 
     expect((await lab.wizard([], `-f ${usual}`)).last?.title).not.toMatch(/^Which release/);
     await lab.succeed(line);
     await lab.succeed(`upgrade -f ${usual} --memory 5Gi`);
     expect(await lab.read(usual)).toContain('5Gi');
+  });
+
+  test('write no second file if the first is one of several', async () => {
+    const lab = await openRecreated();
+    await writeFile(lab.path('more.yaml'), 'podLabels: {team: shop}\n');
+    await lab.succeed(`install -f ${usual} -f more.yaml`);
+    await writeFile(lab.path('more.yaml'), 'podLabels: {team: bank}\n');
+    await lab.succeed(`install -f ${usual} -f more.yaml --context kind-kind`);
+    expect(await lab.files()).toEqual([usual]);
   });
 
   test('keep two clusters called default apart', async () => {
@@ -195,17 +203,18 @@ describe('a start from a preset names the copy that keeps the old values', () =>
 });
 
 describe('a release that someone installed without the file', () => {
-  test('replaces it, and names the copy that keeps the old values', async () => {
+  test('leaves it alone, because the other cluster may still run', async () => {
     const lab = await openRecreated();
     const before = await lab.read(usual);
     await lab.succeed('install --memory 5Gi --values-out /dev/null');
     expect((await lab.run('status')).text).not.toContain(usual);
 
-    expect((await lab.run('upgrade --memory 4Gi', ['n'])).text).toContain(`${usual}.1`);
     await lab.succeed('upgrade --memory 4Gi');
+    await lab.succeed('upgrade --memory 6Gi');
 
-    expect(await lab.read(`${usual}.1`)).toBe(before);
-    expect(await lab.read(usual)).not.toContain('repository: xerv');
+    expect(await lab.files()).toEqual([second, usual]);
+    expect(await lab.read(usual)).toBe(before);
+    expect(await lab.read(second)).toContain('6Gi');
   });
 
   test('is not overwritten with the file unless the user names its cluster', async () => {
@@ -220,20 +229,16 @@ describe('a release that someone installed without the file', () => {
     await lab.succeed(`install -f ${usual} --context kind-kind`);
   });
 
-  test.each([
-    { kind: 'helm calls it failed, but it ran', status: 'failed', image: '' },
-    { kind: 'helm has applied it, but it never ran', status: 'deployed', image: unpullable },
-  ])('is not overwritten either if $kind', async ({ status, image }) => {
+  test('is not overwritten either if helm calls its install failed', async () => {
     const lab = await openRecreated();
-    await lab.run(`install ${image} --values-out /dev/null --yes`);
-    editRecord(lab.api, 1, ({ info }) => Object.assign(info, { status }));
+    await lab.run(`install ${unpullable} --values-out /dev/null --yes`);
+    editRecord(lab.api, 1, ({ info }) => Object.assign(info, { status: 'failed' }));
 
-    const { text, writes } = await lab.run(`install -f ${usual} --yes`);
-    expect(writes).toEqual([]);
-    expect(text).toContain('another cluster called kind-kind');
+    const { code, writes } = await lab.run(`install -f ${usual} --yes`);
+    expect({ code, writes }).toEqual({ code: 2, writes: [] });
   });
 
-  test('needs no copy if it has the file’s values', async () => {
+  test('takes it over if it has the file’s values', async () => {
     const lab = await openRecreated();
     await lab.succeed(`install -f ${usual} --values-out /dev/null`);
     await lab.succeed('upgrade --memory 4Gi');

@@ -361,7 +361,10 @@ function explainUnloaded(
         ? advisePolicy(pull, context)
         : [advise('Then try again', upgradeWithImage(context, values, pull.image))]),
     ],
-    next: (context) => (pull.isLocal ? '' : advisePush(pull, context)),
+    next: (context) =>
+      pull.isLocal
+        ? adviseImage('If the name is wrong, correct it', pull.pod, pull.container, context)
+        : advisePush(pull, context),
   };
 }
 

@@ -64,6 +64,7 @@ describe('on a local cluster', () => {
     for (const advice of [next, load])
       expect(advice).toContain(`kind load docker-image ${image} --name dev`);
     expect(next).toContain(`upgrade --image ${image} --context kind-dev`);
+    expect(next).toMatch(/If the name is wrong.*--image REPOSITORY:TAG/s);
     expect(next).not.toMatch(/Secret|pullPolicy/);
   });
 

@@ -1,8 +1,10 @@
 import { resolve } from 'node:path';
 import { counted } from '../../base/text.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
+import type { FilesNote } from '../../cluster/helm/storage/files-note.ts';
 import type { Release, ReleaseStorage } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
+import { portablePath } from '../../files/stored-path.ts';
 import { countSettings } from '../../questions/describe.ts';
 import { isInstalled } from '../../release/record/release-state.ts';
 import type { Target } from '../../release/target.ts';
@@ -30,29 +32,31 @@ import { setFlag } from '../../values/set-flag.ts';
 import { areEqual, getNode, isTree, type Tree } from '../../values/tree.ts';
 import type { ValuesInput } from '../input/values-input.ts';
 import type { Session } from '../session.ts';
+import { isSameFile } from './forgotten-files.ts';
 import { listPaths } from './list-paths.ts';
 import { describeHeldPasswords, dropsPassword } from './passwords.ts';
-import { describeOtherOwner, isFromPreviousCluster, namedPath } from './values-path.ts';
-import { readOwnFile, readWritten } from './written-file.ts';
+import { describeOtherOwner, namedPath } from './values-path.ts';
+import { readOwnFile, readWritten, withOwnFileFirst } from './written-file.ts';
 
 /** The release that a values file is compared with. */
 export interface LiveValues {
   readonly revision: number;
   readonly values: Tree;
+  readonly filesNote?: FilesNote | undefined;
   /** Returns undefined if helm no longer has that revision. */
   readonly valuesOf: (revision: number) => Promise<Tree | undefined>;
 }
 
 export function comparedReleaseOf(
   releases: Pick<ReleaseStorage, 'revision'>,
-  { namespace, name, revision, values }: Release,
+  { namespace, name, revision, values, filesNote }: Release,
   signal: AbortSignal,
 ): LiveValues {
   const valuesOf = async (wanted: number) => {
     const read = await releases.revision({ namespace, name, revision: wanted }, signal);
     return read.ok ? read.value?.values : undefined;
   };
-  return { revision, values: values, valuesOf };
+  return { revision, values, filesNote, valuesOf };
 }
 
 /** A values file, with its differences from the release. */
@@ -101,9 +105,8 @@ export async function compareOwnFile(
   context: CommandContext,
   { target, releases }: Pick<Session, 'target' | 'releases'>,
 ): Promise<ComparedFile | undefined> {
-  const { shown, document, owner } = (await readOwnFile(context, target)) ?? {};
-  // A file that still names the previous cluster has not made this release.
-  if (!shown || !document || isFromPreviousCluster(owner, target)) return undefined;
+  const { shown, document } = (await readOwnFile(context, target)) ?? {};
+  if (!shown || !document) return undefined;
   const { signal } = context;
   const read = await releases.history(
     { namespace: target.namespace, name: target.release },
@@ -213,7 +216,7 @@ export async function describeUndone(
   live: LiveValues | undefined,
   values: Tree,
 ): Promise<string[]> {
-  const given = live && (await findGivenOwnFile(context, target, input));
+  const given = live && (await findGivenOwnFile(context, target, input, live.filesNote));
   if (!live || !given) return [];
   const file = await compareFile(
     given.path === '-' ? 'The file' : given.path,
@@ -248,15 +251,22 @@ export async function readGivenFiles(
   return [...weakerFiles, topmostFile].filter((file) => file !== undefined);
 }
 
-/** Returns the strongest given file whose header names this release. */
+/**
+ * Returns the strongest given file whose header names this release. If the release's note has a previous cluster's
+ * file, that header has not moved. Its checksums then say nothing, so it counts as the user's own file.
+ */
 export async function findGivenOwnFile(
   context: CommandContext,
   target: Target,
   input: GivenFiles,
+  note: FilesNote | undefined,
 ): Promise<GivenFiles['topmostFile']> {
+  const usual = await withOwnFileFirst(context, target);
   return (await readGivenFiles(context, input)).findLast(({ path, document }) => {
     const owner = parseHeader(document.toString());
-    return owner && !describeOtherOwner(context, path, owner, target);
+    const isNoted = note?.files.some((noted) => isSameFile(noted, portablePath(path)));
+    const fileOwner = isNoted ? { ...target, inheritsNoFile: true } : usual;
+    return owner && !describeOtherOwner(context, path, owner, fileOwner);
   });
 }
 

@@ -13,7 +13,7 @@ import { portablePath } from '../../files/stored-path.ts';
 import type { ForgottenFiles } from '../../release/preview.ts';
 import { type Difference, describeValue, removesValue } from '../../values/diff.ts';
 import { compareValues } from '../../values/file/drift.ts';
-import { isEmptyFile, type Layer, type Layers, userValues } from '../../values/layers.ts';
+import { isEmptyFile, type Layer, type Layers, originOf, userValues } from '../../values/layers.ts';
 import { coalesce, mergeTrees } from '../../values/merge.ts';
 import { parsePath, printPath } from '../../values/path.ts';
 import { areEqual, getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
@@ -65,7 +65,8 @@ export async function compareUserFiles(
   { input, startsFromLive, saved, layers }: FilesRequest,
 ): Promise<FilesReport> {
   const { target } = original.session;
-  const writtenValues = (await findGivenOwnFile(context, target, input))?.document.toTree();
+  const written = await findGivenOwnFile(context, target, input, original.live?.filesNote);
+  const writtenValues = written?.document.toTree();
   const typed = input.layers.flatMap(({ origin }) => (origin.kind === 'file' ? origin.path : []));
   // An edit of the written file leaves the user's files behind, as a flag does.
   const isOnlyWritten =
@@ -138,7 +139,7 @@ export async function compareUserFiles(
     ...common,
     explainsRemovals:
       !lacking &&
-      !leavesOutPreset(oldNote, filesNote) &&
+      !leavesOutSource(oldNote, filesNote) &&
       cameFromFiles(draft, changes.filter(removesValue), saved?.filesNote),
     undone: givesNotedFile || filesNote.startingPoint ? describeUndone(given, undone) : [],
     ...(await remindOfFiles(context, draft, filesNote, {
@@ -205,9 +206,15 @@ function cameFromFiles(
   );
 }
 
-/** The values that go with a preset were never lines of the user's files. */
-const leavesOutPreset = (before: FilesNote | undefined, { presets = [] }: FilesNote): boolean =>
-  before?.presets?.some((name) => !presets.includes(name)) ?? false;
+/**
+ * Whether a preset or a starting point of the last deploy is gone, so that its values are no deleted lines.
+ * Other releases' files share one name, so only the whole path tells them apart.
+ */
+function leavesOutSource(before: FilesNote | undefined, now: FilesNote): boolean {
+  const sourcesOf = ({ presets = [], files }: FilesNote) =>
+    now.startingPoint ? [...presets, ...files] : presets;
+  return before !== undefined && sourcesOf(before).some((one) => !sourcesOf(now).includes(one));
+}
 
 /** Returns the report for a change by flags, the wizard or a rollback. */
 export async function changeWithoutFiles(
@@ -251,7 +258,12 @@ function noteWithFiles(
   const isDecidedBy = (values: Tree, path: Path) =>
     isFrom(values, draft, path) && (!startsFromLive || hasNode(values, path));
   // If a release gets its first files, its older values have come about without them.
-  const stillChanged = (oldNote?.changed ?? findInherited(draft).map(printPath)).filter((name) => {
+  const older = oldNote?.changed ?? findInherited(draft).map(printPath);
+  // A flag counts even if it only repeats the live value, because the files still lack that.
+  const byFlags = changesOf({ ...draft, live: undefined }, ofFiles).filter(({ path }) =>
+    ['flag', 'set'].includes(originOf(draft.layers, path)?.kind ?? ''),
+  );
+  const stillChanged = [...older, ...byFlags.map(nameOf)].filter((name) => {
     const path = parsePath(name);
     return path && !isDecidedBy(withPresets, path);
   });

@@ -21,11 +21,11 @@ import { describeFileOwner } from './values-owner.ts';
 import {
   choosePath,
   describeOtherOwner,
-  isOnCluster,
+  isOnExactCluster,
   isWrittenNameOf,
   namedPath,
 } from './values-path.ts';
-import { readOwnFile } from './written-file.ts';
+import { readOwnFile, withOwnFileFirst } from './written-file.ts';
 
 interface StartingPoint {
   readonly path: string;
@@ -44,9 +44,10 @@ export async function describeStartingPoints(
   planned: PlannedFile | undefined,
 ): Promise<Notice[]> {
   const { target } = draft.session;
+  const fileOwner = await withOwnFileFirst(context, target);
   const files = (await readGivenFiles(context, input)).flatMap((file): StartingPoint[] => {
     const owner = parseHeader(file.document.toString());
-    return owner && describeOtherOwner(context, file.path, owner, target)
+    return owner && describeOtherOwner(context, file.path, owner, fileOwner)
       ? [{ ...file, owner }]
       : [];
   });
@@ -91,7 +92,7 @@ async function findOwnFile(
 }
 
 function describeOwner(context: CommandContext, owner: FileTarget, target: Target): string {
-  const isNamesake = owner.context === target.context && !isOnCluster(context, owner, target);
+  const isNamesake = owner.context === target.context && !isOnExactCluster(context, owner, target);
   const names = shortContextNames([...new Set([owner.context, target.context])]);
   const name = (hasShortNames(target) && names.get(owner.context)) || owner.context;
   return describeFileOwner({

@@ -156,8 +156,8 @@ export async function planValuesFile(
 }
 
 /**
- * An installed release takes a previous cluster's file only if it has the file's values, or gets them now.
- * Otherwise two running clusters with one name would take the file from each other.
+ * A release takes a previous cluster's file only if that can be edited. An installed one must also have the file's
+ * values, or get them now. Otherwise two running clusters with one name would take the file from each other.
  */
 async function asFileOwner(
   context: CommandContext,
@@ -165,13 +165,15 @@ async function asFileOwner(
   { topmostFile }: GivenValues,
   { live, fallbackPath, completeFiles = [] }: FileOptions,
 ): Promise<FileOwner> {
-  if (!live || !isLocalContext(target.context)) return target;
+  if (!isLocalContext(target.context)) return target;
   const { path } = await choosePath(context, target, fallbackPath);
   const { document } = await readWritten(context, path);
   const given = [...completeFiles, ...(topmostFile ? [topmostFile.path] : [])];
   const isRelated =
-    areEqual(document?.toTree(), live.values) || (await includesFile(context, given, path));
-  return { ...target, inheritsNoFile: !isRelated };
+    !live ||
+    areEqual(document?.toTree(), live.values) ||
+    (await includesFile(context, given, path));
+  return { ...target, inheritsNoFile: !document || !isRelated };
 }
 
 interface WantedChange extends Omit<FileChange, 'checksums'>, GivenValues {

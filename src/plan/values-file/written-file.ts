@@ -1,7 +1,9 @@
 import { stat } from 'node:fs/promises';
+import { isLocalContext } from '../../cluster/local-clusters.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { readTextFile } from '../../files/read-text.ts';
 import { shownPath } from '../../files/shown-path.ts';
+import type { Target } from '../../release/target.ts';
 import type { ValuesDocument } from '../../values/file/document.ts';
 import { type FileTarget, parseChecksums, parseHeader } from '../../values/file/header.ts';
 import { parseValuesFile } from '../../values/file/values-file.ts';
@@ -40,8 +42,21 @@ export function parseWritten({ flags }: CommandContext, text: string): ValuesDoc
   return parsed.ok && parsed.document.toString() === text ? parsed.document : undefined;
 }
 
-/** Reads the release's values file in this folder, if the release has one. */
-export async function readOwnFile(
+/** Reads the release's values file in this folder. A previous cluster's file has not made this release. */
+export const readOwnFile = (context: CommandContext, target: FileOwner) =>
+  readOwnOrInheritedFile(context, { ...target, inheritsNoFile: true });
+
+/** Once a release has a file for today's cluster, a previous cluster's files are no longer its own. */
+export async function withOwnFileFirst(
+  context: CommandContext,
+  target: Target,
+): Promise<FileOwner> {
+  if (!isLocalContext(target.context)) return target;
+  return { ...target, inheritsNoFile: (await readOwnFile(context, target)) !== undefined };
+}
+
+/** Reads the file that a first install would update, which may be a previous cluster's. */
+export async function readOwnOrInheritedFile(
   context: CommandContext,
   target: FileOwner,
 ): Promise<(WrittenFile & { readonly shown: string }) | undefined> {

@@ -4,7 +4,7 @@ import { describeDuration } from '../../base/text.ts';
 import { isFromPreviousCluster } from '../../plan/values-file/values-path.ts';
 import {
   isOnlySaved,
-  readOwnFile,
+  readOwnOrInheritedFile,
   readUnownedFile,
   type WrittenFile,
 } from '../../plan/values-file/written-file.ts';
@@ -83,7 +83,7 @@ async function findSavedFile(state: WizardState) {
   const { context, cluster, choices } = state;
   if (cluster?.unrecorded) return undefined;
   const target = cluster?.session.target;
-  const own = target && (await readOwnFile(context, target));
+  const own = target && (await readOwnOrInheritedFile(context, target));
   if (own) return isOnlySaved(own) || isFromPreviousCluster(own.owner, target) ? own : undefined;
   if (isScripted(state)) return undefined;
   return readUnownedFile(context, target ?? choices);

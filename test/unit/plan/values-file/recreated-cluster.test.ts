@@ -1,4 +1,4 @@
-import { readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
+import { appendFile, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { editRecord } from '../../../support/memory/helm.ts';
@@ -85,6 +85,28 @@ describe('commands', () => {
     expect(await lab.files()).toEqual([usual]);
   });
 
+  test('write a second file if the first is broken', async () => {
+    const lab = await openRecreated();
+    await appendFile(lab.path(usual), 'a: [\n');
+    await lab.succeed('install --memory 5Gi');
+    expect(await lab.read(second)).toContain('5Gi');
+  });
+
+  test('judge the age of the user’s own file by the release, not by its header', async () => {
+    const lab = await openRecreated('kind-kind', `${install} --values-out dev.yaml`);
+    const first = await lab.read('dev.yaml');
+    const deploy = async (text: string) => {
+      await writeFile(lab.path('dev.yaml'), text);
+      return lab.succeed('install -f dev.yaml --context kind-kind');
+    };
+    const edited = `${first}podLabels: {team: shop}\n`;
+    for (const text of [first, edited, first, edited])
+      expect(await deploy(text)).not.toContain('undoes');
+
+    await lab.succeed('rollback');
+    expect(await deploy(edited)).toContain('undoes 1 newer change: podLabels.team');
+  });
+
   test('keep two clusters called default apart', async () => {
     const lab = await openRecreated('default');
     const before = await lab.read(usual);
@@ -152,6 +174,16 @@ describe('a second file, as versions up to 0.21.0 wrote it,', () => {
     expect(await lab.read(second)).toBe(before);
   });
 
+  test('leaves a deploy from the older file its warning of undone changes', async () => {
+    const lab = await withSecondFile(second);
+    const deploy = () => lab.succeed(`install -f ${usual} --context kind-kind`);
+    expect(await deploy()).toContain(`This release’s values go to ./${second}.`);
+    await appendFile(lab.path(usual), 'podLabels: {team: shop}\n');
+    await deploy();
+    await lab.succeed('rollback');
+    expect(await deploy()).toContain('undoes 1 newer change: podLabels.team');
+  });
+
   test('is a usual start for another release', async () => {
     const lab = await withSecondFile(third);
     const text = await lab.succeed(`install -f ${third} --release other`);
@@ -208,6 +240,9 @@ describe('a release that someone installed without the file', () => {
     const before = await lab.read(usual);
     await lab.succeed('install --memory 5Gi --values-out /dev/null');
     expect((await lab.run('status')).text).not.toContain(usual);
+    expect((await lab.run('install', ['n'])).text).toMatch(
+      /drops these values.*Or give the saved/s,
+    );
 
     await lab.succeed('upgrade --memory 4Gi');
     await lab.succeed('upgrade --memory 6Gi');

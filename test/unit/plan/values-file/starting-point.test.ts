@@ -204,6 +204,30 @@ describe('a release that keeps deploying from another release’s file', () => {
     expect(await read(`${own}.1`)).toContain('networkPolicy');
   });
 
+  test.each([
+    { before: 'a flag', first: '--set podLabels.team=shop' },
+    { before: 'that file', first: `-f ${usual}` },
+  ])('keeps a copy of a forgotten flag whose value first came from $before', async ({ first }) => {
+    const { production, read, write, saved } = await openBoth();
+    const change = (flags: string) => succeed(production, `install ${flags} ${onProd}`);
+    await write(usual, saved + labels);
+    await change(first);
+    await write(usual, `${saved}podAnnotations: {a: one}\n`);
+    await change(`-f ${usual} --set podLabels.team=shop`);
+
+    expect(await change(`-f ${usual}`)).toContain('undoes 1 newer change');
+
+    expect(await read(`${own}.1`)).toContain('team: shop');
+  });
+
+  test('keeps a copy if it changes to a file of the same name in another folder', async () => {
+    const { change, read } = await deployFrom(inFolder);
+
+    await change(`install -f ${usual}`);
+
+    expect(await read(`${own}.1`)).toContain('team: shop');
+  });
+
   test('is not sent to that file from another folder', async () => {
     const { change, production } = await deployFrom(inFolder);
     production.moveTo((await openLab()).directory);

@@ -225,6 +225,6 @@ export interface PlannedFile {
   readonly revise?: (current: string) => Pick<PlannedFile, 'text' | 'keepsOld'> | undefined;
   /** Notes in the header that helm has applied the values. */
   readonly recordAsApplied?: (current: string, revision: number) => string;
-  /** Notes in the header only that the release is on today's cluster, because helm has failed there. */
-  readonly recordCluster?: (current: string) => string;
+  /** Notes in the header that helm has left a failed revision on today's cluster. */
+  readonly recordAsFailed?: (current: string) => string;
 }

@@ -85,7 +85,7 @@ export const recordValuesAsApplied = (attempt: HeaderAttempt): Promise<void> =>
 
 /** Notes in the header where helm has left a failed revision, so that the file may overwrite it. */
 export const recordFailedRevision = (attempt: HeaderAttempt): Promise<void> =>
-  recordInHeader(attempt, attempt.change.valuesFile?.recordCluster);
+  recordInHeader(attempt, attempt.change.valuesFile?.recordAsFailed);
 
 async function recordInHeader(
   { deps: { cleanup }, change: { valuesFile }, progress: { createdRevision } }: HeaderAttempt,

@@ -23,7 +23,7 @@ export function restoreValuesFile(
   const written = [
     failed.text,
     failed.recordAsApplied?.(failed.text, revision),
-    failed.recordCluster?.(failed.text),
+    failed.recordAsFailed?.(failed.text),
   ];
   // The user has saved the file since the failed change wrote it, so a backup is needed.
   if (!written.includes(file.before)) return { ...usual, file: { ...file, keepsOld: true } };

@@ -129,7 +129,7 @@ function losesValue(difference: Difference): boolean {
 }
 
 /** Updates the file's header once helm has made the revision. */
-export function recordAsApplied(text: string, change: FileChange, revision: number): string {
+export function recordAsApplied(text: string, change: FileChange, revision?: number): string {
   const parsed = parseDocument(text, change.shown);
   if (!parsed.ok || !parseHeader(text)) return text;
   const checksums = parseChecksums(text) ?? change.checksums;
@@ -144,8 +144,12 @@ export function recordAsApplied(text: string, change: FileChange, revision: numb
   return changesNoValue && areEqual(updated.entries, checksums.entries) ? text : recorded;
 }
 
+/** A failed install is not rolled back, so the file's values are the release's, although no revision has run. */
+export const recordAsFailed = (text: string, change: FileChange): string =>
+  change.live ? recordCluster(text, change.target) : recordAsApplied(text, change);
+
 /** Moves a previous cluster's file to today's cluster, where it then wins over the release's other files. */
-export const recordCluster = (text: string, target: Target): string =>
+const recordCluster = (text: string, target: Target): string =>
   isFromPreviousCluster(parseHeader(text), target)
     ? withCluster(text, formatIdentity(target))
     : text;

@@ -42,7 +42,9 @@ export async function readUserFiles(
   { target, values, chartDefaults, isBundledChart }: Deployed,
   noted: readonly string[],
 ): Promise<UserFiles> {
-  const written = await choosePath(context, target);
+  // A noted file that still names a previous cluster has not followed this release.
+  const owner = { ...target, inheritsNoFile: true };
+  const written = await choosePath(context, owner);
   const reads = noted.map(async (path): Promise<UserFile[]> => {
     const absolute = resolve(context.workingDirectory, path);
     if (absolute === written.path) return [{ path, values, isWritten: true }];
@@ -55,7 +57,7 @@ export async function readUserFiles(
   const ofFiles = coalesce(chartDefaults, files.map((file) => file.values).reduce(mergeTrees, {}));
   const effective = coalesce(chartDefaults, values);
   // Another release's file supplies values, but the user must not edit it for this release.
-  const paths = await withoutOthersFiles(context, target, noted);
+  const paths = await withoutOthersFiles(context, owner, noted);
   return {
     paths,
     files: files.filter(({ path }) => paths.includes(path)),

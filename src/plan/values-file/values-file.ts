@@ -25,7 +25,7 @@ import {
   type Destination,
   type FileChange,
   recordAsApplied,
-  recordCluster,
+  recordAsFailed,
   rewrite,
   type UpdatePolicy,
 } from './rewrite.ts';
@@ -280,7 +280,7 @@ function laterUpdates(context: CommandContext, change: FileChange) {
   return {
     recordAsApplied: (current: string, revision: number) =>
       recordAsApplied(current, change, revision),
-    recordCluster: (current: string) => recordCluster(current, change.target),
+    recordAsFailed: (current: string) => recordAsFailed(current, change),
     revise: (current: string) => {
       const edited = parseWritten(context, current);
       // The user may have taken a password out after the review's warning.

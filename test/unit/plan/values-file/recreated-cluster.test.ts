@@ -76,6 +76,24 @@ describe('commands', () => {
     expect(await lab.read(usual)).toContain('5Gi');
   });
 
+  test('do not call the repair of a failed edit older than the release', async () => {
+    const lab = await openRecreated();
+    await appendFile(lab.path(usual), 'podLabels: {team: shpo}\n');
+    lab.api.onRequest = (request) => /^helm (?!dry-run)/.test(request) && 'unclear with lock';
+    expect((await lab.run(`install -f ${usual} --yes`)).code).toBe(4);
+    lab.api.onRequest = () => undefined;
+
+    await writeFile(lab.path(usual), (await lab.read(usual)).replace('shpo', 'shop'));
+    expect(await lab.succeed(`install -f ${usual}`)).not.toContain('undoes');
+  });
+
+  test('say which of several files lacks a hotfix', async () => {
+    const lab = await openRecreated();
+    await writeFile(lab.path('more.yaml'), 'podLabels: {team: shop}\n');
+    await lab.succeed(`install -f ${usual} -f more.yaml`);
+    expect(await lab.succeed('upgrade --memory 4Gi')).toContain('more.yaml lacks this change');
+  });
+
   test('write no second file if the first is one of several', async () => {
     const lab = await openRecreated();
     await writeFile(lab.path('more.yaml'), 'podLabels: {team: shop}\n');

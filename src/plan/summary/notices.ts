@@ -58,19 +58,19 @@ function describeBase({ revisions, request, draft }: Planned, makesRevision: boo
   if (!revisions) return [];
   const { startsFromLive, isRetry } = request;
   const { newest: live, isUnfinished } = revisions;
-  if (stateOf(revisions, live.revision) !== 'failed') {
-    if (!isUnfinished || !makesRevision) return [];
-    const keeps = startsFromLive ? ' and starts from its values' : '';
-    return [
-      `The rollout of revision ${live.revision} is not finished. This change replaces it${keeps}.`,
-    ];
-  }
-  if (!startsFromLive) return [releaseNote(describeFailure(revisions))];
+  const hasFailed = stateOf(revisions, live.revision) === 'failed';
+  if (!hasFailed && !(isUnfinished && makesRevision)) return [];
+  const unfinished = `The rollout of revision ${live.revision} is not finished. This change replaces it`;
+  if (!startsFromLive)
+    return [hasFailed ? releaseNote(describeFailure(revisions)) : `${unfinished}.`];
 
   const workingRevision = ranBefore(revisions);
-  const start = `Revision ${live.revision} failed. This starts from its values`;
+  const start = hasFailed
+    ? `Revision ${live.revision} failed. This starts from its values`
+    : `${unfinished} and starts from its values`;
   // The user has no other revision to start from, or has already chosen this one.
-  if (workingRevision === undefined || isRetry) return [releaseNote(`${start}.`)];
+  if (workingRevision === undefined || isRetry)
+    return [hasFailed ? releaseNote(`${start}.`) : `${start}.`];
   const rollback = ownCommand(draft.session.target, 'rollback', String(workingRevision));
   return [
     advise(

@@ -87,6 +87,16 @@ describe('a pull that outlasts the time limit', () => {
     expect(text).toContain('Revision 1 is restored');
   });
 
+  test('leaves the next change the way back, because its pod may still fail', async () => {
+    const lab = await openLab('install');
+    slowDown(lab);
+    await lab.run(`upgrade ${label} --yes`);
+
+    const { text } = await lab.run('upgrade --memory 3Gi --dry-run');
+
+    expect(text).toMatch(/revision 2 is not finished.*revision 1, which ran.*rollback 1/s);
+  });
+
   test('lets the wizard keep waiting first', async () => {
     const lab = await openLab(raft);
     slowDown(lab);

@@ -86,7 +86,10 @@ export function adviseOnForgotten(
 ): string[] {
   const typed = target.typed?.();
   const { presets = [] } = note;
-  const lackingPresets = presets.filter((name) => !typed?.flags.get('preset')?.includes(name));
+  const typedPresets = typed?.flags.get('preset')?.map(String) ?? [];
+  // A new preset is a choice, and going back to the old one could change the backend.
+  const hasNewPreset = typedPresets.some((name) => !presets.includes(name));
+  const lackingPresets = hasNewPreset ? [] : presets.filter((name) => !typedPresets.includes(name));
   const lacking = joinWithAnd([
     listFiles(findLacking(note, given) ?? note),
     ...lackingPresets.map((name) => `the preset ${name}`),

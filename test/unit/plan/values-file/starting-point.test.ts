@@ -172,6 +172,16 @@ describe('a release that keeps deploying from another release’s file', () => {
     expect(text).toMatch(/ install .*--preset network-secure/);
   });
 
+  test('keeps the preset that has replaced another', async () => {
+    const { change } = await deployFrom(usual);
+    await change(`install -f ${usual} --preset evaluation --memory 3Gi`);
+
+    const text = await change('install --preset network-secure');
+
+    expect(text).toMatch(/To get them back.* install .*--preset network-secure/);
+    expect(text).not.toContain('preset evaluation');
+  });
+
   test('learns that an upgrade keeps a deleted line', async () => {
     const { change, write, saved } = await deployFrom(usual);
     await write(usual, saved);

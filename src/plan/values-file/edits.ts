@@ -1,10 +1,8 @@
 import { resolve } from 'node:path';
 import { counted } from '../../base/text.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
-import type { FilesNote } from '../../cluster/helm/storage/files-note.ts';
 import type { Release, ReleaseStorage } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
-import { portablePath } from '../../files/stored-path.ts';
 import { countSettings } from '../../questions/describe.ts';
 import { isInstalled } from '../../release/record/release-state.ts';
 import type { Target } from '../../release/target.ts';
@@ -32,31 +30,29 @@ import { setFlag } from '../../values/set-flag.ts';
 import { areEqual, getNode, isTree, type Tree } from '../../values/tree.ts';
 import type { ValuesInput } from '../input/values-input.ts';
 import type { Session } from '../session.ts';
-import { isSameFile } from './forgotten-files.ts';
 import { listPaths } from './list-paths.ts';
 import { describeHeldPasswords, dropsPassword } from './passwords.ts';
 import { describeOtherOwner, namedPath } from './values-path.ts';
-import { readOwnFile, readWritten, withOwnFileFirst } from './written-file.ts';
+import { asFileReader, readOwnFile, readWritten } from './written-file.ts';
 
 /** The release that a values file is compared with. */
 export interface LiveValues {
   readonly revision: number;
   readonly values: Tree;
-  readonly filesNote?: FilesNote | undefined;
   /** Returns undefined if helm no longer has that revision. */
   readonly valuesOf: (revision: number) => Promise<Tree | undefined>;
 }
 
 export function comparedReleaseOf(
   releases: Pick<ReleaseStorage, 'revision'>,
-  { namespace, name, revision, values, filesNote }: Release,
+  { namespace, name, revision, values }: Release,
   signal: AbortSignal,
 ): LiveValues {
   const valuesOf = async (wanted: number) => {
     const read = await releases.revision({ namespace, name, revision: wanted }, signal);
     return read.ok ? read.value?.values : undefined;
   };
-  return { revision, values, filesNote, valuesOf };
+  return { revision, values, valuesOf };
 }
 
 /** A values file, with its differences from the release. */
@@ -216,7 +212,7 @@ export async function describeUndone(
   live: LiveValues | undefined,
   values: Tree,
 ): Promise<string[]> {
-  const given = live && (await findGivenOwnFile(context, target, input, live.filesNote));
+  const given = live && (await findGivenOwnFile(context, target, input, true));
   if (!live || !given) return [];
   const file = await compareFile(
     given.path === '-' ? 'The file' : given.path,
@@ -251,21 +247,16 @@ export async function readGivenFiles(
   return [...weakerFiles, topmostFile].filter((file) => file !== undefined);
 }
 
-/**
- * Returns the strongest given file whose header names this release. If the release's note has a previous cluster's
- * file, that header has not moved. Its checksums then say nothing, so it counts as the user's own file.
- */
+/** Returns the strongest given file whose header names this release. */
 export async function findGivenOwnFile(
   context: CommandContext,
   target: Target,
   input: GivenFiles,
-  note: FilesNote | undefined,
+  hasRelease: boolean,
 ): Promise<GivenFiles['topmostFile']> {
-  const usual = await withOwnFileFirst(context, target);
+  const fileOwner = await asFileReader(context, target, hasRelease);
   return (await readGivenFiles(context, input)).findLast(({ path, document }) => {
     const owner = parseHeader(document.toString());
-    const isNoted = note?.files.some((noted) => isSameFile(noted, portablePath(path)));
-    const fileOwner = isNoted ? { ...target, inheritsNoFile: true } : usual;
     return owner && !describeOtherOwner(context, path, owner, fileOwner);
   });
 }

@@ -65,7 +65,7 @@ export async function compareUserFiles(
   { input, startsFromLive, saved, layers }: FilesRequest,
 ): Promise<FilesReport> {
   const { target } = original.session;
-  const written = await findGivenOwnFile(context, target, input, original.live?.filesNote);
+  const written = await findGivenOwnFile(context, target, input, original.live !== undefined);
   const writtenValues = written?.document.toTree();
   const typed = input.layers.flatMap(({ origin }) => (origin.kind === 'file' ? origin.path : []));
   // An edit of the written file leaves the user's files behind, as a flag does.

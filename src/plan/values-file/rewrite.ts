@@ -111,12 +111,14 @@ export function rewrite(document: ValuesDocument, change: FileChange): Rewritten
     change.policy === 'update-with-copy' &&
     !isTopmostFile &&
     changed.some((one) => removesValue(one) && losesValue(one));
+  // The header's cluster may still run beside the release's, and need these values.
+  const takesOver = live && isFromPreviousCluster(parseHeader(old), change.target);
   return {
     text,
     values,
     replaced,
     removes,
-    keepsOld: removes || lost.length > 0 || losesComments(old, text),
+    keepsOld: removes || (takesOver ? changed : lost).length > 0 || losesComments(old, text),
   };
 }
 

@@ -25,7 +25,7 @@ import {
   isWrittenNameOf,
   namedPath,
 } from './values-path.ts';
-import { readOwnFile, withOwnFileFirst } from './written-file.ts';
+import { asFileReader, readOwnFile } from './written-file.ts';
 
 interface StartingPoint {
   readonly path: string;
@@ -44,7 +44,7 @@ export async function describeStartingPoints(
   planned: PlannedFile | undefined,
 ): Promise<Notice[]> {
   const { target } = draft.session;
-  const fileOwner = await withOwnFileFirst(context, target);
+  const fileOwner = await asFileReader(context, target, draft.live !== undefined);
   const files = (await readGivenFiles(context, input)).flatMap((file): StartingPoint[] => {
     const owner = parseHeader(file.document.toString());
     return owner && describeOtherOwner(context, file.path, owner, fileOwner)

@@ -87,11 +87,7 @@ export async function planValuesFile(
     isBundledChart = context.flags.text('chart') === undefined,
   }: FileOptions = {},
 ): Promise<ValuesFileResult> {
-  const fileOwner = await asFileOwner(context, target, input, {
-    live,
-    fallbackPath,
-    completeFiles,
-  });
+  const fileOwner = await asFileOwner(context, target, { live, fallbackPath, completeFiles });
   const { path, notice } = await choosePath(context, fileOwner, fallbackPath);
   const shown = shownPath(path, context.workingDirectory);
   const isAmongComplete = await includesFile(context, completeFiles, path);
@@ -162,17 +158,15 @@ export async function planValuesFile(
 async function asFileOwner(
   context: CommandContext,
   target: Target,
-  { topmostFile }: GivenValues,
   { live, fallbackPath, completeFiles = [] }: FileOptions,
 ): Promise<FileOwner> {
   if (!isLocalContext(target.context)) return target;
   const { path } = await choosePath(context, target, fallbackPath);
   const { document } = await readWritten(context, path);
-  const given = [...completeFiles, ...(topmostFile ? [topmostFile.path] : [])];
   const isRelated =
     !live ||
     areEqual(document?.toTree(), live.values) ||
-    (await includesFile(context, given, path));
+    (await includesFile(context, completeFiles, path));
   return { ...target, inheritsNoFile: !document || !isRelated };
 }
 

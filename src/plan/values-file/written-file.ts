@@ -46,13 +46,15 @@ export function parseWritten({ flags }: CommandContext, text: string): ValuesDoc
 export const readOwnFile = (context: CommandContext, target: FileOwner) =>
   readOwnOrInheritedFile(context, { ...target, inheritsNoFile: true });
 
-/** Once a release has a file for today's cluster, a previous cluster's files are no longer its own. */
-export async function withOwnFileFirst(
+/** A previous cluster's file says nothing about a release that is installed, or that has a file for today's cluster. */
+export async function asFileReader(
   context: CommandContext,
   target: Target,
+  isInstalled: boolean,
 ): Promise<FileOwner> {
   if (!isLocalContext(target.context)) return target;
-  return { ...target, inheritsNoFile: (await readOwnFile(context, target)) !== undefined };
+  const inheritsNoFile = isInstalled || (await readOwnFile(context, target)) !== undefined;
+  return { ...target, inheritsNoFile };
 }
 
 /** Reads the file that a first install would update, which may be a previous cluster's. */

@@ -291,11 +291,29 @@ describe('a release that someone installed without the file', () => {
     expect({ code, writes }).toEqual({ code: 2, writes: [] });
   });
 
-  test('takes it over if it has the file’s values', async () => {
+  test('leaves it alone if an upgrade only merges it', async () => {
     const lab = await openRecreated();
+    const before = await lab.read(usual);
+    await lab.succeed('install --set podLabels.team=shop --values-out /dev/null');
+
+    const text = await lab.succeed(`upgrade -f ${usual} --context kind-kind`);
+
+    expect(text).toContain('another cluster called kind-kind');
+    expect(text).not.toContain('undoes');
+    expect(await lab.read(usual)).toBe(before);
+    expect(await lab.read(second)).toMatch(/^(?=.*3Gi)(?=.*shop)/s);
+  });
+
+  test('takes it over if it has the file’s values, and keeps a copy for the other cluster', async () => {
+    const lab = await openRecreated();
+    const before = await lab.read(usual);
     await lab.succeed(`install -f ${usual} --values-out /dev/null`);
+
+    expect(await lab.succeed('upgrade --set podLabels.team=shop')).toContain(`${usual}.1`);
     await lab.succeed('upgrade --memory 4Gi');
-    expect(await lab.files()).toEqual([usual]);
+
+    expect(await lab.files()).toEqual([usual, `${usual}.1`]);
+    expect(await lab.read(`${usual}.1`)).toBe(before);
   });
 });
 

@@ -89,9 +89,12 @@ async function findProblems(
         ),
       }),
     );
-  const failures = await Promise.all(
+  const reported = await Promise.all(
     refusals.map((refusal) => reportRefusal(refusal, input, api, cluster)),
   );
+  // The growth comes last, and needs no failure if another one already leads to new PVCs.
+  const toNewClaims = reported.filter((one) => one[subjects]?.includes(emptyClaimsSubject));
+  const failures = emptyGrowth[0] && toNewClaims.length > 1 ? reported.slice(0, -1) : reported;
 
   // A setting that has a failure needs no warning.
   const warnings = await Promise.all(

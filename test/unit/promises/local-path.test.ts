@@ -136,6 +136,13 @@ describe('a PVC that never got a volume', () => {
     },
   );
 
+  test.each(backends)('gets that advice once for two changes: $backend', async (one) => {
+    const { run } = await withRefused(one.install);
+    const values = `${one.section}.accessMode=ReadWriteOncePod,${one.section}.size=20Gi`;
+    const { text } = await run(`upgrade --set ${values} --yes`);
+    expect(text.match(/delete pvc/g), text).toHaveLength(1);
+  });
+
   test.each(changes)('can be replaced after an uninstall of Raft: %s', async (change) => {
     const { run } = await withRefused(withRaft);
     await run('uninstall --keep-data --yes');

@@ -18,8 +18,11 @@ export function describeResult(
   change: Attempt['change'],
   held?: HeldPods,
   xervPods: readonly Pod[] = [],
+  ungrownSize?: string,
 ): readonly string[] {
-  const action = held ? [describeHeld(change, held)] : describeAction(change, xervPods);
+  const action = held
+    ? [describeHeld(change, held)]
+    : describeAction(change, xervPods, ungrownSize);
   const versions = versionsOf(change);
   return [
     ...action.map((sentence) => shownCommits(change.target, sentence, versions)),
@@ -35,7 +38,11 @@ function describeHeld({ action }: Change, { old }: HeldPods): string {
     : `The ${action} is applied, but ${pods} not run it yet.`;
 }
 
-function describeAction(change: Attempt['change'], xervPods: readonly Pod[]): readonly string[] {
+function describeAction(
+  change: Attempt['change'],
+  xervPods: readonly Pod[],
+  ungrownSize: string | undefined,
+): readonly string[] {
   switch (change.action) {
     case 'rollback': {
       const [before, after] = versionsOf(change);
@@ -47,11 +54,15 @@ function describeAction(change: Attempt['change'], xervPods: readonly Pod[]): re
     case 'install':
       return [`Installed ${versionIn(change.manifest.objects) ?? 'the release'}.`];
     case 'upgrade':
-      return describeUpgrade(change, xervPods);
+      return describeUpgrade(change, xervPods, ungrownSize);
   }
 }
 
-function describeUpgrade(change: InstallChange, xervPods: readonly Pod[]): readonly string[] {
+function describeUpgrade(
+  change: InstallChange,
+  xervPods: readonly Pod[],
+  ungrownSize: string | undefined,
+): readonly string[] {
   if (change.notes.onlyStoresValues) return ['The values are stored, and XERV runs as before.'];
 
   const version = describeVersion(change);
@@ -67,10 +78,10 @@ function describeUpgrade(change: InstallChange, xervPods: readonly Pod[]): reado
   const sentences = [
     ...switches.map((row) => describeSwitch(row, xervPods)),
     version,
-    ...rows.filter(({ id }) => id !== 'chart').map(describeRow),
+    ...rows.filter(({ id }) => id !== 'chart').map((row) => describeRow(row, ungrownSize)),
     describePipeline(change),
     describeOthers(others, change),
-    ...rows.filter(({ id }) => id === 'chart').map(describeRow),
+    ...rows.filter(({ id }) => id === 'chart').map((row) => describeRow(row)),
   ].filter((sentence) => typeof sentence === 'string');
   const changes = sentences.length > 0 ? sentences : describeValues(change);
   if (change.secrets.some(({ isReplaced }) => isReplaced))
@@ -124,10 +135,15 @@ function describeVersion(change: InstallChange): string | undefined {
 }
 
 /** Returns undefined for a row that has no sentence of its own. */
-function describeRow({ id, after, replicas, grows }: ChangedRow): string | undefined {
+function describeRow(
+  { id, after, replicas, grows }: ChangedRow,
+  ungrownSize?: string,
+): string | undefined {
   if (id === 'chart') return `The chart is now ${after}.`;
   if (id === 'api-key') return 'The API key now comes from another Secret.';
   if (id === 'image') return `Switched to ${after}.`;
+  if (grows && ungrownSize)
+    return `The volume still has ${ungrownSize}, until its driver grows it to ${after}.`;
   if (grows) return `Volumes grew to ${after}.`;
   if (replicas !== undefined) return `Scaled to ${counted(replicas, 'replica')}.`;
   return undefined;

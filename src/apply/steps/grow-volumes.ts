@@ -15,7 +15,8 @@ import type { ReleaseEvent } from '../../release/events.ts';
 import { concludeCancelled, notice } from '../../release/outcome.ts';
 import { readRevision } from '../../release/record/working-revisions.ts';
 import { claimsOfPod } from '../../release/rollout/pod-state.ts';
-import { templateClaims } from '../../release/volumes/claim-sizes.ts';
+import { describeClaim } from '../../release/rollout/rollout-state.ts';
+import { chartClaims, dataSizes, templateClaims } from '../../release/volumes/claim-sizes.ts';
 import { isSmaller } from '../../values/quantity.ts';
 import { redact } from '../../values/redact.ts';
 import { ownFields } from '../field-manager.ts';
@@ -237,4 +238,15 @@ function stuckProblem(
       ...wayOut,
     ].join('\n'),
   };
+}
+
+/** No step waits for the chart's single PVC. Returns the size of its volume, if that has not grown yet. */
+export async function readUngrownSize({ deps, change }: Attempt): Promise<string | undefined> {
+  const { objects } = change.manifest;
+  const [name, wanted] = chartClaims(objects).find(([one]) => dataSizes(objects).has(one)) ?? [];
+  if (!wanted || !change.notes.summary?.some(({ grows }) => grows)) return undefined;
+  const path = `${paths.claims(change.target.namespace)}/${name}`;
+  const read = await deps.api.get(path, persistentVolumeClaim);
+  const size = read.ok ? describeClaim(read.value).size : wanted;
+  return isSmaller(size, wanted) ? size : undefined;
 }

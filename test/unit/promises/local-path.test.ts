@@ -97,6 +97,17 @@ test('a CSI driver that never grows a volume leads to the rollback that gets out
   expect((await run('upgrade --log-level debug --yes')).code).toBe(0);
 });
 
+test.each([
+  ['10Gi', 'The volume still has 10Gi, until its driver grows it to 20Gi.'],
+  ['20Gi', 'Volumes grew to 20Gi.'],
+])('the outcome tells the size of a single volume that has %s', async (storage, sentence) => {
+  const { api, run } = await openLab(withVolume);
+  api.before(/^helm upgrade/, () =>
+    api.patch('PersistentVolumeClaim', 'xerv-data', { status: { capacity: { storage } } }),
+  );
+  expect((await run('upgrade --persistence-size 20Gi --yes')).text).toContain(sentence);
+});
+
 describe('a PVC that never got a volume', () => {
   /** @param bound how many PVCs keep their volumes */
   async function withRefused(install: string, bound = 0): Promise<Lab> {

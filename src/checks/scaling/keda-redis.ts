@@ -28,15 +28,26 @@ const hasZeroThreshold = (input: CheckInput): boolean =>
   hasTrigger(input, 'redisStreams') &&
   Number(getNode(input.effective, thresholdPath(input.values)) ?? 0) === 0;
 
-/** The values that KEDA reads as HOST:PORT, each with the question that sets it. */
+/** The values that KEDA reads as HOST:PORT, each with its question, and the keys of `metadata` that override it. */
 const addresses = [
-  { trigger: 'redisStreams', name: 'address', question: 'keda-redis-address' },
-  { trigger: 'natsJetstream', name: 'monitoringEndpoint', question: 'keda-nats-endpoint' },
+  {
+    trigger: 'redisStreams',
+    name: 'address',
+    question: 'keda-redis-address',
+    overrides: ['address', 'addresses'],
+  },
+  {
+    trigger: 'natsJetstream',
+    name: 'monitoringEndpoint',
+    question: 'keda-nats-endpoint',
+    overrides: ['natsServerMonitoringEndpoint'],
+  },
 ] as const;
 
 /** Warns of a URL in such a value, and proposes the same address as its flag. */
 function judgeAddresses(input: CheckInput): CheckResult[] {
-  return addresses.flatMap(({ trigger, name, question }) => {
+  return addresses.flatMap(({ trigger, name, question, overrides }) => {
+    if (overrides.some((one) => one in input.values.keda.triggers[trigger].metadata)) return [];
     const path = ['keda', 'triggers', trigger, name];
     const text = String(getNode(input.effective, path) ?? '');
     const answer = questions.find(({ id }) => id === question)?.write(text);

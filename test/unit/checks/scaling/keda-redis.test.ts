@@ -30,6 +30,12 @@ judgeTable([
   ['XV-425', 'no such trigger', { ...onKeda('2.16.1'), objects: [] }, []],
   ['XV-425', 'an address of Redis', onKeda('2.17.0', { address: 'cache:6379' }), ['pass']],
   ['XV-425', 'a URL of Redis', onKeda('2.17.0', { address: 'redis://cache' }), ['warn']],
+  [
+    'XV-425',
+    'a URL that metadata overrides',
+    onKeda('2.17.0', { address: 'redis://cache', metadata: { address: 'cache:6379' } }),
+    ['pass'],
+  ],
   ['XV-425', 'an address of NATS', onNats('nats:8222'), []],
   ['XV-425', 'a URL of NATS', onNats('http://nats:8222/jsz'), ['warn']],
   ['XV-425', 'a URL that no trigger uses', { ...onNats('http://nats:8222'), objects: [] }, []],

@@ -100,7 +100,8 @@ export async function compareUserFiles(
     lacking && !startsFromLive
       ? describeForgotten(lacking, newFiles, ofFiles, draft.layers)
       : undefined;
-  const forgottenAdvice = forgotten && oldNote && adviseOnForgotten(target, oldNote, all);
+  const forgottenAdvice =
+    forgotten && oldNote && adviseOnForgotten(target, oldNote, all, presetsOf(draft));
   const merge =
     draft.live && startsFromLive && typed.length > 0
       ? describeMerge(draft, typed, lacking || isOnlyWritten ? undefined : oldNote)
@@ -276,10 +277,7 @@ function noteWithFiles(
   const layered = [...(startsFromLive ? (oldNote?.files ?? []) : []), ...given];
   const files = layered.filter((path, index) => layered.lastIndexOf(path) === index);
   const unnamed = Math.max(givenUnnamed, (startsFromLive && oldNote?.unnamed) || 0);
-  const presets = new Set([
-    ...((startsFromLive && oldNote?.presets) || []),
-    ...draft.layers.flatMap(({ origin }) => (origin.kind === 'preset' ? origin.name : [])),
-  ]);
+  const presets = new Set([...((startsFromLive && oldNote?.presets) || []), ...presetsOf(draft)]);
   return {
     files: files.slice(-maxNotedFiles),
     changed: [...new Set([...stillChanged, ...newlyChanged.map(nameOf)])],
@@ -321,6 +319,9 @@ function valuesOf(
 
 const isFrom = (source: Tree, { values }: Draft, path: Path): boolean =>
   areEqual(getNode(source, path), getNode(values, path));
+
+const presetsOf = ({ layers }: Draft): string[] =>
+  layers.flatMap(({ origin }) => (origin.kind === 'preset' ? origin.name : []));
 
 const nameOf = ({ path }: Difference): string => printPath(path);
 

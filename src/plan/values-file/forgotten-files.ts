@@ -83,13 +83,13 @@ export function adviseOnForgotten(
   target: Target,
   note: FilesNote,
   given: readonly string[],
+  givenPresets: readonly string[],
 ): string[] {
   const typed = target.typed?.();
   const { presets = [] } = note;
-  const typedPresets = typed?.flags.get('preset')?.map(String) ?? [];
   // A new preset is a choice, and going back to the old one could change the backend.
-  const hasNewPreset = typedPresets.some((name) => !presets.includes(name));
-  const lackingPresets = hasNewPreset ? [] : presets.filter((name) => !typedPresets.includes(name));
+  const hasNewPreset = givenPresets.some((name) => !presets.includes(name));
+  const lackingPresets = hasNewPreset ? [] : presets.filter((name) => !givenPresets.includes(name));
   const lacking = joinWithAnd([
     listFiles(findLacking(note, given) ?? note),
     ...lackingPresets.map((name) => `the preset ${name}`),

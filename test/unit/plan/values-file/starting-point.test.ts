@@ -182,6 +182,17 @@ describe('a release that keeps deploying from another release’s file', () => {
     expect(text).not.toContain('preset evaluation');
   });
 
+  test('keeps a new preset that comes from a variable, too', async () => {
+    const { change, production } = await deployFrom(usual);
+    await change(`install -f ${usual} --preset evaluation --memory 3Gi`);
+    production.env.XERV_DEPLOY_PRESET = 'network-secure';
+
+    const text = await change('install');
+
+    expect(text).toContain('To get them back');
+    expect(text).not.toContain('preset evaluation');
+  });
+
   test('learns that an upgrade keeps a deleted line', async () => {
     const { change, write, saved } = await deployFrom(usual);
     await write(usual, saved);

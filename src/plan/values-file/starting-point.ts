@@ -1,4 +1,5 @@
 // What the review says of a given file whose header names another release.
+import { resolve } from 'node:path';
 import type { QuestionId } from '../../base/question-id.ts';
 import { hasShortNames } from '../../base/short-names.ts';
 import { joinWithAnd } from '../../base/text.ts';
@@ -56,7 +57,11 @@ export async function describeStartingPoints(
   const ownFile = await findOwnFile(context, target, planned);
   return files.flatMap((file): Notice[] => {
     const owner = describeOwner(context, file.owner, target);
-    return [describeFile(draft, file, owner, ownFile), ...warnOfKeptHosts(draft, file, owner)];
+    const notice: Notice =
+      planned?.path === resolve(context.workingDirectory, file.path)
+        ? { text: `${file.path} belongs to ${owner}. This release takes it over.`, kind: 'values' }
+        : describeFile(draft, file, owner, ownFile);
+    return [notice, ...warnOfKeptHosts(draft, file, owner)];
   });
 }
 

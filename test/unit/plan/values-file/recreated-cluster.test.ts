@@ -279,7 +279,9 @@ describe('a release that someone installed without the file', () => {
     expect(text).toContain('another cluster called kind-kind');
     expect((await lab.wizard([], `-f ${usual}`)).last?.title).toMatch(/^Which release/);
 
-    await lab.succeed(`install -f ${usual} --context kind-kind`);
+    expect(await lab.succeed(`install -f ${usual} --context kind-kind`)).toContain(
+      'another cluster called kind-kind. This release takes it over.',
+    );
   });
 
   test('is not overwritten either if helm calls its install failed', async () => {

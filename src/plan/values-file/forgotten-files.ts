@@ -85,21 +85,20 @@ export function adviseOnForgotten(
   given: readonly string[],
   givenPresets: readonly string[],
 ): string[] {
-  const typed = target.typed?.();
-  const { presets = [] } = note;
-  // A new preset is a choice, and going back to the old one could change the backend.
-  const hasNewPreset = givenPresets.some((name) => !presets.includes(name));
-  const lackingPresets = hasNewPreset ? [] : presets.filter((name) => !givenPresets.includes(name));
-  const lacking = joinWithAnd([
-    listFiles(findLacking(note, given) ?? note),
-    ...lackingPresets.map((name) => `the preset ${name}`),
-  ]);
+  const lacking = listFiles(findLacking(note, given) ?? note);
   const advice = `This deploy has removed settings. To get them back, deploy again with ${lacking}`;
+  // The user may have left a preset on purpose, and going back to it could change the backend.
+  const presets = (note.presets ?? [])
+    .filter((name) => !givenPresets.includes(name))
+    .map((name) => `the preset ${name}`);
+  const ofPresets =
+    presets.length > 0 ? [`The last deploy also used ${joinWithAnd(presets)}.`] : [];
 
   // The order of the files matters, and only that of the noted ones is known.
   const knowsOrder = !note.unnamed && given.every((path) => note.files.includes(path));
-  if (!knowsOrder || !typed || typed.flags.has('plan')) return [`${advice}.`];
-  const sources = { ...(lackingPresets.length > 0 && { preset: presets }), values: note.files };
+  const typed = target.typed?.();
+  if (!knowsOrder || !typed || typed.flags.has('plan')) return [`${advice}.`, ...ofPresets];
   // A second run must not replace the API key again.
-  return [`${advice}: ${typedCommand(target, { ...sources, 'new-api-key': [] })}`];
+  const command = typedCommand(target, { values: note.files, 'new-api-key': [] });
+  return [`${advice}: ${command}`, ...ofPresets];
 }

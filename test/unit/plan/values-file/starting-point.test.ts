@@ -162,36 +162,19 @@ describe('a release that keeps deploying from another release’s file', () => {
     expect(text).toContain(`To get them back, deploy again with ${usual}`);
   });
 
-  test('learns that a preset gave some of the removed values', async () => {
-    const { change } = await deployFrom(usual);
-    await change(`install -f ${usual} --preset network-secure`);
+  test.each(['', '--preset network-secure', '--backend memory'])(
+    'learns of the last deploy’s preset, but keeps its own choice %s',
+    async (choice) => {
+      const { change } = await deployFrom(usual);
+      await change(`install -f ${usual} --preset evaluation --memory 3Gi`);
 
-    const text = await change('install');
+      const text = await change(`install ${choice}`);
 
-    expect(text).toContain(`deploy again with ${usual} and the preset network-secure: `);
-    expect(text).toMatch(/ install .*--preset network-secure/);
-  });
-
-  test('keeps the preset that has replaced another', async () => {
-    const { change } = await deployFrom(usual);
-    await change(`install -f ${usual} --preset evaluation --memory 3Gi`);
-
-    const text = await change('install --preset network-secure');
-
-    expect(text).toMatch(/To get them back.* install .*--preset network-secure/);
-    expect(text).not.toContain('preset evaluation');
-  });
-
-  test('keeps a new preset that comes from a variable, too', async () => {
-    const { change, production } = await deployFrom(usual);
-    await change(`install -f ${usual} --preset evaluation --memory 3Gi`);
-    production.env.XERV_DEPLOY_PRESET = 'network-secure';
-
-    const text = await change('install');
-
-    expect(text).toContain('To get them back');
-    expect(text).not.toContain('preset evaluation');
-  });
+      expect(text).toContain('The last deploy also used the preset evaluation.');
+      expect(text).toMatch(new RegExp(`To get them back.* install .*${choice}`));
+      expect(text).not.toContain('--preset evaluation');
+    },
+  );
 
   test('learns that an upgrade keeps a deleted line', async () => {
     const { change, write, saved } = await deployFrom(usual);

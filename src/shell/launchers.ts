@@ -38,7 +38,7 @@ const launchers: readonly Launcher[] = [
   { folder: /(?<!\/dlx-\d+)\/\.yarn\/unplugged\//, command: cmd`yarn ${packageName}` },
   { folder: /\/\.?bunx-\d+[-/]create-xerv-deploy@[^/@]+\//, command: cmd`bunx ${pinned}` },
   {
-    folder: /\/npm\/.+\/create-xerv-deploy\/\d[^/]*\/?$|\/\.deno\/create-xerv-deploy@\d/,
+    folder: /\/npm\/.+\/create-xerv-deploy\/\d+\.\d+\.\d[^/]*\/?$|\/\.deno\/create-xerv-deploy@\d/,
     command: cmd`deno run -A npm:${pinned}`,
   },
 ];

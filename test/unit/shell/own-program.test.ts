@@ -117,6 +117,7 @@ test.each([
   ],
   [`deno run -A npm:${pinned}`, onWindows(`deno/npm/registry.example/${name}/0.22.0/`)],
   [`deno run -A npm:${pinned}`, `/home/ana/shop/node_modules/.deno/${name}@0.22.0/${installed}`],
+  [undefined, `/home/ana/src/npm/team/${name}/1-fork/`],
   [undefined, `C:\\Users\\ana\\AppData\\Roaming\\npm\\node_modules\\${name}\\`],
 ])('%s starts the package in %s', (command, root) => {
   const found = findLauncher(root);

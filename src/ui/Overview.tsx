@@ -37,9 +37,10 @@ export function Overview({
   const room = Math.max(leastRows, rows - menuRows - gap);
   const { pods, facts, longFacts, notes, podColumns, hasGap } = fitPanel(
     panel,
-    unicode ? columns : columns - ellipsisReserve,
+    columns,
     room,
     shell,
+    unicode ? 0 : ellipsisReserve,
   );
   const shown = [...facts, ...longFacts].map(({ text }) => text);
   useWholeLines(panel.facts.flatMap(({ text }) => findCutAddresses(text, shown)));

@@ -30,14 +30,17 @@ const podWidths = { min: 26, withReason: 44, max: 64 };
  * Shortens a panel to its room. First the gap goes, then pods fold, then notes are left out.
  * Only the cause of a failure takes the rows that pods and facts keep.
  * Every text is whole, ends in an ellipsis, or is counted.
+ * @param reserve the columns that a note or a long fact leaves for an ellipsis in ASCII
  */
 export function fitPanel(
   panel: Panel,
-  columns: number,
+  width: number,
   rows: number,
   shell: Shell = 'posix',
+  reserve = 0,
 ): FittedPanel {
-  const { podColumns, facts, longFacts } = fitColumns(panel, columns, shell);
+  const { podColumns, facts, longFacts } = fitColumns(panel, width, shell);
+  const columns = width - reserve;
   const upperRows = Math.max(panel.pods.length, facts.length);
 
   const rowsOf = (note: Line, maxRows?: number) => wrapNote(note, columns, shell, maxRows);

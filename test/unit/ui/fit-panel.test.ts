@@ -18,6 +18,13 @@ function panelWith(podCount: number, noteCount: number): Panel {
 }
 const texts = (lines: readonly Line[]) => lines.map(({ text }) => text);
 
+test('the reserve for an ASCII ellipsis takes no column from the pods', () => {
+  const [usual, ascii] = [0, 2].map((reserve) =>
+    fitPanel(panelWith(1, 0), 78, 8, 'posix', reserve),
+  );
+  expect(ascii).toEqual(usual);
+});
+
 test('a panel never takes more rows than it gets', () => {
   for (const pods of [1, 3, 7, 40])
     for (const notes of [1, 2, 9])

@@ -188,7 +188,7 @@ export const concludeConflict = (
   { why, problem }: Conflict,
   untouched: string,
 ) =>
-  concludeFailed(writes.any(), {
+  concludeFailed(writes.anyInChange(), {
     message: `${message}: ${why}.`,
     state: writes.describe(untouched),
     problems: [problem],

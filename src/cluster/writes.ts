@@ -12,6 +12,8 @@ export interface Writes {
    */
   readonly note: (what: string) => () => void;
   readonly any: () => boolean;
+  /** Like `any`, but without a wizard's earlier changes. */
+  readonly anyInChange: () => boolean;
   /** One sentence on what the current change has written. */
   readonly describe: (ifNothing?: string) => string;
   /** Ends the current change, for a wizard that may make another one. */
@@ -29,6 +31,7 @@ export function createWrites(): Writes {
       return () => void notes.delete(note);
     },
     any,
+    anyInChange: () => notes.size > 0,
     describe: (ifNothing) => {
       const written = new Set([...notes].flatMap(({ what }) => what || []));
       if (written.size > 0) return `Changed so far: ${[...written].join(', ')}.`;

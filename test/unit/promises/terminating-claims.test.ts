@@ -191,6 +191,18 @@ test.each([403, 500])(
   },
 );
 
+test('a change that did not start offers no way back, even after an earlier one', async () => {
+  const { api, wizard } = await openLab(single);
+  const pending = ['Restart', 'y', 'Restart', 'y'];
+  const user = () => {
+    if (pending.length === 1) api.refuse(/persistentvolumeclaims/, 500);
+    return pending.shift();
+  };
+  const { last } = await wizard(user, '--context lab');
+  expect(last?.text).toContain('was not started');
+  expect(last?.options?.map(({ label }) => label).join()).not.toMatch(/Roll back|Uninstall/);
+});
+
 test.each([
   { install: single, claim: 'xerv-data' },
   { install: raft, claim: 'data-xerv-1' },

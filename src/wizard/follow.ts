@@ -10,7 +10,13 @@ import { describeCopies, withCopies } from '../release/file-copies.ts';
 import { mapEvents, type Outcome, withFirstSteps } from '../release/outcome.ts';
 import type { Change } from '../release/types.ts';
 import { withCurrentAdvice } from './current-advice.ts';
-import { keepNotices, noticeLines, outcomeWithNotices, withoutOutdated } from './kept-notices.ts';
+import {
+  hasTouchedRelease,
+  keepNotices,
+  noticeLines,
+  outcomeWithNotices,
+  withoutOutdated,
+} from './kept-notices.ts';
 import { withRecovery } from './recovered.ts';
 import type { Ending, Failure, Quit } from './results.ts';
 import type { WizardState } from './state.ts';
@@ -100,16 +106,18 @@ export async function completeEnding(state: WizardState, result: Ending | Quit):
   }
 
   const allEarlier = changes.slice(0, -1);
-  const earlier = allEarlier.filter(({ event }) => event.outcome === 'done');
+  // A failure is news until a later change touches a release.
+  const lastToTouch = changes.findLast(hasTouchedRelease);
+  const earlier = allEarlier.filter((one) => one.event.outcome === 'done' || one === lastToTouch);
   const { exitCode, lines: closing } = result.kind === 'quit' ? endingOf(last) : result;
   const summaries = earlier.map((change, index): Report => {
     const event = summarise(change, [...earlier.slice(index + 1), last]);
     return [change, outcomeLines(context, { ...change, event }).filter((line) => line !== '')];
   });
 
-  // An earlier failure is no longer news, but its copies still exist, and its warnings may still hold.
+  // Any other failure is no longer news, but its copies still exist, and its warnings may still hold.
   const remains = allEarlier
-    .filter(({ event }) => event.outcome !== 'done')
+    .filter((one) => !earlier.includes(one))
     .map(
       (change): Report => [
         change,

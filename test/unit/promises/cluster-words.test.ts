@@ -106,6 +106,20 @@ describe('a pull that outlasts the time limit', () => {
     expect(last?.text).toContain('The pull goes on');
   });
 
+  test('stays on the last screen if the next attempt does not start', async () => {
+    const lab = await openLab(raft);
+    slowDown(lab);
+    const pending = ['Review my changes', 'y', 'Try again', 'y', 'Leave it as it is', 'esc'];
+    const user = () => {
+      if (pending.length === 3) lab.api.remove('Secret', 'sh.helm.release.v1.xerv.v2');
+      return pending.shift();
+    };
+
+    const { text } = await lab.wizard(user, label);
+
+    expect(text).toMatch(/did not finish.*was not started/s);
+  });
+
   test('is not said to go on after an automatic rollback, which leaves a failed revision', async () => {
     const lab = await openLab(raft);
     slowDown(lab, 45);

@@ -143,7 +143,7 @@ function describeRow(
   if (id === 'api-key') return 'The API key now comes from another Secret.';
   if (id === 'image') return `Switched to ${after}.`;
   if (grows && ungrownSize)
-    return `The volume still has ${ungrownSize}, until its driver grows it to ${after}.`;
+    return `The volume still has ${ungrownSize}, not ${after}. Some drivers grow it only at a restart.`;
   if (grows) return `Volumes grew to ${after}.`;
   if (replicas !== undefined) return `Scaled to ${counted(replicas, 'replica')}.`;
   return undefined;

@@ -59,7 +59,10 @@ export async function describeStartingPoints(
     const owner = describeOwner(context, file.owner, target);
     const notice: Notice =
       planned?.path === resolve(context.workingDirectory, file.path)
-        ? { text: `${file.path} belongs to ${owner}. This release takes it over.`, kind: 'values' }
+        ? {
+            text: `${file.path} belongs to ${owner}. A change to this release takes it over.`,
+            kind: 'values',
+          }
         : describeFile(draft, file, owner, ownFile);
     return [notice, ...warnOfKeptHosts(draft, file, owner)];
   });

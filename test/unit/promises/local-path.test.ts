@@ -98,7 +98,7 @@ test('a CSI driver that never grows a volume leads to the rollback that gets out
 });
 
 test.each([
-  ['10Gi', 'The volume still has 10Gi, until its driver grows it to 20Gi.'],
+  ['10Gi', 'The volume still has 10Gi, not 20Gi.'],
   ['20Gi', 'Volumes grew to 20Gi.'],
 ])('the outcome tells the size of a single volume that has %s', async (storage, sentence) => {
   const { api, run } = await openLab(withVolume);

@@ -280,7 +280,7 @@ describe('a release that someone installed without the file', () => {
     expect((await lab.wizard([], `-f ${usual}`)).last?.title).toMatch(/^Which release/);
 
     expect(await lab.succeed(`install -f ${usual} --context kind-kind`)).toContain(
-      'another cluster called kind-kind. This release takes it over.',
+      'another cluster called kind-kind. A change to this release takes it over.',
     );
   });
 

@@ -42,6 +42,14 @@ export function describeDuration(milliseconds: number): string {
   return counted(Math.floor(seconds / 86_400), 'day');
 }
 
+/** Such as `5 minutes ago (2026-01-31T10:00:00Z)`. `now` is milliseconds since the epoch. */
+export function describeTime(time: string, now: number): string {
+  const age = now - Date.parse(time);
+  // helm records nanoseconds.
+  const seconds = time.replace(/\.\d+/, '');
+  return Number.isFinite(age) ? `${describeDuration(age)} ago (${seconds})` : 'at an unknown time';
+}
+
 /** A time limit without rounding, such as `5 minutes` or `90 s`. */
 export const describeLimit = (seconds: number): string =>
   seconds > 60 && seconds % 60 === 0 ? `${seconds / 60} minutes` : `${seconds} s`;

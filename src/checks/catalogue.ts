@@ -60,6 +60,7 @@ import { scalingChecks } from './scaling/scaling.ts';
 import { verticalPolicyChecks } from './scaling/vertical-policies.ts';
 import { verticalScalingChecks } from './scaling/vertical-scaling.ts';
 import { leftDataCheck } from './storage/left-data.ts';
+import { makeWayCheck } from './storage/make-way.ts';
 import { storageChecks } from './storage/storage.ts';
 import { storageClassCheck } from './storage/storage-classes.ts';
 import { terminatingClaimsCheck } from './storage/terminating-claims.ts';
@@ -91,6 +92,7 @@ export const catalogue: readonly Check[] = [
   referenceCheck,
   apiKeySecretCheck,
   storageClassCheck,
+  makeWayCheck,
   leftDataCheck,
   terminatingClaimsCheck,
   servedHostsCheck,

@@ -1,5 +1,5 @@
 import type { Problem } from '../base/errors.ts';
-import { capitalise } from '../base/text.ts';
+import { asClause, capitalise } from '../base/text.ts';
 import type { ApiResult } from '../cluster/types.ts';
 import { ReadError, toReadError } from '../facts/reads.ts';
 import { type CheckResult, type Remedy, type Status, standaloneText } from './types.ts';
@@ -65,3 +65,13 @@ export function report(
     ...(remedies.length > 0 && { remedies }),
   };
 }
+
+/** Adds a cause in the cluster to a result, and puts its fix before those that change values. */
+export const withCause = (result: CheckResult, clause: string, fix: Remedy): CheckResult => ({
+  ...result,
+  message: `${result.message} ${capitalise(clause)}.`,
+  remedies: [fix, ...(result.remedies ?? []).map(asAlternative)],
+});
+
+const asAlternative = (fix: Remedy): Remedy =>
+  fix.changes && !fix[standaloneText] ? { ...fix, ...orElse(`${asClause(fix.text)}.`) } : fix;

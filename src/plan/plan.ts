@@ -28,7 +28,7 @@ import { toInstallChange } from './install-change.ts';
 import { pinChart } from './pin-chart.ts';
 import { chooseOnFailure, type OnFailure } from './rollback/on-failure.ts';
 import type { Session } from './session.ts';
-import { withTerminatingFindings } from './steps/terminating-claims.ts';
+import { withStepFindings } from './steps/step-findings.ts';
 import type { Notice } from './summary/notice.ts';
 import type { Planned } from './summary/planned.ts';
 import type { Review } from './summary/review.ts';
@@ -203,7 +203,7 @@ async function checkAgain(
   const { findings } = lacksHooks
     ? await checkDraft(context, draft, actionOf(request, draft), { dueHooks: [] })
     : report;
-  return withTerminatingFindings(
+  return withStepFindings(
     skipFindings(findings, request.skips),
     skipFindings(compared.findings, request.skips),
   );

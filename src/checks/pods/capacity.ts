@@ -6,6 +6,7 @@ import { afterPreemption, type Unplaced } from '../../facts/scheduling/place.ts'
 import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
 import { fail, fixText, orElse, pass, unknown, warn } from '../results.ts';
 import { withCordons } from '../shared/cordons.ts';
+import { withDeadNodes } from '../shared/dead-nodes.ts';
 import { describeLostVolume, lostVolumeRemedies } from '../shared/lost-volumes.ts';
 import { explainTaints, explainWithoutWorkers, isControlPlane } from '../shared/taints.ts';
 import { hasPods, scaleTo, workloadsIn } from '../shared/workloads.ts';
@@ -102,7 +103,14 @@ function checkPlacement(
   const unplaced = tryPlacing(room, workloads);
   if (unplaced)
     return withCordons(
-      describeUnplaced(input, workloads, room, unplaced, ranges),
+      withDeadNodes(
+        describeUnplaced(input, workloads, room, unplaced, ranges),
+        room.nodes.seen,
+        (seen) =>
+          tryPlacing({ ...room, nodes: { ...room.nodes, seen } }, workloads, {
+            unseenNodes: 'empty',
+          }),
+      ),
       cordonedFor(room, (tried, options) => tryPlacing(tried, workloads, options)),
       input.target,
     );

@@ -11,6 +11,7 @@ import {
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { fail, pass, unknown, warn } from '../results.ts';
 import { findCordoned, withCordons } from '../shared/cordons.ts';
+import { withDeadNodes } from '../shared/dead-nodes.ts';
 import { explainTaints } from '../shared/taints.ts';
 import type { CheckResult } from '../types.ts';
 import { admittedPodOf } from './admitted-pods.ts';
@@ -49,7 +50,10 @@ export async function judgeNextNodes(
       );
       return findHomelessPod(workloads, staying, tried, room);
     });
-    return describeHomeless(homeless, room, isPodKnown, cordoned, input);
+    const result = describeHomeless(homeless, room, isPodKnown, cordoned, input);
+    return withDeadNodes(result, seen, (nodes) =>
+      findHomelessPod(workloads, staying, nodes.map(emptied), room),
+    );
   }
   return judgeRoom(input, workloads, room);
 }

@@ -16,9 +16,9 @@ export async function rolloutsOf(
   const found = (live && (await cluster.hint(rollouts))) ?? {};
   if (!replacesPods) return found;
   return Object.fromEntries(
-    Object.entries(found).map(([workload, { replicas }]) => [
+    Object.entries(found).map(([workload, { replicas, blocked }]) => [
       workload,
-      { replicas, restarts: true },
+      { replicas, restarts: true, blocked },
     ]),
   );
 }

@@ -1,10 +1,10 @@
 import { countsNodes, type ShownTarget } from '../../base/short-names.ts';
-import { asClause, capitalise, joinWithAnd } from '../../base/text.ts';
+import { joinWithAnd } from '../../base/text.ts';
 import { type NodeFact, uncordoned } from '../../facts/scheduling/nodes.ts';
 import type { Unplaced } from '../../facts/scheduling/place.ts';
 import { cmd } from '../../shell/command.ts';
-import { orElse } from '../results.ts';
-import { type CheckResult, type Remedy, standaloneText, subjects } from '../types.ts';
+import { withCause } from '../results.ts';
+import { type CheckResult, subjects } from '../types.ts';
 
 /** The subject of a finding that cordoned nodes explain. */
 export const cordons = 'cordons';
@@ -62,13 +62,6 @@ export function withCordons(
   target: ShownTarget,
 ): CheckResult {
   if (names.length === 0) return result;
-  return {
-    ...result,
-    message: `${result.message} ${capitalise(describeCordoned(names, target))}.`,
-    remedies: [adviseUncordon(names), ...(result.remedies ?? []).map(asAlternative)],
-    [subjects]: [cordons],
-  };
+  const explained = withCause(result, describeCordoned(names, target), adviseUncordon(names));
+  return { ...explained, [subjects]: [cordons] };
 }
-
-const asAlternative = (fix: Remedy): Remedy =>
-  fix.changes && !fix[standaloneText] ? { ...fix, ...orElse(`${asClause(fix.text)}.`) } : fix;

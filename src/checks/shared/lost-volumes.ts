@@ -2,13 +2,16 @@ import type { VolumeTopology } from '../../facts/scheduling/place.ts';
 import { cmd } from '../../shell/command.ts';
 import { orIf } from '../results.ts';
 import type { Remedy } from '../types.ts';
+import { describeDeadNodes } from './dead-nodes.ts';
 
-/** The volume of a PVC that no node of the cluster can use: its node or its whole zone is gone. */
+/** The volume of a PVC that no node of the cluster can use: its node or its whole zone is gone, or dead. */
 export interface LostVolume {
   readonly claim: string;
   readonly boundTo: 'node' | 'zone';
   /** The names of those that can use it. */
   readonly places: readonly string[];
+  /** Set if the nodes that can use it are still in the cluster, but do not answer. */
+  readonly deadNodes?: readonly string[];
 }
 
 /** @param topology where the volume can be used: a node's name says more than its zone */
@@ -20,12 +23,20 @@ export const lostVolume = (claim: string, { zones, hosts }: VolumeTopology): Los
 const names = ({ places }: LostVolume) => places.join(' or ');
 
 /** A clause, without the full stop. */
-export const describeLostVolume = (volume: LostVolume): string =>
-  `the volume of PVC ${volume.claim} can only be used ${
-    volume.boundTo === 'node'
-      ? `on node ${names(volume)}, which is not in the cluster`
-      : `in zone ${names(volume)}, where there is no node`
-  }`;
+export function describeLostVolume(volume: LostVolume): string {
+  const { claim, boundTo, deadNodes } = volume;
+  const start = `the volume of PVC ${claim} can only be used`;
+  if (boundTo === 'node')
+    return `${start} on node ${names(volume)}, which ${deadNodes ? 'does not answer' : 'is not in the cluster'}`;
+  return `${start} in zone ${names(volume)}, where ${deadNodes ? describeDeadNodes(deadNodes) : 'there is no node'}`;
+}
+
+/** Deletes no PVC, because the node may only be rebooting. */
+export function adviseOnDeadPlace(volume: LostVolume): string {
+  return volume.boundTo === 'node'
+    ? `Bring node ${names(volume)} back. If it is off for good, its data is lost: ask a cluster admin to delete the Node. Then status says how to start with an empty volume.`
+    : `Bring a node of zone ${names(volume)} back, or add one there.`;
+}
 
 /**
  * The two fixes: restore the node or zone, or use a new volume. XERV keeps no copy on other pods.

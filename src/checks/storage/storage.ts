@@ -1,8 +1,5 @@
 import { shownContext } from '../../base/short-names.ts';
 import { hasFeature } from '../../base/xerv-features.ts';
-import { workloadsOf, xervWorkloadsIn } from '../../cluster/objects/manifest.ts';
-import { listAt, textAt } from '../../cluster/objects/rendered.ts';
-import { deploymentLimits } from '../../cluster/objects/rolling-update.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { server } from '../../facts/reads/server.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
@@ -92,36 +89,6 @@ export const storageChecks: readonly Check[] = [
     },
   },
   {
-    id: 'XV-304',
-    category: 'storage',
-    title: 'The old pod frees its volume before the new pod starts',
-    why: 'A rolling update starts the new pod while the old one still holds the volume: the new pod waits for it forever, and the old one stays until the new one is ready.',
-    fix: 'Remove updateStrategy from the values. The chart then uses Recreate.',
-    reads: 'updateStrategy as you set it, persistence',
-    applies: ({ values, objects }) =>
-      values.persistence.enabled && claimOfDeployment(objects) !== '',
-    run: ({ given, objects, values }) => {
-      const type = getNode(given, ['updateStrategy', 'type']);
-      const mode = values.persistence.accessMode;
-      const deployment = workloadsOf(objects).find(({ kind }) => kind === 'Deployment');
-      if (!deployment || deploymentLimits(deployment.object.spec, 1).surge === 0)
-        return pass('The old pod is stopped first.');
-      if (mode === 'ReadWriteMany') return pass('Several pods may use the volume.');
-      return warn('updateStrategy RollingUpdate cannot hand over a single-writer volume.', {
-        evidence: [
-          `updateStrategy.type: ${type ?? 'RollingUpdate'}`,
-          `PVC ${claimOfDeployment(objects)}: ${mode}`,
-        ],
-        remedies: [
-          {
-            text: 'Leave the strategy to the chart, which then uses Recreate.',
-            changes: [{ path: ['updateStrategy'], value: undefined }],
-          },
-        ],
-      });
-    },
-  },
-  {
     id: 'XV-305',
     category: 'storage',
     title: 'XERV still has its pipeline after a restart',
@@ -178,15 +145,6 @@ export const storageChecks: readonly Check[] = [
     },
   },
 ];
-
-/** Name of the PVC that the Deployment mounts as /data; empty if there is none. */
-function claimOfDeployment(objects: CheckInput['objects']): string {
-  const input = xervWorkloadsIn(objects).find(({ kind }) => kind === 'Deployment');
-  const data = listAt(input, 'spec', 'template', 'spec', 'volumes').find(
-    (volume) => textAt(volume, 'name') === 'data',
-  );
-  return textAt(data, 'persistentVolumeClaim', 'claimName');
-}
 
 /** The review shows only the first fix, so that fix keeps the volume that the user asked for. */
 function waysToKeepData(values: CheckInput['values']): Remedy[] {

@@ -115,6 +115,17 @@ export const podSpec = z.looseObject({
   initContainers: listOf(container),
   volumes: listOf(volume),
   nodeSelector: mapOf(z.string()),
+  tolerations: z.nullish(
+    z.array(
+      z.looseObject({
+        key: optionalText,
+        operator: optionalText,
+        value: optionalText,
+        effect: optionalText,
+        tolerationSeconds: optionalNumber,
+      }),
+    ),
+  ),
   readinessGates: z.nullish(z.array(z.looseObject({ conditionType: text }))),
   imagePullSecrets: listOf(z.looseObject({ name: text })),
   terminationGracePeriodSeconds: optionalNumber,

@@ -63,6 +63,15 @@ export const dryRun = defineRead({
     ),
 });
 
+/** A Deployment that would stop its pods, and then wait for one on a dead node. */
+export interface BlockedRecreate {
+  readonly workload: string;
+  readonly nodes: readonly string[];
+  /** A line for each pod that cannot stop. */
+  readonly evidence: readonly string[];
+  readonly stopsReadyPod: boolean;
+}
+
 /**
  * The change's effect on each Deployment and StatefulSet in the release's namespace, where `Kind/name` is
  * unique: its current replicas, and whether its pods restart. Leaves out workloads whose effect is unknown.
@@ -90,6 +99,7 @@ export const rollouts = defineRead({
       keepsReadyPods: z.optional(z.boolean()),
       /** Whether the template changes back to that of a ready pod. */
       returns: z.optional(z.boolean()),
+      blocked: z.optional(z.custom<BlockedRecreate>()),
     }),
   ),
 });

@@ -17,6 +17,7 @@ import { findNewHolders } from '../../release/volumes/find-holders.ts';
 import { type Holder, warnOfClaimHooks } from '../../release/volumes/holders.ts';
 import { chooseSteps } from '../steps/choose-steps.ts';
 import { findLostMajority } from '../steps/majority.ts';
+import { judgeRestarts } from '../steps/step-findings.ts';
 import type { StepsInput } from '../steps/steps-input.ts';
 import { planTerminatingClaims } from '../steps/terminating-claims.ts';
 import type { Notice } from '../summary/notice.ts';
@@ -38,7 +39,7 @@ export interface Comparison {
   /** The preview's objects, with their ids. */
   readonly objects: Effects['objects'];
   readonly steps: readonly Step[];
-  /** The results of the check that needs the steps, XV-312. */
+  /** The results of the checks that need the steps, XV-304 and XV-312. */
   readonly findings: readonly Finding[];
   readonly liveObjects: ReadonlyMap<ObjectId, LiveObject>;
   readonly workloads: readonly WorkloadChange[];
@@ -83,7 +84,10 @@ export async function compareWithLive(
     preview: { ...preview, data: [...findDeletedElsewhere(cluster.objects), ...data] },
     objects: effects.objects,
     steps,
-    findings,
+    findings: [
+      ...judgeRestarts(password.restarts, cluster.workloads, input.change.target),
+      ...findings,
+    ],
     liveObjects: cluster.objects.live,
     workloads: cluster.workloads,
     holders: cluster.departing.holders,

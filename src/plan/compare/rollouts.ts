@@ -8,6 +8,8 @@ import { schedulingSpec } from '../../facts/scheduling/pods.ts';
 import { changesPods, type PlannedObject } from '../../release/preview.ts';
 import { isPodReady } from '../../release/rollout/snapshot.ts';
 import type { PlannedSecret } from '../../values/secrets.ts';
+import { findBlockedRecreate } from './blocked-recreate.ts';
+import { asWorkload } from './disruption.ts';
 import { keepReplicas, type LiveObject, type ObjectsInput, planObjects } from './objects.ts';
 import { readLiveObjects } from './read-live.ts';
 import { findClearedPods, hasWantedPods, keepsReadyPods } from './ready-pods.ts';
@@ -74,15 +76,19 @@ function effectOnPods(
     cleared: specsOf(cleared),
     others: specsOf(change.pods.filter((pod) => !cleared.includes(pod))),
   };
+  const { after, outdated, deletedOutdated = [] } = change;
+  const replaced = hasWantedPods(change) ? [] : [...outdated, ...deletedOutdated];
+  const blocked = findBlockedRecreate(asWorkload(after), replaced);
   if (renewsSecret) {
     const isDown = changes.every((one) => one.pods?.some(isPodReady) === false);
-    return { restarts: changesTemplate, pods, keepsReadyPods: isDown };
+    return { restarts: changesTemplate, pods, blocked, keepsReadyPods: isDown };
   }
   return {
     restarts: changesTemplate && !hasWantedPods(change),
     pods,
+    blocked,
     staying: change.pods
-      .filter((pod) => isPodReady(pod) && !change.outdated.includes(pod))
+      .filter((pod) => isPodReady(pod) && !outdated.includes(pod))
       .map(({ metadata }) => metadata.name),
     keepsReadyPods: keepsReadyPods(change, changes),
     returns: changesTemplate && change.upToDate.some(isPodReady),

@@ -36,6 +36,10 @@ export interface WorkloadChange {
   readonly pods: readonly Pod[] | undefined;
   /** Pods that have ended. They are not among `pods`. */
   readonly leftovers: readonly Pod[];
+  /** Pods that are being deleted. They are not among `pods` either. */
+  readonly deleted?: readonly Pod[];
+  /** Those of them that were made from another template. */
+  readonly deletedOutdated?: readonly Pod[];
   /** Pods that may stop for good. */
   readonly surplus: readonly Pod[];
   /** Pods that restart because they were made from another template. */
@@ -70,11 +74,11 @@ export function readWorkloadChanges(
       const pods = read?.running ?? (live?.state === 'absent' ? [] : undefined);
       const withTemplate = async (pod: Pod) =>
         [pod, await readTemplate(api, namespace, pod, before, signal)] as const;
-      const templates = new Map(await Promise.all((pods ?? []).map(withTemplate)));
+      const { leftovers = [], deleted = [] } = read ?? {};
+      const templates = new Map(await Promise.all([...(pods ?? []), ...deleted].map(withTemplate)));
       const templateOf = (pod: Pod) =>
         z.safeParse(podTemplate, templates.get(pod)).data?.spec ?? pod.spec;
 
-      const leftovers = read?.leftovers ?? [];
       const { isExtra } = workload;
       const { object } = objectName(id, namespace);
       const scalerId = scaler && idOf(scaler, namespace);
@@ -89,15 +93,18 @@ export function readWorkloadChanges(
         pods,
         templateOf,
         leftovers,
+        deleted,
       };
       if (!after || !pods) return { ...change, surplus: pods ?? [], outdated: [], upToDate: [] };
       const wanted = comparable(getNode(after, templatePath));
-      const upToDate = pods.filter((pod) => areEqual(comparable(templates.get(pod)), wanted));
+      const isUpToDate = (pod: Pod) => areEqual(comparable(templates.get(pod)), wanted);
+      const upToDate = pods.filter(isUpToDate);
       return {
         ...change,
         surplus: pods.filter((pod) => isSurplus(pod, before, after)),
         outdated: pods.filter((pod) => isRolled(pod, after) && !upToDate.includes(pod)),
         upToDate,
+        deletedOutdated: deleted.filter((pod) => !isUpToDate(pod)),
       };
     }),
   );

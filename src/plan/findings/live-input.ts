@@ -15,6 +15,7 @@ import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { chartDefaults, typedValues, withoutOtherShapes } from '../../values/chart-values.ts';
 import { coalesce } from '../../values/merge.ts';
 import type { PlannedSecret } from '../../values/secrets.ts';
+import { findBlockedRecreate } from '../compare/blocked-recreate.ts';
 import { readLiveObjects } from '../compare/read-live.ts';
 import { specsOf } from '../compare/rollouts.ts';
 import { dryRunPod } from '../dry-run/dry-run.ts';
@@ -111,6 +112,7 @@ function restartsOf(workloads: readonly RunningWorkload[]): Rollouts {
         restarts: true,
         pods: { cleared: [], others: specsOf(pods.filter((pod) => !hasEnded(pod))) },
         keepsReadyPods,
+        blocked: findBlockedRecreate(live, pods),
       },
     ]),
   );

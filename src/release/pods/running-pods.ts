@@ -48,7 +48,7 @@ export async function listPodsOf(
 }
 
 /**
- * The pods of a workload that are not being deleted.
+ * The pods of a workload. Only `deleted` has those that are being deleted.
  * @returns undefined if they cannot be read
  */
 export async function readWorkloadPods(
@@ -56,11 +56,15 @@ export async function readWorkloadPods(
   namespace: string,
   workload: ManifestWorkload,
   signal?: AbortSignal,
-): Promise<{ readonly running: Pod[]; readonly leftovers: Pod[] } | undefined> {
+): Promise<Readonly<Record<'running' | 'leftovers' | 'deleted', Pod[]>> | undefined> {
   const pods = await listPodsOf(api, namespace, [workload], signal);
   if (!pods.ok) return undefined;
   const own = pods.value.own.filter(({ metadata }) => !metadata.deletionTimestamp);
-  return { running: own.filter((one) => !isLeftover(one)), leftovers: own.filter(isLeftover) };
+  return {
+    running: own.filter((one) => !isLeftover(one)),
+    leftovers: own.filter(isLeftover),
+    deleted: pods.value.own.filter((one) => !own.includes(one)),
+  };
 }
 
 export const readRunningPods = async (

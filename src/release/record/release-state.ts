@@ -1,5 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
-import { describeDuration } from '../../base/text.ts';
+import { describeTime } from '../../base/text.ts';
 import { ownCommand, suggestedCommand, typedCommand } from '../../cli/own-command.ts';
 import { describeHook } from '../../cluster/helm/describe-hook.ts';
 import type { Release, ReleaseHistory } from '../../cluster/types.ts';
@@ -47,7 +47,7 @@ export function releaseStateProblems(input: ReleaseStateInput): Problem[] {
   if (newest.status === 'uninstalling')
     return [
       {
-        message: `Release ${target.release} in namespace ${target.namespace} is partly removed: an uninstall ${since(newest.deleted ?? newest.updated, input.now)} did not finish.`,
+        message: `Release ${target.release} in namespace ${target.namespace} is partly removed: an uninstall ${describeTime(newest.deleted ?? newest.updated, input.now)} did not finish.`,
         next: [
           `Finish it (PVCs can be kept), then install again: ${ownCommand(target, 'uninstall')}`,
           `Or keep the release:  ${repairCommand(target, 'upgrade')}`,
@@ -80,7 +80,7 @@ function pendingRelease(history: ReleaseHistory, { target, now }: ReleaseStateIn
   const ran = destination === undefined ? ranBefore(history) : undefined;
   const skipped = skippedRevisions(history, ran);
   return {
-    message: `Release ${target.release} in namespace ${target.namespace} is ${newest.status}: a helm ${operationOf(newest)} started ${since(newest.updated, now)} and has not finished.`,
+    message: `Release ${target.release} in namespace ${target.namespace} is ${newest.status}: a helm ${operationOf(newest)} started ${describeTime(newest.updated, now)} and has not finished.`,
     why: [
       'Either it is still running somewhere, or it was killed and left its lock behind; helm refuses every change until then.',
       ...warnOfRunningHooks(newest),
@@ -108,21 +108,13 @@ function pendingRelease(history: ReleaseHistory, { target, now }: ReleaseStateIn
 /** Only a warning: a rollback repairs a pending release, unless helm is still running. */
 function unfinished(newest: Release, { target, now }: ReleaseStateInput): Problem {
   return {
-    message: `A helm ${operationOf(newest)} of release ${target.release} started ${since(newest.updated, now)} and has not finished.`,
+    message: `A helm ${operationOf(newest)} of release ${target.release} started ${describeTime(newest.updated, now)} and has not finished.`,
     why: 'If it still runs somewhere, it and the rollback change the same objects.',
   };
 }
 
 function operationOf({ status }: Release): string {
   return status.replace('pending-', '');
-}
-
-/** Such as "5 minutes ago (2026-01-31T10:00:00Z)". */
-function since(time: string, now: number): string {
-  const age = now - Date.parse(time);
-  // helm records nanoseconds.
-  const seconds = time.replace(/\.\d+/, '');
-  return Number.isFinite(age) ? `${describeDuration(age)} ago (${seconds})` : 'at an unknown time';
 }
 
 /**

@@ -133,6 +133,18 @@ export function isCurrentPod(workload: WorkloadSnapshot, pod: Pod): boolean {
   return !revision || pod.metadata.labels['controller-revision-hash'] === revision;
 }
 
+/**
+ * Whether a Deployment goes on without this pod, because it is deleted or outdated. A StatefulSet never
+ * does. With Recreate, no pod of the newest revision exists until all older ones have stopped.
+ */
+export function isLeftBehind(workload: WorkloadSnapshot, pod: Pod): boolean {
+  const { kind, live, pods, replicas } = workload;
+  const counts = (one: Pod) => isCurrentPod(workload, one) && !one.metadata.deletionTimestamp;
+  if (kind !== 'Deployment' || counts(pod)) return false;
+  const waitsForOldPods = live?.spec.strategy?.type === 'Recreate' && replicas > 0;
+  return !waitsForOldPods || pods.some((one) => isCurrentPod(workload, one));
+}
+
 /** Whether a pod comes back in its old revision, because it is below its StatefulSet's partition. */
 export function isBelowPartition({ live }: WorkloadSnapshot, pod: Pod): boolean {
   return ordinalOfPod(pod) < (live?.spec.updateStrategy?.rollingUpdate?.partition ?? 0);

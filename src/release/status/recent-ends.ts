@@ -1,6 +1,6 @@
 // A container that starts again soon looks healthy. Only its last state shows how it has died.
 
-import { cut, describeDuration } from '../../base/text.ts';
+import { cut, describeTime } from '../../base/text.ts';
 import type { ContainerStatus, Pod } from '../../cluster/objects/objects.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
@@ -92,7 +92,7 @@ function describeCause(
   { snapshot, now }: CauseContext,
 ): string {
   const name = nameBriefly(pod, container, snapshot);
-  const when = `${describeDuration(now - Date.parse(time))} ago (${time})`;
+  const when = describeTime(time, now);
   if (cause === 'unknown') return `${name} restarted ${when}.`;
   // Docker's runtime reports a node's reboot like the container's own exit.
   if (cause === 'exit')

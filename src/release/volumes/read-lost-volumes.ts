@@ -1,8 +1,9 @@
-import * as z from 'zod/mini';
+import { isUnreachable } from '../../checks/shared/dead-nodes.ts';
 import { type LostVolume, lostVolume } from '../../checks/shared/lost-volumes.ts';
 import { byLabels, paths } from '../../cluster/api/paths.ts';
 import {
   conditionOf,
+  node,
   type Pod,
   persistentVolume,
   persistentVolumeClaim,
@@ -20,7 +21,10 @@ const volumeConflict = /volume node affinity conflict|match PersistentVolume's n
 export const lacksVolumeNode = ({ status }: Pod): boolean =>
   volumeConflict.test(conditionOf(status, 'PodScheduled')?.message ?? '');
 
-/** Finds the volumes of pending pods whose node or zone is gone. Skips what it cannot read. */
+/** A watch repeats this read, so it is limited. */
+const maxDeadNodes = 20;
+
+/** Finds the volumes of pending pods whose node or zone is gone, or dead. Skips what it cannot read. */
 export async function readLostVolumes(
   api: ReadApi,
   namespace: string,
@@ -51,14 +55,17 @@ export async function readLostVolumes(
       const terms = termsOf(volume.value);
       if (terms.length === 0 || places.zones.length + places.hosts.length === 0) return [];
 
-      const nodes = await Promise.all(
+      const pages = await Promise.all(
         terms.map((matchExpressions) => {
           const query = byLabels(selectorText({ matchLabels: {}, matchExpressions }));
-          return api.page(`${paths.nodes}${query}`, z.looseObject({}), { limit: 1 }, signal);
+          return api.page(`${paths.nodes}${query}`, node, { limit: maxDeadNodes }, signal);
         }),
       );
-      const isLost = nodes.every((found) => found.ok && found.value.items.length === 0);
-      return isLost ? [lostVolume(name, places)] : [];
+      if (pages.some((page) => !page.ok || page.value.next)) return [];
+      const nodes = pages.flatMap((page) => (page.ok ? page.value.items : []));
+      if (!nodes.every(({ spec }) => isUnreachable(spec.taints))) return [];
+      const deadNodes = [...new Set(nodes.map(({ metadata }) => metadata.name))];
+      return [{ ...lostVolume(name, places), ...(deadNodes.length > 0 && { deadNodes }) }];
     }),
   );
   return read.flat();

@@ -1,6 +1,7 @@
 import {
   containerValues,
   type Diagnosis,
+  deadNode,
   isClusterFault,
   nodeArchitecture,
   readyFix,
@@ -33,6 +34,10 @@ export const isOutOfMemory = ({ cause }: Diagnosis): boolean => cause === 'out-o
 /** Whether the pods only wait for cordoned nodes, so that neither a value nor a rollback helps. */
 export const awaitsUncordon = (diagnoses: readonly Diagnosis[]): boolean =>
   diagnoses.length > 0 && diagnoses.every((diagnosis) => uncordon in diagnosis);
+
+/** Whether the pods only wait for nodes that do not answer. */
+export const awaitsDeadNode = (diagnoses: readonly Diagnosis[]): boolean =>
+  diagnoses.length > 0 && diagnoses.every((diagnosis) => deadNode in diagnosis);
 
 /** Says when or why to try again, if that is all it takes. */
 export function hintOnRetry(diagnoses: readonly Diagnosis[]): string | undefined {

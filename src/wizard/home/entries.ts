@@ -4,7 +4,7 @@ import { isPending } from '../../release/record/release-state.ts';
 import { onlyEarlierCrashes } from '../../release/rollout/earlier-crash.ts';
 import { faults, isUnderWay, onlyWaits } from '../../release/status/release-status.ts';
 import { isApiKeyEnabled } from '../../values/api-key.ts';
-import { awaitsUncordon, hintOnRetry, repairs } from '../failure/rollout-fixes.ts';
+import { awaitsDeadNode, awaitsUncordon, hintOnRetry, repairs } from '../failure/rollout-fixes.ts';
 import { askCallers, opensApi } from '../questions/ask-callers.ts';
 import { changeSetting } from '../questions/settings.ts';
 import type { Failure, ReviewResult, Switched } from '../results.ts';
@@ -96,6 +96,7 @@ function namedRevision(overview: ReleaseOverview): number | undefined {
 
 const draftLabel = 'Review my changes';
 const finishLabel = 'Finish the change';
+const upgradeLabel = 'Upgrade';
 const logsLabel = 'Logs';
 const restartLabel = 'Restart';
 const undoLabel = 'Undo manual changes';
@@ -127,6 +128,16 @@ const hasOnlyFaults = ({ status }: Situation): boolean =>
   Boolean(status[faults]?.length) &&
   status.diagnoses.length === 0 &&
   status.rollout?.state !== 'failed';
+
+/** Pods can also fail long after their revision has run. There is then no change to try again. */
+const hasFailedChange = ({ status }: Situation): boolean => status.rollout?.state !== 'ran';
+
+const isRetryUseful = (situation: Situation): boolean =>
+  hasFailedChange(situation) && !isStopped(situation) && !hasOnlyFaults(situation);
+
+/** Piped answers count on this entry for every failing release. A dead node did not use to fail one. */
+const isRetryNumbered = (situation: Situation): boolean =>
+  hasFailedChange(situation) || !awaitsDeadNode(situation.status.diagnoses);
 
 const repairEntries: readonly Entry[] = [
   {
@@ -164,7 +175,7 @@ const repairEntries: readonly Entry[] = [
     isOffered: (situation) =>
       needsRepair(situation) &&
       !lacksObjects(situation) &&
-      (situation.isScripted || !(isStopped(situation) || hasOnlyFaults(situation))),
+      (situation.isScripted ? isRetryNumbered(situation) : isRetryUseful(situation)),
     blocked: whyNoChange,
     run: tryAgain,
   },
@@ -212,7 +223,7 @@ export const entries: readonly Entry[] = [
     run: mergeFiles,
   },
   {
-    label: 'Upgrade',
+    label: upgradeLabel,
     hint: ({ status }) =>
       status.health === 'healthy'
         ? 'to another version of XERV'
@@ -330,7 +341,11 @@ export function firstChoice(situation: Situation): string | undefined {
   if (situation.status[isUnderWay]) return logsLabel;
   // The files of this folder may belong to another environment.
   const skipped = [mergeLabel, ...(hasOtherCause(situation) ? [undoLabel, keepLabel] : [])];
-  return menuOptions(situation).find(({ label }) => !skipped.includes(label))?.label;
+  const first = menuOptions(situation).find(({ label }) => !skipped.includes(label))?.label;
+  // No entry repairs these pods, and an upgrade could make matters worse.
+  const onlyLooks =
+    first === upgradeLabel && !hasFailedChange(situation) && hasBrokenPods(situation);
+  return onlyLooks && !whyNoPods(situation) ? logsLabel : first;
 }
 
 /** Whether pods are broken although no manual change has touched them, or caused a fault. */
@@ -347,7 +362,8 @@ function hasOtherCause(situation: Situation): boolean {
 function inOrder(situation: Situation): readonly Entry[] {
   if (situation.isScripted) return entries;
   const { status } = situation;
-  const mayUndo = !isStopped(situation) && !awaitsUncordon(status.diagnoses) && !status[onlyWaits];
+  const awaitsNodes = awaitsUncordon(status.diagnoses) || awaitsDeadNode(status.diagnoses);
+  const mayUndo = !isStopped(situation) && !awaitsNodes && !status[onlyWaits];
   const labels = [
     draftLabel,
     finishLabel,

@@ -129,7 +129,7 @@ describe('a pending pod', () => {
     const { lab } = await openDrained();
     const { last } = await lab.wizard(['wait'], '--context lab');
     expect(printed(last?.panel?.notes[1]?.text)).toContain('uncordon node-2 node-3 node-4');
-    expect(last?.options?.[0]).toMatchObject({ hint: 'once you have uncordoned the nodes' });
+    expect(last?.cursor).toBe('Logs');
     expect(last?.options?.map(({ label }) => label)).not.toContain('Correct the values');
   });
 });

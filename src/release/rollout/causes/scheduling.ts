@@ -1,5 +1,6 @@
 import { adviseUncordon, describeCordoned } from '../../../checks/shared/cordons.ts';
 import {
+  adviseOnDeadPlace,
   describeLostVolume,
   type LostVolume,
   lostVolumeRemedies,
@@ -7,13 +8,14 @@ import {
 import { conditionOf, type Event, type Pod } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand, onCluster } from '../../../shell/cluster-commands.ts';
 import type { Path } from '../../../values/tree.ts';
-import { uncordon } from '../../events.ts';
+import { deadNode, isClusterFault, manualFix, uncordon } from '../../events.ts';
+import { isOnDeadNode } from '../../pods/dead-node.ts';
 import { lacksVolumeNode } from '../../volumes/read-lost-volumes.ts';
 import { templateOf } from '../pod-fields.ts';
 import { claimsOfPod } from '../pod-state.ts';
 import { wereCordoned } from '../read-cordons.ts';
 import { hadTaints } from '../read-nodes.ts';
-import { readyXervPods, type WorkloadSnapshot } from '../snapshot.ts';
+import { isCurrentPod, readyXervPods, type WorkloadSnapshot } from '../snapshot.ts';
 import {
   type CauseContext,
   eventsOf,
@@ -61,6 +63,10 @@ function suitsNoNode(said: string): boolean {
 /** Whether a pod waits for the first node of the cluster. */
 export const awaitsFirstNode = ({ hasNoNodes = false }: PossibleCause): boolean => hasNoNodes;
 
+const awaitsClaim = (said: string, pod: Pod, { snapshot }: CauseContext): boolean =>
+  (/persistentvolumeclaim/i.test(said) && !/insufficient|affinity|taint/i.test(said)) ||
+  (snapshot.releasedVolumes ?? []).some(({ claim }) => claimsOfPod(pod).includes(claim));
+
 /** Finds pods that fit on no node. Pods that wait for a PVC are handled with the PVC. */
 export function findSchedulingCauses(
   workload: WorkloadSnapshot,
@@ -70,9 +76,7 @@ export function findSchedulingCauses(
   const scheduled = conditionOf(pod.status, 'PodScheduled');
   if (scheduled?.status !== 'False' || scheduled.reason !== 'Unschedulable') return [];
   const said = scheduled.message ?? '';
-  if (/persistentvolumeclaim/i.test(said) && !/insufficient|affinity|taint/i.test(said)) return [];
-  if (context.snapshot.releasedVolumes?.some(({ claim }) => claimsOfPod(pod).includes(claim)))
-    return [];
+  if (awaitsClaim(said, pod, context)) return [];
 
   const answers = eventsOf(context.snapshot, pod.metadata).filter(isFromAutoscaler);
   const isScalingUp = scaleUpReasons.test(answers.at(-1)?.reason ?? '');
@@ -88,9 +92,11 @@ export function findSchedulingCauses(
     fields = [],
     decidingValues,
     cordonAdvice,
+    awaitsDeadNode,
   }: Obstacle = lost
-    ? { why: describeLostVolume(lost), next: replaceVolume(lost, workload, pod, context) }
+    ? explainLostVolume(lost, workload, pod, context)
     : withCordons(findObstacle(said, pod, context), said, pod, context);
+  const isForGood = lost !== undefined || noFreeVolume.test(said);
   const lacksVolume = lacksVolumeNode(pod) || noFreeVolume.test(said);
 
   return [
@@ -98,14 +104,14 @@ export function findSchedulingCauses(
       key: `${uid}/${gracePeriod}`,
       group: `unschedulable ${said.replace(/\d+/g, '#')}${cordonAdvice ?? ''}`,
       settles: isScalingUp ? 'never' : gracePeriod,
-      isTrouble: !lost && !noFreeVolume.test(said),
+      isTrouble: awaitsDeadNode ?? !isForGood,
       decidingValues: cordonAdvice ? undefined : decidingValues,
       queuesIn: lost || suitsNoNode(said) ? undefined : workload,
       ...(fields.length > 0 && {
         suspect: {
           pod,
           fields: fields.flatMap((field) => expand(field, pod, context)),
-          isBlameless: cordonAdvice !== undefined,
+          isBlameless: cordonAdvice !== undefined || hasDeadTwin(workload),
         },
       }),
       hasNoNodes: noNodes.test(said),
@@ -121,22 +127,51 @@ export function findSchedulingCauses(
         evidence: [oneLine(said), ...answers.map(quoteEvent)],
         next,
         ...(cordonAdvice && { [uncordon]: cordonAdvice }),
+        ...(awaitsDeadNode && { [manualFix]: next, [isClusterFault]: true, [deadNode]: true }),
       },
     },
   ];
 }
 
-/** Two fixes, with the command for the second. */
-function replaceVolume(
+/** Whether the same pod did fit until its node died, so that no value is at fault. */
+const hasDeadTwin = (workload: WorkloadSnapshot): boolean =>
+  workload.pods.some((pod) => isOnDeadNode(pod) && isCurrentPod(workload, pod));
+
+function explainLostVolume(
   lost: LostVolume,
   { kind }: WorkloadSnapshot,
   { metadata }: Pod,
   { target }: CauseContext,
-): string {
-  const isMember = kind === 'StatefulSet';
-  return lostVolumeRemedies(lost, target.namespace, isMember ? metadata.name : undefined)
-    .flatMap(({ text, command }) => [text, ...(command ? [onCluster(target, command)] : [])])
-    .join('\n');
+): Obstacle {
+  const why = describeLostVolume(lost);
+  if (lost.deadNodes) return { why, next: adviseOnDeadPlace(lost), awaitsDeadNode: true };
+  const member = kind === 'StatefulSet' ? metadata.name : undefined;
+  const lines = lostVolumeRemedies(lost, target.namespace, member).flatMap(({ text, command }) =>
+    command ? [text, onCluster(target, command)] : [text],
+  );
+  return { why, next: lines.join('\n') };
+}
+
+/** Without the right to read Nodes, only the pod that last had the volume shows the dead node. */
+function explainVolumeConflict(pod: Pod, { target, snapshot }: CauseContext): Obstacle {
+  const claims = claimsOfPod(pod);
+  const volumes = snapshot.claims
+    .filter(({ metadata }) => claims.includes(metadata.name))
+    .flatMap(({ spec }) => spec.volumeName ?? []);
+  const where = `This shows where it can be used: ${kubectlCommand({ ...target, namespace: '' }, 'describe', 'pv', ...volumes)}`;
+  const dead = snapshot.workloads
+    .flatMap(({ pods }) => pods)
+    .find((one) => isOnDeadNode(one) && claimsOfPod(one).some((name) => claims.includes(name)));
+  return dead
+    ? {
+        why: `its volume was on node ${dead.spec.nodeName}, which does not answer`,
+        next: `Bring that node back, or add one that can use the volume. ${where}`,
+        awaitsDeadNode: true,
+      }
+    : {
+        why: 'no node that can use its volume has room for it',
+        next: `Make room on a node that can use the volume, or add one there. ${where}`,
+      };
 }
 
 interface Obstacle extends Pick<PossibleCause, 'decidingValues'> {
@@ -146,6 +181,8 @@ interface Obstacle extends Pick<PossibleCause, 'decidingValues'> {
   readonly fields?: readonly string[];
   /** Set if cordoned nodes would have room for the pod. */
   readonly cordonAdvice?: string;
+  /** Set if the pod's volume ties it to a node that does not answer. */
+  readonly awaitsDeadNode?: true;
 }
 
 /** A cordon comes before any other obstacle, unless the cordoned nodes could not take the pod. */
@@ -237,22 +274,14 @@ const missingLabels: Obstacle = {
 };
 
 function findObstacle(said: string, pod: Pod, context: CauseContext): Obstacle {
-  const { target, snapshot } = context;
+  const { target } = context;
   if (noNodes.test(said))
     return {
       why: 'the cluster has no nodes',
       next: 'Add a node, or see why your cluster’s autoscaler adds none.',
     };
 
-  if (lacksVolumeNode(pod)) {
-    const volumes = snapshot.claims
-      .filter(({ metadata }) => claimsOfPod(pod).includes(metadata.name))
-      .flatMap(({ spec }) => spec.volumeName ?? []);
-    return {
-      why: 'no node that can use its volume has room for it',
-      next: `Make room on a node that can use the volume, or add one there. This shows where it can be used: ${kubectlCommand({ ...target, namespace: '' }, 'describe', 'pv', ...volumes)}`,
-    };
-  }
+  if (lacksVolumeNode(pod)) return explainVolumeConflict(pod, context);
   if (noFreeVolume.test(said))
     return {
       why: 'no free PersistentVolume fits its PVC',

@@ -126,7 +126,12 @@ const table: readonly Row[] = [
     { ...rolling, objects: withClaim({ type: 'RollingUpdate', rollingUpdate: { maxSurge: 0 } }) },
     ['pass'],
   ],
-  ['XV-304', 'no claim', { values: kept(), objects: [makeWorkload()] }, []],
+  [
+    'XV-304',
+    'no claim',
+    { values: kept(), objects: [makeWorkload({ spec: { strategy: { type: 'RollingUpdate' } } })] },
+    [],
+  ],
   ['XV-305', 'a trial', {}, ['pass']],
   ['XV-305', 'production', production, ['warn']],
   ['XV-305', 'a volume keeps no pipelines', { ...production, values: kept() }, ['warn']],

@@ -36,6 +36,21 @@ test('merges by time, and prints the other logs when one cannot be read', async 
   expect(problems).toMatchObject([{ message: 'Could not read the log of refused.' }]);
 });
 
+test('names a dead node without asking it, and prints the other logs', async () => {
+  const conditions = [
+    { type: 'Ready', status: 'False' },
+    { type: 'ContainersReady', status: 'True' },
+  ];
+  const release = releaseOf([makePod('a'), makePod('b', { conditions })], {
+    a: () => [at(1, 'a1')],
+  });
+  expect(await readLogs(release, request, signal)).toMatchObject({
+    lines: [{ text: 'a1' }],
+    notices: ['Node node-1 of pod b stopped answering, so its log cannot be read.'],
+    problems: [],
+  });
+});
+
 test('prints endless logs as they come, and closes them on abort', async () => {
   let open = 0;
   function* endless() {

@@ -1,0 +1,260 @@
+// A dead node is named as the cause, with what Kubernetes does next. No command makes it worse.
+import { describe, expect, test } from 'vitest';
+import type { Stored } from '../../support/memory/api.ts';
+import { evict, keepListed, killNode, leavePending } from '../../support/memory/dead-node.ts';
+import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
+
+const installs = {
+  Raft: raft,
+  'a Deployment': 'install',
+  'a Deployment with a volume': 'install --set persistence.enabled=true',
+};
+type Kind = keyof typeof installs;
+type Moment = 'before' | 'after';
+
+const change = 'upgrade --log-level warn';
+const names = /Node node-0 of pod xerv\S+ stopped answering 1 minute ago \(\d{4}-.*Z\)/;
+const wayOut =
+  /delete Node node-0, .*out-of-service=nodeshutdown:NoExecute\. It must really be off/;
+
+/** Two revisions have run. Then the node of the first pod dies. */
+async function openOutage(kind: Kind, moment: Moment, ...history: string[]) {
+  const lab = await openLab(installs[kind], 'upgrade --log-level debug', ...history);
+  const dead = killNode(lab.api, 'node-0');
+  const successor = moment === 'after' ? evict(lab.api, dead) : {};
+  keepListed(lab.api, dead);
+  return { lab, api: lab.api, dead, successor };
+}
+
+async function statusOf(lab: Lab): Promise<Stored> {
+  const { code, stdout } = await lab.run('status -o json');
+  return { code, ...JSON.parse(stdout) };
+}
+
+describe('status', () => {
+  test.each<[Kind, Moment, RegExp]>([
+    ['Raft', 'before', /only once the node returns or is removed/],
+    ['Raft', 'after', /only once the node returns or is removed/],
+    [
+      'a Deployment',
+      'before',
+      /after 5 minutes without an answer.*\nTo replace it now: .* restart/,
+    ],
+    ['a Deployment with a volume', 'before', /after 5 minutes.*\n.*attached.*\nDo not upgrade/],
+  ])('fails for %s %s the eviction, without reading Nodes', async (kind, moment, outlook) => {
+    const { lab, api } = await openOutage(kind, moment);
+    api.refuse(/^(?:GET|LIST) nodes/);
+    const { code, diagnoses, pods } = await statusOf(lab);
+    expect(code).toBe(1);
+    expect(diagnoses).toHaveLength(1);
+    expect(diagnoses[0].message).toMatch(names);
+    expect(diagnoses[0].next).toMatch(outlook);
+    expect(diagnoses[0].next).toMatch(wayOut);
+    expect(diagnoses[0]).not.toHaveProperty('changes');
+    expect(pods[0].reason).toBe('its node does not answer');
+  });
+
+  test.each<[Kind, string[]]>([
+    ['a Deployment', []],
+    ['a Deployment with a volume', ['XV-304']],
+  ])('only notes a pod of %s that has a successor', async (kind, checks) => {
+    const { lab } = await openOutage(kind, 'after');
+    const { code, diagnoses, notices, findings } = await statusOf(lab);
+    expect({ code, diagnoses }).toEqual({ code: 0, diagnoses: [] });
+    expect(notices).toEqual([expect.stringMatching(names)]);
+    expect(findings.map(({ check }: Stored) => check)).toEqual(checks);
+  });
+
+  test.each<[Stored, string]>([
+    [{ key: 'node.kubernetes.io/unreachable', operator: 'Exists', tolerationSeconds: 30 }, '30 s'],
+    [{ operator: 'Exists' }, 'tolerates a dead node, so Kubernetes replaces the pod only once'],
+    [{ key: 'gpu', operator: 'Exists' }, '5 minutes'],
+  ])('reads the time of the eviction from the toleration %o', async (toleration, outlook) => {
+    const { lab, dead } = await openOutage('a Deployment', 'before');
+    dead.spec.tolerations = [toleration];
+    expect((await statusOf(lab)).diagnoses[0].next).toContain(outlook);
+  });
+
+  test('blames no value if the other nodes lack room for the successor', async () => {
+    const { lab, api, successor } = await openOutage('a Deployment', 'after');
+    leavePending(api, successor, '1 node(s) had untolerated taint(s), 4 Insufficient cpu.');
+    const { code, diagnoses, notices } = await statusOf(lab);
+    expect(code).toBe(1);
+    expect(diagnoses[0].next).not.toContain('Check the value');
+    expect(notices).toEqual([expect.stringMatching(names)]);
+  });
+});
+
+describe('a successor whose volume cannot follow it', () => {
+  async function diagnose(key: string, values: string[], mayReadNodes = true) {
+    const { lab, api, successor } = await openOutage('a Deployment with a volume', 'after');
+    const nodeSelectorTerms = [{ matchExpressions: [{ key, operator: 'In', values }] }];
+    const [volume = ''] = api.names('PersistentVolume');
+    api.patch('PersistentVolume', volume, {
+      spec: { nodeAffinity: { required: { nodeSelectorTerms } } },
+    });
+    leavePending(api, successor, "4 node(s) didn't match PersistentVolume's node affinity.");
+    if (!mayReadNodes) api.refuse(/^(?:GET|LIST) (?:nodes|persistentvolumes)\b/);
+    const { code, diagnoses } = await statusOf(lab);
+    expect(code).toBe(1);
+    return `${diagnoses[0].message}\n${diagnoses[0].next}`;
+  }
+  const zone = 'topology.kubernetes.io/zone';
+
+  test('names the dead node of a local volume, and deletes no PVC', async () => {
+    const text = await diagnose('kubernetes.io/hostname', ['node-0']);
+    expect(text).toContain('can only be used on node node-0, which does not answer');
+    expect(text).not.toMatch(/Make room|delete pvc/);
+  });
+
+  test('names the only node of the volume’s zone', async () => {
+    expect(await diagnose(zone, ['node-0'])).toMatch(
+      /in zone node-0, where node node-0 does not answer\nBring a node of zone node-0 back/,
+    );
+  });
+
+  test('claims no more than it knows if another node can use the volume, or Nodes are hidden', async () => {
+    const known = 'its volume was on node node-0, which does not answer';
+    expect(await diagnose(zone, ['node-0', 'node-1'])).toContain(known);
+    expect(await diagnose(zone, ['node-0'], false)).toContain(known);
+  });
+});
+
+describe('the home screen', () => {
+  test.each(['', '--plain'])(
+    'names the node, and has no change to try again: %s',
+    async (flags) => {
+      const { lab } = await openOutage('Raft', 'before');
+      const { last } = await lab.wizard([], flags);
+      expect(JSON.stringify(last)).toMatch(names);
+      expect(last?.options?.map(({ label }) => label)).not.toContain('Try again');
+    },
+  );
+
+  test('starts on "Try again" once the node has failed a change', async () => {
+    const { lab } = await openOutage('Raft', 'after');
+    await lab.run(`${change} --confirm=xerv`);
+    expect((await lab.wizard([])).last?.cursor).toBe('Try again');
+  });
+});
+
+describe('a change', () => {
+  const commands = [change, 'restart', 'rollback'];
+
+  test.each([...commands, 'upgrade --new-api-key'])(
+    'is refused if Recreate would stop the successor for nothing: %s',
+    async (line) => {
+      const history = line.includes('key') ? ['upgrade --require-api-key'] : [];
+      const { lab, successor } = await openOutage(
+        'a Deployment with a volume',
+        'after',
+        ...history,
+      );
+      for (const { state } of successor.status.containerStatuses)
+        state.running.startedAt = new Date().toISOString();
+      const { code, text, writes } = await lab.run(`${line} --confirm=xerv`);
+      expect({ code, writes }, text).toEqual({ code: 3, writes: [] });
+      expect(text).toContain('XV-304');
+      expect(text).toContain('cannot replace its pods while node node-0 does not answer');
+      expect(text).toMatch(wayOut);
+    },
+  );
+
+  test('is refused, too, if the evicted pod was not ready when its node died', async () => {
+    const { lab, dead } = await openOutage('a Deployment with a volume', 'after');
+    dead.status.conditions[0].reason = 'ContainersNotReady';
+    expect((await lab.run(`${change} --yes`)).text).toMatch(/XV-304[\s\S]*evicted, and has not/);
+  });
+
+  test.each(commands)('only warns of Recreate if no pod is ready: %s', async (line) => {
+    const { lab } = await openOutage('a Deployment with a volume', 'before');
+    const { code, text } = await lab.run(`${line} --dry-run`);
+    expect(code, text).toBe(0);
+    expect(text).toContain('After this change it starts none');
+  });
+
+  test.each(['upgrade --set service.annotations.team=a', `${change} --replicas 0`])(
+    'is not refused if it needs no new pod: %s',
+    async (line) => {
+      const { lab } = await openOutage('a Deployment with a volume', 'after');
+      const { code, text } = await lab.run(`${line} --confirm=xerv`);
+      expect(code, text).toBe(0);
+    },
+  );
+
+  test('fails early once Recreate waits, and the rollback brings XERV back', async () => {
+    const { lab } = await openOutage('a Deployment with a volume', 'after');
+    const failed = await lab.run(`${change} --skip-check XV-304=drill --confirm=xerv`);
+    expect(failed.code, failed.text).toBe(4);
+    expect(failed.text).toMatch(/The rollout failed: Node node-0/);
+    expect(lab.waited()).toBeLessThan(45);
+    const undone = await lab.run('rollback --yes');
+    expect(undone.code, undone.text).toBe(0);
+  });
+
+  const moments: Moment[] = ['before', 'after'];
+  test.each(moments.flatMap((moment) => commands.map((line) => [line, moment] as const)))(
+    'of a Deployment without a volume passes the checks: %s, %s the eviction',
+    async (line, moment) => {
+      const { lab } = await openOutage('a Deployment', moment);
+      const { code, text } = await lab.run(`${line} --dry-run`);
+      expect(code, text).toBe(0);
+      expect(text).not.toContain('XV-304');
+    },
+  );
+
+  test.each(['marked', 'unmarked'])('outlasts a leftover pod that is %s', async (mark) => {
+    const { lab, api, dead } = await openOutage('a Deployment', 'after');
+    if (mark === 'unmarked') dead.status.conditions[0].reason = 'ContainersNotReady';
+    const keep = api.onRequest;
+    api.onRequest = (request) => {
+      keep(request);
+      const availableReplicas = lab.waited() < 60 ? 0 : 1;
+      Object.assign(api.find('Deployment', 'xerv')?.status, { availableReplicas });
+    };
+    const { code, text } = await lab.run(`${change} --yes`);
+    expect(code, text).toBe(0);
+    expect(lab.waited()).toBeGreaterThan(59);
+  });
+
+  test.each(moments.flatMap((moment) => commands.map((line) => [line, moment] as const)))(
+    'of Raft gives the node five minutes, and blames no value: %s, %s the eviction',
+    async (line, moment) => {
+      const { lab } = await openOutage('Raft', moment);
+      const { code, stdout } = await lab.run(`${line} --confirm=xerv -o json`);
+      const { diagnoses } = JSON.parse(stdout.trim().split('\n').at(-1) ?? '');
+      expect(code, stdout).toBe(4);
+      expect(diagnoses).toEqual([
+        expect.objectContaining({ message: expect.stringContaining('Node node-0') }),
+      ]);
+      expect(JSON.stringify(diagnoses)).not.toMatch(/"values"|"changes"/);
+      expect(Math.round(lab.waited() / 60)).toBe(5);
+    },
+  );
+
+  test('says why its automatic rollback has failed, too', async () => {
+    const { lab } = await openOutage('Raft', 'after');
+    const { code, text } = await lab.run(`${change} --rollback-on-failure --confirm=xerv`);
+    expect(code, text).toBe(4);
+    expect(text).toMatch(/and so did the rollback[\s\S]*Node node-0[\s\S]*out-of-service/);
+  });
+
+  test('names the node before any value if the members no longer fit', async () => {
+    const lab = await openLab(
+      'install --backend raft --replicas 5 --set podAntiAffinity.type=required',
+    );
+    killNode(lab.api, 'node-0');
+    const { text } = await lab.run(`${change} --dry-run`);
+    expect(text).toMatch(/Only 4 of 5 .* Node node-0 does not answer\.[\s\S]*Wait until that node/);
+  });
+});
+
+describe('logs', () => {
+  test('names the node, and fails if no other pod has a log', async () => {
+    const { lab } = await openOutage('a Deployment', 'before');
+    const { code, text } = await lab.run('logs');
+    expect(code).toBe(1);
+    expect(text).toMatch(names);
+    expect(text).not.toContain('--request-timeout');
+  });
+});

@@ -43,7 +43,9 @@ export async function openNamespaces(): Promise<Namespaces> {
     inNetwork,
     start(name, program, args) {
       const log = openSync(join(directory, `${name}.log`), 'a');
-      const [file = '', ...options] = [...inNetwork, '--mount', '--pid', program, ...args];
+      // Without the fork, nsenter would freeze with a frozen program, and keep the namespaces from ending.
+      const enter = [...inNetwork, '--mount', '--pid', 'setsid', '--fork'];
+      const [file = '', ...options] = [...enter, program, ...args];
       // Inherits nothing that could affect it: no proxies, no kubeconfig.
       const env = { PATH: process.env.PATH };
       spawn(file, options, { env, detached: true, stdio: ['ignore', log, log] }).unref();

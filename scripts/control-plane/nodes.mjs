@@ -65,7 +65,8 @@ export function makeNodes({ count, zones, capacity, nameOf }, kubeletPort, versi
   });
 }
 
-function makeConditions() {
+/** What the kubelet of a healthy node reports. */
+export function makeConditions() {
   const now = new Date().toISOString();
   return [
     ['Ready', 'True', 'KubeletReady', 'kubelet is posting ready status'],

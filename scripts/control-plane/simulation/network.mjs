@@ -15,6 +15,9 @@ import { forward, succeed } from './streams.mjs';
  * @typedef {import('./container.mjs').Container} Container
  */
 
+/** How long the API server tries to reach a machine that is off, in milliseconds. */
+const DIAL_TIMEOUT = 30_000;
+
 /**
  * Answers the API server in the name of every kubelet, at the port that the nodes name: it asks
  * for logs, and runs commands. The gateway to the pods has the same port.
@@ -41,12 +44,17 @@ export async function serveKubelets(directory, port, pods) {
   const server = createSecureServer({ cert, key }, async (request, response) => {
     const { url, what, pod, container } = read(request);
     const earlier = Number(pod?.object.metadata.annotations?.['test.xerv.io/log-lines'] ?? 0);
-    if (what === 'containerLogs' && container)
+    if (pod?.isFrozen) ignore(request.socket);
+    else if (what === 'containerLogs' && container)
       await sendLog(container, earlier, url.searchParams, response);
     else response.writeHead(404).end('Nodes are simulated: they have logs and exec only.\n');
   });
   server.on('upgrade', (request, socket) => {
     const { url, pod, container } = read(request);
+    if (pod?.isFrozen) {
+      ignore(socket);
+      return;
+    }
     if (url.pathname.startsWith('/portForward/')) {
       // Whichever port kubectl asks for, it reaches the API.
       const api = pod?.containers.find(({ spec }) => apiPortOf(spec) !== undefined);
@@ -61,6 +69,15 @@ export async function serveKubelets(directory, port, pods) {
   });
   server.on('connect', createGateway(pods));
   server.listen(port, '127.0.0.1');
+}
+
+/**
+ * A machine that is off refuses nothing, so its callers wait until they give up.
+ * @param {import('node:stream').Duplex} connection
+ */
+function ignore(connection) {
+  connection.on('error', () => {});
+  setTimeout(() => connection.destroy(), DIAL_TIMEOUT).unref();
 }
 
 /**
@@ -180,6 +197,10 @@ export function createGateway(pods, dial = connect) {
     }
     const pod = [...pods.values()].find(({ podIP }) => podIP === host);
     const container = pod?.containers.find(({ spec }) => apiPortOf(spec) === Number(port));
+    if (pod?.isFrozen) {
+      ignore(socket);
+      return;
+    }
     if (!pod || !container?.isRunning) {
       refuse();
       return;
@@ -196,6 +217,11 @@ export function createGateway(pods, dial = connect) {
  */
 function serveApi(pod, container, connection) {
   const server = createServer(async (request, response) => {
+    // The connection may be older than the node's death.
+    if (pod.isFrozen) {
+      ignore(connection);
+      return;
+    }
     const answer =
       container.isRunning && answerAt(pod.containers, container, request, await text(request));
     if (!answer) {

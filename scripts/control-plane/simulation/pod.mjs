@@ -58,6 +58,10 @@ export class Pod {
   #reporting = Promise.resolve();
   #isStopping = false;
   #end = new AbortController();
+  /** Resolves once the pod's node is on. */
+  #nodeIsOn = Promise.resolve();
+  /** @type {(() => void) | undefined} */
+  #turnOn;
 
   /**
    * @param {import('../api.mjs').Client} client
@@ -82,6 +86,25 @@ export class Pod {
 
   get hasEnded() {
     return this.#end.signal.aborted;
+  }
+
+  get isFrozen() {
+    return this.#turnOn !== undefined;
+  }
+
+  /** Its node is off, so the API hears nothing more of the pod, and nothing deletes it. */
+  freeze() {
+    if (this.isFrozen) return;
+    this.#nodeIsOn = new Promise((resolve) => {
+      this.#turnOn = resolve;
+    });
+  }
+
+  /** Its node is back, and the pod goes on where it stopped. */
+  thaw() {
+    this.#turnOn?.();
+    this.#turnOn = undefined;
+    return this.#report();
   }
 
   /** Runs the pod from its start until `end` is called. */
@@ -118,6 +141,7 @@ export class Pod {
     this.#isStopping = true;
     const stopDelay = annotations?.['test.xerv.io/stop-delay'];
     await sleep(stopDelay || this.#does('slow-stop') ? this.#delay(stopDelay) : 50);
+    await this.#nodeIsOn;
     this.end();
     const body = { gracePeriodSeconds: 0, preconditions: { uid } };
     await write(this.client, 'DELETE', this.path, body);
@@ -184,6 +208,7 @@ export class Pod {
   /** Ends the pod when its `activeDeadlineSeconds` are over. @param {number} seconds */
   async #expire(seconds) {
     await this.#pause(seconds * 1000);
+    await this.#nodeIsOn;
     if (isFinal(this.reported)) return;
     this.end();
     const message = 'Pod was active on the node longer than the specified deadline';
@@ -298,6 +323,7 @@ export class Pod {
   /** Reports reach the API one after the other. */
   #report() {
     this.#reporting = this.#reporting.then(async () => {
+      await this.#nodeIsOn;
       if (this.hasEnded) return;
       this.reported = makePodStatus(this);
       const { uid } = this.object.metadata;
@@ -314,6 +340,7 @@ export class Pod {
    * @param {Container} container
    */
   #event(type, reason, message, { spec }) {
+    if (this.isFrozen) return;
     const part = this.object.spec.containers.includes(spec) ? 'containers' : 'initContainers';
     this.record(type, reason, message, `spec.${part}{${spec.name}}`);
   }

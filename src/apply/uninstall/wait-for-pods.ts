@@ -1,3 +1,4 @@
+import { clock } from '../../base/clock.ts';
 import type { Problem } from '../../base/errors.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import { timeWithoutOutages } from '../../cluster/hiccups/patience.ts';
@@ -10,6 +11,7 @@ import {
 import { type Pod, pod } from '../../cluster/objects/objects.ts';
 import type { ApiFailure, ApiResult, ReadApi } from '../../cluster/types.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
+import { describeDeadNode, isOnDeadNode } from '../../release/pods/dead-node.ts';
 import { isLeftover } from '../../release/pods/leftovers.ts';
 import { listPodsOf, uniquePods } from '../../release/pods/running-pods.ts';
 import { describePod } from '../../release/rollout/pod-state.ts';
@@ -31,7 +33,7 @@ const pauseMilliseconds = 300;
 
 /**
  * Waits until all pods of the release are gone, and reports each change.
- * @param timeoutSeconds by default the longest grace period plus a minute
+ * @param timeoutSeconds by default the longest grace period plus a minute, and no time for a pod on a dead node
  */
 export async function* waitForPodsToStop(
   deps: Poller & Pick<ReleaseReader, 'api'>,
@@ -74,6 +76,7 @@ export async function* waitForPodsToStop(
       };
     reportedKey = key;
     if (pods.length === 0) return { kind: 'gone' };
+    if (timeoutSeconds === undefined && pods.every(isOnDeadNode)) break;
   }
   return failure && !signal.aborted
     ? { kind: 'unknown', message: failure.message }
@@ -111,10 +114,11 @@ export function describeStuckPods(
     return { message: 'Could not read whether the pods have stopped.', why: stopped.message };
   const names = stopped.pods.map(({ metadata }) => metadata.name);
   const firstName = names[0] ?? '';
-  const where = stopped.pods.map(
-    ({ metadata, spec }) =>
-      `${metadata.name}${spec.nodeName ? ` on node ${spec.nodeName}` : ''}${metadata.finalizers.length > 0 ? `, held by finalizer ${metadata.finalizers.join(', ')}` : ''}`,
-  );
+  const where = stopped.pods.map((listedPod) => {
+    const { metadata, spec } = listedPod;
+    if (isOnDeadNode(listedPod)) return describeDeadNode(listedPod, clock.now());
+    return `${metadata.name}${spec.nodeName ? ` on node ${spec.nodeName}` : ''}${metadata.finalizers.length > 0 ? `, held by finalizer ${metadata.finalizers.join(', ')}` : ''}`;
+  });
   return {
     message: `${names.join(', ')} ${names.length === 1 ? 'has' : 'have'} not stopped.`,
     why: where.join('; '),

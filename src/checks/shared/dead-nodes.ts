@@ -39,7 +39,9 @@ export function withDeadNodes(
   if (dead.length === 0 || place(nodes.map((one) => (dead.includes(one) ? revived(one) : one))))
     return result;
   const text = `Wait until ${dead.length === 1 ? 'that node is' : 'those nodes are'} back or replaced.`;
-  return withCause(result, describeDeadNodes(dead.map(({ name }) => name)), { text });
+  // A count of the pods that fit would be too low, because it ends at the first that does not.
+  const unplaced = { ...result, message: 'Not every pod has a node that it can use.' };
+  return withCause(unplaced, describeDeadNodes(dead.map(({ name }) => name)), { text });
 }
 
 const revived = (node: NodeFact): NodeFact => ({

@@ -17,11 +17,11 @@ export const makeWayCheck: Check = {
   id: 'XV-304',
   category: 'storage',
   title: 'The old pod makes way for the new pod',
-  why: 'A rolling update starts the new pod while the old one still holds the volume, so each waits for the other forever. The strategy Recreate avoids that: it starts no pod until every old one has stopped. But a pod on a dead node never stops, even if it already has a successor. The check then fails a change that would stop a ready pod, and warns of any other change of the pods.',
+  why: 'A rolling update starts the new pod while the old one still holds the volume, so each waits for the other forever. The strategy Recreate avoids that: it starts no pod until every old one has stopped. But a pod on a dead node never stops, even if it already has a successor. The check then fails a change that would stop that successor, or keep it from starting.',
   fix: 'Remove updateStrategy from the values, and the chart uses Recreate. If a node is dead, wait until it is back, or ask a cluster admin to remove it.',
   reads:
     'updateStrategy as you set it, persistence; the pods of each Deployment that uses Recreate',
-  // The check itself knows whether a ready pod stops.
+  // The check itself knows whether the change does harm.
   nextPod: {
     applies: usesRecreate,
     run: async (input, cluster) => orPass(await judgeRecreates(input, cluster), stopsFirst),
@@ -44,15 +44,19 @@ async function judgeRecreates(input: CheckInput, cluster: ClusterReader): Promis
 }
 
 export function judgeBlockedRecreate(blocked: BlockedRecreate): CheckResult {
-  const { workload, nodes, evidence, stopsReadyPod } = blocked;
+  const { workload, nodes, evidence, stops } = blocked;
   const start = `Deployment ${workload} cannot replace its pods while ${describeDeadNodes(nodes)}.`;
   const details = {
     evidence: [...evidence, 'strategy Recreate: no new pod starts until every old one has stopped'],
     remedies: [{ text: `Wait until the node is back. ${adviseRemovingNode(joinWithAnd(nodes))}` }],
   };
-  return stopsReadyPod
-    ? fail(`${start} It would stop its ready pod, and start none.`, details)
-    : warn(`${start} After this change it starts none, not even by itself.`, details);
+  // The Deployment already waits, so the change does no further harm.
+  if (stops === 'nothing') return warn(start, details);
+  const harm =
+    stops === 'ready'
+      ? 'It would stop its ready pod, and start none.'
+      : 'It would start none, not even the successor that Kubernetes starts by itself.';
+  return fail(`${start} ${harm}`, details);
 }
 
 function judgeStrategy({ given, objects, values }: CheckInput): CheckResult[] {

@@ -69,7 +69,8 @@ export interface BlockedRecreate {
   readonly nodes: readonly string[];
   /** A line for each pod that cannot stop. */
   readonly evidence: readonly string[];
-  readonly stopsReadyPod: boolean;
+  /** What the change would stop: a ready pod, or one that Kubernetes is about to start or replace. */
+  readonly stops: 'ready' | 'unready' | 'nothing';
 }
 
 /**

@@ -25,6 +25,11 @@ export function findBlockedRecreate(
         ? describeDeadNode(pod, now)
         : `Pod ${pod.metadata.name} was evicted, and has not stopped`,
     ),
-    stopsReadyPod: replaced.some(isPodReady),
+    stops: whatStops(replaced),
   };
+}
+
+function whatStops(pods: readonly Pod[]): BlockedRecreate['stops'] {
+  if (pods.some(isPodReady)) return 'ready';
+  return pods.some(({ metadata }) => !metadata.deletionTimestamp) ? 'unready' : 'nothing';
 }

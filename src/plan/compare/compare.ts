@@ -1,5 +1,6 @@
 import { isStalledByLeftovers } from '../../apply/steps/delete-leftovers.ts';
 import { type Step, shownSteps } from '../../apply/steps/step.ts';
+import { clock } from '../../base/clock.ts';
 import type { Finding } from '../../checks/types.ts';
 import { refuseGaps } from '../../cluster/hiccups/complete-reads.ts';
 import { stayingBehind } from '../../cluster/objects/current-objects.ts';
@@ -13,6 +14,7 @@ import {
 import { backendOf, workloadsElsewhere, workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import type { Preview } from '../../release/preview.ts';
+import { warnOfDeadMembers } from '../../release/rollout/causes/dead-node.ts';
 import { findNewHolders } from '../../release/volumes/find-holders.ts';
 import { type Holder, warnOfClaimHooks } from '../../release/volumes/holders.ts';
 import { chooseSteps } from '../steps/choose-steps.ts';
@@ -103,6 +105,10 @@ export async function compareWithLive(
       ...warnOfClaimHooks(
         (effects.runsHelm && input.change.hooks) || [],
         cluster.objects.namespace,
+      ),
+      ...warnOfDeadMembers(
+        cluster.workloads.flatMap(({ pods = [], deleted = [] }) => [...pods, ...deleted]),
+        clock.now(),
       ),
       ...untried,
       ...apiKey.notices,

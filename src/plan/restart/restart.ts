@@ -4,6 +4,7 @@ import { brokenMembers, replaceBrokenPods } from '../../apply/steps/replace-brok
 import { rollsByItself } from '../../apply/steps/restart-pods.ts';
 import { type Step, shownSteps } from '../../apply/steps/step.ts';
 import { deleteEndedTrials } from '../../apply/trial/trial.ts';
+import { clock } from '../../base/clock.ts';
 import { findMeshCutOff, meshPortsCheck } from '../../checks/network/network-policy-mesh.ts';
 import { runChecks } from '../../checks/run.ts';
 import type { Finding } from '../../checks/types.ts';
@@ -18,6 +19,7 @@ import { describeUnreadableRecord } from '../../facts/unreadable.ts';
 import { apiPodsOf } from '../../release/pods/running-pods.ts';
 import { listEndedTrialPods } from '../../release/pods/trial-pods.ts';
 import type { Preview } from '../../release/preview.ts';
+import { warnOfDeadMembers } from '../../release/rollout/causes/dead-node.ts';
 import { expectedSeconds } from '../../release/rollout/expected-seconds.ts';
 import {
   isBelowPartition,
@@ -181,6 +183,10 @@ function writeRestartReview(
     choices: [{ label: 'Revision', text: `${live.revision} stays as it is` }],
     notices: [
       ...secrets.map(describeRegenerated),
+      ...warnOfDeadMembers(
+        restarting.flatMap(({ pods }) => pods),
+        clock.now(),
+      ),
       ...restarting.flatMap(describeUnfinished),
       ...describeUnreadableRecord(manifest.objects),
       ...workloadsElsewhere(manifest.objects).map(

@@ -135,14 +135,14 @@ export function isCurrentPod(workload: WorkloadSnapshot, pod: Pod): boolean {
 
 /**
  * Whether a Deployment goes on without this pod, because it is deleted or outdated. A StatefulSet never
- * does. With Recreate, no pod of the newest revision exists until all older ones have stopped.
+ * does. Recreate keeps every ReplicaSet at zero until all old pods have stopped, and only then makes the new one.
  */
 export function isLeftBehind(workload: WorkloadSnapshot, pod: Pod): boolean {
-  const { kind, live, pods, replicas } = workload;
-  const counts = (one: Pod) => isCurrentPod(workload, one) && !one.metadata.deletionTimestamp;
-  if (kind !== 'Deployment' || counts(pod)) return false;
-  const waitsForOldPods = live?.spec.strategy?.type === 'Recreate' && replicas > 0;
-  return !waitsForOldPods || pods.some((one) => isCurrentPod(workload, one));
+  const { kind, live, replicas, replicaSets } = workload;
+  if (kind !== 'Deployment') return false;
+  if (isCurrentPod(workload, pod) && !pod.metadata.deletionTimestamp) return false;
+  const recreates = live?.spec.strategy?.type === 'Recreate' && replicas > 0;
+  return !recreates || replicaSets.some((set) => wantedReplicas(set) > 0);
 }
 
 /** Whether a pod comes back in its old revision, because it is below its StatefulSet's partition. */

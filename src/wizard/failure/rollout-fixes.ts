@@ -35,9 +35,9 @@ export const isOutOfMemory = ({ cause }: Diagnosis): boolean => cause === 'out-o
 export const awaitsUncordon = (diagnoses: readonly Diagnosis[]): boolean =>
   diagnoses.length > 0 && diagnoses.every((diagnosis) => uncordon in diagnosis);
 
-/** Whether the pods only wait for nodes that do not answer. */
+/** Whether the pods only wait for nodes that do not answer, so that no rollback helps. */
 export const awaitsDeadNode = (diagnoses: readonly Diagnosis[]): boolean =>
-  diagnoses.length > 0 && diagnoses.every((diagnosis) => deadNode in diagnosis);
+  diagnoses.length > 0 && diagnoses.every((one) => deadNode in one && one[deadNode] !== 'rollback');
 
 /** Says when or why to try again, if that is all it takes. */
 export function hintOnRetry(diagnoses: readonly Diagnosis[]): string | undefined {

@@ -1,5 +1,6 @@
 import type { ManualChoice } from '../../facts/check-input.ts';
 import { manualChoicesOf } from '../../plan/status/status-manual-changes.ts';
+import { deadNode } from '../../release/events.ts';
 import { isPending } from '../../release/record/release-state.ts';
 import { onlyEarlierCrashes } from '../../release/rollout/earlier-crash.ts';
 import { faults, isUnderWay, onlyWaits } from '../../release/status/release-status.ts';
@@ -102,6 +103,9 @@ const restartLabel = 'Restart';
 const undoLabel = 'Undo manual changes';
 const keepLabel = 'Keep manual changes';
 const mergeLabel = 'Apply my files';
+
+const needsRestart = ({ diagnoses }: Situation['status']): boolean =>
+  onlyEarlierCrashes(diagnoses) || diagnoses.some((one) => one[deadNode] === 'restart');
 
 const needsRepair = ({ status }: Situation): boolean =>
   status.health === 'failing' && !status.managedBy;
@@ -297,7 +301,7 @@ export const entries: readonly Entry[] = [
   {
     label: restartLabel,
     hint: ({ status }) =>
-      onlyEarlierCrashes(status.diagnoses)
+      needsRestart(status)
         ? 'so that new pods start at once'
         : 'so that the pods read a changed Secret',
     blocked: (situation) => whyNoChange(situation) ?? whyNoPods(situation),
@@ -368,7 +372,7 @@ function inOrder(situation: Situation): readonly Entry[] {
     draftLabel,
     finishLabel,
     mayUndo && suggestedRepair(situation),
-    onlyEarlierCrashes(status.diagnoses) && restartLabel,
+    needsRestart(status) && restartLabel,
   ];
   const first = entries.filter(
     (entry) => labels.includes(entry.label) || repairEntries.includes(entry),

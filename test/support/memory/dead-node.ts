@@ -88,6 +88,12 @@ export function keepListed(api: MemoryApi, pod: Stored): void {
     if (set) pod.metadata.ownerReferences[0].uid = set.metadata.uid;
     else if (owner?.kind === 'ReplicaSet') api.objects.push(owner);
     api.objects.push(pod);
+
+    // A blocked Recreate makes no new ReplicaSet.
+    if (owner && !api.all('Pod').some((one) => one.workload === pod.workload && one !== pod)) {
+      api.objects = api.objects.filter((one) => one.kind !== 'ReplicaSet' || one === owner);
+      owner.spec = { ...owner.spec, replicas: 0 };
+    }
     countReady(api, pod);
   };
 }

@@ -131,6 +131,11 @@ describe('the home screen', () => {
     },
   );
 
+  test('starts on "Restart" if that replaces the pod', async () => {
+    const { lab } = await openOutage('a Deployment', 'before');
+    expect((await lab.wizard([])).last?.cursor).toBe('Restart');
+  });
+
   test('starts on "Try again" once the node has failed a change', async () => {
     const { lab } = await openOutage('Raft', 'after');
     await lab.run(`${change} --confirm=xerv`);
@@ -166,11 +171,11 @@ describe('a change', () => {
     expect((await lab.run(`${change} --yes`)).text).toMatch(/XV-304[\s\S]*evicted, and has not/);
   });
 
-  test.each(commands)('only warns of Recreate if no pod is ready: %s', async (line) => {
+  test.each(commands)('is refused if Recreate would not even replace the pod: %s', async (line) => {
     const { lab } = await openOutage('a Deployment with a volume', 'before');
-    const { code, text } = await lab.run(`${line} --dry-run`);
-    expect(code, text).toBe(0);
-    expect(text).toContain('After this change it starts none');
+    const { code, text } = await lab.run(`${line} --confirm=xerv`);
+    expect(code, text).toBe(3);
+    expect(text).toContain('not even the successor that Kubernetes starts by itself');
   });
 
   test.each(['upgrade --set service.annotations.team=a', `${change} --replicas 0`])(
@@ -188,6 +193,11 @@ describe('a change', () => {
     expect(failed.code, failed.text).toBe(4);
     expect(failed.text).toMatch(/The rollout failed: Node node-0/);
     expect(lab.waited()).toBeLessThan(45);
+    expect((await statusOf(lab)).code).toBe(1);
+    expect((await lab.run('upgrade --log-level error --dry-run')).code, 'does no more harm').toBe(
+      0,
+    );
+    expect((await lab.wizard([])).last?.cursor).toBe('Roll back');
     const undone = await lab.run('rollback --yes');
     expect(undone.code, undone.text).toBe(0);
   });
@@ -232,6 +242,11 @@ describe('a change', () => {
     },
   );
 
+  test.each(commands)('of Raft warns that it cannot finish: %s', async (line) => {
+    const { lab } = await openOutage('Raft', 'after');
+    expect((await lab.run(`${line} --dry-run`)).text).toMatch(/Node node-0 .* cannot finish until/);
+  });
+
   test('says why its automatic rollback has failed, too', async () => {
     const { lab } = await openOutage('Raft', 'after');
     const { code, text } = await lab.run(`${change} --rollback-on-failure --confirm=xerv`);
@@ -245,7 +260,9 @@ describe('a change', () => {
     );
     killNode(lab.api, 'node-0');
     const { text } = await lab.run(`${change} --dry-run`);
-    expect(text).toMatch(/Only 4 of 5 .* Node node-0 does not answer\.[\s\S]*Wait until that node/);
+    expect(text).toMatch(
+      /Not every pod has a node .* Node node-0 does not answer\.[\s\S]*Wait until that node/,
+    );
   });
 });
 
@@ -257,4 +274,15 @@ describe('logs', () => {
     expect(text).toMatch(names);
     expect(text).not.toContain('--request-timeout');
   });
+});
+
+test('an uninstall names the node, and does not wait for its pod', async () => {
+  const { lab, api, dead } = await openOutage('Raft', 'after');
+  api.onRequest = () => {
+    if (!api.objects.includes(dead)) api.objects.push(dead);
+  };
+  const { code, text } = await lab.run('uninstall --confirm=xerv');
+  expect(code, text).toBe(4);
+  expect(text).toMatch(names);
+  expect(lab.waited()).toBeLessThan(5);
 });

@@ -5,7 +5,7 @@ import { adviseRemovingNode, unreachableTaint } from '../../../checks/shared/dea
 import { advise, ownCommand } from '../../../cli/own-command.ts';
 import type { Pod } from '../../../cluster/objects/objects.ts';
 import { tolerates } from '../../../facts/scheduling/nodes.ts';
-import { deadNode, isClusterFault, manualFix } from '../../events.ts';
+import { type Diagnosis, deadNode, isClusterFault, manualFix } from '../../events.ts';
 import { describeDeadNode, isOnDeadNode } from '../../pods/dead-node.ts';
 import { claimsOfPod } from '../pod-state.ts';
 import { isLeftBehind, type Snapshot, type WorkloadSnapshot } from '../snapshot.ts';
@@ -16,7 +16,7 @@ export function findDeadNodes(workload: WorkloadSnapshot, context: CauseContext)
   const lacking = workload.pods.filter((pod) => isOnDeadNode(pod) && !isLeftBehind(workload, pod));
   return lacking.map((pod) => {
     const { name, uid } = pod.metadata;
-    const { outlook, advice, ...wait } = foretell(workload, pod, context);
+    const { outlook, advice = [], helps = 'nothing', ...wait } = foretell(workload, pod, context);
     return {
       key: `${uid}/node`,
       group: `node ${pod.spec.nodeName} ${workload.name}`,
@@ -26,10 +26,10 @@ export function findDeadNodes(workload: WorkloadSnapshot, context: CauseContext)
         object: `Pod ${name}`,
         message: describeDeadNode(pod, context.now),
         evidence: [],
-        next: [outlook, ...advice].join('\n'),
+        next: [outlook, ...advice, adviseRemovingNode(pod.spec.nodeName ?? '')].join('\n'),
         [manualFix]: outlook,
         [isClusterFault]: true,
-        [deadNode]: true,
+        [deadNode]: helps,
       },
     };
   });
@@ -38,35 +38,32 @@ export function findDeadNodes(workload: WorkloadSnapshot, context: CauseContext)
 interface Outlook extends Pick<PossibleCause, 'settles' | 'isTrouble'> {
   /** What Kubernetes does next. */
   readonly outlook: string;
-  readonly advice: readonly string[];
+  readonly advice?: readonly string[];
+  readonly helps?: Diagnosis[typeof deadNode];
 }
 
-function foretell(workload: WorkloadSnapshot, pod: Pod, context: CauseContext): Outlook {
-  const wayOut = adviseRemovingNode(pod.spec.nodeName ?? '');
+function foretell(workload: WorkloadSnapshot, pod: Pod, { target }: CauseContext): Outlook {
   const never = 'Kubernetes replaces the pod only once the node returns or is removed.';
   // A reboot passes within the wait for a trouble.
   if (workload.kind === 'StatefulSet')
-    return { settles: 'blocked', isTrouble: true, outlook: never, advice: [wayOut] };
+    return { settles: 'blocked', isTrouble: true, outlook: never };
   // Recreate has stopped all pods. That outage gets the short wait, because a rollback ends it.
   if (pod.metadata.deletionTimestamp)
-    return { settles: 'blocked', outlook: never, advice: [wayOut] };
+    return { settles: 'blocked', outlook: never, helps: 'rollback' };
 
+  const obstacles = findObstacles(workload, pod);
+  const meanwhile: Pick<Outlook, 'advice' | 'helps'> =
+    obstacles.length > 0 || workload.server || workload.isExtra
+      ? { advice: obstacles }
+      : { advice: [advise('To replace it now', ownCommand(target, 'restart'))], helps: 'restart' };
   const seconds = secondsUntilEviction(pod);
-  const advice = adviseBeforeEviction(workload, pod, context);
-  if (seconds === undefined)
-    return {
-      settles: 'blocked',
-      isTrouble: true,
-      outlook: `The pod tolerates a dead node, so ${never}`,
-      advice: [...advice, wayOut],
-    };
-  return {
-    // The usual five minutes would end just as the successor comes.
-    settles: 'never',
-    isTrouble: true,
-    outlook: `Kubernetes replaces the pod after ${describeLimit(seconds)} without an answer, unless most nodes are down.`,
-    advice: [...advice, wayOut],
-  };
+  if (seconds === undefined) {
+    const outlook = `The pod tolerates a dead node, so ${never}`;
+    return { settles: 'blocked', isTrouble: true, outlook, ...meanwhile };
+  }
+  const outlook = `Kubernetes replaces the pod after ${describeLimit(seconds)} without an answer, unless most nodes are down.`;
+  // The usual five minutes would end just as the successor comes.
+  return { settles: 'never', isTrouble: true, outlook, ...meanwhile };
 }
 
 /** Admission gives every pod 300 s, unless it has a toleration of its own. Undefined means never. */
@@ -75,21 +72,15 @@ function secondsUntilEviction({ spec }: Pod): number | undefined {
   return toleration ? (toleration.tolerationSeconds ?? undefined) : 300;
 }
 
-function adviseBeforeEviction(
-  { live, server, isExtra }: WorkloadSnapshot,
-  pod: Pod,
-  { target }: CauseContext,
-): string[] {
-  const obstacles = [
-    ...(claimsOfPod(pod).length > 0
-      ? ['Its volume may then stay attached to that node for 6 more minutes, or longer.']
-      : []),
-    ...(live?.spec.strategy?.type === 'Recreate'
-      ? ['Do not upgrade or restart meanwhile: no new pod would start until this one has stopped.']
-      : []),
+function findObstacles({ live }: WorkloadSnapshot, pod: Pod): string[] {
+  const volume =
+    'The successor needs a node that can use its volume, which may stay attached for 6 more minutes.';
+  const recreate =
+    'Do not upgrade or restart meanwhile: no new pod would start until this one has stopped.';
+  return [
+    ...(claimsOfPod(pod).length > 0 ? [volume] : []),
+    ...(live?.spec.strategy?.type === 'Recreate' ? [recreate] : []),
   ];
-  if (obstacles.length > 0 || server || isExtra) return obstacles;
-  return [advise('To replace it now', ownCommand(target, 'restart'))];
 }
 
 /** A note for each pod on a dead node that its Deployment does without. */
@@ -102,3 +93,12 @@ export const describeLeftBehind = ({ workloads }: Snapshot, now: number): string
           `${describeDeadNode(pod, now)}.\nThe Deployment replaces that pod, but it stays listed until the node returns or is removed.`,
       ),
   );
+
+/** Warns a review that a StatefulSet cannot complete any rollout. */
+export const warnOfDeadMembers = (pods: readonly Pod[], now: number): string[] =>
+  pods
+    .filter((pod) => isOnDeadNode(pod) && 'controller-revision-hash' in pod.metadata.labels)
+    .map(
+      (pod) =>
+        `${describeDeadNode(pod, now)}. This change cannot finish until that node returns or is removed.`,
+    );

@@ -127,7 +127,7 @@ export function findSchedulingCauses(
         evidence: [oneLine(said), ...answers.map(quoteEvent)],
         next,
         ...(cordonAdvice && { [uncordon]: cordonAdvice }),
-        ...(awaitsDeadNode && { [manualFix]: next, [isClusterFault]: true, [deadNode]: true }),
+        ...(awaitsDeadNode && { [manualFix]: next, [isClusterFault]: true, [deadNode]: 'nothing' }),
       },
     },
   ];

@@ -51,6 +51,13 @@ test('names a dead node without asking it, and prints the other logs', async () 
   });
 });
 
+test('names the node of a log that times out', async () => {
+  const api = { lines: () => ({ next: async () => ({ done: true, value: { kind: 'timeout' } }) }) };
+  const release = { ...releaseOf([makePod('a')], {}), api } as unknown as ReleasePods;
+  const { problems } = await readLogs(release, request, signal);
+  expect(problems).toMatchObject([{ message: expect.stringContaining('from node node-1') }]);
+});
+
 test('prints endless logs as they come, and closes them on abort', async () => {
   let open = 0;
   function* endless() {

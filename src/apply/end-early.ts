@@ -41,7 +41,7 @@ export async function* endEarly(attempt: Attempt, end: EarlyEnd): Ending {
     case 'helm-failed':
       return yield* failInHelm(attempt, end.failure);
     case 'step-failed':
-      if (isDeployed(attempt)) return yield* failAfterHelm(attempt, end.problem);
+      if (isDeployed(attempt)) return yield* failAfterHelm(attempt, end.problem, end.isFinal);
       return yield* failBeforeHelm(attempt, end.problem);
   }
 }
@@ -139,12 +139,12 @@ async function* failAfterTrial(attempt: Attempt, conflict: Conflict): Ending {
 }
 
 /** Undoes nothing, because the release is deployed and only a later step has failed. */
-function failAfterHelm(attempt: Attempt, problem: Problem): Ending {
+function failAfterHelm(attempt: Attempt, problem: Problem, isFinal = false): Ending {
   const { action, target } = attempt.change;
   return concludeFailed(ownsRollout(attempt), {
     message: `The ${action} is not finished: ${problem.message}`,
     state: `Release ${target.release} is deployed.`,
     problems: [problem],
-    next: [`Finish it: ${ownCommand(target, 'upgrade')}`],
+    next: isFinal ? [] : [`Finish it: ${ownCommand(target, 'upgrade')}`],
   });
 }

@@ -33,6 +33,8 @@ export interface SuggestionContext extends QuestionContext {
 export interface ChangeContext extends QuestionContext {
   /** The values of the running release. */
   readonly live: Values | undefined;
+  /** The size of its smallest volume, if that has not grown to what the values ask for. */
+  readonly capacity?: string | undefined;
 }
 
 export interface QuestionOption {

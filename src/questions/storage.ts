@@ -157,10 +157,13 @@ function sizeQuestion({ write, ...parts }: StorageParts): Question {
       plainOption('50Gi', 'production'),
       plainOption('200Gi', 'long logs, many large runs'),
     ],
-    ruledOut: (size, { live }) =>
-      live && parts.when?.(live) && isSmaller(size, parts.read(live) ?? '')
-        ? 'volumes cannot shrink'
-        : undefined,
+    ruledOut: (size, { live, capacity }) => {
+      if (!live || !parts.when?.(live)) return undefined;
+      if (isSmaller(size, capacity ?? parts.read(live) ?? '')) return 'volumes cannot shrink';
+      // Only a claim template can return to the capacity. A PVC must stay above it.
+      const cancels = capacity && !isRaft(live) && !isSmaller(capacity, size);
+      return cancels ? 'a growth cannot be cancelled' : undefined;
+    },
     write: (answer) => {
       if (!quantity.test(answer))
         return reject('That is not a size', 'Use a number with a unit, such as 50Gi');

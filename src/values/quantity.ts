@@ -63,6 +63,9 @@ export function findMissingUnit(
   return { says: `${amount} bytes`, meant: `${number}${unit}` };
 }
 
+export const smallestOf = (sizes: readonly string[]): string | undefined =>
+  sizes.toSorted((a, b) => parseQuantity(a) - parseQuantity(b))[0];
+
 /** Whether the first size is smaller than the second. False if either cannot be parsed. */
 export function isSmaller(a: string, b: string): boolean {
   return parseQuantity(a) < parseQuantity(b);

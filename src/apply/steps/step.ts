@@ -84,6 +84,8 @@ export interface Progress {
   pods?: readonly Pod[];
   /** XERV's own pods, without those of a bundled server or of the user's workloads. */
   xervPods?: readonly Pod[];
+  /** What the wait for the volumes has seen last. It has no size once all have grown. */
+  volumes?: { readonly ungrownSize: string | undefined };
   /** The answer of XERV in each ready pod. */
   xervAnswers?: readonly XervAnswer[];
 }
@@ -141,7 +143,8 @@ export interface FailedLook {
 export type StepEnd =
   /** The step has reported the outcome itself. */
   | { readonly kind: 'concluded'; readonly outcome: Outcome }
-  | { readonly kind: 'step-failed'; readonly problem: Problem }
+  /** With `isFinal`, running the change again cannot finish it. */
+  | { readonly kind: 'step-failed'; readonly problem: Problem; readonly isFinal?: boolean }
   | { readonly kind: 'conflict-after-wait'; readonly conflict: Conflict }
   | { readonly kind: 'helm-failed'; readonly failure: HelmFailure }
   | { readonly kind: 'trial-failed'; readonly diagnoses: readonly Diagnosis[] };

@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { joinWithAnd } from '../../base/text.ts';
 import { foreignClaimNames } from '../../cluster/objects/manifest.ts';
 import { defineRead } from '../../facts/reads.ts';
 import { fail, orPass, warn } from '../results.ts';
@@ -28,10 +29,11 @@ export const terminatingClaims = defineRead({
 export const terminatingClaimsCheck: Check = {
   id: 'XV-312',
   category: 'storage',
-  title: 'No pod mounts a PVC that is being deleted',
-  why: 'Kubernetes keeps a deleted PVC only while a pod mounts it. When that pod stops, the volume is erased, unless its reclaim policy is Retain. So this check fails an upgrade, rollback or restart that may stop the pod. With Retain it warns, because XERV does not find the volume again by itself. `check` only warns.',
-  fix: 'Set the reclaim policy of the PersistentVolume to Retain, which may need a cluster admin. Then follow “When a PVC is being deleted” in docs/volumes.md.',
-  reads: 'the PVCs that the pods mount, and the reclaim policy of their volumes',
+  title: 'The volumes outlast their pods',
+  why: 'Kubernetes keeps a deleted PVC only while a pod mounts it. When that pod stops, the volume is erased, unless its reclaim policy is Retain. So this check fails an upgrade, rollback or restart that may stop the pod. With Retain it warns, because XERV does not find the volume again by itself. `check` only warns. A change also gets a warning if it may stop a pod whose file system has failed to grow, because the next pod may be unable to mount it.',
+  fix: 'Set the reclaim policy of the PersistentVolume to Retain, which may need a cluster admin. Then follow “When a PVC is being deleted” in docs/volumes.md. If a file system has failed to grow, back up its data, and ask a cluster admin to check it.',
+  reads:
+    'the PVCs that the pods mount, and the reclaim policy of their volumes; in a change, also their conditions',
   anyChart: true,
   needsTypedName: 'always',
   applies: ({ current }) => {
@@ -68,6 +70,28 @@ export function judgeTerminating(
       }),
     );
   return orPass(results, 'No PVC is being deleted.');
+}
+
+/**
+ * Warns of the PVCs whose file system has failed to grow, and whose pods may stop. It never fails, because
+ * a repair may need that restart.
+ */
+export function warnOfDamaged(claims: readonly { name: string; error: string }[]): CheckResult[] {
+  if (claims.length === 0) return [];
+  const names = joinWithAnd(claims.map(({ name }) => name));
+  const subject =
+    claims.length === 1 ? `file system of PVC ${names} has` : `file systems of PVCs ${names} have`;
+  return [
+    warn(
+      `The ${subject} failed to grow. If this change stops a pod, the next one may be unable to mount its volume.`,
+      {
+        evidence: claims.slice(0, 1).map(({ error }) => error),
+        remedies: [
+          { text: 'First back up the data, and ask a cluster admin to check the file system.' },
+        ],
+      },
+    ),
+  ];
 }
 
 const describeStop = (claims: readonly TerminatingClaim[]): string =>

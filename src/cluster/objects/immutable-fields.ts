@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { parseQuantity } from '../../values/quantity.ts';
 import { allWorkloadsOf, type ManifestObject, type WorkloadKind } from './manifest.ts';
 import type { PersistentVolumeClaim, Workload } from './objects.ts';
+import { growthOf } from './resizing.ts';
 import { claimNames } from './stateful-set-claims.ts';
 
 /** An immutable field that differs between the live object and the manifest. */
@@ -13,6 +14,8 @@ export interface ImmutableDifference {
   readonly wanted: string;
   /** For a claim template: the PVCs created from it. */
   readonly claims?: readonly string[];
+  /** For a size that the volumes have not reached: what they have. */
+  readonly capacity?: string | undefined;
 }
 
 /**
@@ -105,7 +108,7 @@ function templateDifferences(
           field: `${field}.${path}`,
           live: describe(value),
           wanted: describe(next),
-          claims: claimNames(name, live.metadata.name, live.spec.replicas ?? 1),
+          claims: claimNames(name, live.metadata.name, live.spec.replicas || 1),
         },
       ];
     });
@@ -150,8 +153,9 @@ export function claimDifferences(
   ];
   const className = wanted.spec.storageClassName ?? undefined;
   const modes = [...wanted.spec.accessModes].sort();
+  const resizes = difference(sizeField.slice(1), size, next);
   return [
-    ...(shrinks ? difference('spec.resources.requests.storage', size, next) : []),
+    ...(shrinks ? resizes.map((one) => ({ ...one, capacity: growthOf(live)?.size })) : []),
     ...(className !== undefined && className !== (live.spec.storageClassName ?? className)
       ? difference('spec.storageClassName', live.spec.storageClassName, className)
       : []),

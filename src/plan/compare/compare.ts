@@ -110,6 +110,7 @@ export async function compareWithLive(
         cluster.workloads.flatMap(({ pods = [], deleted = [] }) => [...pods, ...deleted]),
         clock.now(),
       ),
+      ...effects.volumeWarnings,
       ...untried,
       ...apiKey.notices,
       ...outside.notices,
@@ -172,7 +173,7 @@ function toStepsInput(
 function toPreview(
   { change }: CompareInput,
   { workloads, claims, departing }: ClusterState,
-  { objects, disruption, pipelines, apiKey, outside, untried }: Effects,
+  { objects, disruption, pipelines, apiKey, outside, untried, smallClaims }: Effects,
   steps: readonly Step[],
 ): Preview {
   const { action, target, running } = change;
@@ -190,6 +191,7 @@ function toPreview(
     claims: claims.ok ? claims.value : undefined,
     claimsToKeep: keptClaimNames(departing, target.namespace),
     addsMembersFirst: addsMembersFirst(steps),
+    awaited: claims.ok ? smallClaims.map(({ name }) => name) : undefined,
   });
 
   return {

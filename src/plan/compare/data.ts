@@ -1,7 +1,7 @@
 import { isRetained, type TerminatingClaim } from '../../checks/shared/terminating-claims.ts';
 import type { Finding } from '../../checks/types.ts';
 import { allWorkloadsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
-import { fixedSize, type PlannedData } from '../../release/preview.ts';
+import { fixedSize, type PlannedData, staysSmall } from '../../release/preview.ts';
 import {
   type ClaimSize,
   chartClaims,
@@ -26,6 +26,8 @@ export interface DataInput {
   readonly claimsToKeep: readonly string[];
   /** Whether new Raft members start before their StatefulSet gets the new size. */
   readonly addsMembersFirst?: boolean;
+  /** The PVCs whose growth the change waits for. By default, all small ones grow. */
+  readonly awaited?: readonly string[] | undefined;
 }
 
 /**
@@ -33,7 +35,7 @@ export interface DataInput {
  * delete PVCs together with the StatefulSet or with a removed replica.
  */
 export function planData(input: DataInput): PlannedData[] {
-  const { wanted, running, claims, claimsToKeep, addsMembersFirst } = input;
+  const { wanted, running, claims, claimsToKeep, addsMembersFirst, awaited } = input;
   const sizes = wantedSizes(wanted);
   const used = claimsInUse(wanted);
   const usedBefore = claimsInUse(running);
@@ -48,6 +50,11 @@ export function planData(input: DataInput): PlannedData[] {
       message,
     });
     const wantedSize = sizes.get(claim);
+    const isLeftSmall = isSmaller(size, wantedSize ?? size) && awaited?.includes(claim) === false;
+    if (isLeftSmall && !entry[fixedSize]) {
+      const use = describeUse(entry, size, usedBefore.has(claim));
+      return { ...planned('used', `${use}; has not grown to ${wantedSize}`), [staysSmall]: true };
+    }
     if (wantedSize !== undefined)
       return {
         ...planned('used', describeUse(entry, wantedSize, usedBefore.has(claim))),

@@ -28,6 +28,7 @@ import {
 } from '../../release/rollout/snapshot.ts';
 import type { RestartChange } from '../../release/types.ts';
 import { readReleaseClaims } from '../../release/volumes/claims.ts';
+import { fullNotices, measureVolumes, type VolumeUse } from '../../release/volumes/fullness.ts';
 import { type PipelinePlan, planPipelines } from '../compare/pipelines.ts';
 import { openLiveWorkloads, readAsTheyRun } from '../findings/live-input.ts';
 import { checkNextPods } from '../findings/next-pod.ts';
@@ -67,14 +68,28 @@ export async function makeRestartPlan(
   } as const;
   const timeoutSeconds = session.timeoutSeconds ?? expectedSeconds(manifest.objects, true);
 
-  const pipelines = await comparePipelines(session, release, change, signal);
+  const claims = await refuseGaps(session, ({ api }) =>
+    readReleaseClaims(api, target, manifest.objects, signal),
+  );
+  const pods = release.workloads.flatMap((workload) => workload.pods);
+  const [pipelines, volumeUse] = await Promise.all([
+    comparePipelines(session, release, change, signal),
+    measureVolumes(session, target.namespace, pods, claims.ok ? claims.value : [], signal),
+  ]);
   const checked = await checkRestart(shareReads(session.api), release, signal);
   signal.throwIfAborted();
   const restart = typedCommand(target, {}, 'restart');
   const findings = checked.map((finding) => withUpgradeFixes(finding, target, restart));
 
   const steps = await chooseRestartSteps(session, release, pipelines, timeoutSeconds, signal);
-  const terminating = await checkTerminatingClaims(session, release, steps, signal);
+  const terminating = planTerminatingClaims({
+    target,
+    running: manifest.objects,
+    claims,
+    pods: [...pods, ...release.workloads.flatMap(({ leftovers = [] }) => leftovers)],
+    steps,
+    data: [],
+  });
 
   return {
     session,
@@ -91,7 +106,7 @@ export async function makeRestartPlan(
       notes: { editedPipeline: pipelines.edited },
     },
     findings: [...skipFindings(findings, skips), ...skipFindings(terminating.findings, skips)],
-    review: writeRestartReview(release, pipelines),
+    review: writeRestartReview(release, pipelines, volumeUse),
     preview: previewRestart(release, pipelines, steps, terminating.data),
     planAgain: (current) => makeRestartPlan(context, current, skips),
   };
@@ -159,29 +174,16 @@ async function chooseRestartSteps(
   ];
 }
 
-/** Finds the terminating PVCs that would go once the steps stop their pods. */
-async function checkTerminatingClaims(
-  session: Session,
-  { target, live, workloads }: RestartState,
-  steps: readonly Step[],
-  signal: AbortSignal,
-) {
-  const running = live.manifest.objects;
-  const claims = await refuseGaps(session, ({ api }) =>
-    readReleaseClaims(api, target, running, signal),
-  );
-  const pods = workloads.flatMap(({ pods, leftovers = [] }) => [...pods, ...leftovers]);
-  return planTerminatingClaims({ target, running, claims, pods, steps, data: [] });
-}
-
 function writeRestartReview(
   { target, live, restarting, secrets }: RestartState,
   pipelines: PipelinePlan,
+  volumeUse: readonly VolumeUse[],
 ): Review {
   const { manifest } = live;
   return {
     choices: [{ label: 'Revision', text: `${live.revision} stays as it is` }],
     notices: [
+      ...fullNotices({ target, objects: manifest.objects }, volumeUse),
       ...secrets.map(describeRegenerated),
       ...warnOfDeadMembers(
         restarting.flatMap(({ pods }) => pods),

@@ -9,7 +9,7 @@ import {
   type Settings,
   withSwitch,
 } from '../../questions/describe.ts';
-import { fixedSize, type Preview } from '../../release/preview.ts';
+import { fixedSize, type Preview, staysSmall } from '../../release/preview.ts';
 import { wasStopped } from '../../release/record/describe-state.ts';
 import { readRevision } from '../../release/record/working-revisions.ts';
 import type { Change } from '../../release/types.ts';
@@ -188,7 +188,7 @@ function compareSizes(former: Rendered, wanted: Rendered, data: Preview['data'])
   const real = sharesVolumes ? smallest : bySize.find(({ claim }) => formerSizes.has(claim))?.size;
   const before = real || recorded;
   if (!smallest || !after) return { before, after, grows: false };
-  const grows = isSmaller(smallest, after) && !smallestUsed[fixedSize];
+  const grows = isSmaller(smallest, after) && !smallestUsed[fixedSize] && !smallestUsed[staysSmall];
   return { before, after: grows ? after : smallest, grows };
 }
 
@@ -218,8 +218,10 @@ function withAmounts(
 function shorten(
   { values, texts }: Settings,
   { objects }: Rendered,
-  size: string | undefined,
+  volumeSize: string | undefined,
 ): Settings {
+  // Scaled to zero, Raft has no volumes to take the size from.
+  const size = volumeSize ?? (values.dispatch.backend === 'raft' && String(values.storage.size));
   return {
     values,
     texts: {

@@ -12,7 +12,7 @@ import {
   type WizardState,
   withAnswers,
 } from '../state.ts';
-import { readFixedClass } from './fixed-class.ts';
+import { readFixedClass, readUngrownSize } from './live-volumes.ts';
 import { missingAddOns } from './missing-add-ons.ts';
 import type { DecisionOption } from './path.ts';
 
@@ -80,16 +80,23 @@ export async function readRuledOut(
   question: Question,
 ): Promise<(answer: string) => string | undefined> {
   const fixed = await readFixedClass(state, question);
+  const capacity = await readUngrownSize(state, question);
   return (answer) =>
     fixed && !fixed.answers.includes(answer)
       ? 'the class of a volume is fixed'
-      : ruledOut(state, question, answer);
+      : ruledOut(state, question, answer, capacity);
 }
 
 /** Says why an answer cannot work, if the question itself knows. */
-export const ruledOut = (state: WizardState, question: Question, answer: string) =>
+export const ruledOut = (
+  state: WizardState,
+  question: Question,
+  answer: string,
+  capacity?: string,
+) =>
   question.ruledOut?.(answer, {
     values: currentValues(state).values,
     facts: state.cluster?.facts ?? {},
     live: liveValuesOf(state),
+    capacity,
   });

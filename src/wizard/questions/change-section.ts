@@ -14,7 +14,7 @@ import { askWithFollowUps } from './ask.ts';
 import { callersLabel, keyQuestion } from './ask-callers.ts';
 import { askObservability, observabilityTitle, tickedItems } from './ask-observability.ts';
 import { changedQuestions, markIf } from './changed-settings.ts';
-import { readFixedClass } from './fixed-class.ts';
+import { readFixedClass } from './live-volumes.ts';
 import { type Decision, decisionFor, findQuestion, idsOf } from './path.ts';
 import type { Stop } from './walk.ts';
 

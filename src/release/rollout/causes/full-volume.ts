@@ -2,16 +2,14 @@
 
 import { posix } from 'node:path';
 import { withoutFullStop } from '../../../base/text.ts';
-import { requestedSize } from '../../../checks/shared/released-volumes.ts';
 import { advise } from '../../../cli/own-command.ts';
 import type {
   ContainerStatus,
   PersistentVolumeClaim,
   Pod,
 } from '../../../cluster/objects/objects.ts';
-import { hasFixedSize } from '../../../cluster/objects/resizing.ts';
+import { growthOf, hasFixedSize } from '../../../cluster/objects/resizing.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
-import { parseQuantity } from '../../../values/quantity.ts';
 import { type Diagnosis, manualFix, scriptedPaths } from '../../events.ts';
 import { adviseOnValue } from '../name-values.ts';
 import { allContainersOf } from '../pod-state.ts';
@@ -93,9 +91,9 @@ function adviseMoreRoom(
   if (hasFixedSize(claim))
     return byHand('Its provisioner cannot grow it. Free some space on the disk that holds it.');
 
-  const size = requestedSize(claim);
-  if (parseQuantity(size) > parseQuantity(claim.status.capacity.storage ?? size))
-    return byHand(`The PVC asks for ${size}, but its volume has not grown yet.`);
+  const growth = growthOf(claim);
+  if (growth)
+    return byHand(`The PVC asks for ${growth.request}, but its volume has not grown yet.`);
 
   const section = sectionOfClaim(claim, context);
   if (!section)

@@ -4,9 +4,13 @@ import { claims } from '../../facts/reads/claims.ts';
 import { currentWorkload } from '../../facts/reads/workload.ts';
 import { openClusterReader } from '../../facts/reads.ts';
 import type { Question } from '../../questions/question.ts';
+import { dataSizes } from '../../release/volumes/claim-sizes.ts';
+import { readReleaseClaims } from '../../release/volumes/claims.ts';
+import { isSmaller, smallestOf } from '../../values/quantity.ts';
 import { isScripted, liveOf, liveValuesOf, type WizardState } from '../state.ts';
 
 const classIds: readonly QuestionId[] = ['storage-class', 'persistence-class'];
+const sizeIds: readonly QuestionId[] = ['storage-size', 'persistence-size'];
 
 /** The StorageClass of existing volumes, which Kubernetes does not let anyone change. */
 interface FixedClass {
@@ -42,4 +46,24 @@ export async function readFixedClass(
   if (pvc?.phase !== 'Bound' || !pvc.storageClass) return undefined;
   const answers = [question.read(values) ?? '', (template ?? pvc).storageClass];
   return { name: pvc.storageClass, answers };
+}
+
+/** Reads the size of the smallest volume, if that is below the one that a question's live answer asks for. */
+export async function readUngrownSize(
+  state: WizardState,
+  question: Question,
+): Promise<string | undefined> {
+  const live = liveOf(state);
+  const values = liveValuesOf(state);
+  if (!sizeIds.includes(question.id) || !state.cluster || !live || !values) return undefined;
+
+  const { api, target } = state.cluster.session;
+  const { objects } = live.manifest;
+  const read = await readReleaseClaims(api, target, objects, state.context.signal);
+  const data = dataSizes(objects);
+  const sizes = (read.ok ? read.value : []).flatMap(({ name, size }) =>
+    data.has(name) ? size : [],
+  );
+  const smallest = smallestOf(sizes);
+  return smallest && isSmaller(smallest, question.read(values) ?? '') ? smallest : undefined;
 }

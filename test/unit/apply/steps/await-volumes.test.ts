@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import * as z from 'zod/mini';
-import { awaitVolumes } from '../../../../src/apply/steps/grow-volumes.ts';
+import { awaitVolumes } from '../../../../src/apply/steps/await-volumes.ts';
 import type { Attempt } from '../../../../src/apply/steps/step.ts';
 import { Manifest } from '../../../../src/cluster/objects/manifest.ts';
 import { persistentVolumeClaim } from '../../../../src/cluster/objects/objects.ts';
@@ -78,7 +78,7 @@ async function wait(
     progress: {},
   } as unknown as Attempt;
   const events: ReleaseEvent[] = [];
-  const run = awaitVolumes(attempt);
+  const run = awaitVolumes(attempt, [{ name: 'data-xerv-0', wanted: '2Gi', mayRestart: true }]);
   for (;;) {
     const next = await run.next();
     if (next.done) return { end: next.value, events, evicted, seconds: (time - started) / 1000 };

@@ -1,0 +1,273 @@
+import { withoutFullStop } from '../../base/text.ts';
+import { advise, ownCommand } from '../../cli/own-command.ts';
+import { paths } from '../../cluster/api/paths.ts';
+import { type PersistentVolumeClaim, pod as podSchema } from '../../cluster/objects/objects.ts';
+import { type Growth, growthOf, hasFixedSize } from '../../cluster/objects/resizing.ts';
+import type { ReleaseEvent } from '../../release/events.ts';
+import { concludeCancelled, notice } from '../../release/outcome.ts';
+import { oneLine } from '../../release/rollout/causes/possible-cause.ts';
+import { claimsOfPod } from '../../release/rollout/pod-state.ts';
+import { dataSizes, templateClaims } from '../../release/volumes/claim-sizes.ts';
+import { adviseOnGrowth, resizeCommand, type VolumeContext } from '../../release/volumes/growth.ts';
+import { isSmaller } from '../../values/quantity.ts';
+import { poll } from '../poll.ts';
+import { recordReadFailure } from '../read-failure.ts';
+import { readClaims, type SizedClaim } from './grow-volumes.ts';
+import { restartPod } from './restart-pods.ts';
+import {
+  type Attempt,
+  concluded,
+  type StepEnd,
+  type StepResult,
+  stepFailed,
+  unfinished,
+} from './step.ts';
+
+/** A PVC whose volume a change waits for. */
+export interface AwaitedClaim {
+  readonly name: string;
+  readonly wanted: string;
+  /** False for the chart's single PVC, whose pod may be the only one, and for a damaged file system. */
+  readonly mayRestart: boolean;
+}
+
+interface GrowingClaim extends SizedClaim, Pick<AwaitedClaim, 'mayRestart'> {
+  readonly growth: Growth;
+  /** Whether a StatefulSet made it. */
+  readonly isOfMember: boolean;
+}
+
+/**
+ * How long a file system gets to grow while its pod runs. The kubelet looks at the size of a PVC
+ * only every 60 to 90 s (`workerResyncIntervalJitterFactor` in pkg/kubelet).
+ */
+const pendingSeconds = 120;
+/** A PVC counts as stuck if it has made no progress for this long, or for a longer `--timeout`. */
+const stuckSeconds = 180;
+/** A resizer marks a PVC within a second. A volume without one, such as a local disk, never grows. */
+const silentSeconds = 15;
+const pauseMilliseconds = 1000;
+
+/** The facts about each PVC, by name, that the wait remembers from one read to the next. */
+interface ClaimHistory {
+  /** The stages that a PVC has been in, and the time when it reached the newest. */
+  readonly stages: Map<string, { readonly seen: readonly string[]; readonly since: number }>;
+  /** The kinds of failure that the user has seen. */
+  readonly shownErrors: Set<string>;
+  /** The PVCs for which a restart was tried. A second restart would not help. */
+  readonly restarted: Set<string>;
+}
+
+/**
+ * Waits until the volumes have grown. Some drivers grow the file system only when a pod starts, so this
+ * restarts a StatefulSet's pods one at a time. It never restarts the pod of the single PVC, and only a
+ * driver's error fails that growth.
+ */
+export async function* awaitVolumes(
+  attempt: Attempt,
+  awaited: readonly AwaitedClaim[],
+): AsyncGenerator<ReleaseEvent, StepResult> {
+  const { deps, change, signal, progress } = attempt;
+  const ofMembers = new Map(templateClaims(change.manifest.objects));
+  const hasMembers = awaited.some(({ name }) => ofMembers.has(name));
+  // Members that this change has added may have started with the former size.
+  const sizes = new Map(hasMembers ? ofMembers : []);
+  for (const { name, wanted } of awaited) sizes.set(name, wanted);
+  const history: ClaimHistory = { stages: new Map(), shownErrors: new Set(), restarted: new Set() };
+
+  // Each PVC has its own limit: the time without progress.
+  for await (const time of poll(deps, { pauseMilliseconds, limit: Infinity, signal })) {
+    const read = await readClaims(attempt, sizes);
+    if (!read.ok)
+      return hasMembers
+        ? stepFailed(await recordReadFailure(attempt, read.failure, 'read the PVCs'))
+        : unfinished;
+
+    const growing = read.value.filter(isTooSmall).map((one): GrowingClaim => {
+      const { name } = one.claim.metadata;
+      const { mayRestart = true } = awaited.find((other) => other.name === name) ?? {};
+      return { ...one, growth: growthTo(one), mayRestart, isOfMember: ofMembers.has(name) };
+    });
+    progress.volumes = { ungrownSize: growing[0]?.growth.size };
+    if (growing.length === 0) return undefined;
+
+    const final = growing.find(({ growth }) => isFinal(attempt, growth));
+    if (final) return failGrowth(attempt, final);
+    yield* showErrors(growing, history);
+    const end = yield* handleStalledClaims(attempt, growing, history, time);
+    if (end) return end;
+  }
+  return concluded(
+    yield* concludeCancelled({
+      message: 'Stopped waiting; the volumes continue to grow in the cluster.',
+      state: `Release ${change.target.release} is deployed.`,
+      next: [
+        `See the state: ${ownCommand(change.target, 'status')}`,
+        `Finish it: ${ownCommand(change.target, 'upgrade')}`,
+      ],
+    }),
+  );
+}
+
+/** Without a capacity there is no volume yet. It will be created with the requested size. */
+const isTooSmall = ({ claim, wanted }: SizedClaim): boolean =>
+  isSmaller(String(claim.status.capacity.storage), wanted) && !hasFixedSize(claim);
+
+/** Someone may have taken the request back, so a small PVC need not be growing. */
+const growthTo = ({ claim, wanted }: SizedClaim): Growth =>
+  growthOf(claim) ?? {
+    size: String(claim.status.capacity.storage),
+    request: wanted,
+    state: 'growing',
+  };
+
+const hasPods = ({ progress }: Attempt): boolean => progress.xervPods?.length !== 0;
+
+/** Whether no wait can help. */
+const isFinal = (attempt: Attempt, { state }: Growth): boolean =>
+  state === 'refused' || (state === 'needs-offline' && hasPods(attempt));
+
+/**
+ * Restarts the pod of a PVC that waits for a restart, and ends the wait if a PVC is stuck.
+ * It restarts at most one pod, because the other PVCs may have changed by the time that pod is back.
+ */
+async function* handleStalledClaims(
+  attempt: Attempt,
+  claims: readonly GrowingClaim[],
+  history: ClaimHistory,
+  time: number,
+): AsyncGenerator<ReleaseEvent, StepResult> {
+  for (const one of claims) {
+    const { claim, growth, mayRestart } = one;
+    const { name } = claim.metadata;
+    const stalledSeconds = trackStall(history, claim, time) / 1000;
+    const needsRestart = growth.state === 'needs-restart' && stalledSeconds >= pendingSeconds;
+    if (needsRestart && mayRestart && !history.restarted.has(name)) {
+      history.restarted.add(name);
+      const restart = yield* restartPodOfClaim(attempt, name);
+      if (restart.kind === 'failed') return restart.end;
+      if (restart.kind === 'restarted') {
+        // The volume gets the full time again to grow under the new pod.
+        history.stages.delete(name);
+        return undefined;
+      }
+    }
+
+    if (stalledSeconds < patienceFor(attempt, one)) continue;
+    if (one.isOfMember || growth.error) return failGrowth(attempt, one);
+    const advice = adviseOnGrowth(contextOf(attempt), name, growth, hasPods(attempt));
+    yield notice(`${describeUngrown(one)}\n${advice}`, 'warning', 'until-next-change');
+    return unfinished;
+  }
+  return undefined;
+}
+
+/** How many seconds a PVC may go without progress. */
+function patienceFor(attempt: Attempt, { claim, growth, isOfMember }: GrowingClaim): number {
+  const { typedTimeoutSeconds: typed } = attempt.deps;
+  if (isOfMember || growth.error) return Math.max(stuckSeconds, typed ?? 0);
+  if (trueConditionsOf(claim).length === 0) return silentSeconds;
+  if (growth.state !== 'needs-restart') return typed ?? stuckSeconds;
+  return hasPods(attempt) ? Math.min(pendingSeconds, typed ?? Infinity) : 0;
+}
+
+/**
+ * Returns for how many milliseconds a PVC has made no progress. Only a new capacity or a new kind of condition
+ * counts: a driver that retries may word its error differently each time, or return to an earlier condition.
+ */
+function trackStall({ stages }: ClaimHistory, claim: PersistentVolumeClaim, now: number): number {
+  const { name } = claim.metadata;
+  const types = trueConditionsOf(claim).map(({ type }) => type);
+  const stage = JSON.stringify([claim.status.capacity, types.sort()]);
+  const { seen = [], since = now } = stages.get(name) ?? {};
+  if (seen.includes(stage)) return now - since;
+  stages.set(name, { seen: [...seen, stage], since: now });
+  return 0;
+}
+
+const trueConditionsOf = ({ status }: PersistentVolumeClaim) =>
+  status.conditions.filter((condition) => condition.status === 'True');
+
+/** Quotes each kind of error once, because all PVCs usually get the same one. */
+function* showErrors(
+  claims: readonly GrowingClaim[],
+  { shownErrors }: ClaimHistory,
+): Iterable<ReleaseEvent> {
+  for (const { claim, growth } of claims) {
+    if (!growth.error || shownErrors.has(growth.state)) continue;
+    shownErrors.add(growth.state);
+    const text = `The driver has failed to grow PVC ${claim.metadata.name}, and may try again: ${oneLine(growth.error)}`;
+    yield notice(text, 'warning', 'passing');
+  }
+}
+
+type Restart =
+  | { readonly kind: 'restarted' }
+  | { readonly kind: 'no-pod' }
+  | { readonly kind: 'failed'; readonly end: StepEnd };
+
+async function* restartPodOfClaim(
+  attempt: Attempt,
+  claimName: string,
+): AsyncGenerator<ReleaseEvent, Restart> {
+  const pods = await attempt.deps.api.list(paths.pods(attempt.change.target.namespace), podSchema);
+  if (!pods.ok) {
+    const problem = await recordReadFailure(attempt, pods.failure, 'find the pod of a PVC');
+    return { kind: 'failed', end: stepFailed(problem) };
+  }
+  const pod = pods.value.find((candidate) => claimsOfPod(candidate).includes(claimName));
+  if (!pod) return { kind: 'no-pod' };
+  yield notice(`Pod ${pod.metadata.name} restarts, so that the volume of ${claimName} grows.`);
+  const end = yield* restartPod(attempt, pod);
+  // After an abort, the wait for the volumes ends the change.
+  return end && end.kind !== 'unfinished' ? { kind: 'failed', end } : { kind: 'restarted' };
+}
+
+const contextOf = ({ change }: Attempt): VolumeContext => ({
+  target: change.target,
+  objects: change.manifest.objects,
+});
+
+const describeUngrown = ({ claim, growth, wanted }: GrowingClaim): string =>
+  `The volume of PVC ${claim.metadata.name} has not grown from ${growth.size} to ${wanted}.`;
+
+function failGrowth(attempt: Attempt, growing: GrowingClaim): StepEnd {
+  const { claim, growth, isOfMember } = growing;
+  const { name } = claim.metadata;
+  const context = contextOf(attempt);
+  const conditions = trueConditionsOf(claim).map(({ type, message }) =>
+    message ? `${type}: ${oneLine(message)}` : type,
+  );
+  const said = growth.error ? oneLine(growth.error) : conditions.join('; ');
+
+  // The wait has tried the restart.
+  const state = growth.state === 'needs-restart' ? 'growing' : growth.state;
+  const advice = [adviseOnGrowth(context, name, { ...growth, state }, hasPods(attempt))];
+  // A job that repeats these values would fail each time. Kubernetes lets only a claim template return.
+  if (
+    isOfMember &&
+    (state === 'growing' || state === 'failing') &&
+    dataSizes(context.objects).has(name)
+  )
+    advice.push(
+      advise('Or stop waiting for the larger size', resizeCommand(context, name, growth.size)),
+    );
+
+  const problem = {
+    message: describeUngrown(growing),
+    why: said
+      ? `The PVC says: ${withoutFullStop(said)}.`
+      : 'The PVC does not say why: its driver may not be resizing it.',
+    next: advice.join('\n'),
+  };
+  return { kind: 'step-failed', problem, isFinal: isFinal(attempt, growth) };
+}
+
+/** Notes on the summary's row if the volumes are not known to have grown. */
+export function withVolumeSize({ change, progress: { volumes } }: Attempt): Attempt['change'] {
+  const { notes } = change;
+  if (!notes.summary || (volumes && !volumes.ungrownSize)) return change;
+  const ungrown = { size: volumes?.ungrownSize };
+  const summary = notes.summary.map((row) => (row.grows ? { ...row, ungrown } : row));
+  return { ...change, notes: { ...notes, summary } };
+}

@@ -1,0 +1,74 @@
+// Which volumes a change waits for, and what its review says of the others.
+
+import type { AwaitedClaim } from '../../apply/steps/await-volumes.ts';
+import type { Pod } from '../../cluster/objects/objects.ts';
+import { needsRequest } from '../../cluster/objects/resizing.ts';
+import { fixedSize, openGrowth } from '../../release/preview.ts';
+import { claimsOfPod } from '../../release/rollout/pod-state.ts';
+import { dataSizes, templateClaims, wantedSizes } from '../../release/volumes/claim-sizes.ts';
+import type { ReleaseClaim } from '../../release/volumes/claims.ts';
+import { fullNotices, type VolumeUse } from '../../release/volumes/fullness.ts';
+import { growthNotices } from '../../release/volumes/growth.ts';
+import { isSmaller } from '../../values/quantity.ts';
+import type { CompareInput } from './read-cluster.ts';
+
+type Change = CompareInput['change'];
+
+/**
+ * A change waits for the sizes that it sets. It waits for an earlier growth only if it has no other work,
+ * because it then repeats the change that asked for that size.
+ */
+export function findAwaitedClaims(
+  { manifest, live }: Change,
+  claims: readonly ReleaseClaim[],
+  hasOtherWork: boolean,
+): AwaitedClaim[] {
+  const ofMembers = new Map(templateClaims(manifest.objects));
+  const sizes = new Map([...dataSizes(manifest.objects), ...ofMembers]);
+  const recorded = wantedSizes(live?.manifest.objects ?? []);
+
+  return claims.flatMap((claim) => {
+    const { name, size, [openGrowth]: growth } = claim;
+    const wanted = sizes.get(name);
+    if (wanted === undefined || claim[fixedSize] || !isSmaller(size, wanted)) return [];
+    const former = recorded.get(name) ?? wanted;
+    const setsSize =
+      needsRequest(growth?.request ?? size, growth, wanted) ||
+      isSmaller(former, wanted) ||
+      isSmaller(wanted, former);
+    // Without a restart, waiting again for the single PVC only makes sense to report its error.
+    const finishes = !hasOtherWork && (ofMembers.has(name) || growth?.error !== undefined);
+    const mayRestart = ofMembers.has(name) && growth?.state !== 'damaged';
+    return setsSize || finishes ? [{ name, wanted, mayRestart }] : [];
+  });
+}
+
+interface VolumeEffects {
+  readonly smallClaims: readonly AwaitedClaim[];
+  readonly stoppingPods: readonly Pod[];
+  readonly volumeUse: readonly VolumeUse[];
+}
+
+/** Warns of the volumes that the change leaves too small, or nearly full. */
+export function warnOfVolumes(
+  { target, manifest }: Change,
+  claims: readonly ReleaseClaim[],
+  { smallClaims, stoppingPods, volumeUse }: VolumeEffects,
+): string[] {
+  const context = { target, objects: manifest.objects };
+  const staysAsItIs = ({ name }: ReleaseClaim) => !smallClaims.some((one) => one.name === name);
+  // XV-312 says more about a damaged volume whose pod stops.
+  const unmounted = stoppingPods.flatMap(claimsOfPod);
+  const isNamed = (claim: ReleaseClaim) =>
+    claim[openGrowth]?.state === 'damaged' && unmounted.includes(claim.name);
+  return [
+    ...growthNotices(
+      context,
+      claims.filter((claim) => staysAsItIs(claim) && !isNamed(claim)),
+    ),
+    ...fullNotices(
+      context,
+      volumeUse.filter(({ claim }) => staysAsItIs(claim)),
+    ),
+  ];
+}

@@ -137,6 +137,9 @@ describe('a provisioner that gives a PVC no volume', () => {
     ['code = InvalidArgument desc = Volume capabilities not supported', 'storage.accessMode'],
     ['Volume of 1GiB is too small; minimum is 4GiB', 'storage.size'],
     ['InvalidParameterValue: The volume size is invalid for io1 volumes: 1 GiB', 'storage.size'],
+    ['Error 400: Disk size cannot be smaller than 200 GB., invalid', 'storage.size'],
+    ['a volume of 536870912000 bytes is larger than the maximum of 64Gi', 'storage.size'],
+    ['code = InvalidArgument desc = capability at index 0 is not supported', 'storage.accessMode'],
   ])('names the value for "%s"', (why, path) => {
     expect(refuses(why)).toMatchObject({ named: [path], isClusterFault: false, scripted: [] });
   });

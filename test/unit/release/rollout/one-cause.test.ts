@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Finding } from '../../../../src/checks/types.ts';
 import type { ContainerStatus, Event, Pod } from '../../../../src/cluster/objects/objects.ts';
 import { onlyPulls } from '../../../../src/release/rollout/causes/pull.ts';
+import { findPossibleCauses } from '../../../../src/release/rollout/diagnose.ts';
 import { rolloutState } from '../../../../src/release/rollout/rollout-state.ts';
 import type { Snapshot } from '../../../../src/release/rollout/snapshot.ts';
 import { diagnose } from '../../../support/diagnose.ts';
@@ -99,7 +100,8 @@ describe('a PVC that its provisioner refuses', () => {
     isClaimPending: true,
     event: ['data-xerv-0', reason, message],
   });
-  const refuses = moment('ProvisioningFailed', refusal);
+  const quota = 'rpc error: code = ResourceExhausted desc = no room in the pool';
+  const refuses = moment('ProvisioningFailed', quota);
   const waits = moment('ExternalProvisioning');
 
   test('keeps the whole time limit after one early refusal', async () => {
@@ -112,8 +114,56 @@ describe('a PVC that its provisioner refuses', () => {
     const timeline = { 0: refuses, 7: waits, 15: refuses, 22: waits };
     const { news } = await watchTimeline(timeline, { timeoutSeconds: 40 });
     expect(news.filter(({ note }) => note?.isNews)).toMatchObject([
-      { at: 30, note: { diagnosis: { evidence: [`ProvisioningFailed: ${refusal}`] } } },
+      { at: 30, note: { diagnosis: { evidence: [`ProvisioningFailed: ${quota}`] } } },
     ]);
+  });
+
+  const infeasible =
+    'Volume provisioning failed with infeasible error. Retries will be delayed. rpc error: code = InvalidArgument desc = Volume capabilities not supported';
+
+  test('fails after 30 s if the refusal is final', async () => {
+    const timeline = { 0: moment('ProvisioningFailed', infeasible) };
+    const result = await watchTimeline(timeline, { troubleRule: { seconds: 300 } });
+    expect(result).toMatchObject({ kind: 'failing', seconds: 30, warnedAt: [] });
+  });
+
+  const causeAfter = (...events: Event[]) =>
+    findPossibleCauses(snapshotOf(withoutNode(), events), { target, now, failing }).find(
+      ({ diagnosis }) => diagnosis.cause === 'unbound-claim',
+    );
+  const repeated = onClaim('ExternalProvisioning', 'Waiting for a volume to be created', 50);
+
+  test.each([
+    [infeasible, true],
+    ['rpc error: code = InvalidArgument desc = unknown parameter "tier"', true],
+    ['rpc error: code = OutOfRange desc = 20Ti exceeds the limit', true],
+    [refusal, true],
+    ['with StorageClass "no-quota": rpc error: code = InvalidArgument desc = no such type', true],
+    [quota, false],
+    ['rpc error: code = DeadlineExceeded desc = context deadline exceeded', false],
+    ['rpc error: code = InvalidArgument desc = Quota SSD_TOTAL_GB exceeded', false],
+    ['rpc error: code = InvalidArgument desc = dial tcp: i/o timeout', false],
+  ])('behind the routine event, "%s" is final: %s', (said, isFinal) => {
+    expect(causeAfter(onClaim('ProvisioningFailed', said, 15), repeated)).toMatchObject({
+      settles: isFinal ? 'claim' : 'never',
+      isTrouble: !isFinal,
+    });
+  });
+
+  test.each([
+    ['its own try', onClaim('Provisioning', '', 15), 'claim'],
+    ['a new try', onClaim('Provisioning', '', 20), 'never'],
+    ['a milder refusal', onClaim('ProvisioningFailed', quota, 20), 'never'],
+    ['a success', onClaim('ProvisioningSucceeded', '', 20), 'never'],
+  ])('a final refusal and %s', (_, event, settles) => {
+    const final = onClaim('ProvisioningFailed', infeasible, 15);
+    expect(causeAfter(final, event, repeated)?.settles).toBe(settles);
+  });
+
+  test('is not quoted after a success, or for a new PVC of the same name', () => {
+    const ofFormer = { ...refused, involvedObject: { ...refused.involvedObject, uid: 'former' } };
+    expect(causeAfter(refused, onClaim('ProvisioningSucceeded', '', 20))).toBeUndefined();
+    expect(causeAfter(ofFormer)).toBeUndefined();
   });
 });
 

@@ -9,7 +9,7 @@ import { newestRelease, readReleased, releasedFiles, releases } from '../support
  * The keys that are new since the last release, as `kind: key`. Once released, a key stays for ever. So list one
  * here only if scripts should have it; give an internal field a symbol as its key. Empty the list after a release.
  */
-const newKeys: readonly string[] = [];
+const newKeys: readonly string[] = ['status: claims[].usedPercent'];
 
 describeCluster('JSON output', (cluster) => {
   test('has every key of every release, no key that nobody chose, and the same exit codes', async () => {

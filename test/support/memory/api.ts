@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { ApiRequest, Transport } from '../../../src/cluster/api/transport.ts';
+import type { PodCommandResult } from '../../../src/cluster/process/run-in-pod.ts';
 
 /** A Kubernetes object. Tests reach into any of its fields. */
 // biome-ignore lint/suspicious/noExplicitAny: The API server has the schemas, and this store does not.
@@ -47,6 +48,8 @@ export class MemoryApi implements Transport {
   gateway: () => number | false = () => false;
   /** Sees the input of each `kubectl exec`, and can cut its connection. */
   cutsExec: (input: string | undefined) => boolean = () => false;
+  /** Answers `df` in a pod. */
+  df: (pod: string) => PodCommandResult = () => ({ ran: true, exitCode: 0, stdout: '' });
   /** Sees a new pod as admission does, also in a dry run. It may change the pod, or return why it is forbidden. */
   admit: (pod: Stored) => string | undefined = () => undefined;
   /** Completes an object that a request creates, as a controller would. */

@@ -291,6 +291,7 @@ function connectTo(api: MemoryApi, time: { waited: number }): void {
   vi.spyOn(inPod, 'createRunInPod').mockReturnValue(async ({ pod, command, input }) => {
     if (api.gateway()) return { ran: false, why: gatewayWords };
     if (api.cutsExec(input)) return { ran: false, why: 'error: EOF', isHiccup: true };
+    if (command[0] === 'df') return api.df(pod);
     if (command[0] !== 'curl') return { ran: true, exitCode: 0, stdout: '' };
     const request = { method: input ? 'POST' : 'GET', url: command.at(-1)?.replace(/^.*:\d+/, '') };
     const { status, body } = xervIn(api, pod).answer(request, input ?? '');

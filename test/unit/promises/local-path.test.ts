@@ -100,21 +100,8 @@ describe('a volume that cannot grow', () => {
     );
     const { code, text } = await run('upgrade --storage-size 20Gi --yes');
     expect(code, text).toBe(0);
-    expect(text).toContain('the volumes of PVC data-xerv-2 have grown');
+    expect(text).toContain('the volume of PVC data-xerv-2 has grown');
   });
-});
-
-test('a CSI driver that never grows a volume leads to the rollback that gets out', async () => {
-  const { run } = await openLab(withRaft);
-  for (const flags of ['--storage-size 20Gi', '--log-level debug']) {
-    const { code, text } = await run(`upgrade ${flags} --yes`);
-    expect(code, text).toBe(4);
-    expect(text).toMatch(/never grows, roll back to revision 1,.*rollback 1/s);
-  }
-  expect((await run('status')).text).toContain('Grow the volumes');
-
-  expect((await run('rollback 1 --yes')).code).toBe(0);
-  expect((await run('upgrade --log-level debug --yes')).code).toBe(0);
 });
 
 test('the outcome does not say that a volume grew if it cannot read the PVC', async () => {

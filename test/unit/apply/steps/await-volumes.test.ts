@@ -62,7 +62,6 @@ async function wait(
   };
   const deps = {
     api,
-    releases: { history: async () => ({ ok: true, value: undefined }) },
     writes: createWrites(),
     typedTimeoutSeconds,
     now: () => time,

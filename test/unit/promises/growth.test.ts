@@ -1,0 +1,214 @@
+// Every statement about a volume's growth comes from its PVC, and a growth that fails costs no pod.
+import { describe, expect, test } from 'vitest';
+import * as z from 'zod/mini';
+import { persistentVolumeClaim } from '../../../src/cluster/objects/objects.ts';
+import { type Growth, growthOf } from '../../../src/cluster/objects/resizing.ts';
+import { recordedClaim } from '../../support/growth.ts';
+import type { Stored } from '../../support/memory/api.ts';
+import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
+
+test.each<[string, Growth['state'] | undefined, boolean]>([
+  ['grown', undefined, false],
+  ['resizing', 'growing', false],
+  ['pending', 'needs-restart', false],
+  ['at-mount', 'needs-restart', false],
+  ['damaged', 'damaged', true],
+  ['refused', 'refused', true],
+  ['refused-then-lowered', 'growing', false],
+  ['refused-then-resizing', 'growing', false],
+  ['refused-then-pending', 'needs-restart', false],
+  ['cooldown', 'failing', true],
+  ['cooldown-then-lowered', 'failing', true],
+  ['offline', 'needs-offline', true],
+  ['offline-then-pending', 'needs-restart', false],
+])('the recorded PVC %s is %s', (name, state, hasError) => {
+  const growth = growthOf(z.parse(persistentVolumeClaim, recordedClaim(name)));
+  expect([growth?.state, growth?.error !== undefined]).toEqual([state, hasError]);
+});
+
+const backends = [
+  { name: 'Raft', install: `${raft} --storage-size 10Gi`, flag: '--storage-size' },
+  {
+    name: 'one PVC',
+    install: 'install --persistence --persistence-size 10Gi',
+    flag: '--persistence-size',
+  },
+] as const;
+const [members, single] = backends;
+
+const requestOf = (claim: Stored): string => claim.spec.resources.requests.storage;
+const requests = ({ api }: Lab) => [...new Set(api.all('PersistentVolumeClaim').map(requestOf))];
+const evictions = (requested: readonly string[]) =>
+  requested.filter((one) => /^POST pods\//.test(one));
+
+/**
+ * Opens a release whose driver answers each request with a recorded state, or grows the volume.
+ * @param answer names the recording for a request; `silent` leaves the PVC as it is
+ */
+async function openDisks(install: string, answer: (request: string) => string) {
+  const lab = await openLab(install);
+  const requested: string[] = [];
+  lab.api.onRequest = (request) => {
+    requested.push(request);
+    for (const claim of lab.api.all('PersistentVolumeClaim')) {
+      const storage = requestOf(claim);
+      const name = answer(storage);
+      if (storage === claim.status.capacity.storage || name === 'silent') continue;
+      const capacity = name === 'grown' ? { storage } : claim.status.capacity;
+      claim.status = { ...recordedClaim(name).status, capacity, allocatedResources: { storage } };
+    }
+  };
+  return { ...lab, requested };
+}
+
+const upTo64 = (request: string) => (Number.parseInt(request, 10) > 64 ? 'refused' : 'grown');
+
+describe.each(backends)('$name', ({ install, flag }) => {
+  test('a healthy growth is awaited', async () => {
+    const lab: Lab = await openDisks(install, () => (lab.waited() < 80 ? 'pending' : 'grown'));
+    const { code, text } = await lab.run(`upgrade ${flag} 20Gi --yes`);
+    expect(code, text).toBe(0);
+    expect(text).toContain('Volumes grew to 20Gi.');
+  });
+
+  test('a refusal for good ends the wait at once, and a smaller size works', async () => {
+    const lab = await openDisks(install, upTo64);
+    const refused = await lab.run(`upgrade ${flag} 500Gi --yes`);
+    expect([refused.code, lab.waited()], refused.text).toEqual([4, 0]);
+    expect(refused.text).toMatch(
+      new RegExp(`larger than the maximum.*above 10Gi.*${flag} SIZE`, 's'),
+    );
+    expect(refused.text).not.toMatch(/Finish it|Stop XERV/);
+
+    const shrunk = await lab.run(`upgrade ${flag} 5Gi --yes`);
+    expect(shrunk.code).toBe(3);
+    expect(shrunk.text).toMatch(/Choose (?:10Gi or more|more than 10Gi)/);
+    expect(shrunk.text).not.toContain('Leave it at 500Gi');
+
+    const smaller = await lab.run(`upgrade ${flag} 20Gi --yes`);
+    expect([smaller.code, requests(lab)], smaller.text).toEqual([0, ['20Gi']]);
+    expect((await lab.run('status')).text).not.toContain('not grown');
+  });
+
+  test('after a refusal, the wizard rules out only the sizes that Kubernetes does', async () => {
+    const lab = await openDisks(install, upTo64);
+    await lab.run(`upgrade ${flag} 500Gi --yes`);
+    const blocked = await blockedSizes(lab);
+    expect(blocked).toEqual(flag === single.flag ? ['10Gi: a growth cannot be cancelled'] : []);
+  });
+
+  test('a volume that has grown cannot shrink, in a command or in the wizard', async () => {
+    const lab = await openDisks(install, upTo64);
+    await lab.run(`upgrade ${flag} 20Gi --yes`);
+    expect((await lab.run(`upgrade ${flag} 15Gi --yes`)).code).toBe(3);
+    expect(await blockedSizes(lab)).toEqual(['10Gi: volumes cannot shrink']);
+  });
+
+  test.each(['refused', 'cooldown', 'offline'])('%s fails no later change', async (state) => {
+    const lab = await openDisks(install, () => state);
+    const first = await lab.run(`upgrade ${flag} 20Gi --yes`);
+    expect(first.code, first.text).toBe(4);
+    expect(first.text.includes('Stop XERV')).toBe(state === 'offline');
+
+    const status = await lab.run('status');
+    expect(status.code).toBe(0);
+    expect(status.text).toMatch(/not grown from 10Gi to 20Gi: .*rpc error/);
+    expect(JSON.stringify((await lab.wizard([])).last?.panel)).toContain('rpc error');
+
+    const later = await lab.run('upgrade --log-level debug --yes');
+    expect([later.code, lab.waited()], later.text).toEqual([0, 0]);
+    expect(later.text).toMatch(/not grown from 10Gi to 20Gi: .*rpc error/);
+    expect(later.text).not.toMatch(/Volumes grew|10Gi → 20Gi|cannot shrink again/);
+    expect((await lab.run('upgrade --yes')).code, 'only repeats the growth').toBe(3);
+  });
+
+  test('no pod stops for a damaged file system without the typed name', async () => {
+    const lab = await openDisks(install, () => 'damaged');
+    const grown = await lab.run(`upgrade ${flag} 20Gi --yes`);
+    expect([grown.code, evictions(lab.requested)], grown.text).toEqual([4, []]);
+    expect(grown.text).toContain('Do not stop its pod');
+
+    for (const line of ['upgrade --log-level debug', 'restart']) {
+      const { code, text, writes } = await lab.run(`${line} --yes`);
+      expect(code, text).not.toBe(0);
+      expect(writes).toEqual([]);
+      expect(text).toMatch(/failed to grow.*XV-312.*--confirm/s);
+    }
+    const harmless = await lab.run('upgrade --set service.annotations.team=a --yes');
+    expect(harmless.code, harmless.text).toBe(0);
+    expect((await lab.run('restart --confirm=xerv')).code).toBe(0);
+  });
+});
+
+/** Walks from the home screen to the question on the size. */
+async function blockedSizes(lab: Lab) {
+  const { last } = await lab.wizard(({ title = '', options = [] }) =>
+    title.startsWith('How large')
+      ? undefined
+      : (options.find(({ label }) => /^(?:Change settings|Volumes?|Size|.*\bsize)$/i.test(label))
+          ?.label ?? 'enter'),
+  );
+  expect(last?.title).toMatch(/^How large/);
+  return last?.options?.flatMap(({ label, blocked }) => (blocked ? `${label}: ${blocked}` : []));
+}
+
+describe('Raft', () => {
+  test('restarts a member whose driver only needs that', async () => {
+    const lab = await openDisks(members.install, () => 'at-mount');
+    await lab.run('upgrade --storage-size 20Gi --yes');
+    expect(evictions(lab.requested)).toEqual(['POST pods/xerv-0']);
+  });
+
+  test('still quotes a refused request after a rollback, and then lowers it', async () => {
+    const lab = await openDisks(members.install, upTo64);
+    await lab.run('upgrade --storage-size 500Gi --yes');
+    expect((await lab.run('rollback --yes')).code).toBe(0);
+    expect((await lab.run('status')).text).toMatch(/to 500Gi: .*\n.*values no longer ask/);
+    expect((await lab.run('upgrade --storage-size 20Gi --yes')).code).toBe(0);
+    expect(requests(lab)).toEqual(['20Gi']);
+  });
+
+  test('can give up a growth that never ends', async () => {
+    const lab = await openDisks(members.install, () => 'silent');
+    const stuck = await lab.run('upgrade --storage-size 20Gi --yes');
+    expect(stuck.code).toBe(4);
+    expect(stuck.text).toMatch(/stop waiting for the larger size.*--storage-size 10Gi/s);
+    expect((await lab.run('upgrade --log-level debug --yes')).code).toBe(0);
+    expect((await lab.run('upgrade --storage-size 10Gi --yes')).code).toBe(0);
+    expect((await lab.run('upgrade --yes')).code).toBe(0);
+  });
+
+  test('leaves the larger request of an autoresizer alone', async () => {
+    const lab = await openDisks(members.install, (request) =>
+      request === '30Gi' ? 'resizing' : 'grown',
+    );
+    const spec = { resources: { requests: { storage: '30Gi' } } };
+    lab.api.patch('PersistentVolumeClaim', 'data-xerv-0', { spec });
+    await lab.run('upgrade --storage-size 20Gi --yes');
+    expect(requests(lab).sort()).toEqual(['20Gi', '30Gi']);
+  });
+
+  test('shows no row for the size when it stops and starts', async () => {
+    const { run } = await openLab(members.install);
+    for (const replicas of [0, 3])
+      expect((await run(`upgrade --replicas ${replicas} --confirm=xerv`)).text).not.toMatch(
+        /10Gi.* → 10Gi/,
+      );
+  });
+});
+
+test.each([
+  ['at-mount', '', 120, /restart/],
+  ['at-mount', '--timeout 30s', 30, /restart/],
+  ['resizing', '', 180, /describe pvc/],
+  ['silent', '', 15, /describe pvc/],
+])(
+  'the single PVC only warns of %s %s, and keeps its pod',
+  async (state, flags, seconds, advice) => {
+    const lab = await openDisks(single.install, () => state);
+    const { code, text } = await lab.run(`upgrade --persistence-size 20Gi ${flags} --yes`);
+    expect([code, lab.waited(), evictions(lab.requested)], text).toEqual([0, seconds, []]);
+    expect(text).toContain('The volume still has 10Gi, not 20Gi.');
+    expect(text).toMatch(advice);
+  },
+);

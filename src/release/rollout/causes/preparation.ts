@@ -31,6 +31,8 @@ const stillAttached = /Multi-Attach|Waiting for detach/;
 const slowStorage = /timed out|deadline exceeded|list of registered CSI drivers/i;
 /** `mount` finds no program for the type of file system. */
 const lacksMountHelper = /mount\.<type> helper/;
+/** Google's words for a disk that the node's machine type does not support. */
+const wrongDiskType = /disk type cannot be used|features are not compatible/;
 /** The kubelet cannot read a Secret or ConfigMap from the API server. */
 const lacksApiServer = /failed to sync \w+ cache/;
 /** How containerd, CRI-O and Docker report a failure of the network plugin. */
@@ -39,7 +41,8 @@ const lacksAddress = /assign an IP|no (?:available )?IP(?:s| addresses)|range is
 
 /** Failures that do not quote the field behind them. */
 const tellingWords: readonly (readonly [words: RegExp, field: Path])[] = [
-  [/FSGroup/i, ['spec', 'securityContext', 'fsGroup']],
+  // The kubelet names fsGroup in any error of the file system, even for a missing folder.
+  [/FSGroup.*(?:not permitted|permission denied)/is, ['spec', 'securityContext', 'fsGroup']],
   [/seccomp/, ['spec', 'securityContext', 'seccompProfile']],
   [/network-attachment-definition/, ['metadata', 'annotations', 'k8s.v1.cni.cncf.io/networks']],
   [/the given pool/, ['metadata', 'annotations', 'cni.projectcalico.org/ipv4pools']],
@@ -181,6 +184,12 @@ function explainVolume(said: readonly string[], pod: Pod, context: CauseContext)
       ...found,
       why: `${node} probably lacks the program that mounts its volume`,
       task: 'install that program on every node. For NFS, it is in the package nfs-common or nfs-utils',
+    };
+  if (wrongDiskType.test(all))
+    return {
+      ...found,
+      why: `${node} cannot attach this type of disk`,
+      next: 'Use a StorageClass that suits the node’s machine type: newer types, such as C4, need Hyperdisk. An existing PVC keeps its class, so to keep its data, choose other nodes with nodeSelector.',
     };
   if (lacksApiServer.test(said.at(-1) ?? ''))
     return { ...found, task: `check the connection from ${node} to the API server` };

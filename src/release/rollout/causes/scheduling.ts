@@ -16,6 +16,7 @@ import { claimsOfPod } from '../pod-state.ts';
 import { wereCordoned } from '../read-cordons.ts';
 import { hadTaints } from '../read-nodes.ts';
 import { isCurrentPod, readyXervPods, type WorkloadSnapshot } from '../snapshot.ts';
+import { sectionOfClaim } from './claim-values.ts';
 import {
   type CauseContext,
   eventsOf,
@@ -42,14 +43,17 @@ const noNodes = /no nodes available to schedule pods/;
 /** Its words for a PVC that waits for its pod, in a class without a provisioner. */
 const noFreeVolume = /didn't find available persistent volumes to bind/;
 
+/** Its words for nodes whose storage driver reports too little capacity for a new volume. */
+const lacksStorage = /enough free storage/;
+
 /** Its words for the obstacles that one more node of the same kind removes. */
 const lacksRoom = /Insufficient (?:cpu|memory)|pods? anti-affinity/;
 
 /** A new node may remove other obstacles, too. But they may be mistakes, so no outage waits for it. */
 function mayFitNewNode(said: string, { wasUp, snapshot }: CauseContext): boolean {
   const isDown = wasUp && readyXervPods(snapshot).length === 0;
-  const others = isDown ? [] : [/Too many pods|topology spread/, lacksLabels, hadTaints];
-  return [lacksRoom, ...others].some((words) => words.test(said));
+  const others = [/Too many pods|topology spread|max volume count/, lacksLabels, hadTaints];
+  return [lacksRoom, ...(isDown ? [] : others)].some((words) => words.test(said));
 }
 
 /** Whether labels, taints or cordons rule out every node, so that no pod can make room by stopping. */
@@ -174,6 +178,21 @@ function explainVolumeConflict(pod: Pod, { target, snapshot }: CauseContext): Ob
       };
 }
 
+/** Names the size of each volume that the pod still needs. */
+function explainLackOfStorage(pod: Pod, context: CauseContext): Obstacle {
+  const pending = context.snapshot.claims.filter(
+    ({ metadata, status }) =>
+      status.phase === 'Pending' && claimsOfPod(pod).includes(metadata.name),
+  );
+  const sizes = pending.flatMap(({ spec }) => spec.resources.requests.storage ?? []).join(' and ');
+  const section = pending.map((claim) => sectionOfClaim(claim, context)).find(Boolean);
+  return {
+    why: `none has enough free storage for its ${pending.length > 1 ? 'volumes' : 'volume'}${sizes && ` of ${sizes}`}`,
+    next: `Add storage to a node, add a node, or ${section ? `lower ${section}.size` : 'request a smaller volume'}.`,
+    decidingValues: section && [[section, 'size']],
+  };
+}
+
 interface Obstacle extends Pick<PossibleCause, 'decidingValues'> {
   readonly why?: string;
   readonly next: string;
@@ -226,6 +245,11 @@ function expand(field: string, pod: Pod, { snapshot }: CauseContext): Path[] {
  * taints, because most clusters have tainted nodes that were never meant for the pod.
  */
 const lateObstacles: readonly (Obstacle & { readonly words: RegExp })[] = [
+  {
+    words: /max volume count/,
+    why: 'the nodes have as many volumes attached as they may',
+    next: 'Add nodes, or free a node of other pods’ volumes.',
+  },
   {
     words: /didn't match pod anti-affinity/,
     why: 'there are fewer free nodes than replicas that must run apart',
@@ -288,6 +312,7 @@ function findObstacle(said: string, pod: Pod, context: CauseContext): Obstacle {
       next: `Create a PersistentVolume of its class, or free one that is Released. See them all: ${kubectlCommand({ ...target, namespace: '' }, 'get', 'pv')}`,
     };
 
+  if (lacksStorage.test(said)) return explainLackOfStorage(pod, context);
   const late = lateObstacles.find(({ words }) => words.test(said));
   if (late) return late;
   if (hadTaints.test(said)) {

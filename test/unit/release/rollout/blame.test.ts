@@ -73,6 +73,7 @@ describe('a node that cannot prepare a pod', () => {
     ['a PVC without its NFS client', mount('pv-data-xerv-0', noHelper), /nfs-common/],
     ['an NFS share without its client', mount('share', noHelper), /nfs-common/],
     ['a broken disk', mount('pv-models', 'bad superblock'), /storage driver on node-1/],
+    ['a missing folder', mount('pv-models', 'applyFSGroup failed: no such file'), /storage driver/],
     ['a PVC that hangs', hangs('models'), /storage driver/],
     ['an unread Secret', mount('keys', 'failed to sync secret cache'), /API server/],
     ['a full subnet', sandbox('failed to assign an IP address'), /free addresses/],
@@ -97,6 +98,7 @@ describe('a node that cannot prepare a pod', () => {
     [mount('pv-models', 'Multi-Attach error: already used by pod(s) backup'), 'extraVolumes[1]'],
     [mount('keys', 'secret "keys" not found'), 'extraVolumes[2]'],
     [mount('pv-models', 'applyFSGroup failed: permission denied'), 'podSecurityContext.fsGroup'],
+    [mount('pv-models', 'applyFSGroup: operation not permitted'), 'podSecurityContext.fsGroup'],
     [sandbox('cannot load seccomp profile "a.json"'), 'podSecurityContext.seccompProfile'],
     [mount('pv-models', 'volume models has volumeMode Block'), 'extraVolumes[1]'],
     [sandbox('reading pod bandwidth annotations'), expect.stringContaining('egress-bandwidth')],
@@ -106,6 +108,17 @@ describe('a node that cannot prepare a pod', () => {
       named: [path],
       changes: undefined,
       isClusterFault: false,
+    });
+  });
+
+  test.each([
+    'pd-balanced disk type cannot be used by c4-standard-4 machine type',
+    '[pd-standard] features are not compatible for creating instance',
+  ])('advises another class for "%s"', (why) => {
+    expect(meets(makeEvent('xerv-0', 'FailedAttachVolume', why))).toMatchObject({
+      message: expect.stringContaining('node-1 cannot attach this type of disk'),
+      next: expect.stringMatching(/StorageClass.*Hyperdisk/),
+      named: [],
     });
   });
 

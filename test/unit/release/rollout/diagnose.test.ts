@@ -506,6 +506,10 @@ describe('nodes', () => {
     ["0/6 nodes are available: 6 node(s) didn't satisfy plugin(s) [NodeAffinity].", 'nodeSelector'],
     ['0/2 nodes are available: 1 Too many pods, 1 node(s) had untolerated taint(s).', 'Add nodes.'],
     [
+      '0/6 nodes are available: 1 node(s) had untolerated taint(s), 5 node(s) exceed max volume count.',
+      'other pods’ volumes',
+    ],
+    [
       "0/2 nodes are available: 1 node(s) had untolerated taint(s), 1 node(s) didn't match pod topology spread constraints.",
       'ScheduleAnyway',
     ],
@@ -515,6 +519,20 @@ describe('nodes', () => {
     expect(settles).toBe('unschedulable');
     expect(diagnosis.next).toContain(next);
     expect(diagnosis.evidence).toEqual([message]);
+  });
+
+  test('a lack of storage names the size, and no taint', () => {
+    const pod = pending(
+      '0/6 nodes are available: 1 node(s) had untolerated taint(s), 5 node(s) did not have enough free storage.',
+    );
+    const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data-xerv-0' } }];
+    const pods = [{ ...pod, spec: { ...pod.spec, volumes } }];
+    const claims = [makeClaim('data-xerv-0', { phase: 'Pending' })];
+
+    expect(only(makeSnapshot({ pods, claims })).diagnosis).toMatchObject({
+      message: 'xerv-0 fits on no node: none has enough free storage for its volume of 1Gi',
+      next: expect.stringMatching(/^Add storage/),
+    });
   });
 
   describe('taints that the scheduler does not name', () => {

@@ -10,6 +10,7 @@ import {
 import { nodeResources } from '../../facts/scheduling/pods.ts';
 import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
 import { amountText } from '../shared/amounts.ts';
+import { placesOf } from '../shared/lost-volumes.ts';
 import type { Room } from './room.ts';
 
 /** Says why a pod fits on no node, in the scheduler's words. */
@@ -20,11 +21,10 @@ export function evidenceOf(
 ): readonly string[] {
   const why = reasons.map(([reason, count]) => `${count} ${reason}`).join(', ');
   const isBound = reasons.some(([reason]) => reason === volumeConflict);
-  const bound = [...volumes].flatMap(([claim, { zones, hosts }]) =>
-    [...zones, ...hosts].length > 0
-      ? [`volume of PVC ${claim}: can only be used in ${[...zones, ...hosts].join(' or ')}`]
-      : [],
-  );
+  const bound = [...volumes].flatMap(([claim, volume]) => {
+    const places = placesOf(volume).places.join(' or ');
+    return places ? [`volume of PVC ${claim}: can only be used in ${places}`] : [];
+  });
   const selector = labelPairs(workload.pod.nodeSelector).join(',');
   const isSelective =
     selector !== '' && !seen.some((node) => hasRequiredLabels(node, workload.pod));

@@ -12,7 +12,7 @@ import {
 } from '../../facts/scheduling/place.ts';
 import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
 import { findCordoned } from '../shared/cordons.ts';
-import { type LostVolume, lostVolume } from '../shared/lost-volumes.ts';
+import { type LostVolume, placesOf } from '../shared/lost-volumes.ts';
 import { newClaims } from '../storage/claims.ts';
 import { needsOneMore, type Rollouts, rolloutsOf } from './rollouts.ts';
 
@@ -62,7 +62,7 @@ function findLostVolumes({ seen, total }: Nodes, volumes: Room['volumes']): read
   if (total === 0 || seen.length < total) return [];
   return [...volumes]
     .filter(([, volume]) => !seen.some((node) => canUse(node, volume)))
-    .map(([claim, volume]) => lostVolume(claim, volume));
+    .map(([claim, volume]) => ({ claim, ...placesOf(volume) }));
 }
 
 /** Simulates scheduling. Returns the first workload that does not fit, if there is one. */

@@ -9,7 +9,7 @@ import type { ApiResult, ReadApi } from '../../cluster/types.ts';
 import { defineRead, unwrap, type ValueOf } from '../reads.ts';
 import type { VolumeTopology } from '../scheduling/place.ts';
 import { names } from './common-schemas.ts';
-import { hostKey, valuesOfTerms, zoneKey } from './topology-terms.ts';
+import { hostKey, otherLabelsOfTerms, valuesOfTerms, zoneKey } from './topology-terms.ts';
 
 /** The PVCs of the release: those with our labels, or with a name that our pods mount. */
 const schema = z.array(
@@ -27,6 +27,8 @@ const schema = z.array(
      * unknown.
      */
     hosts: z.nullable(names),
+    /** Other node labels that its volume needs, each with the values that it allows. */
+    labels: z.optional(z.record(z.string(), names)),
   }),
 );
 
@@ -63,7 +65,10 @@ export const claims = defineRead({
 /** Where the volume of each PVC can be used. What could not be read counts as anywhere. */
 export const placesByClaim = (found: ValueOf<typeof claims> = []): Map<string, VolumeTopology> =>
   new Map(
-    found.map(({ name, zones, hosts }) => [name, { zones: zones ?? [], hosts: hosts ?? [] }]),
+    found.map(({ name, zones, hosts, labels }) => [
+      name,
+      { zones: zones ?? [], hosts: hosts ?? [], ...(labels && { labels }) },
+    ]),
   );
 
 const readVolume = (api: ReadApi, name: string) => api.get(paths.volume(name), persistentVolume);
@@ -74,10 +79,14 @@ function topologyOf(volume: ApiResult<Volume>) {
 }
 
 /** Where the volume can be used. */
-export const volumeTopologies = (volume: Volume) => ({
-  zones: volumeZones(volume),
-  hosts: volumeHosts(volume),
-});
+export function volumeTopologies(volume: Volume) {
+  const labels = otherLabelsOfTerms(termsOf(volume));
+  return {
+    zones: volumeZones(volume),
+    hosts: volumeHosts(volume),
+    ...(Object.keys(labels).length > 0 && { labels }),
+  };
+}
 
 /** Zones that can use the volume; empty for any zone. */
 export function volumeZones(volume: Volume): string[] {

@@ -18,6 +18,8 @@ export interface VolumeTopology {
   readonly zones: readonly string[];
   /** Values of the label kubernetes.io/hostname. */
   readonly hosts: readonly string[];
+  /** Other labels that a node needs, each with the values that it may have. */
+  readonly labels?: Readonly<Record<string, readonly string[]>>;
 }
 
 export interface PlaceOptions {
@@ -158,14 +160,20 @@ export const repellingPods = (
  * Whether the node is where the volume can be mounted. Its zone has a label of Kubernetes and one of the
  * volume's driver, and they may differ: AKS without zones has `0` and an empty one.
  */
-export const canUse = ({ labels }: NodeFact, { zones, hosts }: VolumeTopology): boolean =>
+export const canUse = (
+  { labels }: NodeFact,
+  { zones, hosts, labels: needed = {} }: VolumeTopology,
+): boolean =>
   (zones.length === 0 ||
     Object.entries(labels).some(([key, value]) => zoneKey.test(key) && zones.includes(value))) &&
-  (hosts.length === 0 || hosts.includes(labels[hostLabel] ?? ''));
+  (hosts.length === 0 || hosts.includes(labels[hostLabel] ?? '')) &&
+  Object.entries(needed).every(([key, values]) => values.some((value) => value === labels[key]));
 
 const choicesOf = (volumes: readonly VolumeTopology[]): number =>
   Math.min(
-    ...volumes.flatMap(({ zones, hosts }) => [zones.length || Infinity, hosts.length || Infinity]),
+    ...volumes
+      .flatMap(({ zones, hosts, labels = {} }) => [zones, hosts, ...Object.values(labels)])
+      .map(({ length }) => length || Infinity),
   );
 
 /** The nodes of the same topology domain: those with the same value of the label. */

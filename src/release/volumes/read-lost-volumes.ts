@@ -1,5 +1,5 @@
 import { isUnreachable } from '../../checks/shared/dead-nodes.ts';
-import { type LostVolume, lostVolume } from '../../checks/shared/lost-volumes.ts';
+import { type LostVolume, placesOf } from '../../checks/shared/lost-volumes.ts';
 import { byLabels, paths } from '../../cluster/api/paths.ts';
 import {
   conditionOf,
@@ -51,9 +51,9 @@ export async function readLostVolumes(
       );
       if (!volume.ok) return [];
 
-      const places = volumeTopologies(volume.value);
+      const where = placesOf(volumeTopologies(volume.value));
       const terms = termsOf(volume.value);
-      if (terms.length === 0 || places.zones.length + places.hosts.length === 0) return [];
+      if (terms.length === 0 || where.places.length === 0) return [];
 
       const pages = await Promise.all(
         terms.map((matchExpressions) => {
@@ -65,7 +65,7 @@ export async function readLostVolumes(
       const nodes = pages.flatMap((page) => (page.ok ? page.value.items : []));
       if (!nodes.every(({ spec }) => isUnreachable(spec.taints))) return [];
       const deadNodes = [...new Set(nodes.map(({ metadata }) => metadata.name))];
-      return [{ ...lostVolume(name, places), ...(deadNodes.length > 0 && { deadNodes }) }];
+      return [{ claim: name, ...where, ...(deadNodes.length > 0 && { deadNodes }) }];
     }),
   );
   return read.flat();

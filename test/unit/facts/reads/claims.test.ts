@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { volumeZones } from '../../../../src/facts/reads/claims.ts';
+import { volumeTopologies, volumeZones } from '../../../../src/facts/reads/claims.ts';
 
 describe('the zones of a volume', () => {
   const metadata = { name: 'pv', labels: {}, annotations: {}, ownerReferences: [], finalizers: [] };
@@ -23,6 +23,15 @@ describe('the zones of a volume', () => {
     expect(zones(term('topology.gke.io/zone', 'a'), term('kubernetes.io/hostname', 'n'))).toEqual(
       [],
     );
+  });
+
+  test('imply the region, whose old label the nodes may lack', () => {
+    const matchExpressions = ['zone', 'region'].flatMap(
+      (key) => term(`failure-domain.beta.kubernetes.io/${key}`, 'a').matchExpressions,
+    );
+    const required = { nodeSelectorTerms: [{ matchExpressions, matchFields: [] }] };
+    const spec = { accessModes: [], capacity: {}, nodeAffinity: { required } };
+    expect(volumeTopologies({ metadata, spec })).toEqual({ zones: ['a'], hosts: [] });
   });
 
   test('come from its label otherwise, or are empty', () => {

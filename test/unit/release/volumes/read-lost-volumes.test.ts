@@ -39,3 +39,14 @@ test('a volume is lost only if no node has the label of its zone', async () => {
     { claim: 'data-xerv-0', boundTo: 'zone', places: ['a'] },
   ]);
 });
+
+test.each([
+  ['topology.topolvm.io/node', 'node', 'a'],
+  ['openebs.io/nodename', 'node', 'a'],
+  ['csi.hetzner.cloud/location', 'zone', 'csi.hetzner.cloud/location=a'],
+])('a volume can be lost with a driver’s own key, %s', async (key, boundTo, place) => {
+  expect(await find(key, 'a', { [key]: 'a' })).toEqual([]);
+  expect(await find(key, 'a', { [key]: 'b' })).toEqual([
+    { claim: 'data-xerv-0', boundTo, places: [place] },
+  ]);
+});

@@ -55,7 +55,7 @@ const fates: Readonly<Record<PlannedData['fate'], string>> = {
   used: 'already there, with data',
   kept: 'no longer used; the data is kept',
   untouched: 'your own, untouched',
-  deleted: 'DELETED with all data',
+  deleted: 'DELETED, the data is lost',
 };
 
 /** Returns one text for all volumes of the same size and fate. It names the deleted ones. */

@@ -11,7 +11,7 @@ import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
 import { nameSkipped } from '../../release/record/skipped-revisions.ts';
 import type { PlannedFile } from '../../release/types.ts';
-import { nameClaim, namespaceEnding } from '../../release/volumes/claims.ts';
+import { mayKeepFiles, nameClaim, namespaceEnding } from '../../release/volumes/claims.ts';
 import {
   adviseDeletion,
   type Holder,
@@ -291,7 +291,7 @@ export function nextSteps(
   pipelineFile?: string,
 ): string[] {
   if (choices.deleteData)
-    return [...retainedSteps(plan), ...deletionSteps(plan, sortHolders(plan, true).staying)];
+    return [...erasingSteps(plan), ...deletionSteps(plan, sortHolders(plan, true).staying)];
   const { withData, empty } = keptClaims(plan.namespaceEnds ? { claims: [] } : plan);
   const retained = doomedClaims(plan).flatMap((claim) => (isRetained(claim) ? claim.volume : []));
   const unbound = empty.flatMap(({ name, heldBy }) => (heldBy ? [] : name));
@@ -340,19 +340,26 @@ const retainedVolumes = (plan: UninstallPlan) =>
 const releasedVolumes = (plan: UninstallPlan): string[] =>
   retainedVolumes(plan).flatMap(({ name, isOfRelease }) => (isOfRelease ? [] : name));
 
-/** The user erases retained volumes, because Retain is meant to require a second step before data is lost. */
-function retainedSteps(plan: UninstallPlan): string[] {
-  const volumes = retainedVolumes(plan);
-  if (volumes.length === 0) return [];
-  const volumeNames = volumes.map(({ name }) => name);
-  const provisioned = volumes.flatMap(({ name, isProvisioned, isOfRelease }) =>
-    isProvisioned && !isOfRelease ? [name] : [],
+/**
+ * Says how to erase the data that outlives its PVC. The user erases retained volumes, because Retain is
+ * meant to require a second step before data is lost.
+ */
+function erasingSteps(plan: UninstallPlan): string[] {
+  const retained = retainedVolumes(plan);
+  const provisioned = retained.filter((volume) => volume.isProvisioned && !volume.isOfRelease);
+  const manual = ownClaims(plan).flatMap(({ volume }) =>
+    volume.kind === 'known' &&
+    (volume[mayKeepFiles] || (retained.includes(volume) && !provisioned.includes(volume)))
+      ? volume.name
+      : [],
   );
-  const manual = volumeNames.filter((name) => !provisioned.includes(name));
+
+  const goal = provisioned.some((volume) => volume[mayKeepFiles])
+    ? 'Delete the volumes'
+    : 'Erase the data for good';
+  const erase = eraseVolumes(provisioned.map(({ name }) => name));
   return [
-    ...(provisioned.length > 0
-      ? [`Erase the data for good: ${onCluster(plan.target, eraseVolumes(provisioned))}`]
-      : []),
+    ...(provisioned.length > 0 ? [`${goal}: ${onCluster(plan.target, erase)}`] : []),
     ...(manual.length > 0
       ? [`To erase the data, delete the files of ${manual.join(', ')} on the storage itself.`]
       : []),

@@ -54,7 +54,7 @@ export function judgeTerminating(
 
   const results: CheckResult[] = [];
   if (erased.length > 0)
-    results.push(fail(`${describeStop(erased)} That erases the data.`, detailsOf(erased)));
+    results.push(fail(`${describeStop(erased)} The data is then lost.`, detailsOf(erased)));
   if (retained.length > 0)
     results.push(
       warn(

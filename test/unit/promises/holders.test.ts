@@ -204,7 +204,7 @@ test.each([
     await save([withReplicas(1)]);
     const { text, writes } = await run('upgrade -f extra.json --yes');
     expect(writes).toEqual([]);
-    expect(text).toContain(`DELETED with all data (${lost})`);
+    expect(text).toContain(`DELETED, the data is lost (${lost})`);
 
     await save([withReplicas(1, 'Retain')]);
     await succeed('upgrade -f extra.json --yes');

@@ -43,7 +43,7 @@ describe.each(['restart', 'rollback', 'upgrade --log-level warn'])('%s', (comman
     const { run } = await openDeleted();
     const { code, text, writes } = await run(`${command} ${skip} --yes`);
     expect({ code, writes }).toEqual({ code: 2, writes: [] });
-    expect(text).toContain('DELETED with all data (xerv-data)');
+    expect(text).toContain('DELETED, the data is lost (xerv-data)');
   });
 
   test('warns with Retain, and needs the name', async () => {

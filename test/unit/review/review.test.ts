@@ -57,7 +57,7 @@ test('the wizard’s review shows failures, then the table, then the warnings, a
     'Secret/1, Secret/2, Secret/3, Secret/4, 2 more in the details',
     'values.yaml',
     '',
-    '1 volume of 1Gi: DELETED with all data (data-0)',
+    '1 volume of 1Gi: DELETED, the data is lost (data-0)',
     ...['a notice', 'about XV-1 (XV-1)', 'about XV-2 (XV-2)', 'about XV-3 (XV-3)'],
     ...['about XV-4 (XV-4)', 'about XV-5 (XV-5)'],
   ]);

@@ -186,6 +186,23 @@ describe('what happens to it', () => {
     expect(releaseClaimsOf(claims, undefined, { volumes })[0]?.onDelete).toBe(expected);
   });
 
+  test.each([
+    ['efs.csi.aws.com', {}, true],
+    ['cluster.local/nfs-subdir-external-provisioner', {}, true],
+    ['example.com/shares', { nfs: { server: 'files', path: '/a' } }, true],
+    ['csi.juicefs.com', {}, false],
+  ])('its files may outlive a volume of %s with %j: %s', (provisioner, source, mayStay) => {
+    const claims = [makeClaim('data-xerv-0', { metadata: owned('xerv') })];
+    const name = 'pv-data-xerv-0';
+    const volume = z.parse(persistentVolume, {
+      metadata: { name, annotations: { 'pv.kubernetes.io/provisioned-by': provisioner } },
+      spec: { persistentVolumeReclaimPolicy: 'Delete', ...source },
+    });
+
+    const [found] = releaseClaimsOf(claims, undefined, { volumes: new Map([[name, volume]]) });
+    expect(found?.onDelete).toMatch(mayStay ? /files may stay/ : /is erased/);
+  });
+
   test('which pods mount it', () => {
     const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data-xerv-0' } }];
     const pods = [makePod('backup', { spec: { volumes } }), makePod('other')];

@@ -3,7 +3,7 @@ import { keySourceOf, refuseKey } from './auth.mjs';
 import { Container } from './container.mjs';
 import { loadPipeline, readPipeline, validatePipeline, validatesPipeline } from './pipeline.mjs';
 import { isFinal, isRestarted, makePodStatus } from './pod-status.mjs';
-import { finishGrowth } from './volumes.mjs';
+import { mountVolumes } from './volumes.mjs';
 import { createRecorder, write } from './write.mjs';
 
 /** @typedef {import('./container.mjs').Ending} Ending */
@@ -112,7 +112,7 @@ export class Pod {
     const { activeDeadlineSeconds } = this.object.spec;
     if (activeDeadlineSeconds) this.#expire(activeDeadlineSeconds);
     await this.#report();
-    await finishGrowth(this.client, this.object);
+    await this.#mountVolumes();
     podCount += 1;
     this.podIP = `10.244.${(podCount >> 8) % 256}.${podCount % 256}`;
     for (const container of this.initContainers) {
@@ -230,6 +230,16 @@ export class Pod {
     }
     container.status.ready = true;
     await this.#report();
+  }
+
+  /** Waits until no damaged file system keeps the pod from starting. */
+  async #mountVolumes() {
+    for (;;) {
+      const failure = await mountVolumes(this.client, this.object);
+      if (!failure) return;
+      if (!this.isFrozen) this.record('Warning', 'FailedMount', failure);
+      await this.#pause(RETRY);
+    }
   }
 
   /** Waits until the Secret with the release's pipeline exists. @param {Container} container */

@@ -30,7 +30,7 @@ export const terminatingClaimsCheck: Check = {
   id: 'XV-312',
   category: 'storage',
   title: 'The volumes outlast their pods',
-  why: 'Kubernetes keeps a deleted PVC only while a pod mounts it. When that pod stops, the volume is erased, unless its reclaim policy is Retain. So this check fails an upgrade, rollback or restart that may stop the pod. With Retain it warns, because XERV does not find the volume again by itself. `check` only warns. A change also gets a warning if it may stop a pod whose file system has failed to grow, because the next pod may be unable to mount it.',
+  why: 'Kubernetes keeps a deleted PVC only while a pod mounts it. When that pod stops, the volume is deleted, unless its reclaim policy is Retain. So this check fails an upgrade, rollback or restart that may stop the pod. With Retain it warns, because XERV does not find the volume again by itself. `check` only warns. A change also gets a warning if it may stop a pod whose file system has failed to grow, because the next pod may be unable to mount it.',
   fix: 'Set the reclaim policy of the PersistentVolume to Retain, which may need a cluster admin. Then follow “When a PVC is being deleted” in docs/volumes.md. If a file system has failed to grow, back up its data, and ask a cluster admin to check it.',
   reads:
     'the PVCs that the pods mount, and the reclaim policy of their volumes; in a change, also their conditions',

@@ -146,5 +146,6 @@ function failAfterHelm(attempt: Attempt, problem: Problem, isFinal = false): End
     state: `Release ${target.release} is deployed.`,
     problems: [problem],
     next: isFinal ? [] : [`Finish it: ${ownCommand(target, 'upgrade')}`],
+    ...(isFinal && { brief: { needsOtherValues: true } }),
   });
 }

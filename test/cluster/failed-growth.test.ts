@@ -66,7 +66,7 @@ describeCluster('a volume that fails to grow', (cluster) => {
     );
 
     expect(result).toEqual({ outcome: 'failed', exitCode: 4 });
-    expect(JSON.stringify(events)).toContain('Do not stop its pod');
+    expect(JSON.stringify(events)).toContain('Do not stop a pod');
     for (const command of [['restart'], ['upgrade', '--log-level', 'debug']]) {
       const { code, stdout, stderr } = await place.run([...command, '--yes']);
       expect(code, stdout).toBe(2);

@@ -8,7 +8,12 @@ import { concludeCancelled, notice } from '../../release/outcome.ts';
 import { oneLine } from '../../release/rollout/causes/possible-cause.ts';
 import { claimsOfPod } from '../../release/rollout/pod-state.ts';
 import { dataSizes, templateClaims } from '../../release/volumes/claim-sizes.ts';
-import { adviseOnGrowth, resizeCommand, type VolumeContext } from '../../release/volumes/growth.ts';
+import {
+  adviseOnGrowth,
+  keepPod,
+  resizeCommand,
+  type VolumeContext,
+} from '../../release/volumes/growth.ts';
 import { isSmaller } from '../../values/quantity.ts';
 import { poll } from '../poll.ts';
 import { recordReadFailure } from '../read-failure.ts';
@@ -92,7 +97,7 @@ export async function* awaitVolumes(
     if (growing.length === 0) return undefined;
 
     const final = growing.find(({ growth }) => isFinal(attempt, growth));
-    if (final) return failGrowth(attempt, final);
+    if (final) return yield* giveUp(attempt, final);
     yield* showErrors(growing, history);
     const end = yield* handleStalledClaims(attempt, growing, history, time);
     if (end) return end;
@@ -125,7 +130,7 @@ const hasPods = ({ progress }: Attempt): boolean => progress.xervPods?.length !=
 
 /** Whether no wait can help. */
 const isFinal = (attempt: Attempt, { state }: Growth): boolean =>
-  state === 'refused' || (state === 'needs-offline' && hasPods(attempt));
+  state === 'refused' || state === 'looping' || (state === 'needs-offline' && hasPods(attempt));
 
 /**
  * Restarts the pod of a PVC that waits for a restart, and ends the wait if a PVC is stuck.
@@ -153,11 +158,7 @@ async function* handleStalledClaims(
       }
     }
 
-    if (stalledSeconds < patienceFor(attempt, one)) continue;
-    if (one.isOfMember || growth.error) return failGrowth(attempt, one);
-    const advice = adviseOnGrowth(contextOf(attempt), name, growth, hasPods(attempt));
-    yield notice(`${describeUngrown(one)}\n${advice}`, 'warning', 'until-next-change');
-    return unfinished;
+    if (stalledSeconds >= patienceFor(attempt, one)) return yield* giveUp(attempt, one);
   }
   return undefined;
 }
@@ -177,7 +178,10 @@ function patienceFor(attempt: Attempt, { claim, growth, isOfMember }: GrowingCla
  */
 function trackStall({ stages }: ClaimHistory, claim: PersistentVolumeClaim, now: number): number {
   const { name } = claim.metadata;
-  const types = trueConditionsOf(claim).map(({ type }) => type);
+  // The kubelet's answer must not put off the restart that it asks for.
+  const types = trueConditionsOf(claim).flatMap(({ type }) =>
+    type === 'NodeResizeError' ? [] : type,
+  );
   const stage = JSON.stringify([claim.status.capacity, types.sort()]);
   const { seen = [], since = now } = stages.get(name) ?? {};
   if (seen.includes(stage)) return now - since;
@@ -231,6 +235,15 @@ const contextOf = ({ change }: Attempt): VolumeContext => ({
 const describeUngrown = ({ claim, growth, wanted }: GrowingClaim): string =>
   `The volume of PVC ${claim.metadata.name} has not grown from ${growth.size} to ${wanted}.`;
 
+/** Fails the change, or only warns if the single PVC shows no error. */
+function* giveUp(attempt: Attempt, growing: GrowingClaim): Generator<ReleaseEvent, StepResult> {
+  const { claim, growth, isOfMember } = growing;
+  if (isOfMember || growth.error) return failGrowth(attempt, growing);
+  const advice = adviseOnGrowth(contextOf(attempt), claim.metadata.name, growth, hasPods(attempt));
+  yield notice(`${describeUngrown(growing)}\n${advice}`, 'warning', 'until-next-change');
+  return unfinished;
+}
+
 function failGrowth(attempt: Attempt, growing: GrowingClaim): StepEnd {
   const { claim, growth, isOfMember } = growing;
   const { name } = claim.metadata;
@@ -243,6 +256,7 @@ function failGrowth(attempt: Attempt, growing: GrowingClaim): StepEnd {
   // The wait has tried the restart.
   const state = growth.state === 'needs-restart' ? 'growing' : growth.state;
   const advice = [adviseOnGrowth(context, name, { ...growth, state }, hasPods(attempt))];
+  if (state === 'damaged') advice.unshift(keepPod);
   // A job that repeats these values would fail each time. Kubernetes lets only a claim template return.
   if (
     isOfMember &&

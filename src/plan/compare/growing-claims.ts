@@ -39,7 +39,9 @@ export function findAwaitedClaims(
     // Without a restart, waiting again for the single PVC only makes sense to report its error.
     const finishes = !hasOtherWork && (ofMembers.has(name) || growth?.error !== undefined);
     const mayRestart = ofMembers.has(name) && growth?.state !== 'damaged';
-    return setsSize || finishes ? [{ name, wanted, mayRestart }] : [];
+    // A disk that has grown offline gets its file system when this change starts a pod.
+    const mounts = growth?.state === 'needs-restart' && claim.mountedBy.length === 0;
+    return setsSize || finishes || mounts ? [{ name, wanted, mayRestart }] : [];
   });
 }
 
@@ -57,15 +59,16 @@ export function warnOfVolumes(
 ): string[] {
   const context = { target, objects: manifest.objects };
   const staysAsItIs = ({ name }: ReleaseClaim) => !smallClaims.some((one) => one.name === name);
-  // XV-312 says more about a damaged volume whose pod stops.
   const unmounted = stoppingPods.flatMap(claimsOfPod);
-  const isNamed = (claim: ReleaseClaim) =>
-    claim[openGrowth]?.state === 'damaged' && unmounted.includes(claim.name);
+  const needsWarning = (claim: ReleaseClaim) => {
+    const state = claim[openGrowth]?.state;
+    const stops = unmounted.includes(claim.name);
+    // XV-312 says more about a damaged volume whose pod stops.
+    if (state === 'damaged') return !stops;
+    return staysAsItIs(claim) && !(state === 'needs-restart' && stops);
+  };
   return [
-    ...growthNotices(
-      context,
-      claims.filter((claim) => staysAsItIs(claim) && !isNamed(claim)),
-    ),
+    ...growthNotices(context, claims.filter(needsWarning)),
     ...fullNotices(
       context,
       volumeUse.filter(({ claim }) => staysAsItIs(claim)),

@@ -1,7 +1,7 @@
 import { type QuestionId, questionFlag } from '../../base/question-id.ts';
 import { isNewer } from '../../base/versions.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
-import { foreignClaimNames } from '../../cluster/objects/manifest.ts';
+import { backendOf, foreignClaimNames } from '../../cluster/objects/manifest.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import {
   type ChangedRow,
@@ -187,8 +187,18 @@ function compareSizes(former: Rendered, wanted: Rendered, data: Preview['data'])
   const sharesVolumes = [...formerSizes.keys()].some((claim) => newSizes.has(claim));
   const real = sharesVolumes ? smallest : bySize.find(({ claim }) => formerSizes.has(claim))?.size;
   const before = real || recorded;
+  const grows =
+    smallestUsed !== undefined &&
+    isSmaller(smallestUsed.size, after ?? '') &&
+    !smallestUsed[fixedSize] &&
+    !smallestUsed[staysSmall];
+  // When Raft stops or starts, only a growth says more than the values.
+  const staysRaft = [former, wanted].every(({ objects }) => backendOf(objects) === 'raft');
+  if (staysRaft && !(recorded && after))
+    return grows
+      ? { before: smallest, after, grows }
+      : { before: undefined, after: undefined, grows };
   if (!smallest || !after) return { before, after, grows: false };
-  const grows = isSmaller(smallest, after) && !smallestUsed[fixedSize] && !smallestUsed[staysSmall];
   return { before, after: grows ? after : smallest, grows };
 }
 

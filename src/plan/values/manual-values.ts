@@ -48,7 +48,7 @@ export function valuesToKeep(
 export function describeKeptSize(kept: Tree | undefined): Note[] {
   const size = getNode(kept, ['persistence', 'size']);
   if (size === undefined) return [];
-  const text = `The size that the PVC asks for has grown to ${size} and cannot shrink, so the release keeps that as persistence.size.`;
+  const text = `The PVC asks for ${size} by now, and a growth cannot be undone. So the release keeps that size as persistence.size.`;
   return [{ label: 'Release', text }];
 }
 

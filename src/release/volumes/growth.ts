@@ -40,6 +40,9 @@ export function resizeCommand({ target, objects }: VolumeContext, name: string, 
   return beyondSync(upgradeWithFlag({ target }, flag, size));
 }
 
+/** Comes before all other words on a damaged file system. */
+export const keepPod = 'Do not stop a pod that runs.';
+
 /** Says what to do about a growth that has not ended. */
 export function adviseOnGrowth(
   context: VolumeContext,
@@ -62,12 +65,17 @@ export function adviseOnGrowth(
     case 'needs-restart':
       return isMounted
         ? advise(
-            'The disk has grown. If its file system does not follow within two minutes, restart',
+            'The disk has grown, but some drivers grow its file system only when a pod starts. If the size stays, restart',
             ownCommand(target, 'restart'),
           )
         : 'The disk has grown. Its file system follows when a pod starts.';
+    case 'looping':
+      return advise(
+        'The driver has probably rounded the disk up beyond that size, and Kubernetes then never finishes. Ask for more than the capacity of its PersistentVolume',
+        resizeCommand(context, name),
+      );
     case 'damaged':
-      return `Do not stop its pod: the next one may be unable to mount the volume. Back up the data, and ask a cluster admin to check the file system: ${describe}`;
+      return `A new pod may be unable to mount the volume. Back up the data, and ask a cluster admin to check the file system: ${describe}`;
     case 'failing':
       return `The driver keeps trying, and other changes still work. See its answers: ${describe}`;
     case 'growing':
@@ -89,17 +97,20 @@ function adviseGoingOffline({ target, objects }: VolumeContext): string {
   ].join('\n');
 }
 
+const isStopped = ({ objects }: VolumeContext): boolean =>
+  workloadsOf(objects)[0]?.object.spec.replicas === 0;
+
 /** Notices about the PVCs whose growth is open, or that are smaller than the values say. */
 export function growthNotices(context: VolumeContext, all: readonly ReleaseClaim[]): string[] {
   const ofMembers = new Map(templateClaims(context.objects));
   const used = claimsInUse(context.objects);
   // Scaled to zero, Raft names no PVC, but its members come back to them.
-  const isStopped = workloadsOf(context.objects)[0]?.object.spec.replicas === 0;
-  const claims = all.filter(({ name }) => isStopped || used.has(name));
+  const claims = all.filter(({ name }) => isStopped(context) || used.has(name));
 
   // `upgrade` finishes a member's growth, unless that has failed.
   const open = claims.filter(
-    ({ name, [openGrowth]: growth }) => growth && (growth.error || !ofMembers.has(name)),
+    ({ name, [openGrowth]: growth }) =>
+      growth && (growth.error || growth.state === 'looping' || !ofMembers.has(name)),
   );
   const small = claims.filter(
     (claim) =>
@@ -123,11 +134,13 @@ function describeOpen(context: VolumeContext, claims: readonly ReleaseClaim[]): 
       'has',
       'have',
     );
+    // The home screen shows only the first line.
+    const warning = growth.state === 'damaged' ? `${keepPod} ` : '';
     const isDropped = isSmaller(wantedSizes(context.objects).get(name) ?? request, request);
     return [
-      `${subject} not grown from ${size} to ${request}${error ? `: ${oneLine(error)}` : '.'}`,
-      ...(isDropped ? ['The values no longer ask for that size, but the request stays open.'] : []),
-      adviseOnGrowth(context, name, growth, mountedBy.length > 0),
+      `${warning}${subject} not grown from ${size} to ${request}${error ? `: ${oneLine(error)}` : '.'}`,
+      ...(isDropped ? ['The values do not ask for that size, but the request stays open.'] : []),
+      adviseOnGrowth(context, name, growth, mountedBy.length > 0 && !isStopped(context)),
     ].join('\n');
   });
 }

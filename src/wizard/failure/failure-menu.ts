@@ -165,6 +165,8 @@ function recoveryOptions(
   // A rollback would undo the other change. Piped answers count on the usual numbers.
   if (event.brief?.isConflict && !isPiped)
     return [leave, { ...retry, hint: 'Review your change against the release as it is now.' }];
+  // The home screen still offers the rollback.
+  if (event.brief?.needsOtherValues && !isPiped) return [edit, leave];
 
   const skips = skippedRevisions.length > 0 && { hint: `Skips ${nameSkipped(skippedRevisions)}.` };
   const hint = isPiped ? undefined : hintOnRetry(event.diagnoses);

@@ -27,7 +27,9 @@ export const xervImages = {
 export const xervUser = 1000;
 
 /** Programs of this machine that the images get, too. XERV's image has all but `socat`. */
-const programs = 'sh cat chown curl grep head ls mkdir rm sed sleep socat tar tee test'.split(' ');
+const programs = 'sh cat chown curl df grep head ls mkdir rm sed sleep socat tar tee test'.split(
+  ' ',
+);
 
 /** Unpacked from Debian's packages, so that no service starts on this machine. */
 const serverPrograms = ['redis-server', 'nats-server'] as const;

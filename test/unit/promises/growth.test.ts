@@ -21,6 +21,7 @@ test.each<[string, Growth['state'] | undefined, boolean]>([
   ['cooldown-then-lowered', 'failing', true],
   ['offline', 'needs-offline', true],
   ['offline-then-pending', 'needs-restart', false],
+  ['tiers-loop', 'looping', false],
 ])('the recorded PVC %s is %s', (name, state, hasError) => {
   const growth = growthOf(z.parse(persistentVolumeClaim, recordedClaim(name)));
   expect([growth?.state, growth?.error !== undefined]).toEqual([state, hasError]);
@@ -55,7 +56,8 @@ async function openDisks(install: string, answer: (request: string) => string) {
       const name = answer(storage);
       if (storage === claim.status.capacity.storage || name === 'silent') continue;
       const capacity = name === 'grown' ? { storage } : claim.status.capacity;
-      claim.status = { ...recordedClaim(name).status, capacity, allocatedResources: { storage } };
+      const allocatedResources = name === 'tiers-loop' ? capacity : { storage };
+      claim.status = { ...recordedClaim(name).status, capacity, allocatedResources };
     }
   };
   return { ...lab, requested };
@@ -122,11 +124,43 @@ describe.each(backends)('$name', ({ install, flag }) => {
     expect((await lab.run('upgrade --yes')).code, 'only repeats the growth').toBe(3);
   });
 
+  test('a disk that was rounded up costs no restart, and no wait', async () => {
+    const lab = await openDisks(install, () => 'tiers-loop');
+    const { code, text } = await lab.run(`upgrade ${flag} 20Gi --yes`);
+    expect([code, lab.waited(), evictions(lab.requested)], text).toEqual([
+      flag === single.flag ? 0 : 4,
+      0,
+      [],
+    ]);
+    expect(text).toContain('rounded the disk up');
+    expect((await lab.run('status')).text).toContain('rounded the disk up');
+  });
+
+  test('the steps for a disk that grows only offline say what happens', async () => {
+    let state = 'offline';
+    const lab = await openDisks(install, () => state);
+    const { text } = await lab.run(`upgrade ${flag} 20Gi --yes`);
+    const replicas = /Start XERV again: .*--replicas (\d)/.exec(text)?.[1];
+    const stopped = await lab.run('upgrade --replicas 0 --confirm=xerv');
+    expect(stopped.text).toContain('Keep XERV stopped');
+    expect(stopped.text).not.toMatch(/Gi → \d+Gi/);
+
+    state = 'offline-then-pending';
+    lab.onPrint((line) => {
+      if (line.includes('rollout is complete')) state = 'grown';
+    });
+    const started = await lab.run(`upgrade --replicas ${replicas} --confirm=xerv`);
+    expect(started.code, started.text).toBe(0);
+    expect(started.text).toContain('Volumes grew to 20Gi.');
+  });
+
   test('no pod stops for a damaged file system without the typed name', async () => {
     const lab = await openDisks(install, () => 'damaged');
     const grown = await lab.run(`upgrade ${flag} 20Gi --yes`);
     expect([grown.code, evictions(lab.requested)], grown.text).toEqual([4, []]);
-    expect(grown.text).toContain('Do not stop its pod');
+    expect(grown.text).toContain('Do not stop a pod');
+    expect(JSON.stringify((await lab.wizard([])).last?.panel)).toContain('Do not stop a pod');
+    expect((await lab.run(`upgrade ${flag} 30Gi --dry-run`)).text).toContain('Do not stop a pod');
 
     for (const line of ['upgrade --log-level debug', 'restart']) {
       const { code, text, writes } = await lab.run(`${line} --yes`);
@@ -163,7 +197,7 @@ describe('Raft', () => {
     const lab = await openDisks(members.install, upTo64);
     await lab.run('upgrade --storage-size 500Gi --yes');
     expect((await lab.run('rollback --yes')).code).toBe(0);
-    expect((await lab.run('status')).text).toMatch(/to 500Gi: .*\n.*values no longer ask/);
+    expect((await lab.run('status')).text).toMatch(/to 500Gi: .*\n.*values do not ask/);
     expect((await lab.run('upgrade --storage-size 20Gi --yes')).code).toBe(0);
     expect(requests(lab)).toEqual(['20Gi']);
   });
@@ -186,6 +220,15 @@ describe('Raft', () => {
     lab.api.patch('PersistentVolumeClaim', 'data-xerv-0', { spec });
     await lab.run('upgrade --storage-size 20Gi --yes');
     expect(requests(lab).sort()).toEqual(['20Gi', '30Gi']);
+  });
+
+  test('leads the wizard from a refusal to the settings', async () => {
+    const lab = await openDisks(members.install, upTo64);
+    const { last } = await lab.wizard(['Review my changes', 'y'], '--storage-size 500Gi');
+    expect(last?.options?.map(({ label }) => label)).toEqual([
+      'Change a setting',
+      'Leave it as it is',
+    ]);
   });
 
   test('shows no row for the size when it stops and starts', async () => {

@@ -51,7 +51,7 @@ describe('XERV’s PVC', () => {
     expect((await lab.run(`${grow} ${broken} --yes`)).text).toMatch(/To undo.*rollback 1/);
     const { code, text } = await lab.run('rollback 1 --yes');
     expect(code, text).toBe(0);
-    expect(text).toContain('has grown to 20Gi');
+    expect(text).toContain('asks for 20Gi by now');
     expect(deployedValues(lab.api).persistence.size).toBe('20Gi');
     expect((await lab.run('status')).code).toBe(0);
     editRecord(lab.api, 3, ({ info }) => expect(info.description).toBe('Rollback to 1'));
@@ -64,7 +64,7 @@ describe('XERV’s PVC', () => {
     await lab.run('upgrade --yes');
     const { text } = await lab.run(`${grow} ${broken} --rollback-on-failure --yes`);
     expect(text).toContain('The change failed, and is rolled back.');
-    expect(text).toContain('has grown to 20Gi');
+    expect(text).toContain('asks for 20Gi by now');
     const next = await lab.run('upgrade -f xerv-values.yaml --yes');
     expect(next.code, next.text).toBe(0);
   });

@@ -293,7 +293,7 @@ describe('a PVC that someone has grown', { tags: 'slow' }, () => {
     changePause(lab.api);
     expect(await lab.run(`${command} --yes`)).toMatchObject({
       code: 0,
-      text: expect.stringContaining('has grown to 20Gi'),
+      text: expect.stringContaining('asks for 20Gi by now'),
     });
     expect(lab.api.find('Deployment', 'xerv')?.spec.minReadySeconds === 7).toBe(keepsOthers);
     expect((await readStatus(lab)).checks).toEqual([]);

@@ -7,6 +7,7 @@ import { idsOf, type ObjectId, objectsNotIn, workloadId } from '../cluster/objec
 import type { ApiFailure } from '../cluster/types.ts';
 import { concludeFailed, type OutcomeEvent } from '../release/outcome.ts';
 import { isInstalled } from '../release/record/release-state.ts';
+import { helmNameOf } from '../release/target.ts';
 import type { Change, ReleaseReader, ReleaseWriter } from '../release/types.ts';
 import { getNode } from '../values/tree.ts';
 import type { Attempt, Conflict, CreatedRevision, FailedLook, Step } from './steps/step.ts';
@@ -37,9 +38,8 @@ export async function findConflict(
   }: Pick<Change, 'target' | 'copy'> & { readonly live: CreatedRevision | undefined },
   { allowMissing = false } = {},
 ): Promise<Conflict | undefined> {
-  const { namespace, release: name } = target;
   const reviewed = live ?? copy;
-  const read = await releases.history({ namespace, name, expected: reviewed?.revision });
+  const read = await releases.history({ ...helmNameOf(target), expected: reviewed?.revision });
   if (!read.ok)
     return read.failure.isHiccup || connectionFailures.includes(read.failure.kind)
       ? {

@@ -17,6 +17,7 @@ import { onlyEarlierCrashes } from '../release/rollout/earlier-crash.ts';
 import { releaseShape } from '../release/rollout/read-snapshot.ts';
 import { describeServing } from '../release/rollout/rollout-state.ts';
 import { type WatchOptions, type WatchResult, watchRollout } from '../release/rollout/watch.ts';
+import { helmNameOf } from '../release/target.ts';
 import type { Change } from '../release/types.ts';
 import {
   concludeReplaced,
@@ -167,6 +168,8 @@ async function* concludeUnready(
     case 'timeout': {
       const { mark, advice } = judgeUnready(attempt, result.diagnoses, failureMark);
       if (mark) await markRevision(attempt, mark);
+      attempt.progress.hasSeenPodsFail = isVerdict(result);
+      const unseen = attempt.progress.hasSeenPodsFail ? [] : finish;
       return yield* concludeFailed(ownsRollout(attempt), {
         message: failureMessage(result, change),
         state: `${describeServing(result.state)}${noRollback(change)}`,
@@ -176,11 +179,15 @@ async function* concludeUnready(
           // A pod that cannot write its data looks healthy, so no later status outdates that failure.
           unready: failureMark === 'failed' ? describeUnready(attempt, advice) : undefined,
         },
-        next: [status, ...advice],
+        next: [...new Set([status, ...unseen, ...advice])],
       });
     }
   }
 }
+
+/** Whether the pods have failed. After a time limit or a trouble of the cluster, they may yet come up. */
+const isVerdict = (result: Extract<WatchResult, { kind: 'failing' | 'timeout' }>): boolean =>
+  result.kind === 'failing' && !result.isTrouble && !hasNotFailed(result.diagnoses);
 
 /** Chooses the mark and the advice for a revision whose pods are not ready. */
 function judgeUnready(
@@ -227,20 +234,13 @@ export function writableRecord(attempt: Attempt): RevisionName | undefined {
   const changeRevision = ownRevision(attempt);
   const hasWritten = helmMayHaveChangedRelease(attempt.progress) || ownsRollout(attempt);
   if (!changeRevision || !hasWritten) return undefined;
-  const { namespace, release: name } = attempt.change.target;
-  return { namespace, name, revision: changeRevision.revision };
+  return { ...helmNameOf(attempt.change.target), revision: changeRevision.revision };
 }
 
 async function markRevision(attempt: Attempt, mark: RevisionMark): Promise<void> {
   const record = writableRecord(attempt);
   // A restart keeps manual changes, so its pods say nothing about the revision.
   if (record && attempt.change.action !== 'restart') await attempt.deps.releases.mark(record, mark);
-}
-
-/** A revision whose Job has failed still ran, so without this mark a bare `rollback` would deploy it again. */
-export async function markUndone(attempt: Attempt): Promise<void> {
-  const { createdRevision, rollout } = attempt.progress;
-  if (createdRevision && rollout) await markRevision(attempt, 'undone');
 }
 
 function failureMessage(

@@ -2,6 +2,7 @@
 // revision which the first run was leaving. So that revision has a mark until the rollback has ended.
 
 import type { OutcomeEvent } from '../release/outcome.ts';
+import { helmNameOf } from '../release/target.ts';
 import { type Attempt, helmMayHaveChangedRelease, type Step } from './steps/step.ts';
 
 /** The revision with which a second rollback would undo this one. */
@@ -10,32 +11,27 @@ function leftRevision({ change }: Attempt): number | undefined {
   return action === 'rollback' && workingRevision !== change.revision ? workingRevision : undefined;
 }
 
-const recordOf = ({ change: { target } }: Attempt, revision: number) => ({
-  namespace: target.namespace,
-  name: target.release,
+const recordOf = ({ change }: Attempt, revision: number) => ({
+  ...helmNameOf(change.target),
   revision,
 });
 
 /** Runs before helm, which finishes its rollback even if this program is killed. */
 export async function markLeft(attempt: Attempt): Promise<void> {
-  const { writes, releases } = attempt.deps;
   const left = leftRevision(attempt);
-  if (left === undefined) return;
-  // The mark goes again if helm changes nothing, so it must not raise the exit code.
-  await writes.uncounted(() => releases.mark(recordOf(attempt, left), 'left'));
+  if (left !== undefined) await attempt.deps.releases.mark(recordOf(attempt, left), 'left');
 }
 
-/** Removes the mark if this command has seen its rollback run or fail, or if no rollback has begun. */
+/** Removes the mark if this command has seen its rollback succeed or its pods fail, or if no rollback has begun. */
 export async function unmarkLeft(attempt: Attempt, { outcome }: OutcomeEvent): Promise<void> {
   const { deps, change, progress } = attempt;
   const left = leftRevision(attempt);
   if (left === undefined || change.action !== 'rollback') return;
 
-  const hasSeenEnd = progress.createdRevision && outcome !== 'cancelled' && !progress.couldNotWatch;
+  const hasSeenEnd = progress.createdRevision && (outcome === 'done' || progress.hasSeenPodsFail);
   const neverBegan =
     progress.startedHelm && !helmMayHaveChangedRelease(progress) && change.wasLeaving !== left;
-  if (hasSeenEnd || neverBegan)
-    await deps.writes.uncounted(() => deps.releases.unmark(recordOf(attempt, left), 'left'));
+  if (hasSeenEnd || neverBegan) await deps.releases.unmark(recordOf(attempt, left), 'left');
 }
 
 /** Ends an interrupted rollback whose pods have come up in the meantime. */
@@ -45,6 +41,8 @@ export const finishRollbackStep = (left: number): Step => ({
   why: 'until then, a rollback needs a number',
   writes: true,
   run: async (attempt) => {
+    // The mark counts as no write by itself, but here it is the whole change.
+    attempt.deps.writes.note('helm’s record');
     await attempt.deps.releases.unmark(recordOf(attempt, left), 'left');
     return undefined;
   },

@@ -1,6 +1,7 @@
 import { exitCodes } from '../base/exit-codes.ts';
 import type { ApiResult } from '../cluster/types.ts';
 import type { HeldOutcome } from '../release/outcome.ts';
+import { helmNameOf } from '../release/target.ts';
 import type { ReleaseWriter } from '../release/types.ts';
 import { type Attempt, helmMayHaveChangedRelease } from './steps/step.ts';
 
@@ -19,7 +20,7 @@ export async function markUntouched(
     progress.replacedApiKey;
   if (change.action !== 'upgrade' || ended.exitCode !== exitCodes.applyFailed || hasTouched)
     return ended;
-  const release = { namespace: change.target.namespace, name: change.target.release };
+  const release = helmNameOf(change.target);
   // After a conflict, someone else has made the newest revision. A rollback must not undo that either.
   const read = await releases.history(release);
   const newest = read.ok ? read.value?.newest : change.live;

@@ -5,6 +5,7 @@ import type { ReleaseEvent } from '../release/events.ts';
 import { concludeFailed, type Outcome } from '../release/outcome.ts';
 import { hasManualImage, templateKey } from '../release/rollout/pod-template.ts';
 import type { Snapshot } from '../release/rollout/snapshot.ts';
+import { helmNameOf } from '../release/target.ts';
 import { describeUnread } from './find-conflict.ts';
 import {
   type Attempt,
@@ -69,10 +70,7 @@ export async function findUndoRisk(
   const conflict = 'someone else may have changed the release meanwhile';
   if (progress.foundConflict) return conflict;
 
-  const read = await deps.releases.history({
-    namespace: change.target.namespace,
-    name: change.target.release,
-  });
+  const read = await deps.releases.history(helmNameOf(change.target));
   if (!read.ok) return describeUnread(read.failure);
   if (!changeRevision || describeReplacement(change.target.release, changeRevision, read.value))
     return conflict;

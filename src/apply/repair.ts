@@ -23,6 +23,7 @@ import { isInstalled, isPending } from '../release/record/release-state.ts';
 import { repairCommand } from '../release/record/repair-command.ts';
 import { withoutObjects } from '../release/record/stored-manifest.ts';
 import type { Target } from '../release/target.ts';
+import { helmNameOf } from '../release/target.ts';
 import type { ReleaseWriter } from '../release/types.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { poll } from './poll.ts';
@@ -180,8 +181,7 @@ async function planChanges(
   // finds the damage if this one is interrupted.
   const lookups = shareReads(deps.api);
   for (const { revision } of moved.length > 0 ? history.revisions.toReversed() : []) {
-    const { namespace, release: name } = target;
-    const read = await deps.releases.revision({ name, namespace, revision }, signal);
+    const read = await deps.releases.revision({ ...helmNameOf(target), revision }, signal);
     if (!read.ok) return read;
     const found = await findUnserved(lookups, read.value?.manifest.objects ?? [], signal);
     if (found.moved.length > 0)

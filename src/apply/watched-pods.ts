@@ -43,7 +43,7 @@ export async function readEarlierPods(
 const isNewPod = ({ progress }: Attempt, { metadata }: Pod): boolean =>
   !progress.earlierPods?.some((one) => one.metadata.uid === metadata.uid);
 
-const hasYetToRun = ({ workingRevision, live }: Change): boolean =>
+const isLiveUnproven = ({ workingRevision, live }: Change): boolean =>
   workingRevision !== live?.revision;
 
 /** Decides which crashes are older than the change, and whether to wait for the next run of their containers. */
@@ -55,7 +55,7 @@ async function readEarlierCrashes({
   const now = deps.now();
   // A command that writes nothing only reports on the newest revision.
   if (!deps.writes.any())
-    return change.live && hasYetToRun(change)
+    return change.live && isLiveUnproven(change)
       ? { predatesChange: crashedBeforeRevision(change.live, now) }
       : {};
 
@@ -72,7 +72,7 @@ export function mustStayUp(
   status: ContainerStatus,
 ): boolean {
   if (isNewPod(attempt, pod) || (awaitsNextRun && predatesChange?.(pod, status))) return true;
-  return hasYetToRun(attempt.change) && isBetweenCrashes(status, attempt.deps.now());
+  return isLiveUnproven(attempt.change) && isBetweenCrashes(status, attempt.deps.now());
 }
 
 /**

@@ -1,4 +1,5 @@
-import { getNode } from '../values/tree.ts';
+import { revisionLabels } from '../base/labels.ts';
+import { getNode, isTree } from '../values/tree.ts';
 import { reservationManager } from './objects/field-managers.ts';
 import type { RunInPod } from './process/run-in-pod.ts';
 import type { Api, ApiResult, Helm, HelmFailure, HelmResult, ReleaseStorage } from './types.ts';
@@ -11,8 +12,6 @@ export interface Writes {
    * @returns a function that retracts the note, for a write that certainly did not happen
    */
   readonly note: (what: string) => () => void;
-  /** Runs a write that does not count, because the change takes it back unless it writes more. */
-  readonly uncounted: (write: () => Promise<void>) => Promise<void>;
   /** Whether the current change has written anything. */
   readonly any: () => boolean;
   /** Like `any`, but with a wizard's earlier changes. */
@@ -32,11 +31,6 @@ export function createWrites(): Writes {
       const note = { what };
       notes.add(note);
       return () => void notes.delete(note);
-    },
-    uncounted: async (write) => {
-      const before = new Set(notes);
-      await write();
-      for (const note of notes) if (!before.has(note)) notes.delete(note);
     },
     any: () => notes.size > 0,
     anyInProcess,
@@ -74,10 +68,21 @@ export function noteApiWrites(api: Api, writes: Writes): Api {
     post: (path, body, ...rest) =>
       tracking(objectAt(path, body), () => api.post(path, body, ...rest)),
     postYaml: (path, ...rest) => tracking(objectAt(path), () => api.postYaml(path, ...rest)),
-    patch: (path, ...rest) => tracking(objectAt(path), () => api.patch(path, ...rest)),
+    patch: (path, body, ...rest) => {
+      if (!isMarkLeft(body)) return tracking(objectAt(path), () => api.patch(path, body, ...rest));
+      // The note still refuses a write without consent.
+      writes.note('')();
+      return api.patch(path, body, ...rest);
+    },
     apply: (path, ...rest) => tracking(objectAt(path), () => api.apply(path, ...rest)),
     delete: (path, ...rest) => tracking(objectAt(path), () => api.delete(path, ...rest)),
   };
+}
+
+/** A rollback takes this mark back if helm changes nothing, so the mark must not raise the exit code. */
+function isMarkLeft(body: unknown): boolean {
+  const labels = getNode(body, ['metadata', 'labels']);
+  return isTree(labels) && Object.keys(labels).join() === revisionLabels.left;
 }
 
 /** Wraps `runInPod` so that it notes each command that may write, unless the server refuses it. */

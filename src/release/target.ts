@@ -13,6 +13,9 @@ export interface Target extends CommandTarget, ClusterIdentity, ShownTarget {
 /** What distinguishes a release from others in its cluster. */
 export type ReleaseName = Pick<Target, 'namespace' | 'release'>;
 
+/** A release as helm's records name it. */
+export const helmNameOf = ({ namespace, release }: ReleaseName) => ({ namespace, name: release });
+
 /** A target whose cluster may be unknown, as in the wizard without a connection. */
 export type PartialTarget = ReleaseName & {
   readonly [Key in 'context' | 'server' | 'identity' | 'uid']?: Target[Key] | undefined;

@@ -11,10 +11,10 @@ import { type CommandContext, canAsk } from '../command-context.ts';
 import type { Reporter } from '../plain/reporter.ts';
 import { turnsKeyOff } from '../plan/compare/api-key.ts';
 import type { Session } from '../plan/session.ts';
-import { type Notice, noticeText } from '../plan/summary/notice.ts';
 import { type PlannedEffects, typedNameFor } from '../plan/summary/typed-name.ts';
 import { type Action, verbOf } from '../release/events.ts';
 import { notice } from '../release/outcome.ts';
+import { losesKey, type Preview } from '../release/preview.ts';
 import { isPending, warnOfRunningHooks } from '../release/record/release-state.ts';
 import { confirmRepair } from '../release/record/repair-command.ts';
 import { readTargetState } from '../release/record/target-state.ts';
@@ -36,8 +36,7 @@ export function withRepairConsent(
   problems: readonly Problem[],
   target: Target,
   findings: readonly Finding[],
-  effects: PlannedEffects,
-  notices: readonly Notice[] = [],
+  effects: PlannedEffects & Pick<Preview, typeof losesKey>,
 ): readonly Problem[] {
   const offersRepair = problems.some(({ next = '' }) => confirmRepair(next) !== next);
   if (!offersRepair) return problems;
@@ -47,8 +46,8 @@ export function withRepairConsent(
   );
   const typed = typedNameFor(others, target, effects);
   // Without an outside address, this needs no typed name. But nobody should paste it unseen.
-  const losesKey = notices.map(noticeText).find((text) => text.startsWith(turnsKeyOff));
-  const why = typed?.yesIsEnough === false ? typed.why : losesKey;
+  const keyLoss = effects[losesKey] && turnsKeyOff;
+  const why = typed?.yesIsEnough === false ? typed.why : keyLoss;
   if (why === undefined)
     return problems.map((one) => (one.next ? { ...one, next: confirmRepair(one.next) } : one));
   const dangers = {

@@ -43,7 +43,7 @@ function refusalsOf(context: CommandContext, plan: Plan): readonly Problem[] {
     commandForValues(change.target) === 'upgrade' &&
     review.valueChanges?.some(({ kind }) => kind === 'removed');
   if (repairsAnotherChange) return problems;
-  return withRepairConsent(problems, change.target, findings, preview, review.notices);
+  return withRepairConsent(problems, change.target, findings, preview);
 }
 
 /**

@@ -2,6 +2,7 @@ import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
+import { eventsIn } from '../support/memory/cancel.ts';
 import { type HelmName, openWorkplace, outcomeOf, type Workplace } from '../support/on-cluster.ts';
 import { deployPipeline } from '../support/pipeline.ts';
 import type { CommandResult } from '../support/run-command.ts';
@@ -24,12 +25,6 @@ function failingHook(replicas: number): string[] {
   return ['--set-json', `extraObjects=${JSON.stringify([hook])}`];
 }
 
-const eventsOf = ({ stdout }: CommandResult) =>
-  stdout
-    .trim()
-    .split('\n')
-    .map((line) => JSON.parse(line));
-
 const statusOf = async ({ run }: Workplace) =>
   JSON.parse((await run(['status', '-o', 'json'])).stdout);
 
@@ -38,7 +33,7 @@ const namesOf = async ({ kubectl }: Workplace, kinds: string) =>
 
 /** Checks the exit code, and that one outcome ends the events. */
 function expectFailure(result: CommandResult, rollback: object): void {
-  const outcomes = eventsOf(result).filter(({ type }) => type === 'outcome');
+  const outcomes = eventsIn(result.stdout).filter(({ type }) => type === 'outcome');
   expect(outcomes, result.stderr).toEqual([outcomeOf(result)]);
   expect(outcomeOf(result), JSON.stringify(outcomes)).toMatchObject({
     outcome: 'failed',
@@ -66,7 +61,9 @@ describeCluster('--rollback-on-failure', (cluster) => {
     const failed = await run(['install', '--plan', 'plan.json', ...soon, ...inCi]);
     expectFailure(failed, { result: 'restored', revision: 1 });
     const cause = expect.stringContaining('did not finish within 2 s');
-    expect(eventsOf(failed).filter(({ type }) => /plan|failure|outcome/.test(type))).toMatchObject([
+    expect(
+      eventsIn(failed.stdout).filter(({ type }) => /plan|failure|outcome/.test(type)),
+    ).toMatchObject([
       { plan: { action: 'upgrade' } },
       { type: 'failure', message: cause },
       { plan: { action: 'rollback' } },

@@ -1,12 +1,12 @@
 // helm copies none of our notes to a new revision, and drops them from each record that it rewrites.
 
 import type { ReleaseHistory, ReleaseStorage } from '../../cluster/types.ts';
+import { helmNameOf } from '../../release/target.ts';
 import type { Attempt } from '../steps/step.ts';
 
 /** Notes the user's files and chart. A failed revision needs the notes, too: the next change starts from it. */
 export async function noteSources({ deps, change }: Attempt, revision: number): Promise<void> {
-  const { namespace, release: name } = change.target;
-  const created = { namespace, name, revision };
+  const created = { ...helmNameOf(change.target), revision };
   if (change.filesNote) await deps.releases.noteFiles(created, change.filesNote);
   if (change.chartNote) await deps.releases.noteChart(created, change.chartNote);
 }

@@ -6,6 +6,7 @@ import type { FailedRun, Recovery, ReleaseHistory, StoredRelease } from '../../c
 import { isLostRace } from '../../cluster/writes.ts';
 import { isPending } from '../../release/record/release-state.ts';
 import { mixManifests } from '../../release/record/unfinished-rollback.ts';
+import { helmNameOf } from '../../release/target.ts';
 import { areEqual } from '../../values/tree.ts';
 import { findLaterConflict } from '../find-conflict.ts';
 import type { Attempt, Conflict } from '../steps/step.ts';
@@ -29,8 +30,7 @@ export async function recoverChange(
   const { deps, change, progress } = attempt;
   const { releases } = deps;
   if (releases.isOutside) return repeatIfTransient(run);
-  const { namespace, release: name } = change.target;
-  const read = await releases.history({ namespace, name });
+  const read = await releases.history(helmNameOf(change.target));
   if (!read.ok) return 'stop';
 
   const newest = read.value?.newest;
@@ -56,9 +56,8 @@ export async function hasLeftLock(
   attempts: HelmAttempts,
   run: Omit<FailedRun, 'isLast'>,
 ): Promise<boolean> {
-  const { namespace, release: name } = attempt.change.target;
   if (isLostRace(run.failure)) return false;
-  const read = await attempt.deps.releases.history({ namespace, name });
+  const read = await attempt.deps.releases.history(helmNameOf(attempt.change.target));
   const newest = read.ok ? read.value?.newest : undefined;
   // helm leaves a rollback pending after a failed hook, too.
   if (newest?.status === 'pending-rollback' && mayRunHooksOf(attempt.deps, newest)) return false;

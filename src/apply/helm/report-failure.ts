@@ -16,6 +16,7 @@ import {
 } from '../../release/record/describe-state.ts';
 import { isPending } from '../../release/record/release-state.ts';
 import { confirmRepair, repairCommand } from '../../release/record/repair-command.ts';
+import { helmNameOf } from '../../release/target.ts';
 import { onCluster } from '../../shell/cluster-commands.ts';
 import type { Attempt } from '../steps/step.ts';
 import { describeUnapplied, type UndoResult, undoSteps } from '../undo-steps.ts';
@@ -81,8 +82,7 @@ async function readReleaseAfterHelm(
   { neverRan }: HelmFailure,
 ): Promise<ReleaseAfterHelm> {
   if (neverRan && !progress.createdRevision) return { kind: 'untouched' };
-  const { namespace, release: name } = change.target;
-  const read = await deps.releases.history({ namespace, name });
+  const read = await deps.releases.history(helmNameOf(change.target));
   if (!read.ok) return { kind: 'unreadable', why: read.failure.message };
   if (isUntouched(read.value, change.live)) return { kind: 'untouched' };
   return { kind: 'changed', history: read.value };

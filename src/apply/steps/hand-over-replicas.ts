@@ -15,6 +15,7 @@ import {
   xervAutoscalers,
 } from '../../cluster/objects/xerv-objects.ts';
 import { editObjects } from '../../release/record/stored-manifest.ts';
+import { helmNameOf } from '../../release/target.ts';
 import { deleteNode, setNode } from '../../values/tree.ts';
 import { freeReplicas, ownFields } from '../field-manager.ts';
 import { stepFailure } from './prepare.ts';
@@ -55,7 +56,7 @@ export function findReplicaHandOvers(
 export async function handOverReplicas(attempt: Attempt): Promise<StepEnd | undefined> {
   const { deps, change } = attempt;
   const { live, target } = change;
-  const read = await deps.releases.history({ namespace: target.namespace, name: target.release });
+  const read = await deps.releases.history(helmNameOf(target));
   if (!read.ok) return stepFailure(attempt, read.failure, 'read helm’s record');
   const handOvers = findReplicaHandOvers(replicasBefore(change), change.manifest.objects);
   for (const { kind, name, to } of handOvers) {

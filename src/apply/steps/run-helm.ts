@@ -2,6 +2,7 @@ import { lostServer } from '../../cluster/helm/failures.ts';
 import { revisionsToKeep } from '../../cluster/helm/history-limit.ts';
 import type { HelmFailure, HelmResult, ReleaseHistory } from '../../cluster/types.ts';
 import { isLostRace } from '../../cluster/writes.ts';
+import { helmNameOf } from '../../release/target.ts';
 import type { InstallChange, RollbackChange } from '../../release/types.ts';
 import { areEqual } from '../../values/tree.ts';
 import { helmJson } from '../../values/yaml.ts';
@@ -90,10 +91,9 @@ export async function confirmHelm(
   known?: ReleaseHistory,
 ): Promise<StepEnd | undefined> {
   const { deps, change, progress } = attempt;
-  const { namespace, release: name } = change.target;
   const read = known
     ? { ok: true as const, value: known }
-    : await deps.releases.history({ namespace, name });
+    : await deps.releases.history(helmNameOf(change.target));
   if (!read.ok && read.failure.isHiccup) {
     progress.couldNotWatch = true;
     return { kind: 'helm-failed', failure: lostServer(read.failure.message) };
@@ -114,8 +114,7 @@ export async function confirmHelm(
 }
 
 async function readHistory({ deps, change }: Attempt, expected: number | undefined) {
-  const { namespace, release: name } = change.target;
-  const read = await deps.releases.history({ namespace, name, expected });
+  const read = await deps.releases.history({ ...helmNameOf(change.target), expected });
   return read.ok ? read.value : undefined;
 }
 
@@ -123,7 +122,7 @@ async function readHistory({ deps, change }: Attempt, expected: number | undefin
 async function prepareRecords(attempt: Attempt, change: HelmChange): Promise<PreparedRecords> {
   const { releases } = attempt.deps;
   const { target, live, workingRevision } = change;
-  const release = { namespace: target.namespace, name: target.release };
+  const release = helmNameOf(target);
   // A first install into a namespace that it has just created has no records to read.
   const hasNoRecords = attempt.progress.createdNamespace && !live;
   let [before, restoreMarks] = hasNoRecords

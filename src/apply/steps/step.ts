@@ -84,6 +84,8 @@ export interface Progress {
   pods?: readonly Pod[];
   /** XERV's own pods, without those of a bundled server or of the user's workloads. */
   xervPods?: readonly Pod[];
+  /** Whether the pods have failed for good, rather than run out of time. */
+  hasSeenPodsFail?: boolean;
   /** What the wait for the volumes has seen last. It has no size once all have grown. */
   volumes?: { readonly ungrownSize: string | undefined };
   /** The answer of XERV in each ready pod. */

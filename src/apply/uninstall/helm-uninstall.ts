@@ -15,6 +15,7 @@ import {
   type ObjectState,
   readObjectStates,
 } from '../../release/record/object-states.ts';
+import { helmNameOf } from '../../release/target.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 import { findNewHolders } from '../../release/volumes/find-holders.ts';
 import { checkPrecondition, concludeConflict, findConflict } from '../find-conflict.ts';
@@ -84,9 +85,8 @@ async function recoverUninstall(
   run: FailedRun,
 ): Promise<Recovery> {
   if (deps.releases.isOutside) return repeatIfTransient(run);
-  const { namespace, release: name } = plan.target;
   const { isHiccup, hidesCause } = run.failure;
-  const read = await deps.releases.history({ namespace, name });
+  const read = await deps.releases.history(helmNameOf(plan.target));
   if (!read.ok || (mayRunHooksOf(deps, plan.release) && (isHiccup || hidesCause))) return 'stop';
   // helm deletes the newest record last.
   if (!read.value) return 'done';

@@ -18,6 +18,7 @@ import {
   type ObjectState,
   readObjectStates,
 } from '../../release/record/object-states.ts';
+import { helmNameOf } from '../../release/target.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 import { confirmKept, type KeptCheck } from '../../release/volumes/confirm-kept.ts';
 import { findNewHolders } from '../../release/volumes/find-holders.ts';
@@ -288,8 +289,7 @@ async function* concludeCancelledUninstall(
   choices: UninstallChoices,
   deletions: readonly Deletion[] = [],
 ): AsyncGenerator<ReleaseEvent, Outcome> {
-  const { namespace, release: name } = plan.target;
-  const read = await releases.history({ namespace, name });
+  const read = await releases.history(helmNameOf(plan.target));
   const states =
     read.ok && !read.value ? await readObjectStates(api, plan.target, plan.removes) : [];
   const deleting = nameDeleting(states, plan.target);

@@ -4,16 +4,11 @@
 import { DeployError, type Problem } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import { ownCommand } from '../../cli/own-command.ts';
-import type { ReleaseHistory } from '../../cluster/types.ts';
 import { concludeDone } from '../../release/outcome.ts';
+import { revisionBefore } from '../../release/record/destination.ts';
 import { isInstalled } from '../../release/record/release-state.ts';
 import { skippedRevisions, withSkipped } from '../../release/record/skipped-revisions.ts';
-import {
-  currentRevision,
-  ranBefore,
-  readRevisions,
-  stateOf,
-} from '../../release/record/working-revisions.ts';
+import { currentRevision, readRevisions } from '../../release/record/working-revisions.ts';
 import { readSnapshot, releaseShape } from '../../release/rollout/read-snapshot.ts';
 import { isPodReady, xervWorkloads } from '../../release/rollout/snapshot.ts';
 import { readStatusOf } from '../../release/status/status.ts';
@@ -82,10 +77,4 @@ export async function findFault(
     message: `Revision ${state.history?.newest.revision} is failing for another reason.`,
     why: [...new Set([status.summary, ...causes])].join('\n'),
   };
-}
-
-/** The revision that undoes the newest: the last that ran, or else the last that is not known to have failed. */
-export function revisionBefore(history: ReleaseHistory): number | undefined {
-  const earlier = history.revisions.slice(1).map(({ revision }) => revision);
-  return ranBefore(history) ?? earlier.find((revision) => stateOf(history, revision) !== 'failed');
 }

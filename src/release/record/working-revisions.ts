@@ -194,13 +194,22 @@ export async function readRevision(
   return read.ok ? read.value : undefined;
 }
 
-export type RevisionState = 'ran' | 'failed' | 'unknown';
+/** `undone`: its pods were ready, but its change failed all the same, and was rolled back. */
+export type RevisionState = 'ran' | 'undone' | 'failed' | 'unknown';
+
+/** JSON has no state `undone`, and says only whether the pods were ready. */
+export type PublicState = Exclude<RevisionState, 'undone'>;
+export const publicState = (state: RevisionState): PublicState =>
+  state === 'undone' ? 'ran' : state;
 
 /**
  * helm's `deployed` and `superseded` only say that the objects were applied. A failed rollout counts
  * as working if its pods became available later.
  */
 export function stateOf(history: ReleaseHistory, revision: number): RevisionState {
+  // The mark comes before the rollback, so it counts only once a newer revision exists.
+  if (revision < history.newest.revision && history.undoneRevisions?.includes(revision))
+    return 'undone';
   if (history.ranRevisions.includes(revision)) return 'ran';
   const status = history.revisions.find((one) => one.revision === revision)?.status;
   const failed = [...history.failedRevisions, ...history.unwritableRevisions];
@@ -217,17 +226,10 @@ export function isHalfway({ halfwayRevisions = [] }: ReleaseHistory, revision: n
   return halfwayRevisions.includes(revision);
 }
 
-/**
- * The newest earlier revision that ran, and that no automatic rollback has undone.
- * `rollback` goes there, unless it would skip one that may have run.
- */
-export function ranBefore({
-  newest,
-  ranRevisions,
-  undoneRevisions,
-}: ReleaseHistory): number | undefined {
-  return ranRevisions.find(
-    (revision) => revision < newest.revision && !undoneRevisions?.includes(revision),
+/** The newest earlier revision that ran. `rollback` goes there, unless it has to ask for a number. */
+export function ranBefore(history: ReleaseHistory): number | undefined {
+  return history.ranRevisions.find(
+    (revision) => revision < history.newest.revision && stateOf(history, revision) === 'ran',
   );
 }
 

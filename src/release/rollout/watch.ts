@@ -86,6 +86,8 @@ export type WatchResult =
   /** It fails for a reason that has outlasted its wait. */
   | {
       readonly kind: 'failing';
+      /** Whether only troubles of the cluster hold it up. */
+      readonly isTrouble?: boolean;
       readonly state: RolloutState;
       readonly diagnoses: readonly Diagnosis[];
     }
@@ -289,7 +291,10 @@ async function* handleSnapshot(
     unproven,
     moment,
   );
-  if (causes.length > 0) return { kind: 'failing', state, diagnoses: toDiagnoses(causes) };
+  if (causes.length > 0) {
+    const isTrouble = causes.every((cause) => cause.isTrouble);
+    return { kind: 'failing', state, diagnoses: toDiagnoses(causes), isTrouble };
+  }
   if (!timeLimit.isOver(time)) return watching;
   return {
     kind: 'timeout',

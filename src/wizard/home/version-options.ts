@@ -22,7 +22,12 @@ const imageIn = ({ values, chartValues, appVersion }: Stored): string =>
 /** A much longer list would need a filter. `history` shows all revisions. */
 const maxOptions = 8;
 
-const stateHints = { ran: 'ran in', failed: 'failed in', unknown: 'was in' };
+const stateHints = {
+  ran: 'ran in',
+  undone: 'was undone in',
+  failed: 'failed in',
+  unknown: 'was in',
+};
 
 export interface VersionOption extends Option {
   /** Whether the version already runs, and keeping it has nothing to finish or upgrade. */

@@ -54,6 +54,10 @@ export function recordsOf(api: MemoryApi, release = 'xerv'): Stored[] {
     .sort((a, b) => a.metadata.labels.version - b.metadata.labels.version);
 }
 
+/** helm may have pruned older records, so their count says nothing. */
+const newestRevision = (api: MemoryApi, release = 'xerv'): number =>
+  Number(recordsOf(api, release).at(-1)?.metadata.labels.version ?? 0);
+
 /** The values of the newest revision. */
 export const deployedValues = (api: MemoryApi): Stored =>
   decode(recordsOf(api).at(-1) ?? {}).config;
@@ -96,7 +100,7 @@ export function memoryHelm(
   };
   /** Fills in what the real helm takes from the cluster, but only in the values. */
   const renderNext = (options: TemplateOptions) => {
-    const revision = recordsOf(api, options.release).length + 1;
+    const revision = newestRevision(api, options.release) + 1;
     const values = options.values
       .replaceAll('.Release.Revision', String(revision))
       .replace(
@@ -124,7 +128,7 @@ export function memoryHelm(
         // An upgrade notes the signal in its record. A rollback just ends.
         const info = { status: 'failed', description: 'Upgrade "xerv" failed: context canceled' };
         if (request.startsWith('helm upgrade'))
-          editRecord(api, recordsOf(api).length, (record) => Object.assign(record.info, info));
+          editRecord(api, newestRevision(api), (record) => Object.assign(record.info, info));
         return { ok: false, failure: { kind: 'cancelled', message: '', detail: '', next: '' } };
       }
       if (mishap === 'locked') return { ok: false, failure: classifyHelmError(lockedWords, about) };
@@ -157,7 +161,7 @@ export function memoryHelm(
       const record = {
         name,
         namespace,
-        version: recordsOf(api, name).length + 1,
+        version: newestRevision(api, name) + 1,
         config: parse(values),
         manifest: documents.filter((text) => parseManifest(text).every(isPartOfRelease)).join(''),
         hooks: documents.map((manifest) => ({
@@ -191,7 +195,8 @@ export function memoryHelm(
     },
     rollback: async (options) => {
       const { release, revision } = options;
-      const destination = () => decode(recordsOf(api, release)[revision - 1] ?? {});
+      const destination = () =>
+        decode(api.find('Secret', `sh.helm.release.v1.${release}.v${revision}`) ?? {});
       const description = `Rollback to ${revision}`;
       return change(
         `helm rollback ${release} ${revision}`,
@@ -251,7 +256,7 @@ export function addRevision(api: MemoryApi, record: Stored): void {
   for (const stored of recordsOf(api, name))
     if (stored.metadata.labels.status === 'deployed')
       stored.data = { release: stored.data.release };
-  const previous = recordsOf(api, name).length;
+  const previous = newestRevision(api, name);
   if (previous > 0)
     editRecord(api, previous, ({ info }) => Object.assign(info, { status: 'superseded' }), name);
   putRecord(api, record, 'deployed', record.description);
@@ -268,7 +273,7 @@ function putRecord(
   status: string,
   description = '',
 ): void {
-  const version = recordsOf(api, name).length + 1;
+  const version = newestRevision(api, name) + 1;
   const info = { status, description, last_deployed: new Date().toISOString() };
   const chart = {
     metadata: { name: 'xerv', version: bundledChartVersion, appVersion: '0.1.0' },

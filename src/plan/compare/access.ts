@@ -1,8 +1,11 @@
+import { questionFlag } from '../../base/question-id.ts';
 import { findById, idOf } from '../../cluster/objects/identity.ts';
 import { ingressClassOf } from '../../cluster/objects/ingress-class.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
 import { readFields } from '../../cluster/objects/read-fields.ts';
+import { listAt, textAt } from '../../cluster/objects/rendered.ts';
+import { xervRoutes } from '../../cluster/objects/xerv-objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { restrictionsOf } from '../../facts/access/ingress-guards.ts';
 import { withLeftRoutes } from '../../facts/access/left-routes.ts';
@@ -25,7 +28,7 @@ import type { ClusterState, CompareInput } from './read-cluster.ts';
 export interface AccessChange {
   /** One sentence for each outside address that the change opens. */
   readonly opens: readonly string[];
-  /** Notices about annotations that stop working, although their address does not open. */
+  /** Notices about annotations that stop working although their address does not open, and about lost hosts. */
   readonly notices: readonly string[];
 }
 
@@ -58,16 +61,15 @@ export async function compareAccess(
     opens: open
       .filter((address) => wasProtected(address, protectionBefore, hadKey, namespace))
       .map(describeOpening),
-    // For an open address, XV-701 names the annotations.
-    notices: after
-      .filter((object) => !open.some(({ exposure }) => exposure.object === object))
-      .flatMap((object) =>
-        describeLostAnnotations(
-          object,
-          findById(before, idOf(object, namespace), namespace),
-          surroundings,
-        ),
-      ),
+    notices: after.flatMap((object) => {
+      const former = findById(before, idOf(object, namespace), namespace);
+      // For an open address, XV-701 names the annotations.
+      const isOpened = open.some(({ exposure }) => exposure.object === object);
+      return [
+        ...describeLostHosts(object, former, after),
+        ...(isOpened ? [] : describeLostAnnotations(object, former, surroundings)),
+      ];
+    }),
   };
 }
 
@@ -116,6 +118,22 @@ function wasProtected(
 
 const describeOpening = ({ exposure, text }: Protection): string =>
   `This opens the API at ${exposure.text}${text === noProtection ? '' : `: ${text}`}.`;
+
+const hostsOf = (ingress: ManifestObject): string[] =>
+  listAt(ingress, 'spec', 'rules').map((rule) => textAt(rule, 'host'));
+
+/** A rule without a host matches every host, so removing the last one widens an Ingress. */
+function describeLostHosts(
+  after: ManifestObject,
+  before: ManifestObject | undefined,
+  objects: readonly ManifestObject[],
+): string[] {
+  if (after.kind !== 'Ingress' || !before || !xervRoutes(objects).includes(after)) return [];
+  if (hostsOf(before).includes('') || !hostsOf(after).includes('')) return [];
+  return [
+    `Ingress ${after.metadata.name} loses its last host, so it now serves every host name. To turn it off instead, use ${questionFlag('expose')} none.`,
+  ];
+}
 
 function describeLostAnnotations(
   after: ManifestObject,

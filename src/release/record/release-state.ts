@@ -1,5 +1,6 @@
 import type { Problem } from '../../base/errors.ts';
 import { describeTime } from '../../base/text.ts';
+import { defaultRelease } from '../../cli/flag-table/target.ts';
 import { ownCommand, suggestedCommand, typedCommand } from '../../cli/own-command.ts';
 import { describeHook } from '../../cluster/helm/describe-hook.ts';
 import type { Release, ReleaseHistory } from '../../cluster/types.ts';
@@ -153,15 +154,25 @@ export function commandsFor(
   target: CommandTarget,
   action: Exclude<Action, 'rollback'> | 'status',
 ): string[] {
-  return others.map(({ name, namespace, chartVersion, managedBy }) => {
+  const isNamesake = ({ name }: OtherRelease) => Number(name === target.release);
+  const sorted = others.toSorted((one, other) => isNamesake(other) - isNamesake(one));
+  return sorted.map(({ name, namespace, chartVersion, managedBy }) => {
     const elsewhere = { ...target, namespace, release: name };
     if (managedBy)
       return `Release ${name} in namespace ${namespace}, managed by ${managedBy}: ${ownCommand(elsewhere, 'status')}`;
-    // The user meant another release, and must not be led to delete this one's data.
-    const command = target.typed?.().flags.has('delete-data')
-      ? ownCommand(elsewhere, 'status')
-      : suggestedCommand(elsewhere, {}, action);
+    const command =
+      action === 'uninstall' && !mayOfferUninstall(target, name)
+        ? ownCommand(elsewhere, 'status')
+        : suggestedCommand(elsewhere, {}, action);
     const chart = chartVersion ? ` (chart ${chartVersion})` : '';
     return `Release ${name} in namespace ${namespace}${chart}: ${command}`;
   });
+}
+
+/** A user who has named a release means no other, unless only its namespace is missing. No guess deletes data. */
+function mayOfferUninstall({ typed, release }: CommandTarget, name: string): boolean {
+  const { flags, operands = [] } = typed?.() ?? {};
+  if (flags?.has('delete-data')) return false;
+  const isNamed = release !== defaultRelease || operands.length > 0 || flags?.has('release');
+  return !isNamed || (name === release && !flags?.has('namespace'));
 }

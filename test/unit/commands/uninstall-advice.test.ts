@@ -237,3 +237,21 @@ describe('after helm uninstall --keep-history', () => {
     expect((await run('uninstall --ignore-not-found --yes')).text).toContain('helm’s records');
   });
 });
+
+test.each([
+  ['uninstall -n shop', ['api', 'orders']],
+  ['uninstall orders', ['orders']],
+  ['uninstall orders -n shop', []],
+  ['uninstall --release billing -n shop', []],
+  ['uninstall --release xerv -n shop', []],
+])('a missed `%s` offers to remove only %j', async (line, offered) => {
+  const lab = await openLab('install --release api', 'install --release orders');
+  // Without -n, the command looks in the default namespace.
+  if (!line.includes('-n')) for (const { metadata } of lab.api.objects) metadata.namespace = 'team';
+  const { text } = await lab.run(line);
+  const removed = [...text.matchAll(/^ *Release (\S+) in .*deploy uninstall/gm)].map(
+    ([, name]) => name,
+  );
+  expect(text).toMatch(/Release api in/);
+  expect(removed).toEqual(offered);
+});

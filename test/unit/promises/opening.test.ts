@@ -222,3 +222,16 @@ test('turning off the key behind someone else’s open route needs the typed nam
   lab.api.put({ kind: 'Ingress', metadata, spec: { defaultBackend } });
   await expectRefusal(lab, upgrade);
 });
+
+test('an Ingress that loses its last host says that it serves every one', async () => {
+  const { run, api } = await openLab(
+    'install --require-api-key --ingress-host a.example,b.example',
+  );
+  const warning = /serves every host name.*--expose none/;
+  expect((await run('upgrade --ingress-host a.example --dry-run')).text).not.toMatch(warning);
+  expect((await run('upgrade --ingress-host= --yes')).text).toMatch(warning);
+  expect((await run('upgrade --log-level debug --dry-run')).text).not.toMatch(warning);
+
+  await run('upgrade --expose none --yes');
+  expect(api.names('Ingress')).toEqual([]);
+});

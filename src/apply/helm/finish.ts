@@ -2,7 +2,7 @@
 
 import { findAddress } from '../../cluster/api/address.ts';
 import { optional } from '../../cluster/api/api-result.ts';
-import { metHiccup } from '../../cluster/hiccups/recognise.ts';
+import { failedByHiccup } from '../../cluster/hiccups/recognise.ts';
 import { idOf, objectsNotIn } from '../../cluster/objects/identity.ts';
 import { isKeptByHelm, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { anyObject } from '../../cluster/objects/objects.ts';
@@ -50,7 +50,7 @@ export async function finishRemovals(
     (object) => object.kind !== 'PersistentVolumeClaim',
   );
   const results = await Promise.all(removed.map((object) => deleteIfLeft(attempt, object, wanted)));
-  return results.find(metHiccup) ?? nothingToDo;
+  return results.find(failedByHiccup) ?? nothingToDo;
 }
 
 async function deleteIfLeft(

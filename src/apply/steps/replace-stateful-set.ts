@@ -1,7 +1,7 @@
 import * as z from 'zod/mini';
 import { optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
-import { metHiccup } from '../../cluster/hiccups/recognise.ts';
+import { failedByHiccup } from '../../cluster/hiccups/recognise.ts';
 import { fieldManager } from '../../cluster/objects/field-managers.ts';
 import { isReplaceable, workloadDifferences } from '../../cluster/objects/immutable-fields.ts';
 import { allWorkloadsOf } from '../../cluster/objects/manifest.ts';
@@ -111,7 +111,7 @@ export async function restoreStatefulSets({ deps, change, progress }: Attempt): 
       const kept = { name, labels, annotations, managedFields };
       const body = { ...original, metadata: kept, status: undefined };
       const created = await api.post(`${collection}?fieldManager=${fieldManager}`, body, anyObject);
-      if (metHiccup(found) && !created.ok)
+      if (failedByHiccup(found) && !created.ok)
         return [
           `StatefulSet ${name} was being replaced, and may be missing. Its pods still run, but without it nothing replaces them.`,
         ];

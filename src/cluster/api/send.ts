@@ -1,6 +1,6 @@
 import { clock } from '../../base/clock.ts';
 import { shareSignal } from '../../base/share-signal.ts';
-import { judgeFailure, tellsOfCut } from '../hiccups/recognise.ts';
+import { isBrokenConnection, judgeFailure } from '../hiccups/recognise.ts';
 import type { ApiFailure } from '../types.ts';
 import { refusesLogin, toApiFailure } from './api-failure.ts';
 import { originalMessage } from './api-result.ts';
@@ -133,7 +133,7 @@ function pauseBeforeRetry(
   if (!answer && failure.kind === 'timeout') return undefined;
   const pause = quickPauses[attempt];
   // The first requests start together, so one cut connection can end them all before any answer.
-  const isFirstCut = attempt === 0 && tellsOfCut(failure.message);
+  const isFirstCut = attempt === 0 && isBrokenConnection(failure.message);
   if (pause === undefined || !(failure.isHiccup || isFirstCut || mayPassSoon(failure)))
     return undefined;
   if (answer?.retryAfterSeconds !== undefined)

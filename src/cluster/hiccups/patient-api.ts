@@ -7,7 +7,7 @@ import { mergePatch } from '../api/merge-patch.ts';
 import { anyObject } from '../objects/objects.ts';
 import type { Api, ApiResult, DeleteOptions, ReadApi } from '../types.ts';
 import type { Patience } from './patience.ts';
-import { metHiccup } from './recognise.ts';
+import { failedByHiccup } from './recognise.ts';
 
 type Send<T> = (signal: AbortSignal | undefined) => Promise<T>;
 
@@ -17,7 +17,7 @@ const unanswered: ApiResult<never> = {
 };
 
 function judge(result: ApiResult<unknown>) {
-  if (metHiccup(result)) return 'hiccup';
+  if (failedByHiccup(result)) return 'hiccup';
   return !result.ok && result.failure.kind === 'cancelled' ? 'cancelled' : 'answered';
 }
 

@@ -10,7 +10,7 @@ import type { ApiFailure, ApiResult, ReadApi } from '../types.ts';
 const cutConnection =
   /\bEOF\b|connection reset|broken pipe|closed network connection|http2: |stream error|server closed idle|websocket: close|forcibly closed|connection broke|was cut off|^aborted$/;
 
-/** Go's words for a connection that never came about. Names stop resolving while a VPN reconnects. */
+/** Go's words for a connection that could not be opened. Names stop resolving while a VPN reconnects. */
 const noConnection =
   /dial tcp|was refused|no route to host|network is unreachable|i\/o timeout|connection timed out|TLS handshake timeout/;
 
@@ -26,10 +26,10 @@ const clearCause =
   /(?:calling|admission|conversion) webhook|getting credentials|oauth2:|oidc:|x509:|tls: /;
 
 /** These failures may quote a lost connection, too, but perhaps one to a pod or its node. */
-const furtherConnection =
+const onwardConnection =
   /error trying to reach service|error dialing backend|Internal error occurred: error/;
 
-const mayHaveOtherCause = (text: string) => clearCause.test(text) || furtherConnection.test(text);
+const mayHaveOtherCause = (text: string) => clearCause.test(text) || onwardConnection.test(text);
 
 export const hasClearCause = (text: string): boolean => clearCause.test(text);
 
@@ -49,7 +49,7 @@ const noBackend =
 
 const isLostConnection = (text: string) => cutConnection.test(text) || noConnection.test(text);
 
-export const tellsOfCut = (text: string): boolean =>
+export const isBrokenConnection = (text: string): boolean =>
   cutConnection.test(text) && !mayHaveOtherCause(text);
 
 /** Whether an error message of helm or kubectl tells of a hiccup. */
@@ -64,32 +64,45 @@ const aboutPod = /\/(?:pods|services)\/[^/]+\/(?:proxy|log|eviction)\b/;
 /** An add-on may serve any API group with a dot in its name. */
 const ofAddOn = /^\/apis\/[^/]*\./;
 
+type Judgement = 'hiccup' | 'unclear' | 'other';
+type Request = Pick<ApiRequest, 'method' | 'path'>;
+
 /**
  * Whether the failure of a request shows a hiccup by itself. It is `unclear` if only the server can tell:
  * a silent pod or add-on looks like a silent API server, and a gateway has its own words.
  */
-export function judgeFailure(
-  { method, path }: Pick<ApiRequest, 'method' | 'path'>,
-  { kind, status, message }: ApiFailure,
-): 'hiccup' | 'unclear' | 'other' {
-  // A server that is starting answers with 403.
-  if (kind === 'forbidden' && tellsOfBusyServer(message)) return 'hiccup';
-  if (!['unreachable', 'timeout', 'other'].includes(kind) || hasClearCause(message)) return 'other';
-  if (status === 429) return aboutPod.test(path) && !busyServer.test(message) ? 'other' : 'hiccup';
-  if (tellsOfBusyServer(message)) return 'hiccup';
-  if ((status ?? 500) < 500) return 'other';
-  if (furtherConnection.test(message)) return 'unclear';
-  // kubectl's proxy reports its own lost connection with status 500.
-  if ((status ?? 500) === 500 && isLostConnection(message)) return 'hiccup';
+export function judgeFailure(request: Request, failure: ApiFailure): Judgement {
+  // A failure without an answer counts like an error of the server.
+  const { kind, message, status = 500 } = failure;
+  const isBusy = tellsOfBusyServer(message);
 
-  const isSilent = kind === 'timeout' || [502, 503, 504].includes(status ?? 0);
+  // A server that is starting answers with 403.
+  if (kind === 'forbidden') return isBusy ? 'hiccup' : 'other';
+  if (!['unreachable', 'timeout', 'other'].includes(kind) || hasClearCause(message)) return 'other';
+
+  // A disruption budget refuses an eviction with 429, too.
+  if (status === 429)
+    return aboutPod.test(request.path) && !busyServer.test(message) ? 'other' : 'hiccup';
+  if (isBusy) return 'hiccup';
+  return status < 500 ? 'other' : judgeServerError(request, { ...failure, status });
+}
+
+function judgeServerError(
+  { method, path }: Request,
+  { kind, status, message }: ApiFailure & { readonly status: number },
+): Judgement {
+  if (onwardConnection.test(message)) return 'unclear';
+  // kubectl's proxy reports its own lost connection with status 500.
+  if (status === 500 && isLostConnection(message)) return 'hiccup';
+
+  const isSilent = kind === 'timeout' || [502, 503, 504].includes(status);
   const involvesOthers = method !== 'GET' || aboutPod.test(path) || ofAddOn.test(path);
   return isSilent && !involvesOthers ? 'hiccup' : 'unclear';
 }
 
-export const metHiccup = (result: ApiResult<unknown>): boolean =>
+export const failedByHiccup = (result: ApiResult<unknown>): boolean =>
   !result.ok && result.failure.isHiccup === true;
 
 /** Asks the API server for its version. Pass an API that does not wait for the server. */
 export const isServerAway = async (api: ReadApi, signal?: AbortSignal): Promise<boolean> =>
-  metHiccup(await api.text(paths.version, signal));
+  failedByHiccup(await api.text(paths.version, signal));

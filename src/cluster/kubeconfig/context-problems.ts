@@ -4,7 +4,7 @@ import { adviseStart, localClusterOf } from '../local-clusters.ts';
 import { type KubeconfigFile, mergeKubeconfigs } from './kubeconfig-files.ts';
 import { locateEntry } from './locate-entry.ts';
 
-export const getKubeconfig =
+export const noKubeconfigAdvice =
   "Start a local cluster, or get a kubeconfig from a cluster admin or your provider's CLI, and name it with --kubeconfig or KUBECONFIG.";
 
 /**
@@ -27,7 +27,7 @@ export function contextProblems(
       {
         message: 'The kubeconfig has no contexts: it names no cluster.',
         why: lookedIn,
-        next: getKubeconfig,
+        next: noKubeconfigAdvice,
       },
     ];
   if (!context)

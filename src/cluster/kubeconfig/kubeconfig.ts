@@ -6,7 +6,7 @@ import { type ExitCode, exitCodes } from '../../base/exit-codes.ts';
 import { contentWarning, describeContent, findHiddenContent } from '../../base/hidden-content.ts';
 import type { Environment } from '../process/child-environment.ts';
 import type { ClusterAccess } from '../types.ts';
-import { contextProblems, getKubeconfig } from './context-problems.ts';
+import { contextProblems, noKubeconfigAdvice } from './context-problems.ts';
 import {
   findKubeconfigFiles,
   type KubeconfigFile,
@@ -231,7 +231,7 @@ function noKubeconfig(request: AccessRequest, location: KubeconfigLocation): Pro
   const found = serverKubeconfigs.map((path) => join(root, path)).find((path) => existsSync(path));
   const forSudo =
     'sudo looks in the home directory of root. Run this without sudo, or name your file with --kubeconfig.';
-  const advice = env.SUDO_USER ? forSudo : getKubeconfig;
+  const advice = env.SUDO_USER ? forSudo : noKubeconfigAdvice;
   return {
     message: 'There is no kubeconfig, so there is no cluster to talk to.',
     why: `Looked for ${paths.join(', ')}.`,

@@ -31,7 +31,7 @@ export async function dryRunReplacement(
   );
   if (!differences.some(isReplaceable)) return undefined;
   const [changed, removed, created] = await Promise.all([
-    api.dryRun({ ...request, object: withReplaceable(wanted, live) }, signal),
+    api.dryRun({ ...request, object: withLiveImmutables(wanted, live) }, signal),
     api.dryRun({ ...request, method: 'delete', fieldManager }, signal),
     api.dryRun(creationRequest(request, wanted), signal),
   ]);
@@ -56,18 +56,19 @@ function creationRequest(request: DryRunRequest, wanted: Tree): DryRunRequest {
   return { ...request, method: 'create', path: collection, object };
 }
 
-/** Copies the fields that only a replacement can change from another StatefulSet. */
-function withReplaceable(set: Tree, source: Tree): Tree {
-  const policy = getNode(source, ['spec', 'podManagementPolicy']) ?? 'OrderedReady';
-  const templates = getNode(set, ['spec', 'volumeClaimTemplates']);
-  const sized = setNode(set, ['spec', 'podManagementPolicy'], policy);
-  if (!isList(templates)) return sized;
-  const sizes = templatesOf(source);
-  const changed = templates.map((template) => {
-    const size = getNode(sizes.get(nameOf(template)), sizePath);
+/** Puts the live values back into the fields that only a replacement can change, so that the server judges the others. */
+function withLiveImmutables(wanted: Tree, live: Tree): Tree {
+  const policy = getNode(live, ['spec', 'podManagementPolicy']) ?? 'OrderedReady';
+  const withLivePolicy = setNode(wanted, ['spec', 'podManagementPolicy'], policy);
+  const templates = getNode(wanted, ['spec', 'volumeClaimTemplates']);
+  if (!isList(templates)) return withLivePolicy;
+
+  const liveTemplates = templatesOf(live);
+  const withLiveSizes = templates.map((template) => {
+    const size = getNode(liveTemplates.get(nameOf(template)), sizePath);
     return size === undefined ? template : setNode(template as Tree, sizePath, size);
   });
-  return setNode(sized, ['spec', 'volumeClaimTemplates'], changed);
+  return setNode(withLivePolicy, ['spec', 'volumeClaimTemplates'], withLiveSizes);
 }
 
 const sizePath = ['spec', 'resources', 'requests', 'storage'];

@@ -24,8 +24,13 @@ import type { RunningChecks } from './check-running.ts';
 
 /** Whether the status explains a manual change already: as a fault, or by another workload. */
 function isExplained(status: ReleaseStatus, { object, path }: ManualChange): boolean {
-  const fields = [...(status[reported] ?? []), ...(status[otherWorkload]?.fields ?? [])];
-  return fields.some((field) => `${object} ${path}.`.startsWith(`${field}.`));
+  const ofFaults = status[reported] ?? [];
+  const ofOtherWorkload = status[otherWorkload]?.fields ?? [];
+  const changed = `${object} ${path}`;
+  // A field such as `Service/xerv spec.selector` covers the fields below it, too.
+  return [...ofFaults, ...ofOtherWorkload].some(
+    (field) => changed === field || changed.startsWith(`${field}.`),
+  );
 }
 
 /** The manual changes that XV-907 lists in a status. */

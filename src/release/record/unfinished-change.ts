@@ -21,8 +21,8 @@ export const noteKeys = {
 } as const;
 
 /**
- * Annotations for the workload that note an unfinished change. They are valid while the release is
- * at the revision from which the change started.
+ * Annotations for the workload that note an unfinished change. They are valid only while the release is
+ * at `revision`: the one from which the change started, or the first of its own two.
  */
 export function changeNote(
   change: UnfinishedChange,

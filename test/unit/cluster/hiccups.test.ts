@@ -7,7 +7,7 @@ import { classifyHelmError } from '../../../src/cluster/helm/failures.ts';
 import { Patience } from '../../../src/cluster/hiccups/patience.ts';
 import { patientApi } from '../../../src/cluster/hiccups/patient-api.ts';
 import { retryingRunInPod } from '../../../src/cluster/hiccups/pod-commands.ts';
-import { metHiccup } from '../../../src/cluster/hiccups/recognise.ts';
+import { failedByHiccup } from '../../../src/cluster/hiccups/recognise.ts';
 import { fakeTransport } from './fake-transport.ts';
 
 type Replies = Parameters<typeof fakeTransport>[0];
@@ -78,12 +78,12 @@ describe('what counts as a hiccup', () => {
     ['a silent add-on', '/apis/metrics.k8s.io/v1beta1', silence, false],
   ])('%s', async (_, path, reply, expected) => {
     const { api } = await connect((request) => (request.path === path ? reply : { json: {} }));
-    expect(metHiccup(await api.get(path, anything))).toBe(expected);
+    expect(failedByHiccup(await api.get(path, anything))).toBe(expected);
   });
 
   test('a pod is silent because the whole server is', async () => {
     const { api } = await connect(() => silence);
-    expect(metHiccup(await api.text(`${pods}/a/proxy/`))).toBe(true);
+    expect(failedByHiccup(await api.text(`${pods}/a/proxy/`))).toBe(true);
   });
 
   test.each([
@@ -94,7 +94,7 @@ describe('what counts as a hiccup', () => {
     ['failed calling webhook "a"', false],
   ])('every request fails with “%s”: %s', async (body, expected) => {
     const { api } = await connect(() => ({ status: 500, body }));
-    expect(metHiccup(await api.delete(`${pods}/a`))).toBe(expected);
+    expect(failedByHiccup(await api.delete(`${pods}/a`))).toBe(expected);
   });
 
   test('a write is repeated if the outage ends between its failure and our question', async () => {
@@ -110,7 +110,7 @@ describe('what counts as a hiccup', () => {
     const { patient, seconds } = await connect(({ method }) =>
       method === 'DELETE' || failures-- > 0 ? { status: 500, body: 'no luck' } : { json: {} },
     );
-    expect(metHiccup(await patient.delete(`${pods}/a`))).toBe(false);
+    expect(failedByHiccup(await patient.delete(`${pods}/a`))).toBe(false);
     expect(seconds()).toBeLessThan(3);
   });
 
@@ -133,7 +133,7 @@ describe('what counts as a hiccup', () => {
 
   test('a cluster that has never answered fails at once', async () => {
     const transport = fakeTransport(() => refused);
-    expect(metHiccup(await createApi(transport, 15_000).text(pods))).toBe(false);
+    expect(failedByHiccup(await createApi(transport, 15_000).text(pods))).toBe(false);
     expect(transport.requests).toHaveLength(1);
   });
 

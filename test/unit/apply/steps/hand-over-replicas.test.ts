@@ -25,7 +25,8 @@ test.each([
 ] as const)(
   'after a failed revision, the $action edits the record that helm compares with',
   async ({ action, left }) => {
-    const live = { ...(await (await openChange({ from: fixed })).record(1)), revision: 2 };
+    const installed = await openChange({ from: fixed });
+    const live = { ...(await installed.record(1)), revision: 2 };
     const change = await openChange({ from: fixed, to: scaled, change: { action, live } });
     upgradeAsColleague(change.api);
     editRecord(change.api, 1, ({ info }) => Object.assign(info, { status: 'deployed' }));
@@ -61,7 +62,7 @@ test('a rollback puts the number back into the revision that it restores, or fai
   upgradeAsColleague(change.api);
   change.api.refuse(/^PATCH/);
   expect(await change.run('add the number of pods')).toMatchObject(failed);
-  change.api.refuse(/nothing/);
+  change.api.onRequest = () => {};
   expect(await change.run('add the number of pods')).toBeUndefined();
   expect([await recordedReplicas(change, 1), await recordedReplicas(change, 2)]).toEqual([
     undefined,

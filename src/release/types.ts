@@ -221,8 +221,8 @@ export interface PlannedFile {
   readonly kind?: 'edit' | 'removal' | 'replacement';
   /** Whether it has edits that this change does not apply. */
   readonly hasEdits?: boolean;
-  /** Whether it is the last file that the command has read its values from. */
-  readonly isGiven?: boolean;
+  /** Whether the command reads a values file, which may be this one, or its text in a pipe or a copy. */
+  readonly mayBeGiven?: boolean;
   /** The content that `text` was made from. */
   readonly before?: string;
   /** Plans again for a file that the user has saved meanwhile; undefined if it cannot be edited. */

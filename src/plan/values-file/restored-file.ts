@@ -34,7 +34,7 @@ export function restoreValuesFile(
   // The failed change created the file, so there is no old text.
   if (!failed.before) return usual;
   // A cancelled run has put the failed change into the old text. A file that the command reads may hold the user's edit instead.
-  if (!failed.isGiven && hadChange(failed.before, failed.text, file.text))
+  if (!failed.mayBeGiven && hadChange(failed.before, failed.text, file.text))
     return { ...usual, file: { ...file, keepsOld: true } };
   const { recordAsApplied: _, ...unmarked } = file;
   return {

@@ -141,7 +141,7 @@ export async function planValuesFile(
     editFiles = isStream(path) ? [] : [shown];
   const keepsMode = findNewPasswords(values, inFile).length === 0;
   return {
-    file: { path, shown, keepsMode, isGiven: isTopmostFile, ...planned.file },
+    file: { path, shown, keepsMode, mayBeGiven: topmostFile !== undefined, ...planned.file },
     notices: [
       ...(notice === undefined ? [] : [notice]),
       ...planned.notices,

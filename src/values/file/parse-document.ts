@@ -137,11 +137,28 @@ function blameLookAlike(text: string, mistakes: readonly Mistake[]): readonly Mi
   const culprit = suspects.findLast(({ index }) => {
     const end = lineEnd(index);
     const retyped = text.slice(0, index) + retypeInAscii(text.slice(index, end)) + text.slice(end);
-    return firstOf(findMistakes(parse(retyped))) > brokenUntil + retyped.length - text.length;
+    const document = parse(retyped);
+    const curedUntil = brokenUntil + retyped.length - text.length;
+    // A new quote that runs past the broken line only hides the mistake.
+    return (
+      firstOf(findMistakes(document)) > curedUntil && !hasOpenQuote(document, index, curedUntil)
+    );
   });
   if (!culprit) return mistakes;
   const message = `There is ${culprit.name} here, which YAML reads as text.`;
   return [{ message, next: culprit.advice, offset: culprit.index }];
+}
+
+/** Whether a quote opens between the two offsets, and is still open at the second. */
+function hasOpenQuote(document: Document.Parsed, from: number, to: number): boolean {
+  let isOpen = false;
+  visit(document, {
+    Scalar(_, { type, range }) {
+      const [start = 0, end = 0] = range ?? [];
+      if (type?.startsWith('QUOTE') && from <= start && start < to && to < end) isOpen = true;
+    },
+  });
+  return isOpen;
 }
 
 /** Finds invisible characters that helm refuses or YAML misinterprets. */

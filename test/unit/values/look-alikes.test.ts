@@ -85,3 +85,20 @@ test.each([
   expect(problems).not.toEqual([]);
   expect(JSON.stringify(problems)).not.toContain('U+');
 });
+
+test.each([
+  '’90s style\n  team: a\n   tier: b\n  zone: c\n',
+  '”as is\n  team: a\n   tier: b\n  zone: c\n  size: 5"\n',
+  '【draft\n   tier: b\n  zone: c\n',
+])('a sign whose ASCII form would only swallow the mistake is not blamed: %j', (rest) => {
+  const problems = problemsOf(`podAnnotations:\n  note: ${rest}`);
+  expect(problems).not.toEqual([]);
+  expect(JSON.stringify(problems)).not.toContain('(U+');
+});
+
+test.each([
+  '{\n  "a"： 1,\n  "b"： 2,\n  "c": "x"，\n  "d": "y"，\n  "e": 3\n}\n',
+  'podLabels: ｛a: b,\n  c: d}\n',
+])('a sign is blamed in brackets that close in a later line: %j', (text) => {
+  expect(problemsOf(text)).toMatchObject([{ message: expect.stringContaining('(U+FF') }]);
+});

@@ -86,6 +86,16 @@ export function recognizeOutput(text: string, file: string): OtherFile | undefin
   return recognizeManifest(readYaml(text), file);
 }
 
+/** Recognizes what a server sends in place of a file: its page on a Git host, a login or a redirect. */
+export function recognizeWebPage(text: string): OtherFile | undefined {
+  const beginsWithTag = /^\s*<[!?a-z]/i.test(text);
+  if (!beginsWithTag || !/<(?:!doctype html|html|head|body|a href)\b/i.test(text)) return undefined;
+  return {
+    what: 'is a web page, not values.',
+    next: 'Download the file itself, and name it with -f. On a Git host, the button Raw leads to it. If you used that address, the server may need a login.',
+  };
+}
+
 /** Recognizes an address in place of a file, which helm or one of its plugins would read. */
 export function recognizeAddress(path: string): OtherFile | undefined {
   // helm-secrets may name a key before the file.

@@ -1,8 +1,14 @@
 import type { Problem } from '../../base/errors.ts';
+import { counted } from '../../base/text.ts';
 import { type Command, cmd, mapCalls } from '../../shell/command.ts';
 import { chartDefaults } from '../chart-values.ts';
 import { mergeTrees } from '../merge.ts';
-import { describeOtherFile, type OtherFile, recognizeOutput } from '../other-file.ts';
+import {
+  describeOtherFile,
+  type OtherFile,
+  recognizeOutput,
+  recognizeWebPage,
+} from '../other-file.ts';
 import { findReferences } from '../references.ts';
 import { describeTemplate, findPlaceholders, withoutPlaceholders } from '../template-file.ts';
 import { getNode, isTree, type Path, setNode, type Tree } from '../tree.ts';
@@ -55,15 +61,16 @@ export function parseValuesFile(
   const content = unfenced.replace(helmHeading, (heading) => heading.replace(/[^\r\n]/g, ''));
   const refuse = (otherFile: OtherFile, problems: readonly Problem[] = []): ParsedDocument => ({
     ok: false,
-    problems: [describeOtherFile(name, otherFile, through), ...problems],
+    problems: [describeOtherFile(name, otherFile, through), ...firstErrors(problems, name)],
   });
-  const output = bundled ? recognizeOutput(content, file) : undefined;
+  const output =
+    recognizeWebPage(content) ?? (bundled ? recognizeOutput(content, file) : undefined);
   if (output) return refuse(output);
 
   const parsed = parseDocuments(content, name);
   if (!parsed.ok) {
     const template = parseAsTemplate(content, name, parsed.problems);
-    if (!template) return parsed;
+    if (!template) return { ok: false, problems: firstErrors(parsed.problems, name) };
     const { placeholders, otherProblems } = template;
     return refuse(describeTemplate(placeholders, file, environment, hasEnvsubst), otherProblems);
   }
@@ -110,6 +117,20 @@ export function parseValuesFile(
       where: name,
     });
   return { ok: true, document: used, warnings: notices };
+}
+
+/** A file that is not YAML can have several errors in each line, and they would push the first off the screen. */
+const maxErrors = 10;
+
+/** Keeps the first errors of syntax, and counts the others. */
+function firstErrors(problems: readonly Problem[], name: string): readonly Problem[] {
+  if (problems.length <= maxErrors) return problems;
+  const others = {
+    message: `${name} has ${counted(problems.length - maxErrors, 'more error')} of syntax.`,
+    next: 'Check that you named the right file. If so, fix the first error: it may cause the others.',
+    where: name,
+  };
+  return [...problems.slice(0, maxErrors), others];
 }
 
 /**

@@ -192,3 +192,48 @@ keda: {triggers: {natsJetstream: {account: $G}}}
     expect(read(text).values).toHaveProperty('podAnnotations');
   });
 });
+
+describe('a web page', () => {
+  it.each([
+    '\n\n<!doctype html>\n<title>Sign in: Git</title>\n',
+    '<html>\r\n<head><title>404 Not Found</title></head>\r\n</html>\r\n',
+    '<?xml version="1.0"?>\n<!-- A proxy -->\n<HTML lang="de"><p>{{ user }}</p></HTML>',
+    '<a href="/login">Found</a>.\n',
+  ])('is named, for every chart: %j', (text) => {
+    for (const bundled of [true, false])
+      expect(read(text, bundled).problems).toMatchObject([
+        { message: 'mine.yaml is a web page, not values.', next: expect.stringContaining('Raw') },
+      ]);
+  });
+
+  it.each(['podAnnotations:\n  page: |\n    <html>\n', '<<: {podAnnotations: {page: <html>}}\n'])(
+    'may be a value: %j',
+    (text) => expect(read(text).problems).toBeUndefined(),
+  );
+});
+
+describe('errors of syntax', () => {
+  const mistakes = (count: number) =>
+    Array.from({ length: count }, (_, index) => `key${index}: @\n`).join('');
+
+  it.each([
+    { file: 'ten', text: mistakes(10), length: 10, last: /must be quoted/ },
+    { file: 'eleven', text: mistakes(11), length: 11, last: /has 1 more error of/ },
+    {
+      file: 'several documents',
+      text: `---\n${mistakes(8)}`.repeat(3),
+      length: 11,
+      last: /^mine.yaml has 14 more errors of syntax.$/,
+    },
+    {
+      file: 'a template',
+      text: `resources: {limits: {cpu: \${CPU}}}\n${mistakes(30)}`,
+      length: 12,
+      last: /has 20 more errors/,
+    },
+  ])('are counted after the tenth: $file', ({ text, length, last }) => {
+    const { problems = [] } = read(text);
+    expect(problems).toHaveLength(length);
+    expect(problems.at(-1)?.message).toMatch(last);
+  });
+});

@@ -8,6 +8,7 @@ import { ownCommand } from '../cli/own-command.ts';
 import { idsOf, storedKeys } from '../cluster/objects/identity.ts';
 import { parseManifest } from '../cluster/objects/manifest.ts';
 import type { CommandContext } from '../command-context.ts';
+import { readAgain } from '../files/read-text.ts';
 import { shownBackup } from '../files/shown-path.ts';
 import { writeFileAtomically } from '../files/write-file.ts';
 import { renderOnCluster, renderOptions } from '../plan/cluster-render/cluster-render.ts';
@@ -15,7 +16,7 @@ import type { Request } from '../plan/input/request.ts';
 import type { DraftPlan } from '../plan/plan.ts';
 import { chartDigest, digestOf, fingerprintOf } from '../plan/plan-file/fingerprint.ts';
 import type { PlanBinding, PlanFile } from '../plan/plan-file/schema.ts';
-import { formatPlanFile } from '../plan/plan-file/store.ts';
+import { formatPlanFile, isPlanFile } from '../plan/plan-file/store.ts';
 import { describeSuspected } from '../plan/values-file/passwords.ts';
 import { describeFileCopy } from '../release/file-copies.ts';
 import { findCredentials } from '../values/credentials.ts';
@@ -49,7 +50,8 @@ export async function savePlan(
   const flags = { ...planned.flags, chart: [], 'chart-version': [] };
   const apply = ownCommand({ ...planned, flags }, 'install', '--plan', path);
   const file = { path: resolve(workingDirectory, path), shown: path };
-  const options = { mode: 0o600, backup: true, cleanup };
+  // Copies of earlier plans would pile up, and each may hold passwords.
+  const options = { mode: 0o600, backup: !isPlanFile(readAgain(file.path) ?? ''), cleanup };
   const { backup } = await writeFileAtomically(file.path, text, options);
   if (backup)
     context.showOnStderr(`${describeFileCopy({ file: path, path: shownBackup(file, backup) })}\n`);

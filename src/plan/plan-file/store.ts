@@ -26,6 +26,15 @@ export function parsePlanFile(text: string, path: string): PlanFile {
   return parseVersionedJson(text, planFile, (why) => notAPlan(path, why));
 }
 
+/** Whether any version of this program has saved the text as a plan. */
+export function isPlanFile(text: string): boolean {
+  try {
+    return z.object({ format: planFile.shape.format }).safeParse(JSON.parse(text)).success;
+  } catch {
+    return false;
+  }
+}
+
 function notAPlan(path: string, why: string): DeployError {
   return new DeployError(exitCodes.usage, {
     message: `${path} is not a saved plan.`,

@@ -20,6 +20,26 @@ test('a plan file is private, holds no password, and keeps the file that it repl
 });
 
 test.each([
+  { old: 'a plan', edit: (plan: string) => plan, copies: [] },
+  {
+    old: 'a plan of another version',
+    edit: (plan: string) => plan.replace('"version": 1', '"version": 2'),
+    copies: [],
+  },
+  { old: 'other JSON', edit: () => '{"format": "mine", "version": 1}', copies: ['plan.json.1'] },
+])('a plan that replaces $old leaves the copies $copies', async ({ edit, copies }) => {
+  const { run, directory } = await openLab();
+  const path = join(directory, 'plan.json');
+  await run('plan --out plan.json');
+  writeFileSync(path, edit(readFileSync(path, 'utf8')));
+
+  await run('plan --set podLabels.team=billing --out plan.json');
+
+  expect(readFileSync(path, 'utf8')).toContain('billing');
+  expect(readdirSync(directory).sort()).toEqual(['home', 'plan.json', ...copies]);
+});
+
+test.each([
   { when: 'it goes to standard output', flags: '--out -', says: '"binding"', code: 0 },
   { when: 'its folder is missing', flags: '--out no/plan.json', says: 'Cannot write', code: 1 },
   {

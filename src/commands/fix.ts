@@ -21,11 +21,13 @@ import {
   type ValuesFileResult,
 } from '../plan/values-file/values-file.ts';
 import { defaultName, namedPath } from '../plan/values-file/values-path.ts';
-import { readWritten } from '../plan/values-file/written-file.ts';
+import { parseWritten, readWritten } from '../plan/values-file/written-file.ts';
+import type { PlannedFile } from '../release/types.ts';
 import { type Difference, diffTrees, formatChange } from '../values/diff.ts';
+import { headerLines, parseHeader } from '../values/file/header.ts';
 import { coalesce } from '../values/merge.ts';
 import { overlap } from '../values/path.ts';
-import type { Tree } from '../values/tree.ts';
+import { areEqual, deleteNode, getNode, isTree, type Path, type Tree } from '../values/tree.ts';
 import { validateValues } from '../values/validate.ts';
 import { writeAndReport } from './write-values.ts';
 
@@ -50,14 +52,18 @@ export async function fixValues(
     return undefined;
   }
 
-  const values = applyChanges(draft.values, fixes);
+  const values = applyFixes(draft.values, fixes, draft.chartDefaults);
   const valueProblems = validateValues(values);
   const { file, notices, problems } = await planFixedFile(context, draft, input, fixes);
   throwIfProblems(exitCodes.usage, [...valueProblems, ...problems]);
 
-  for (const change of diffTrees(draft.values, values))
-    context.showOnStderr(`${formatChange(change)}${reason(change, fixes)}\n`);
-  for (const notice of notices) context.showOnStderr(`${noticeText(notice)}\n`);
+  const changes = diffTrees(draft.values, values);
+  const lines = [
+    ...changes.map((change) => formatChange(change) + reason(change, fixes)),
+    ...(file ? describeOtherChanges(context, file, values, changes) : []),
+    ...notices.map(noticeText),
+  ];
+  for (const line of lines) context.showOnStderr(`${line}\n`);
   if (!file) return undefined;
 
   if (file.path === '-') context.printYaml(file.text);
@@ -73,10 +79,56 @@ export async function fixValues(
   return { ...draft, values, effective: coalesce(draft.chartDefaults, values) };
 }
 
+/**
+ * Applies the fixes, and removes each section that they leave empty if the chart's defaults have it.
+ * Another empty map, such as `emptyDir: {}`, can have a meaning.
+ */
+function applyFixes(values: Tree, fixes: readonly Fix[], chartDefaults: Tree): Tree {
+  const withoutEmptyParents = (tree: Tree, path: Path): Tree => {
+    const parent = path.slice(0, -1);
+    const isNeedless =
+      areEqual(getNode(tree, parent), {}) && isTree(getNode(chartDefaults, parent));
+    return parent.length > 0 && isNeedless
+      ? withoutEmptyParents(deleteNode(tree, parent), parent)
+      : tree;
+  };
+  const removed = fixes.filter(({ value }) => value === undefined).map(({ path }) => path);
+  return removed.reduce(withoutEmptyParents, applyChanges(values, fixes));
+}
+
+/** Lists what changes in the file besides the fixes, such as its header and the values of flags. */
+function describeOtherChanges(
+  context: CommandContext,
+  { path, shown, before = '', text }: PlannedFile,
+  values: Tree,
+  fixed: readonly Difference[],
+): string[] {
+  if (isStream(path)) return [];
+  const [old, written] = [before, text].map((one) => parseWritten(context, one)?.toTree());
+  const lines = [
+    ...(!old && before.trim() !== '' ? ['- all of its old text'] : []),
+    ...diffTrees(old ?? {}, written ?? values)
+      .filter((change) => !fixed.some((fix) => areEqual(fix.path, change.path)))
+      .map(formatChange),
+    ...describeHeader(before, text),
+  ];
+  return lines.length === 0 ? [] : [`Other changes in ${shown}:`, ...lines];
+}
+
+function describeHeader(before: string, text: string): string[] {
+  const header = parseHeader(text);
+  if (!header || areEqual(headerLines(before), headerLines(text))) return [];
+  if (parseHeader(before)) return ['~ the command or the checksum in its header'];
+  const { release, namespace, context } = header;
+  return [
+    `+ a header that ties the file to release ${release} in namespace ${namespace} on ${context}`,
+  ];
+}
+
 /** The file gets all values. If that would copy a password into the user's own file, it gets only the fixes. */
 async function planFixedFile(
   context: CommandContext,
-  { values: unfixed, live, session: { target, releases } }: Draft,
+  { values: unfixed, chartDefaults, live, session: { target, releases } }: Draft,
   input: ValuesInput,
   fixes: readonly Fix[],
 ): Promise<Pick<ValuesFileResult, 'file' | 'notices' | 'problems'>> {
@@ -90,7 +142,7 @@ async function planFixedFile(
   const plan = (values: Tree) =>
     planValuesFile(context, target, input, values, { fallbackPath: name, live: compared });
 
-  const values = applyChanges(unfixed, fixes);
+  const values = applyFixes(unfixed, fixes, chartDefaults);
   if (namedPath(context) !== undefined) return plan(values);
   const path = await choose(name);
   const inFile = (await readWritten(context, path)).document?.toTree();
@@ -100,7 +152,7 @@ async function planFixedFile(
   // One file cannot take back a value of another file without also removing its default.
   const onlySets = fixes.every(({ value }) => value !== undefined);
   if (inFile && onlySets && !basename(path).startsWith('xerv-values')) {
-    const own = applyChanges(inFile, fixes);
+    const own = applyFixes(inFile, fixes, chartDefaults);
     if (findNewPasswords(own, inFile).length === 0) return plan(own);
   }
 

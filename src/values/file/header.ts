@@ -97,10 +97,15 @@ export function parseHeader(text: string): FileHeader | undefined {
   return findHeaders(text)[0]?.names;
 }
 
-export function parseChecksums(text: string): Checksums | undefined {
+/** Returns the lines of the newest header, without the user's comments between them. */
+export function headerLines(text: string): string[] {
   const lines = splitLines(text);
-  const match = findHeaders(text)[0]
-    ?.lines.map((index) => checksumsLine.exec(lines[index] ?? ''))
+  return findHeaders(text)[0]?.lines.map((index) => lines[index] ?? '') ?? [];
+}
+
+export function parseChecksums(text: string): Checksums | undefined {
+  const match = headerLines(text)
+    .map((line) => checksumsLine.exec(line))
     .find((result) => result !== null);
   if (!match) return undefined;
   const [, revision, entries = ''] = match;

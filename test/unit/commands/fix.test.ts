@@ -1,6 +1,7 @@
 import { chmodSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { expectMode } from '../../support/file-mode.ts';
 import { openLab } from '../../support/memory/lab.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
@@ -31,6 +32,50 @@ test('a fixed file keeps its comments, encoding and mode, and gets a private bac
   expect(readFileSync(`${path}.1`)).toEqual(content);
   expectMode(`${path}.1`, 0o600);
   expect(text).toContain('values.yaml.1');
+});
+
+test.each(['--fix', '--fix --dry-run'])('%s shows all that the file gets', async (flags) => {
+  const { text } = await check(`${flags} --set podLabels.team=billing`);
+  expect(text.slice(text.indexOf('~ ')).split('\n', 4)).toEqual([
+    '~ persistence.storageClass: "standart" -> "standard"  (XV-301)',
+    'Other changes in ./values.yaml:',
+    '+ podLabels.team: "billing"',
+    '+ a header that ties the file to release xerv in namespace xerv on lab',
+  ]);
+});
+
+test('a header that the file already has is not shown as new', async () => {
+  const { run } = await openLab();
+  await run('install --yes');
+  const { text } = await run('check -f xerv-values.yaml --replicas 3 --fix');
+  expect(text).toContain('Values written');
+  expect(text).not.toContain('+ a header');
+});
+
+test('the values that another file loses are shown, and no password is', async () => {
+  const { run, directory } = await openLab();
+  writeFileSync(join(directory, 'values.yaml'), broken);
+  writeFileSync(join(directory, 'old.yaml'), 'podLabels: {team: billing}\n');
+  writeFileSync(join(directory, 'notes.txt'), 'Call the bank.\n');
+  const fix = `check -f values.yaml ${setPassword} --fix --values-out`;
+
+  const { text } = await run(`${fix} old.yaml`);
+  expect(text).toContain('- podLabels.team: "billing"');
+  expect(text).toContain('+ extraEnv:');
+  expectNoSecret(text, password);
+  expect((await run(`${fix} notes.txt`)).text).toContain('- all of its old text');
+});
+
+test('a fix that removes the last value of a section removes the section', async () => {
+  const { run, directory } = await openLab();
+  const path = join(directory, 'values.yaml');
+  writeFileSync(path, 'podLabels: {}\n');
+  const { text } = await run('check -f values.yaml --backend raft --storage-class ssd --fix');
+  expect(text).toContain('- storage.class: "ssd"');
+  expect(parse(readFileSync(path, 'utf8'))).toEqual({
+    podLabels: {},
+    dispatch: { backend: 'raft' },
+  });
 });
 
 test('a password from a flag is not copied into the file along with the fix', async () => {

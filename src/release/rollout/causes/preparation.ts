@@ -149,7 +149,11 @@ function explainSandbox(said: string, pod: Pod, context: CauseContext): Failure 
     ...(/sysctl|\/proc\/sys\//.test(said) ? [['spec', 'securityContext', 'sysctls']] : []),
     ...(/no runtime for|runtime ?handler/i.test(said) ? [['spec', 'runtimeClassName']] : []),
   ];
-  const found = { fields, culprits: fields, next: '' };
+  const found = {
+    fields,
+    culprits: [...fields, ...findQuotedAnnotations(said, pod, context)],
+    next: '',
+  };
   if (lacksAddress.test(said))
     return {
       ...found,
@@ -167,6 +171,19 @@ function explainSandbox(said: string, pod: Pod, context: CauseContext): Failure 
     why: `its sandbox cannot be created on ${node}`,
     task: 'check the node’s container runtime',
   };
+}
+
+/** A network plugin quotes what an annotation has asked for, such as a pool of addresses. */
+function findQuotedAnnotations(said: string, pod: Pod, { snapshot }: CauseContext): Path[] {
+  const keys = Object.keys(pod.metadata.annotations ?? {});
+  const fields = keys.map((key) => ['metadata', 'annotations', key]);
+  // The runtime quotes the plugin's type and name in every failure, so those point to nothing.
+  return fieldsQuotedIn(
+    said.replace(/\btype="[^"]*"(?: name="[^"]*")?/g, ''),
+    pod,
+    snapshot,
+    fields,
+  );
 }
 
 function explainVolume(said: readonly string[], pod: Pod, context: CauseContext): Failure {
@@ -193,24 +210,34 @@ function explainVolume(said: readonly string[], pod: Pod, context: CauseContext)
     };
   if (lacksApiServer.test(said.at(-1) ?? ''))
     return { ...found, task: `check the connection from ${node} to the API server` };
+
+  const faulty = findFaultyVolumes(all, fields, pod, context);
+  const own = faulty.find(({ ownVolume }) => ownVolume)?.ownVolume;
   return {
     ...found,
-    culprits: findFaultyVolumes(all, fields, pod, context),
+    culprits: faulty.map(({ field }) => field),
+    next: own ? `The release creates PersistentVolume ${own}, so check it in extraObjects.` : '',
     task: `check the volume and its storage driver on ${node}`,
   };
 }
 
+interface FaultyVolume {
+  readonly field: Path;
+  /** The name of its PersistentVolume, if that is in the release's manifest. */
+  readonly ownVolume: string | undefined;
+}
+
 /**
- * Finds the failed volumes that the pod's own fields describe, such as a hostPath or an NFS share.
- * The cluster provides the volume of a PVC, so a PVC counts only if the user chose one that another pod uses,
- * or one with the wrong volume mode.
+ * Finds the failed volumes that the values describe, such as a hostPath, an NFS share or a PersistentVolume
+ * of the release. The cluster provides the volume of any other PVC, which therefore counts only if the user
+ * chose one that another pod uses, or one with the wrong volume mode.
  */
 function findFaultyVolumes(
   said: string,
   quoted: readonly Path[],
   pod: Pod,
   { snapshot }: CauseContext,
-): Path[] {
+): FaultyVolume[] {
   // If a mount hangs, the kubelet may only list the volumes that it waits for.
   const unmounted = /unmounted volumes=\[([^\]]*)/.exec(said)?.[1]?.split(' ') ?? [];
   const taken = /used by (?:\d+ )?pod/.test(said) ? foreignClaimNames(snapshot.objects ?? []) : [];
@@ -218,11 +245,19 @@ function findFaultyVolumes(
   return templateOf(pod, snapshot).spec.volumes.flatMap(
     ({ name, persistentVolumeClaim }, index) => {
       const hasFailed = unmounted.includes(name) || quoted.some((field) => field.at(-1) === index);
-      const canBeWrong =
-        !persistentVolumeClaim || hasWrongMode || taken.includes(persistentVolumeClaim.claimName);
-      return hasFailed && canBeWrong ? [['spec', 'volumes', index]] : [];
+      const claim = persistentVolumeClaim?.claimName;
+      const ownVolume = claim && findOwnVolume(claim, snapshot);
+      const canBeWrong = !claim || ownVolume || hasWrongMode || taken.includes(claim);
+      return hasFailed && canBeWrong ? [{ field: ['spec', 'volumes', index], ownVolume }] : [];
     },
   );
+}
+
+function findOwnVolume(claim: string, { claims, objects = [] }: Snapshot): string | undefined {
+  const bound = claims.find(({ metadata }) => metadata.name === claim)?.spec.volumeName;
+  return objects.find(
+    ({ kind, metadata }) => kind === 'PersistentVolume' && metadata.name === bound,
+  )?.metadata.name;
 }
 
 /** Explains a volume that other pods of the same workload use on another node. Undefined if none does. */

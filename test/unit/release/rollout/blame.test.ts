@@ -20,12 +20,15 @@ const extraVolumes = [
   { name: 'share', nfs: { server: 'nfs.example', path: '/flows' } },
   ofClaim('models', 'models'),
   { name: 'keys', secret: { secretName: 'keys' } },
+  ofClaim('archive', 'archive'),
 ];
 const volumes = [ofClaim('data', 'data-xerv-0'), { name: 'tmp', emptyDir: {} }, ...extraVolumes];
 const securityContext = { fsGroup: 7, seccompProfile: { type: 'Localhost' } };
 const podAnnotations = {
   'kubernetes.io/egress-bandwidth': '10',
   'cni.projectcalico.org/ipv4pools': '["10.9.0.0/16"]',
+  'ipam.example/pool': 'bleu',
+  'docs.example/network': 'calico',
 };
 const values = {
   extraVolumes,
@@ -33,7 +36,7 @@ const values = {
   podSecurityContext: securityContext,
   podLabels: { team: 'a' },
 };
-const claims = [makeClaim('data-xerv-0'), makeClaim('models')];
+const claims = [makeClaim('data-xerv-0'), makeClaim('models'), makeClaim('archive')];
 
 function judge(snapshot: Snapshot, given: Tree = values) {
   const failing = { values: given };
@@ -59,6 +62,7 @@ describe('a node that cannot prepare a pod', () => {
   const metadata = { name: 'xerv', labels: {}, annotations: {} };
   const objects = [
     { apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec: { template: { spec } } },
+    { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { ...metadata, name: 'pv-archive' } },
   ];
   const meets = (event: Event) =>
     judge({ ...makeSnapshot({ pods: [pod], claims, events: [event] }), objects } as Snapshot);
@@ -78,6 +82,7 @@ describe('a node that cannot prepare a pod', () => {
     ['an unread Secret', mount('keys', 'failed to sync secret cache'), /API server/],
     ['a full subnet', sandbox('failed to assign an IP address'), /free addresses/],
     ['a broken plugin', sandbox('failed to setup network for sandbox "1": EOF'), /network plugin/],
+    ['a plugin that a note names', sandbox('pod network: type="calico" failed'), /network plugin/],
     ['a broken runtime', sandbox('failed to start shim'), /container runtime/],
     ['a sysctl that no value sets', sandbox('open /proc/sys/net/a: denied'), /container runtime/],
   ])('blames the cluster for %s', (_, event, task) => {
@@ -103,6 +108,9 @@ describe('a node that cannot prepare a pod', () => {
     [mount('pv-models', 'volume models has volumeMode Block'), 'extraVolumes[1]'],
     [sandbox('reading pod bandwidth annotations'), expect.stringContaining('egress-bandwidth')],
     [sandbox('the given pool (10.9.0.0/16) does not exist'), expect.stringContaining('ipv4pools')],
+    [sandbox('pod network: no pool "bleu"'), expect.stringContaining('ipam')],
+    [mount('pv-archive', 'mount.nfs: No such file or directory'), 'extraVolumes[3]'],
+    [hangs('models archive'), 'extraVolumes[3]'],
   ])('names only the value that its message points to (%#)', (event, path) => {
     expect(meets(event)).toMatchObject({
       named: [path],
@@ -122,9 +130,15 @@ describe('a node that cannot prepare a pod', () => {
     });
   });
 
+  test('points to the PersistentVolume only if the release creates it', () => {
+    expect(meets(hangs('archive')).next).toMatch(/PersistentVolume pv-archive.*extraObjects/);
+    expect(meets(hangs('share')).next).not.toContain('PersistentVolume');
+  });
+
   test('keeps the numbers of piped answers', () => {
     expect(meets(mount('pv-models', noHelper)).scripted).toEqual(['extraVolumes[1]']);
     expect(meets(hangs('share')).scripted).toEqual(meets(sandbox('EOF')).scripted);
+    expect(meets(sandbox('no pool "bleu"')).scripted).toEqual(meets(sandbox('EOF')).scripted);
     expect(meets(sandbox('EOF')).scripted).toContain('podLabels.team');
   });
 

@@ -21,6 +21,7 @@ import { onCluster } from '../../shell/cluster-commands.ts';
 import type { Attempt } from '../steps/step.ts';
 import { describeUnapplied, type UndoResult, undoSteps } from '../undo-steps.ts';
 import { withFailedHook } from './failed-hook.ts';
+import { withRefusedValues } from './refused-values.ts';
 import { mayRunHooks, mayRunHooksOf } from './runs-hooks.ts';
 
 export async function* failInHelm(
@@ -29,7 +30,9 @@ export async function* failInHelm(
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   const { deps, change, progress } = attempt;
   const release = await readReleaseAfterHelm(attempt, helmFailure);
-  const failure = await withFailedHook(deps, helmFailure, {
+  const takesValues = change.action === 'install' || change.action === 'upgrade';
+  const explained = takesValues ? withRefusedValues(helmFailure, change) : helmFailure;
+  const failure = await withFailedHook(deps, explained, {
     target: change.target,
     hooks: startedHooks(attempt, release),
     destination: change.action === 'rollback' ? change.revision : undefined,

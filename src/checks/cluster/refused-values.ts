@@ -4,7 +4,6 @@ import { type RefusedField, refusedFields } from '../../cluster/failures/refused
 import { findById, idOf } from '../../cluster/objects/identity.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { listAt } from '../../cluster/objects/rendered.ts';
-import { valueBehind } from '../../cluster/objects/value-behind.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { templatePodOf } from '../../facts/reads/change.ts';
 import { hostName } from '../../questions/parse.ts';
@@ -17,9 +16,9 @@ import { locateValue, nameValue } from '../../values/name-value.ts';
 import { printPath, summarisePaths, upToList } from '../../values/path.ts';
 import { getNode, hasNode, isList, leaves, type Path, type Tree } from '../../values/tree.ts';
 import { fail, orElse } from '../results.ts';
+import { findValue } from '../shared/find-value.ts';
 import type { CheckResult, Remedy, ValueChange } from '../types.ts';
 import { explainExceededLimit } from './exceeded-limit.ts';
-import { findExtraIndex, isForeign } from './extra-objects.ts';
 import { type DryRunResult, isPodResult } from './refusals.ts';
 
 interface RefusedValue extends RefusedField {
@@ -143,17 +142,6 @@ function describeAmbiguous({ object, message }: DryRunResult): CheckResult {
       ],
     },
   );
-}
-
-/** Finds the value behind a field of a rendered object. */
-export function findValue(
-  object: ManifestObject,
-  field: Path,
-  input: CheckInput,
-): Path | undefined {
-  const extra = findExtraIndex(object, input);
-  if (extra !== undefined) return ['extraObjects', extra, ...field];
-  return isForeign(object) ? undefined : valueBehind(object, field, input.given);
 }
 
 function describeValue(refused: RefusedValue, input: CheckInput): CheckResult {

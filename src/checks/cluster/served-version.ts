@@ -3,8 +3,9 @@ import { findById } from '../../cluster/objects/identity.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { locateValue, nameValue } from '../../values/name-value.ts';
 import { fail } from '../results.ts';
+import { findExtraIndex } from '../shared/find-value.ts';
 import { type CheckResult, subjects } from '../types.ts';
-import { findExtraIndex, findExtraObject } from './extra-objects.ts';
+import { findExtraObject } from './extra-objects.ts';
 import type { DryRunResult } from './refusals.ts';
 
 /** Explains the refusal if the cluster serves the object's kind in another version. */

@@ -13,9 +13,9 @@ import { endsCutList } from '../../values/cut-short.ts';
 import { locateValue, nameValue } from '../../values/name-value.ts';
 import { overlap } from '../../values/path.ts';
 import { fail, unknown, warn } from '../results.ts';
+import { findValue } from '../shared/find-value.ts';
 import type { CheckResult } from '../types.ts';
 import type { DryRunResult } from './refusals.ts';
-import { findValue } from './refused-values.ts';
 
 /**
  * Stops an install or upgrade whose safeguards cannot read an object. If the API server refuses that

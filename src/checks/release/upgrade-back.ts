@@ -10,8 +10,8 @@ import { cmd, mapCalls } from '../../shell/command.ts';
 import { recognised } from '../../values/mask.ts';
 import { maskValues } from '../../values/masked-manifest.ts';
 import { areEqual, getNode, type Path } from '../../values/tree.ts';
-import { findExtraIndex } from '../cluster/extra-objects.ts';
 import { setFlagsOf } from '../describe-remedy.ts';
+import { findExtraIndex } from '../shared/find-value.ts';
 
 /**
  * Advises the upgrade that takes the place of a rollback: the revision's values, with today's sizes.

@@ -3,6 +3,7 @@ import { isSmaller, parseQuantity } from '../../values/quantity.ts';
 import { redact } from '../../values/redact.ts';
 import { getNode, isList, isTree, leaves, type Path, type Tree } from '../../values/tree.ts';
 import type { ApiFailure } from '../api/api-result.ts';
+import type { ManifestObject } from '../objects/manifest.ts';
 import { readRefusal } from './refusal.ts';
 
 /** A field that the API server refuses, and its words about it. */
@@ -49,6 +50,28 @@ export function refusedFields(
   }));
   if (undecoded.length > 0) return undecoded;
   return unnamedFields(message, object).map((field) => ({ field, said: message }));
+}
+
+/** Finds the fields that helm's error calls invalid, in the objects that helm has sent. */
+export function findQuotedFields(
+  error: string,
+  objects: readonly ManifestObject[],
+): { readonly object: ManifestObject; readonly field: Path }[] {
+  return error.split(/(?<![\w.-])(?=[\w.-]+ "[^"]*" is invalid: )/).flatMap((part) => {
+    const [, kind, name] = /^(\w+)[\w.-]* "([^"]*)" is invalid: /.exec(part) ?? [];
+    const object = objects.find((one) => one.kind === kind && one.metadata.name === name);
+    if (!object) return [];
+    return [...part.matchAll(/\b((?:spec|metadata)\.\S+): Invalid value: (.*?): /g)].flatMap(
+      ([, text = '', quoted]) => {
+        const field = locate(object as Tree, text);
+        // The API server merges the live lists with ours, so its index counts only if the content matches.
+        const hasIndex = field.some((step) => typeof step === 'number');
+        return hasIndex && JSON.stringify(getNode(object, field)) !== quoted
+          ? []
+          : [{ object, field }];
+      },
+    );
+  });
 }
 
 /**

@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { finishRemovals } from '../../../../src/apply/helm/finish.ts';
 import type { Attempt } from '../../../../src/apply/steps/step.ts';
-import { findExtraIndex } from '../../../../src/checks/cluster/extra-objects.ts';
+import { findExtraIndex } from '../../../../src/checks/shared/find-value.ts';
 import { createApi } from '../../../../src/cluster/api/api.ts';
 import { withHelmMetadata } from '../../../../src/cluster/objects/as-helm.ts';
 import { describeName, idOf, idsOf, storedKeys } from '../../../../src/cluster/objects/identity.ts';

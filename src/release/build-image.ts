@@ -2,7 +2,9 @@ import { xervCrate } from '../base/xerv-crate.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import { isLocalContext, type LocalCluster, localClusterOf } from '../cluster/local-clusters.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
-import { type Command, chain, cmd, inTurn } from '../shell/command.ts';
+import { type Command, chain, cmd, inTurn, mapCalls } from '../shell/command.ts';
+import { detectShell } from '../shell/dialects.ts';
+import { printCommands } from '../shell/print.ts';
 
 /** Not `latest`: the kubelet would try to pull that, although the node has the image. */
 export const localImage = `xerv:${xervCrate.version}`;
@@ -65,11 +67,29 @@ function nerdctlBuild(
 ): string[] {
   if (!onContainerd?.nerdctl) return [];
   // Unlike Docker, nerdctl needs a folder as the build context. The Dockerfile copies nothing from it.
-  const build = cmd`${onContainerd.nerdctl} --namespace k8s.io build -t ${image} -f - .`;
+  const build = (...source: string[]): Command =>
+    cmd`${onContainerd.nerdctl} --namespace k8s.io build -t ${image} ${source}`;
+  // Rancher Desktop's nerdctl.exe takes even `-f -` for the path of a file.
+  const commands =
+    process.platform === 'win32'
+      ? [cmd`mkdir ${buildFolder}`, saveDockerfile(target), build(buildFolder)]
+      : [pipeDockerfile(target, build('-f', '-', '.'))];
   return [
     'If the cluster runs on containerd, replace the build with this:',
-    `  ${pipeDockerfile(target, build)}`,
+    ...commands.map((command) => `  ${command}`),
   ];
+}
+
+const buildFolder = 'xerv-image';
+
+/** Writes the Dockerfile on Windows. cmd.exe does that for PowerShell, whose own `>` may write UTF-16. */
+function saveDockerfile(target: CommandTarget): Command {
+  const print = ownCommand(target, 'dockerfile');
+  const shell = detectShell(process.env, 'win32');
+  // Git Bash would turn `/c` into a path.
+  if (shell === 'posix')
+    return mapCalls(print, (call) => ({ ...call, output: `${buildFolder}/Dockerfile` }));
+  return cmd`cmd /c ${`${printCommands(print, shell)} > ${buildFolder}\\Dockerfile`}`;
 }
 
 const anyLoadCommands = (image: string): string[] => [

@@ -1,6 +1,7 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { ownCommand } from '../../../src/cli/own-command.ts';
-import { adviseBuild, localImageNotes } from '../../../src/release/build-image.ts';
+import { adviseBuild, buildNotes, localImageNotes } from '../../../src/release/build-image.ts';
+import { printCommands } from '../../../src/shell/print.ts';
 import { printed } from '../../support/printed.ts';
 
 const ownArchitecture = process.arch === 'x64' ? 'amd64' : process.arch;
@@ -15,6 +16,11 @@ function adviceFor(context: string, architecture: string | undefined): string {
 const commandsFor = (context: string, architecture = ownArchitecture): string[] =>
   adviceFor(context, architecture).match(/(?<=^ {2}).*/gm) ?? [];
 
+function runOn(platform: string, env: Record<string, string> = {}): void {
+  vi.stubGlobal('process', { ...process, platform, env });
+  onTestFinished(() => void vi.unstubAllGlobals());
+}
+
 // nerdctl refuses `-` as the build context.
 const withNerdctl = (program: string): string =>
   `create-xerv-deploy dockerfile | ${program} --namespace k8s.io build -t xerv:0.1.0 -f - .`;
@@ -26,10 +32,29 @@ test.each([
   ['colima', [withNerdctl('colima nerdctl -p default --')]],
   ['colima-work', [withNerdctl('colima nerdctl -p work --')]],
 ])('%s needs neither a push nor a load', (context, onContainerd) => {
+  runOn('darwin');
   expect(commandsFor(context)).toEqual([
     'create-xerv-deploy dockerfile | docker build -t xerv:0.1.0 -',
     `create-xerv-deploy upgrade --image xerv:0.1.0 --context ${context} -n shop`,
     ...onContainerd,
+  ]);
+});
+
+test.each([
+  ['PowerShell', '', 'cmd /c "create-xerv-deploy dockerfile > xerv-image\\Dockerfile"'],
+  ['Git Bash', 'MINGW64', 'create-xerv-deploy dockerfile > xerv-image/Dockerfile'],
+])('on Windows, nerdctl builds a folder: %s', (shell, MSYSTEM, write) => {
+  runOn('win32', { MSYSTEM });
+  const target = { context: 'rancher-desktop', namespace: '', release: 'xerv', flags: undefined };
+
+  const [, ...commands] = buildNotes(target, 'xerv', undefined).map((line) =>
+    printCommands(line, shell === 'Git Bash' ? 'posix' : 'windows-powershell').trim(),
+  );
+
+  expect(commands).toEqual([
+    'mkdir xerv-image',
+    write,
+    'nerdctl --namespace k8s.io build -t xerv xerv-image',
   ]);
 });
 

@@ -59,7 +59,7 @@ test('asks for no name on OrbStack, and only builds', async () => {
 test('also shows the build for Rancher Desktop on containerd', async () => {
   const { shown } = await answer('rancher-desktop', chosen('use'));
 
-  expect(shown).toMatch(/containerd.*\n.*dockerfile \| nerdctl .* -t xerv:0.1.0 -f - \.$/);
+  expect(shown).toMatch(/containerd.*dockerfile .*nerdctl .* -t xerv:0.1.0 /s);
 });
 
 test('changes the pull policy Never on Docker Desktop, but not on kind', async () => {

@@ -1,12 +1,13 @@
+import { paths } from '../../cluster/api/paths.ts';
 import { coreId, idsOf } from '../../cluster/objects/identity.ts';
 import { type Service, service } from '../../cluster/objects/objects.ts';
 import { readFields } from '../../cluster/objects/read-fields.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
-import { unwrap } from '../../facts/reads.ts';
+import { printPath } from '../../values/path.ts';
 import { getNode, type Path } from '../../values/tree.ts';
-import { fail, orPass } from '../results.ts';
-import type { Check, CheckResult } from '../types.ts';
+import { fail, orElse, orPass, unanswered, warn } from '../results.ts';
+import { type Check, type CheckResult, type Remedy, unnumbered } from '../types.ts';
 
 /** A Service's cluster-wide unique numbers: node ports and its IP address. */
 function numbersOf({ spec }: Service): readonly (number | string)[] {
@@ -14,42 +15,75 @@ function numbersOf({ spec }: Service): readonly (number | string)[] {
   return [...ports, spec.clusterIP === 'None' ? '' : spec.clusterIP].flatMap((one) => one || []);
 }
 
-/** Finds out who owns the node ports and the address. The API server only says that they are taken. */
-async function findTaken(
-  { objects, target, effective }: CheckInput,
-  api: ReadApi,
-): Promise<CheckResult[]> {
-  const wanted = objects
+/** Kubernetes' default for the API server's `--service-node-port-range`. */
+const usualRange = { min: 30_000, max: 32_767 };
+
+const isUnusualPort = (number: number | string): boolean =>
+  typeof number === 'number' && (number < usualRange.min || number > usualRange.max);
+
+const servicesWords = 'the Services of the cluster';
+
+async function judgeNumbers(input: CheckInput, api: ReadApi): Promise<CheckResult[]> {
+  const numbers = input.objects
     .filter(({ kind }) => kind === 'Service')
-    .map((object) => readFields(service, object));
-  const numbers = wanted.flatMap(numbersOf);
+    .flatMap((object) => numbersOf(readFields(service, object)));
   if (numbers.length === 0) return [];
 
   const all = await api.list('/api/v1/services', service);
-  const own = idsOf(objects, target.namespace);
-  const others = unwrap(all).filter(
+  const taken = all.ok ? findTaken(numbers, all.value, input) : unanswered(servicesWords, [all]);
+  const unusual = [...new Set(numbers.filter(isUnusualPort))];
+  if (unusual.length === 0) return taken;
+
+  // No API tells the range, and a dry run ignores it. Only a live Service, which may be ours, shows a wider one.
+  const live = all.ok ? all : await api.list(paths.services(input.target.namespace), service);
+  const isWider = live.ok && live.value.flatMap(numbersOf).some(isUnusualPort);
+  return isWider ? taken : [...taken, ...unusual.map((port) => warnOfRange(port, input))];
+}
+
+/** Finds out who owns the node ports and the address. The API server only says that they are taken. */
+function findTaken(
+  numbers: readonly (number | string)[],
+  all: readonly Service[],
+  input: CheckInput,
+): CheckResult[] {
+  const own = idsOf(input.objects, input.target.namespace);
+  const others = all.filter(
     ({ metadata }) => !own.has(coreId('Service', metadata.name, metadata.namespace ?? '')),
   );
 
   return others.flatMap((other) =>
     numbersOf(other)
       .filter((number) => numbers.includes(number))
-      .map((number) => {
-        const path = pathsOf(effective).find((one) => getNode(effective, one) === number);
-        const value = typeof number === 'number' ? 0 : '';
-        return fail(
+      .map((number) =>
+        fail(
           `${typeof number === 'number' ? 'Node port' : 'The address'} ${number} belongs to Service ${other.metadata.namespace}/${other.metadata.name}.`,
-          {
-            remedies: [
-              path
-                ? { text: 'Let Kubernetes choose a free one.', changes: [{ path, value }] }
-                : { text: 'Remove it from your Service, so that Kubernetes chooses a free one.' },
-            ],
-          },
-        );
-      }),
+          { remedies: [leaveToKubernetes(number, input)] },
+        ),
+      ),
   );
 }
+
+function warnOfRange(port: number | string, input: CheckInput): CheckResult {
+  const path = valueWith(port, input);
+  return warn(
+    `Node port ${port}${path ? ` (${printPath(path)})` : ''} is outside the usual range, ${usualRange.min} to ${usualRange.max}. Unless your cluster allows it, helm fails halfway.`,
+    {
+      remedies: [leaveToKubernetes(port, input), orElse('choose a port within that range.')],
+      [unnumbered]: true,
+    },
+  );
+}
+
+function leaveToKubernetes(number: number | string, input: CheckInput): Remedy {
+  const path = valueWith(number, input);
+  const value = typeof number === 'number' ? 0 : '';
+  return path
+    ? { text: 'Let Kubernetes choose a free one.', changes: [{ path, value }] }
+    : { text: 'Remove it from your Service, so that Kubernetes chooses a free one.' };
+}
+
+const valueWith = (number: number | string, { effective }: CheckInput): Path | undefined =>
+  pathsOf(effective).find((path) => getNode(effective, path) === number);
 
 /** Values that may hold such a number. */
 function pathsOf(effective: CheckInput['effective']): readonly Path[] {
@@ -64,15 +98,15 @@ function pathsOf(effective: CheckInput['effective']): readonly Path[] {
 export const serviceNumbersCheck: Check = {
   id: 'XV-717',
   category: 'network',
-  title: 'No other Service has the same node port or address',
-  why: 'A node port and a cluster address belong to one Service of the whole cluster. The API server refuses a second one.',
+  title: 'The node ports and the address are available',
+  why: 'A node port and a cluster address belong to one Service of the whole cluster. The API server refuses a second one. It also refuses a node port outside its range, which is usually 30000 to 32767. A dry run does not test that range, so the check warns unless a live Service shows a wider one.',
   fix: 'Remove the fixed node port or address from the values, so that Kubernetes chooses a free one.',
   reads: 'service.nodePort, service.clusterIP and extraPorts; all Services of the cluster',
   anyChart: true,
   stopsHelm: true,
   applies: () => true,
   run: async (input, cluster) => {
-    const found = await cluster.ask('the Services of the cluster', (api) => findTaken(input, api));
+    const found = await cluster.ask(servicesWords, (api) => judgeNumbers(input, api));
     return orPass(found, 'No other Service has the same node port or address.');
   },
 };

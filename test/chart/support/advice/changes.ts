@@ -221,6 +221,11 @@ const further: readonly Change[] = [
       },
     },
   },
+  {
+    what: 'a node port outside the usual range',
+    values: { service: { type: 'NodePort', nodePort: 8443 } },
+    answers: { '/api/v1/services': { metadata: {}, items: [] } },
+  },
   { what: 'pods with IPv6', values: {}, facts: { clusterAddress: 'fd00::1' } },
   {
     what: 'anti-affinity to every XERV',

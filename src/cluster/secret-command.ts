@@ -41,6 +41,13 @@ export function passwordCommand(target: CommandTarget, secret: SecretKey): Comma
 
 const notInGit = 'Keep that out of Git.';
 
+/**
+ * Says how to write the file for a pull Secret. Users write it by hand, because `docker login` may keep
+ * the login out of its file, and `--docker-password` would put it into the shell's history.
+ */
+export const describeLoginFile = (name: string, registry = 'REGISTRY'): string =>
+  `Docker’s config.json holds no login if it uses credsStore or credHelpers. With an editor, put {"auths": {"${registry}": {"username": "USER", "password": "TOKEN"}}} into ${name}.json. ${notInGit}`;
+
 /** Creates a Secret whose content only the user knows, in the form that its users read. */
 export function contentCommand(
   target: CommandTarget,
@@ -53,7 +60,7 @@ export function contentCommand(
   if (uses.includes('registry'))
     return {
       text: create('docker-registry', `--from-file=.dockerconfigjson=${name}.json`),
-      how: `Put a Docker config.json with the registry’s login into ${name}.json. ${notInGit}`,
+      how: describeLoginFile(name),
     };
   if (uses.includes('tls'))
     return {

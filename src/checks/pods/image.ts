@@ -1,5 +1,6 @@
 import { counted } from '../../base/text.ts';
 import { listAt, textAt } from '../../cluster/objects/rendered.ts';
+import { describeLoginFile } from '../../cluster/secret-command.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { nodes } from '../../facts/reads/nodes.ts';
 import { secrets } from '../../facts/reads/secrets.ts';
@@ -11,11 +12,11 @@ import { cmd } from '../../shell/command.ts';
 import { mirroredImage, pullSecretsOf } from '../../values/global.ts';
 import { isImageName, splitTag } from '../../values/image-name.ts';
 import { getNode } from '../../values/tree.ts';
-import { fail, pass, skip, unknown, unread, warn } from '../results.ts';
+import { fail, orPass, pass, skip, unknown, unread, warn } from '../results.ts';
 import { awaited, skipIfLater } from '../shared/coming-later.ts';
 import { awaitedFromStore, storeClasses } from '../shared/secrets-store.ts';
 import { hasPods } from '../shared/workloads.ts';
-import type { Check, CheckResult } from '../types.ts';
+import { type Check, type CheckResult, type Remedy, unnumbered } from '../types.ts';
 
 /** The image, and the nodes that must run it. */
 export const imageChecks: readonly Check[] = [
@@ -24,7 +25,7 @@ export const imageChecks: readonly Check[] = [
     category: 'pods',
     title: 'The nodes can run the image',
     why: 'A pod whose image cannot be pulled never starts; one whose image is built for another architecture exits at once.',
-    fix: 'Create the pull secret in the release’s namespace, with the type kubernetes.io/dockerconfigjson. If there are Windows nodes, select Linux with nodeSelector.',
+    fix: 'Create the pull secret in the release’s namespace, with the type kubernetes.io/dockerconfigjson. It must hold the login itself, not the name of a credential helper. If there are Windows nodes, select Linux with nodeSelector.',
     reads:
       'image.repository, auth.image, global.imageRegistry, the OS of the nodes that the pods may run on, the pods’ pull secrets; the registry itself is not queried',
     applies: ({ objects }) => hasPods(objects),
@@ -154,7 +155,7 @@ function avoidsWindows(pod: PodSpec, seen: readonly NodeFact[]): boolean {
 async function judgePullSecrets(
   input: CheckInput,
   cluster: ClusterReader,
-): Promise<CheckResult | CheckResult[]> {
+): Promise<CheckResult | readonly CheckResult[]> {
   const { values, target } = input;
   const found = await cluster.read(secrets, 'the pull secrets');
   const named = pullSecretsOf(values);
@@ -176,10 +177,7 @@ async function judgePullSecrets(
     return fail(`There is no pull secret ${missing.join(', ')} in namespace ${target.namespace}.`, {
       evidence: missing.map((name) => `imagePullSecrets: ${name}; no Secret of that name`),
       remedies: [
-        ...missing.map((name) => ({
-          text: 'Create it from a Docker config FILE that holds the login:',
-          command: cmd`kubectl -n ${target.namespace} create secret docker-registry ${name} --from-file=.dockerconfigjson=FILE`,
-        })),
+        ...missing.map((name) => createPullSecret('create the Secret', name, input)),
         skipIfLater('XV-810'),
       ],
     });
@@ -188,5 +186,20 @@ async function judgePullSecrets(
       evidence: wrong.map((name) => `Secret ${name}: type ${found[name]?.type}`),
       remedies: [{ text: 'Name a Secret of type kubernetes.io/dockerconfigjson.' }],
     });
-  return absent.length > 0 ? coming.flatMap((one) => one ?? []) : pass('The pull secrets exist.');
+
+  // This is no failure, because the image may be public, or the nodes may have their own login.
+  const warnings = named
+    .filter((name) => found[name]?.lacksLogin)
+    .map((name) =>
+      warn(`Secret ${name} holds no login, so the nodes cannot pull a private image with it.`, {
+        remedies: [createPullSecret('delete the Secret, and create it again', name, input)],
+        [unnumbered]: true,
+      }),
+    );
+  return orPass([...warnings, ...coming.flatMap((one) => one ?? [])], 'The pull secrets exist.');
 }
+
+const createPullSecret = (step: string, name: string, { target }: CheckInput): Remedy => ({
+  text: `${describeLoginFile(name)} Then ${step}:`,
+  command: cmd`kubectl -n ${target.namespace} create secret docker-registry ${name} --from-file=.dockerconfigjson=${name}.json`,
+});

@@ -19,6 +19,8 @@ const schema = z.record(
     keys: names,
     /** Set if `tls.crt` holds a certificate. Releases up to 0.5.0 did not read it. */
     certificate: z.optional(certificate),
+    /** Set for a pull Secret that holds no login. Releases up to 0.23.0 did not read it. */
+    lacksLogin: z.optional(z.literal(true)),
   }),
 );
 
@@ -27,9 +29,37 @@ const secretSummary = z.pipe(
   z.object({ type: text, data: z.nullish(z.record(z.string(), z.unknown())) }),
   z.transform(({ type, data }) => {
     const certificate = parseCertificate(data?.['tls.crt']);
-    return { type, keys: Object.keys(data ?? {}).sort(), ...(certificate && { certificate }) };
+    return {
+      type,
+      keys: Object.keys(data ?? {}).sort(),
+      ...(certificate && { certificate }),
+      ...(lacksLogin(data?.['.dockerconfigjson']) && { lacksLogin: true as const }),
+    };
   }),
 );
+
+const dockerConfig = z.object({
+  auths: z.nullish(z.record(z.string(), z.object({ auth: text, password: text }))),
+  credsStore: text,
+  credHelpers: z.nullish(z.record(z.string(), z.unknown())),
+});
+
+/**
+ * Whether a Docker config names a registry or a credential helper, but holds no password. A node cannot
+ * ask the helper. An empty config does not count, because it is a placeholder that someone fills later.
+ */
+function lacksLogin(base64: unknown): boolean {
+  if (typeof base64 !== 'string') return false;
+  const decode = (encoded: string): string => Buffer.from(encoded, 'base64').toString();
+  try {
+    const { auths, credsStore, credHelpers } = z.parse(dockerConfig, JSON.parse(decode(base64)));
+    const isEmpty = !credsStore && Object.keys({ ...auths, ...credHelpers }).length === 0;
+    const logins = Object.values(auths ?? {});
+    return !isEmpty && !logins.some(({ auth, password }) => password || /:./.test(decode(auth)));
+  } catch {
+    return false;
+  }
+}
 
 /** Reads the first certificate of a chain, which is the server's own. */
 function parseCertificate(base64: unknown): z.infer<typeof certificate> | undefined {

@@ -3,6 +3,7 @@ import { advise } from '../../../cli/own-command.ts';
 import { type LocalCluster, localClusterOf, needsNoPull } from '../../../cluster/local-clusters.ts';
 import type { Pod } from '../../../cluster/objects/objects.ts';
 import { xervContainer } from '../../../cluster/objects/xerv-workloads.ts';
+import { contentCommand, describeLoginFile } from '../../../cluster/secret-command.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
 import type { Command } from '../../../shell/command.ts';
 import {
@@ -501,15 +502,13 @@ function explainRegistryConnection(pull: FailedPull): ImageFailure | undefined {
 /** Explains an image that is denied, missing or misnamed. Anything else gets general advice. */
 function explainRegistryAnswer(pull: FailedPull): ImageFailure {
   const { said, pod, container } = pull;
-  const registry = registryName(pull);
   const secrets = pod.spec.imagePullSecrets.map(({ name }) => name);
   if (isRefused(said) && secrets.length > 0)
     return {
       final: true,
       message: (image) =>
-        `the registry denies access to ${image} with the credentials of Secret ${secrets.join(', ')}`,
-      next: ({ target }) =>
-        `Check that the Secret exists, is for ${registry} and may read this image. This shows it: ${kubectlCommand(target, 'describe', 'secret', ...secrets)}`,
+        `the registry denies access to ${image}, despite the pull Secret ${secrets.join(', ')}`,
+      next: (context) => adviseOnPullSecret(secrets, registryName(pull), context),
     };
   if (isRefused(said))
     return {
@@ -545,6 +544,21 @@ function explainRegistryAnswer(pull: FailedPull): ImageFailure {
         ? adviseImage('Choose an image that the node can pull', pod, container, context)
         : `See what the node reports: ${kubectlCommand(context.target, 'describe', 'pod', pod.metadata.name)}`,
   };
+}
+
+/** The node reports the same for a Secret that is missing, lacks the login, or has a wrong one. */
+function adviseOnPullSecret(
+  secrets: readonly string[],
+  registry: string,
+  { target }: CauseContext,
+): string {
+  const name = (secrets.length === 1 && secrets[0]) || 'NAME';
+  const create = contentCommand(target, { name, uses: ['registry'], keys: [] }).text;
+  return [
+    `The Secret must exist, and hold a login for ${registry} that may read this image.`,
+    describeLoginFile(name, registry),
+    `Then delete the old Secret, and create it again: ${create}`,
+  ].join('\n');
 }
 
 /** Says how to build XERV's image for the pod's node, and how to upgrade to it. */

@@ -173,13 +173,16 @@ describe('images', () => {
     expect(diagnosis.next).toContain('--image REGISTRY/acme/xerv:1');
   });
 
-  test('does not suggest adding credentials if the registry rejected them', () => {
+  test('says how a pull Secret can lack its login, and how to make it again from a file', () => {
     const spec = {
       imagePullSecrets: [{ name: 'login' }],
       containers: [{ name: 'xerv', image: 'registry.example/xerv:1' }],
     };
     const pods = [makePod('xerv-0', { ...waiting('ErrImagePull', '403 Forbidden'), spec })];
-    expect(only(makeSnapshot({ pods })).diagnosis.next).toMatch(/describe secret login$/);
+    const { message, next } = only(makeSnapshot({ pods })).diagnosis;
+    expect(message).not.toContain('credentials');
+    expect(next).toMatch(/credsStore.*"auths": \{"registry.example": /s);
+    expect(next).toMatch(/secret docker-registry login --from-file=.dockerconfigjson=login.json$/);
   });
 
   test.each(['403 Forbidden', 'not found', ''])(

@@ -162,7 +162,7 @@ describe('on a local cluster', () => {
 
   test('a Secret that the user has named is still worth a look', () => {
     expect(pullOf('kind-dev', 'team/xerv:1', { secrets: ['hub'] }).next).toMatch(
-      /describe secret hub.*kind load/s,
+      /docker-registry hub.*kind load/s,
     );
   });
 });

@@ -1,5 +1,8 @@
-// `npm run lint:workflows`: checks .github/workflows with actionlint, which comes from conda-forge.
+// `npm run lint:workflows`: checks .github/workflows and the job in docs/ci.md with actionlint,
+// which comes from conda-forge.
 
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cacheDirectory } from './cache.mjs';
 import { ensureFolder } from './programs/cached-folder.mjs';
@@ -27,7 +30,28 @@ async function install(to) {
   if (missing.length > 0) throw new Error(`Cannot install actionlint: ${reason}`);
 }
 
+/**
+ * @param {string} actionlint
+ * @returns {Promise<number>} its exit code
+ */
+async function lintManual(actionlint) {
+  const page = await readFile(join(root, 'docs/ci.md'), 'utf8');
+  const workflow = /^# deploy\.yml$[^`]*/m.exec(page);
+  if (!workflow) throw new Error('docs/ci.md has no block that starts with "# deploy.yml".');
+  // With the page's name and line numbers, an error points into the page.
+  const padding = page.slice(0, workflow.index).replace(/[^\n]/g, '');
+  const directory = await mkdtemp(join(tmpdir(), 'xerv-workflow-'));
+  try {
+    await writeFile(join(directory, 'ci.md'), padding + workflow[0]);
+    return (await run(actionlint, ['ci.md'], { cwd: directory })).code;
+  } finally {
+    await rm(directory, { recursive: true });
+  }
+}
+
 const folder = await ensureFolder(join(cacheDirectory(), 'actionlint'), ACTIONLINT, install, {
   works: (folder) => canStart(join(folder, executable('actionlint'))),
 });
-process.exitCode = (await run(join(folder, 'actionlint'), [], { cwd: root })).code;
+const actionlint = join(folder, 'actionlint');
+const { code } = await run(actionlint, [], { cwd: root });
+process.exitCode = Math.max(code, await lintManual(actionlint));

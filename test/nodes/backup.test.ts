@@ -56,9 +56,11 @@ describeCluster('the manual’s backup', (cluster) => {
       const files = await inXerv('ls -R /data');
       expect(files).toMatch(/wal_\w+\.log/);
 
-      await follow('Backing up a volume');
+      await follow('Copying the files');
       await inXerv('echo damaged | tee /data/note /data/newer');
       await follow('Restoring a volume');
+      await follow('Restoring archives');
+      await follow('Starting XERV again');
 
       expect(await inXerv('cat /data/note')).toBe('saved\n');
       expect(await inXerv('ls -R /data')).toBe(files);

@@ -14,23 +14,14 @@ export interface LostVolume {
   readonly deadNodes?: readonly string[];
 }
 
-/** The keys with which drivers name a single node, such as `topology.topolvm.io/node`. */
-const nodeKey = /(?:^|[/.])(?:node|host)-?(?:name|id)?$/i;
-
 /** Names where a volume can be used: a node's name says more than its zone. No places means anywhere. */
 export function placesOf({
   zones,
   hosts,
   labels = {},
 }: VolumeTopology): Pick<LostVolume, 'boundTo' | 'places'> {
-  const others = Object.entries(labels);
-  const nodes = hosts.length > 0 ? hosts : others.find(([key]) => nodeKey.test(key))?.[1];
-  if (nodes) return { boundTo: 'node', places: nodes };
-
-  // The value of an unknown key may mean nothing without that key.
-  const pairs = others.map(([key, values]) => `${key}=${values.join(' or ')}`).join(' and ');
-  if (zones.length === 0) return { boundTo: 'zone', places: pairs ? [pairs] : [] };
-  return { boundTo: 'zone', places: zones.map((zone) => (pairs ? `${zone} with ${pairs}` : zone)) };
+  const nodes = hosts.length > 0 ? hosts : Object.values(labels)[0];
+  return nodes ? { boundTo: 'node', places: nodes } : { boundTo: 'zone', places: zones };
 }
 
 const names = ({ places }: LostVolume) => places.join(' or ');

@@ -9,7 +9,7 @@ import type { ApiResult, ReadApi } from '../../cluster/types.ts';
 import { defineRead, unwrap, type ValueOf } from '../reads.ts';
 import type { VolumeTopology } from '../scheduling/place.ts';
 import { names } from './common-schemas.ts';
-import { hostKey, otherLabelsOfTerms, valuesOfTerms, zoneKey } from './topology-terms.ts';
+import { hostKey, nodeLabelsOfTerms, valuesOfTerms, zoneKey } from './topology-terms.ts';
 
 /** The PVCs of the release: those with our labels, or with a name that our pods mount. */
 const schema = z.array(
@@ -27,7 +27,7 @@ const schema = z.array(
      * unknown.
      */
     hosts: z.nullable(names),
-    /** Other node labels that its volume needs, each with the values that it allows. */
+    /** Nodes of its volume, by the labels of its driver. */
     labels: z.optional(z.record(z.string(), names)),
   }),
 );
@@ -80,7 +80,7 @@ function topologyOf(volume: ApiResult<Volume>) {
 
 /** Where the volume can be used. */
 export function volumeTopologies(volume: Volume) {
-  const labels = otherLabelsOfTerms(termsOf(volume));
+  const labels = nodeLabelsOfTerms(termsOf(volume));
   return {
     zones: volumeZones(volume),
     hosts: volumeHosts(volume),

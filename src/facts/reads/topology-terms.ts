@@ -4,6 +4,8 @@ export const zoneKey = /\/zone$/;
 /** The topology key for single nodes. */
 export const hostKey = /^kubernetes\.io\/hostname$/;
 
+const driverNodeKey = /(?:^|[/.])(?:node|host)-?(?:name|id)?$/i;
+
 interface Expression {
   readonly key: string;
   readonly values: readonly string[];
@@ -25,18 +27,17 @@ export function valuesOfTerms(
   return ofTerms.some((values) => values.length === 0) ? [] : [...new Set(ofTerms.flat())];
 }
 
-/** Collects the values that the terms allow for all other keys, such as `topology.topolvm.io/node`. */
-export function otherLabelsOfTerms(
+/**
+ * Collects the nodes that the terms name by a driver's own key, such as `topology.topolvm.io/node`.
+ * Any other key may name a pool of nodes that comes and goes, so it proves no loss.
+ */
+export function nodeLabelsOfTerms(
   terms: readonly (readonly Expression[])[],
 ): Record<string, string[]> {
-  // A zone implies its region, whose label may have another name on the nodes.
-  const hasZones = valuesOfTerms(terms, zoneKey).length > 0;
-  const isCovered = (key: string) =>
-    zoneKey.test(key) || hostKey.test(key) || (hasZones && key.endsWith('/region'));
   return Object.fromEntries(
     terms
       .flat()
-      .filter(({ key }) => !isCovered(key))
+      .filter(({ key }) => driverNodeKey.test(key) && !hostKey.test(key))
       .map(({ key }) => [key, valuesOfTerms(terms, { test: (one) => one === key })] as const)
       .filter(([, values]) => values.length > 0),
   );

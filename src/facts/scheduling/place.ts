@@ -18,7 +18,7 @@ export interface VolumeTopology {
   readonly zones: readonly string[];
   /** Values of the label kubernetes.io/hostname. */
   readonly hosts: readonly string[];
-  /** Other labels that a node needs, each with the values that it may have. */
+  /** Labels with which a driver names its nodes, each with the values that it may have. */
   readonly labels?: Readonly<Record<string, readonly string[]>>;
 }
 

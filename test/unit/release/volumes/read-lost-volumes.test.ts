@@ -40,13 +40,16 @@ test('a volume is lost only if no node has the label of its zone', async () => {
   ]);
 });
 
-test.each([
-  ['topology.topolvm.io/node', 'node', 'a'],
-  ['openebs.io/nodename', 'node', 'a'],
-  ['csi.hetzner.cloud/location', 'zone', 'csi.hetzner.cloud/location=a'],
-])('a volume can be lost with a driver’s own key, %s', async (key, boundTo, place) => {
-  expect(await find(key, 'a', { [key]: 'a' })).toEqual([]);
-  expect(await find(key, 'a', { [key]: 'b' })).toEqual([
-    { claim: 'data-xerv-0', boundTo, places: [place] },
-  ]);
+test.each(['topology.topolvm.io/node', 'openebs.io/nodename'])(
+  'a volume can be lost with a driver’s own key for its node, %s',
+  async (key) => {
+    expect(await find(key, 'a', { [key]: 'a' })).toEqual([]);
+    expect(await find(key, 'a', { [key]: 'b' })).toEqual([
+      { claim: 'data-xerv-0', boundTo: 'node', places: ['a'] },
+    ]);
+  },
+);
+
+test('a volume is not lost with an unknown key, because its pool of nodes may come back', async () => {
+  expect(await find('example.com/pool', 'a', {})).toEqual([]);
 });

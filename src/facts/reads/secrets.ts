@@ -39,23 +39,24 @@ const secretSummary = z.pipe(
 );
 
 const dockerConfig = z.object({
-  auths: z.nullish(z.record(z.string(), z.object({ auth: text, password: text }))),
+  auths: z.nullish(z.record(z.string(), z.record(z.string(), z.unknown()))),
   credsStore: text,
   credHelpers: z.nullish(z.record(z.string(), z.unknown())),
 });
 
 /**
- * Whether a Docker config names a registry or a credential helper, but holds no password. A node cannot
+ * Whether a Docker config names a registry or a credential helper, but holds no login. A node cannot
  * ask the helper. An empty config does not count, because it is a placeholder that someone fills later.
  */
 function lacksLogin(base64: unknown): boolean {
   if (typeof base64 !== 'string') return false;
-  const decode = (encoded: string): string => Buffer.from(encoded, 'base64').toString();
   try {
-    const { auths, credsStore, credHelpers } = z.parse(dockerConfig, JSON.parse(decode(base64)));
+    const config = JSON.parse(Buffer.from(base64, 'base64').toString());
+    const { auths, credsStore, credHelpers } = z.parse(dockerConfig, config);
     const isEmpty = !credsStore && Object.keys({ ...auths, ...credHelpers }).length === 0;
-    const logins = Object.values(auths ?? {});
-    return !isEmpty && !logins.some(({ auth, password }) => password || /:./.test(decode(auth)));
+    // The kubelet ignores an identity token, beside which Docker stores no password.
+    const logins = Object.values(auths ?? {}).filter(({ identitytoken }) => !identitytoken);
+    return !isEmpty && !logins.some((login) => Object.values(login).some(Boolean));
   } catch {
     return false;
   }

@@ -27,6 +27,8 @@ test.each([
   [true, { auths: { [host]: { auth: btoa('0000:'), identitytoken: token } } }],
   [false, { auths: { [host]: { auth: btoa(`ci:${token}`) }, other: {} }, credsStore: 'pass' }],
   [false, { auths: { [host]: { username: 'ci', password: token } } }],
+  [false, { auths: { [host]: { Username: 'ci', Password: token } } }],
+  [false, { auths: { [host]: { auth: btoa(`${token}:`) } } }],
   [false, { auths: {} }],
   [false, `{${token}`],
 ])('warns of a pull Secret without a login: %s (%#)', async (warns, config) => {

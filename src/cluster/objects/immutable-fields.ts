@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { parseQuantity } from '../../values/quantity.ts';
 import { allWorkloadsOf, type ManifestObject, type WorkloadKind } from './manifest.ts';
 import type { PersistentVolumeClaim, Workload } from './objects.ts';
-import { growthOf } from './resizing.ts';
+import { growthOf, sizeOfFailedDisk } from './resizing.ts';
 import { claimNames } from './stateful-set-claims.ts';
 
 /** An immutable field that differs between the live object and the manifest. */
@@ -155,7 +155,9 @@ export function claimDifferences(
   const modes = [...wanted.spec.accessModes].sort();
   const resizes = difference(sizeField.slice(1), size, next);
   return [
-    ...(shrinks ? resizes.map((one) => ({ ...one, capacity: growthOf(live)?.size })) : []),
+    ...(shrinks
+      ? resizes.map((one) => ({ ...one, capacity: sizeOfFailedDisk(growthOf(live)) }))
+      : []),
     ...(className !== undefined && className !== (live.spec.storageClassName ?? className)
       ? difference('spec.storageClassName', live.spec.storageClassName, className)
       : []),

@@ -31,9 +31,11 @@ export function findAwaitedClaims(
     const { name, size, [openGrowth]: growth } = claim;
     const wanted = sizes.get(name);
     if (wanted === undefined || claim[fixedSize] || !isSmaller(size, wanted)) return [];
-    const former = recorded.get(name) ?? wanted;
+    const request = growth?.request ?? size;
+    // If the single PVC already asks for the size, the change only records someone else's growth.
+    const former = ofMembers.has(name) ? (recorded.get(name) ?? wanted) : request;
     const setsSize =
-      needsRequest(growth?.request ?? size, growth, wanted) ||
+      needsRequest(request, growth, wanted) ||
       isSmaller(former, wanted) ||
       isSmaller(wanted, former);
     // Without a restart, waiting again for the single PVC only makes sense to report its error.

@@ -22,20 +22,25 @@ import { deleteEndedTrials, trialStep } from '../../apply/trial/trial.ts';
 import { describeName } from '../../cluster/objects/identity.ts';
 import type { PlannedObject } from '../../release/preview.ts';
 import type { PlannedSecret } from '../../values/secrets.ts';
-import { rolloutSteps } from './choose-rollout-steps.ts';
+import { growthSteps, rolloutSteps } from './choose-rollout-steps.ts';
 import type { StepsInput } from './steps-input.ts';
 
 /** Returns the steps of a change in their order, each with its reason. */
 export function chooseSteps(input: StepsInput): Step[] {
   const { change, ownSecrets } = input;
   const pipelines = pipelineSteps(change.target, input.pipelines);
+  const growth = [...growthSteps(input)];
+  // The pipelines come back as soon as no more pods stop, because a growth may take long, or fail.
+  const afterRollout = growth.some(({ stops }) => stops)
+    ? [...growth, ...pipelines.after]
+    : [...pipelines.after, ...growth];
   const steps = [
     ...openingSteps(input),
     ...pipelines.before,
     ...preparingSteps(input),
     ...rollbackRecordSteps(input),
     ...rolloutSteps(input),
-    ...pipelines.after,
+    ...afterRollout,
     ...awaitJobsSteps(change),
     ...finishRollbackSteps(input),
     ...deleteSupersededSteps(input),

@@ -6,6 +6,8 @@ import { type Growth, growthOf } from '../../../src/cluster/objects/resizing.ts'
 import { recordedClaim } from '../../support/growth.ts';
 import type { Stored } from '../../support/memory/api.ts';
 import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
+import { postPipeline } from '../../support/memory/others.ts';
+import { xervIn } from '../../support/memory/workloads.ts';
 
 test.each<[string, Growth['state'] | undefined, boolean]>([
   ['grown', undefined, false],
@@ -255,3 +257,38 @@ test.each([
     expect(text).toMatch(advice);
   },
 );
+
+describe('someone else has asked the single PVC to grow', () => {
+  async function openGrowing(state: string) {
+    const lab = await openDisks(single.install, () => state);
+    const spec = { resources: { requests: { storage: '20Gi' } } };
+    lab.api.patch('PersistentVolumeClaim', 'xerv-data', { spec });
+    return lab;
+  }
+
+  test('a change that only keeps that size does not wait for it', async () => {
+    const lab = await openGrowing('cooldown');
+    const { code, text } = await lab.run('upgrade --log-level debug --persistence-size 20Gi --yes');
+    expect([code, lab.waited()], text).toEqual([0, 0]);
+    expect(text).toContain('not grown from 10Gi to 20Gi');
+  });
+
+  test.each([
+    ['pending', true],
+    ['refused', false],
+  ])('while it is %s, a fix takes that size: %s', async (state, isOffered) => {
+    const { text } = await (await openGrowing(state)).run('upgrade --log-level debug --dry-run');
+    expect(text).toContain('XV-903');
+    expect(text.includes('persistence.size=20Gi'), text).toBe(isOffered);
+  });
+});
+
+test('the pipelines are back before the wait for the single PVC, which may fail', async () => {
+  const { api, run } = await openDisks(single.install, upTo64);
+  const podName = (): string => api.all('Pod')[0]?.metadata.name;
+  postPipeline(api, podName());
+  const { code, text } = await run('upgrade --persistence-size 100Gi --log-level debug --yes');
+  expect(code, text).toBe(4);
+  const { body } = xervIn(api, podName()).answer({ method: 'GET', url: '/api/v1/pipelines' }, '');
+  expect(JSON.stringify(body), text).toContain('hello');
+});

@@ -65,6 +65,17 @@ describe('status', () => {
     expect(findings.map(({ check }: Stored) => check)).toEqual(checks);
   });
 
+  test('does not fail for a removed member, and promises no successor', async () => {
+    const lab = await openLab(`${raft} --replicas 5`);
+    keepListed(lab.api, killNode(lab.api, lab.api.find('Pod', 'xerv-4')?.spec.nodeName));
+    await lab.run('upgrade --replicas 3 --confirm=xerv');
+    Object.assign(lab.api.find('StatefulSet', 'xerv')?.status, { replicas: 4 });
+    const { code, text } = await lab.run('status');
+    expect(code, text).toBe(0);
+    expect(text).toMatch(/surplus pod.*xerv-4 .*its node does not answer/s);
+    expect(text).not.toContain('replaces the pod');
+  });
+
   test.each<[Stored, string]>([
     [{ key: 'node.kubernetes.io/unreachable', operator: 'Exists', tolerationSeconds: 30 }, '30 s'],
     [{ operator: 'Exists' }, 'tolerates a dead node, so Kubernetes replaces the pod only once'],

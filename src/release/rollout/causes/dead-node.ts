@@ -7,14 +7,15 @@ import type { Pod } from '../../../cluster/objects/objects.ts';
 import { tolerates } from '../../../facts/scheduling/nodes.ts';
 import { type Diagnosis, deadNode, isClusterFault, manualFix } from '../../events.ts';
 import { describeDeadNode, isOnDeadNode } from '../../pods/dead-node.ts';
+import { ordinalOfPod } from '../../pods/running-pods.ts';
 import { claimsOfPod } from '../pod-state.ts';
 import { isLeftBehind, type Snapshot, type WorkloadSnapshot } from '../snapshot.ts';
 import type { CauseContext, PossibleCause } from './possible-cause.ts';
 
-/** Finds the pods that a workload lacks because their node does not answer. */
+/** Finds the pods that hold up a workload because their node does not answer. */
 export function findDeadNodes(workload: WorkloadSnapshot, context: CauseContext): PossibleCause[] {
-  const lacking = workload.pods.filter((pod) => isOnDeadNode(pod) && !isLeftBehind(workload, pod));
-  return lacking.map((pod) => {
+  const dead = workload.pods.filter((pod) => isOnDeadNode(pod) && !isLeftBehind(workload, pod));
+  return dead.map((pod) => {
     const { name, uid } = pod.metadata;
     const { outlook, advice = [], helps = 'nothing', ...wait } = foretell(workload, pod, context);
     return {
@@ -29,11 +30,15 @@ export function findDeadNodes(workload: WorkloadSnapshot, context: CauseContext)
         next: [outlook, ...advice, adviseRemovingNode(pod.spec.nodeName ?? '')].join('\n'),
         [manualFix]: outlook,
         [isClusterFault]: true,
-        [deadNode]: helps,
+        ...(!isRemovedMember(workload, pod) && { [deadNode]: helps }),
       },
     };
   });
 }
+
+/** Such a pod holds up a change, but the release does not lack it. */
+const isRemovedMember = ({ kind, replicas }: WorkloadSnapshot, pod: Pod): boolean =>
+  kind === 'StatefulSet' && ordinalOfPod(pod) >= replicas;
 
 interface Outlook extends Pick<PossibleCause, 'settles' | 'isTrouble'> {
   /** What Kubernetes does next. */
@@ -44,6 +49,11 @@ interface Outlook extends Pick<PossibleCause, 'settles' | 'isTrouble'> {
 
 function foretell(workload: WorkloadSnapshot, pod: Pod, { target }: CauseContext): Outlook {
   const never = 'Kubernetes replaces the pod only once the node returns or is removed.';
+  if (isRemovedMember(workload, pod)) {
+    const outlook =
+      'The pod is no longer needed, but goes only once the node returns or is removed.';
+    return { settles: 'blocked', isTrouble: true, outlook };
+  }
   // A reboot passes within the wait for a trouble.
   if (workload.kind === 'StatefulSet')
     return { settles: 'blocked', isTrouble: true, outlook: never };

@@ -65,7 +65,7 @@ test('an endless Job triggers the automatic rollback, which waits for no Job', a
   expect(text).toMatch(/Job seed did not finish within 40 s.*is rolled back/s);
   expect(code).toBe(4);
   expect(waited()).toBeLessThan(60);
-  expect((await run('history')).stdout).not.toContain('failed');
+  expect((await run('history')).stdout).toMatch(/^2 .* undone .*\n3 .* ran /m);
 
   editRecord(api, 3, ({ info }) => Object.assign(info, { description: 'Rollback to 1' }));
   const again = await run('rollback --yes');

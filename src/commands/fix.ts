@@ -27,7 +27,7 @@ import { type Difference, diffTrees, formatChange } from '../values/diff.ts';
 import { headerLines, parseHeader } from '../values/file/header.ts';
 import { coalesce } from '../values/merge.ts';
 import { overlap } from '../values/path.ts';
-import { areEqual, deleteNode, getNode, isTree, type Path, type Tree } from '../values/tree.ts';
+import { areEqual, type Tree } from '../values/tree.ts';
 import { validateValues } from '../values/validate.ts';
 import { writeAndReport } from './write-values.ts';
 
@@ -52,7 +52,7 @@ export async function fixValues(
     return undefined;
   }
 
-  const values = applyFixes(draft.values, fixes, draft.chartDefaults);
+  const values = applyChanges(draft.values, fixes);
   const valueProblems = validateValues(values);
   const { file, notices, problems } = await planFixedFile(context, draft, input, fixes);
   throwIfProblems(exitCodes.usage, [...valueProblems, ...problems]);
@@ -77,23 +77,6 @@ export async function fixValues(
     context.showOnStderr('\n');
   }
   return { ...draft, values, effective: coalesce(draft.chartDefaults, values) };
-}
-
-/**
- * Applies the fixes, and removes each section that they leave empty if the chart's defaults have it.
- * Another empty map, such as `emptyDir: {}`, can have a meaning.
- */
-function applyFixes(values: Tree, fixes: readonly Fix[], chartDefaults: Tree): Tree {
-  const withoutEmptyParents = (tree: Tree, path: Path): Tree => {
-    const parent = path.slice(0, -1);
-    const isNeedless =
-      areEqual(getNode(tree, parent), {}) && isTree(getNode(chartDefaults, parent));
-    return parent.length > 0 && isNeedless
-      ? withoutEmptyParents(deleteNode(tree, parent), parent)
-      : tree;
-  };
-  const removed = fixes.filter(({ value }) => value === undefined).map(({ path }) => path);
-  return removed.reduce(withoutEmptyParents, applyChanges(values, fixes));
 }
 
 /** Lists what changes in the file besides the fixes, such as its header and the values of flags. */
@@ -128,7 +111,7 @@ function describeHeader(before: string, text: string): string[] {
 /** The file gets all values. If that would copy a password into the user's own file, it gets only the fixes. */
 async function planFixedFile(
   context: CommandContext,
-  { values: unfixed, chartDefaults, live, session: { target, releases } }: Draft,
+  { values: unfixed, live, session: { target, releases } }: Draft,
   input: ValuesInput,
   fixes: readonly Fix[],
 ): Promise<Pick<ValuesFileResult, 'file' | 'notices' | 'problems'>> {
@@ -142,7 +125,7 @@ async function planFixedFile(
   const plan = (values: Tree) =>
     planValuesFile(context, target, input, values, { fallbackPath: name, live: compared });
 
-  const values = applyFixes(unfixed, fixes, chartDefaults);
+  const values = applyChanges(unfixed, fixes);
   if (namedPath(context) !== undefined) return plan(values);
   const path = await choose(name);
   const inFile = (await readWritten(context, path)).document?.toTree();
@@ -152,7 +135,7 @@ async function planFixedFile(
   // One file cannot take back a value of another file without also removing its default.
   const onlySets = fixes.every(({ value }) => value !== undefined);
   if (inFile && onlySets && !basename(path).startsWith('xerv-values')) {
-    const own = applyFixes(inFile, fixes, chartDefaults);
+    const own = applyChanges(inFile, fixes);
     if (findNewPasswords(own, inFile).length === 0) return plan(own);
   }
 

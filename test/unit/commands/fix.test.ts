@@ -1,7 +1,6 @@
 import { chmodSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { parse } from 'yaml';
 import { expectMode } from '../../support/file-mode.ts';
 import { openLab } from '../../support/memory/lab.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
@@ -66,16 +65,16 @@ test('the values that another file loses are shown, and no password is', async (
   expect((await run(`${fix} notes.txt`)).text).toContain('- all of its old text');
 });
 
-test('a fix that removes the last value of a section removes the section', async () => {
+test('a fix that removes the last value of a section keeps the comment above it', async () => {
   const { run, directory } = await openLab();
   const path = join(directory, 'values.yaml');
-  writeFileSync(path, 'podLabels: {}\n');
-  const { text } = await run('check -f values.yaml --backend raft --storage-class ssd --fix');
+  writeFileSync(
+    path,
+    'dispatch: {backend: raft}\n# Ask the storage team.\nstorage:\n  class: ssd\n',
+  );
+  const { text } = await run('check -f values.yaml --fix');
   expect(text).toContain('- storage.class: "ssd"');
-  expect(parse(readFileSync(path, 'utf8'))).toEqual({
-    podLabels: {},
-    dispatch: { backend: 'raft' },
-  });
+  expect(readFileSync(path, 'utf8')).toContain('# Ask the storage team.\nstorage: {}');
 });
 
 test('a password from a flag is not copied into the file along with the fix', async () => {

@@ -33,7 +33,7 @@ const pauseMilliseconds = 300;
 
 /**
  * Waits until all pods of the release are gone, and reports each change.
- * @param timeoutSeconds by default the longest grace period plus a minute, and no time for a pod on a dead node
+ * @param timeoutSeconds by default the longest grace period plus a minute
  */
 export async function* waitForPodsToStop(
   deps: Poller & Pick<ReleaseReader, 'api'>,
@@ -76,7 +76,6 @@ export async function* waitForPodsToStop(
       };
     reportedKey = key;
     if (pods.length === 0) return { kind: 'gone' };
-    if (timeoutSeconds === undefined && pods.every(isOnDeadNode)) break;
   }
   return failure && !signal.aborted
     ? { kind: 'unknown', message: failure.message }

@@ -139,8 +139,14 @@ const hasOnlyFaults = ({ status }: Situation): boolean =>
 /** Pods can also fail long after their revision has run. There is then no change to try again. */
 const hasFailedChange = ({ status }: Situation): boolean => status.rollout?.state !== 'ran';
 
+/** Even with the same values, an upgrade creates a deleted Secret of ours, and pulls an image again. */
+const mayHealByUpgrade = ({ status }: Situation): boolean =>
+  status.diagnoses.some(({ cause }) => cause === 'config' || cause === 'image-pull');
+
 const isRetryUseful = (situation: Situation): boolean =>
-  hasFailedChange(situation) && !isStopped(situation) && !hasOnlyFaults(situation);
+  (hasFailedChange(situation) || mayHealByUpgrade(situation)) &&
+  !isStopped(situation) &&
+  !hasOnlyFaults(situation);
 
 /** Piped answers count on this entry for every failing release. A dead node did not use to fail one. */
 const isRetryNumbered = (situation: Situation): boolean =>

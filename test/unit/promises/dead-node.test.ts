@@ -142,6 +142,20 @@ describe('the home screen', () => {
     },
   );
 
+  test('still offers "Try again" without a failed change if that creates a missing Secret', async () => {
+    const lab = await openLab('install --require-api-key');
+    const { api } = lab;
+    api.objects = api.objects.filter(({ metadata }) => metadata.name !== 'xerv-api-key');
+    const waiting = {
+      reason: 'CreateContainerConfigError',
+      message: 'secret "xerv-api-key" not found',
+    };
+    const { status } = api.all('Pod')[0] ?? {};
+    status.conditions = [{ type: 'Ready', status: 'False', reason: 'ContainersNotReady' }];
+    Object.assign(status.containerStatuses.at(-1), { ready: false, state: { waiting } });
+    expect((await lab.wizard([])).last?.cursor).toBe('Try again');
+  });
+
   test('starts on "Restart" if that replaces the pod', async () => {
     const { lab } = await openOutage('a Deployment', 'before');
     expect((await lab.wizard([])).last?.cursor).toBe('Restart');
@@ -287,13 +301,13 @@ describe('logs', () => {
   });
 });
 
-test('an uninstall names the node, and does not wait for its pod', async () => {
+test('an uninstall waits for a reboot, and then names the node', async () => {
   const { lab, api, dead } = await openOutage('Raft', 'after');
   api.onRequest = () => {
     if (!api.objects.includes(dead)) api.objects.push(dead);
   };
   const { code, text } = await lab.run('uninstall --confirm=xerv');
   expect(code, text).toBe(4);
-  expect(text).toMatch(names);
-  expect(lab.waited()).toBeLessThan(5);
+  expect(text).toContain('Node node-0 of pod xerv-0 stopped answering');
+  expect(lab.waited()).toBeGreaterThan(60);
 });

@@ -166,7 +166,7 @@ async function* handleStalledClaims(
 /** How many seconds a PVC may go without progress. */
 function patienceFor(attempt: Attempt, { claim, growth, isOfMember }: GrowingClaim): number {
   const { typedTimeoutSeconds: typed } = attempt.deps;
-  if (isOfMember || growth.error) return Math.max(stuckSeconds, typed ?? 0);
+  if (isOfMember) return Math.max(stuckSeconds, typed ?? 0);
   if (trueConditionsOf(claim).length === 0) return silentSeconds;
   if (growth.state !== 'needs-restart') return typed ?? stuckSeconds;
   return hasPods(attempt) ? Math.min(pendingSeconds, typed ?? Infinity) : 0;

@@ -107,11 +107,13 @@ export function growthNotices(context: VolumeContext, all: readonly ReleaseClaim
   // Scaled to zero, Raft names no PVC, but its members come back to them.
   const claims = all.filter(({ name }) => isStopped(context) || used.has(name));
 
-  // `upgrade` finishes a member's growth, unless that has failed.
-  const open = claims.filter(
-    ({ name, [openGrowth]: growth }) =>
-      growth && (growth.error || growth.state === 'looping' || !ofMembers.has(name)),
-  );
+  // `upgrade` finishes a member's growth, unless that has failed, or the values ask for less.
+  const open = claims.filter(({ name, [openGrowth]: growth }) => {
+    if (!growth) return false;
+    const wanted = ofMembers.get(name);
+    const isStuck = growth.error !== undefined || growth.state === 'looping';
+    return isStuck || !wanted || isSmaller(wanted, growth.request);
+  });
   const small = claims.filter(
     (claim) =>
       !open.includes(claim) &&

@@ -214,6 +214,13 @@ describe('Raft', () => {
     expect((await lab.run('upgrade --yes')).code).toBe(0);
   });
 
+  test('warns that a smaller size leaves a healthy growth open', async () => {
+    const lab = await openDisks(members.install, () => 'at-mount');
+    await lab.run('upgrade --storage-size 20Gi --yes');
+    for (const line of ['upgrade --storage-size 10Gi --yes', 'status'])
+      expect((await lab.run(line)).text).toContain('the request stays open');
+  });
+
   test('leaves the larger request of an autoresizer alone', async () => {
     const lab = await openDisks(members.install, (request) =>
       request === '30Gi' ? 'resizing' : 'grown',
@@ -281,6 +288,12 @@ describe('someone else has asked the single PVC to grow', () => {
     expect(text).toContain('XV-903');
     expect(text.includes('persistence.size=20Gi'), text).toBe(isOffered);
   });
+});
+
+test('--timeout also ends the wait for a single PVC whose driver keeps failing', async () => {
+  const lab = await openDisks(single.install, () => 'cooldown');
+  const { code } = await lab.run('upgrade --persistence-size 20Gi --timeout 20s --yes');
+  expect([code, lab.waited()]).toEqual([4, 20]);
 });
 
 test('the pipelines are back before the wait for the single PVC, which may fail', async () => {

@@ -299,6 +299,11 @@ describe('logs', () => {
     expect(text).toMatch(names);
     expect(text).not.toContain('--request-timeout');
   });
+
+  test('says that there is no previous log if no pod has restarted', async () => {
+    const { lab } = await openOutage('Raft', 'before');
+    expect((await lab.run('logs --previous')).text).toContain('has not restarted in any pod');
+  });
 });
 
 test('an uninstall waits for a reboot, and then names the node', async () => {

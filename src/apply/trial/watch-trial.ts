@@ -265,6 +265,9 @@ function describeEnd(pod: Pod, trial: Trial): string {
     parts.map(oneLine).filter(Boolean).join(': ');
   if (!failed || pod.status.reason)
     return quote(`its pod ended (${endReason(pod)})`, pod.status.message);
-  const exit = quote(`container ${failed.name} exited with ${exitCode}`, message);
+  const exit = quote(
+    `container ${failed.name} exited with ${exitCode}`,
+    withoutColours(message ?? ''),
+  );
   return `${withoutFullStop(exit)}. That proves nothing, because a trial has none of your settings or data.`;
 }

@@ -183,6 +183,13 @@ test.each([
     statusOf('Failed', { xerv: ended(1), validate: ended(1) }),
     'container xerv exited with 1',
   ],
+  [
+    'XERV logs in colour as it exits',
+    statusOf('Failed', {
+      xerv: { terminated: { exitCode: 1, message: '\u001b[32m INFO\u001b[0m Starting' } },
+    }),
+    'exited with 1: INFO Starting',
+  ],
   ['no node has room', { phase: 'Failed', reason: 'OutOfcpu' }, 'its pod ended (OutOfcpu)'],
   [
     'only a container of a webhook cannot be pulled',

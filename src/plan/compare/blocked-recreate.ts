@@ -7,7 +7,7 @@ import { isPodReady, wantedReplicas } from '../../release/rollout/snapshot.ts';
 /**
  * Finds out whether a Deployment would wait for a pod on a dead node, and so start none.
  * Source: Kubernetes, pkg/controller/deployment/recreate.go, oldPodsRunning.
- * @param replaced the pods that do not have the next template, including those that are being deleted
+ * @param replaced the pods that must be gone first, including those that are being deleted
  */
 export function findBlockedRecreate(
   next: Workload | undefined,

@@ -76,8 +76,10 @@ function effectOnPods(
     cleared: specsOf(cleared),
     others: specsOf(change.pods.filter((pod) => !cleared.includes(pod))),
   };
-  const { after, outdated, deletedOutdated = [] } = change;
-  const replaced = hasWantedPods(change) ? [] : [...outdated, ...deletedOutdated];
+  const { after, outdated, deleted = [], deletedOutdated = [] } = change;
+  // Once Recreate has stopped a pod, its controller wakes up only when no pod at all is left (`deletePod`).
+  const awaited = outdated.some(isPodReady) ? deleted : deletedOutdated;
+  const replaced = hasWantedPods(change) ? [] : [...outdated, ...awaited];
   const blocked = findBlockedRecreate(asWorkload(after), replaced);
   if (renewsSecret) {
     const isDown = changes.every((one) => one.pods?.some(isPodReady) === false);

@@ -196,6 +196,14 @@ describe('a change', () => {
     expect((await lab.run(`${change} --yes`)).text).toMatch(/XV-304[\s\S]*evicted, and has not/);
   });
 
+  test('is refused, too, if it stops a ready pod to return to the dead pod’s template', async () => {
+    const { lab } = await openOutage('a Deployment with a volume', 'after');
+    await lab.run(`${change} --set updateStrategy.type=RollingUpdate --confirm=xerv`);
+    const { code, text, writes } = await lab.run('rollback 2 --yes');
+    expect({ code, writes }, text).toEqual({ code: 3, writes: [] });
+    expect(text).toContain('It would stop its ready pod, and start none.');
+  });
+
   test.each(commands)('is refused if Recreate would not even replace the pod: %s', async (line) => {
     const { lab } = await openOutage('a Deployment with a volume', 'before');
     const { code, text } = await lab.run(`${line} --confirm=xerv`);

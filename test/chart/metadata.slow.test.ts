@@ -63,6 +63,9 @@ describe('what Artifact Hub shows', () => {
       chartChanges('# C\n\n## 2\n\n- The chart `a`\n  is *b*.\n- A flag.\n\n## 1\n\n- Chart.'),
     ).toEqual(['The chart a is b.']);
     expect(chartChanges('# C\n\n## 2\n\n- A flag.\n\n## 1\n\n- Chart.')).toEqual(['Chart.']);
+    expect(
+      chartChanges('## 2\n\n### Upgrade steps\n\n- Chart a.\n\n### Changes\n\n- Chart b.'),
+    ).toEqual(['Chart a.', 'Chart b.']);
   });
 
   test('license, links, sources and maintainers', () => {

@@ -33,7 +33,7 @@ const sets = (values: readonly string[]) => values.flatMap((value) => ['--set', 
 test.each(Object.entries(releases))('immutable fields stay the same: %s', async (name, values) => {
   const identity = identityOf(await render({}, { args: sets(values) }));
   const path = new URL('../fixtures/chart-identity.json', import.meta.url);
-  // Changes here need a line "Moves:" in the changelog that tells users what to do.
+  // Changes here need an upgrade step in the changelog.
   const known = JSON.parse(await readFile(path, 'utf8')) as Record<string, object>;
   expect(JSON.parse(JSON.stringify(identity))).toEqual(known[name]);
 });

@@ -1,4 +1,4 @@
-import { inParallel } from '../base/in-parallel.ts';
+import pMap from 'p-map';
 import { compareNames } from '../base/text.ts';
 import type { Pod } from '../cluster/objects/objects.ts';
 import { xervContainer } from '../cluster/objects/xerv-workloads.ts';
@@ -39,8 +39,10 @@ export async function probeVolume(
     .filter(({ volume, usersMount }) => usersMount || !volume.emptyDir);
   // The map keeps the last member on each node, which has the newest volume.
   const newestByNode = new Map(volumes.map((volume) => [volume.pod.spec.nodeName, volume]));
-  const probes = await inParallel([...newestByNode.values()], parallelProbes, (volume) =>
-    probePod(deps, context, volume, signal),
+  const probes = await pMap(
+    [...newestByNode.values()],
+    (volume) => probePod(deps, context, volume, signal),
+    { concurrency: parallelProbes },
   );
   const unwritable = probes.findLast(({ kind }) => kind === 'unwritable');
   const unknown = probes.findLast(({ kind }) => kind === 'unknown');

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { serverOf } from '../base/backends.ts';
 import type { ByQuestion, QuestionId } from '../base/question-id.ts';
 import { maskValue } from '../base/suspected-passwords.ts';
@@ -6,7 +7,7 @@ import { pipelineSecretPath } from '../values/pipeline.ts';
 import { isAutoscaled } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
 import { addressOf, encodeCredentials } from '../values/server-url.ts';
-import { areEqual, getNode, leaves, type Path, type Tree } from '../values/tree.ts';
+import { getNode, leaves, type Path, type Tree } from '../values/tree.ts';
 import { questions } from './catalogue.ts';
 import { findOffSwitch } from './effect.ts';
 import { describeUnexposed } from './network.ts';
@@ -189,7 +190,7 @@ export function changedRows(before: Settings, after: Settings): readonly Changed
         : join(only(answers, (id, text) => others.get(id) !== text && !onlyEffect.includes(id)));
 
     const ids = [...was.keys(), ...now.keys()].filter((id) => was.get(id) !== now.get(id));
-    const changed = areEqual([...was.keys()], [...now.keys()])
+    const changed = isDeepStrictEqual([...was.keys()], [...now.keys()])
       ? [...only(now, (id) => !onlyEffect.includes(id))].map(([id, to]) => ({
           ids: [id],
           before: was.get(id) ?? '',

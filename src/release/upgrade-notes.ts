@@ -1,8 +1,9 @@
+import { isDeepStrictEqual } from 'node:util';
 import carried from '../../charts/xerv/upgrade-notes.json' with { type: 'json' };
 import { isNewer } from '../base/versions.ts';
 import { keyOf, type ManifestObject } from '../cluster/objects/manifest.ts';
 import type { Release } from '../cluster/types.ts';
-import { areEqual, getNode, type Tree, type TreeNode } from '../values/tree.ts';
+import { getNode, type Tree, type TreeNode } from '../values/tree.ts';
 import { versionIn } from './xerv-version.ts';
 
 /** What a new version changes for existing releases. */
@@ -70,7 +71,7 @@ export function notesBetween(
     [older, newer].every(({ values }) =>
       Object.entries(when).every(([path, allowed]) => {
         const given = getNode(values, path.split('.')) ?? null;
-        return allowed.some((one) => areEqual(one, given));
+        return allowed.some((one) => isDeepStrictEqual(one, given));
       }),
     );
   const isSet = ({ whenSet }: CarriedNote): boolean =>
@@ -96,7 +97,7 @@ function isCompleted({ whenCompleted }: CarriedNote, { values, objects }: Releas
   const rendered = objects
     .filter(({ kind }) => kind === whenCompleted.kind)
     .map((object) => getNode(object, whenCompleted.field.split('.')));
-  return rendered.length > 0 && !rendered.some((field) => areEqual(field, given));
+  return rendered.length > 0 && !rendered.some((field) => isDeepStrictEqual(field, given));
 }
 
 function gainsSuffix(older: ReleaseVersion, newer: ReleaseVersion): boolean {

@@ -1,7 +1,8 @@
+import { isDeepStrictEqual } from 'node:util';
 import { chartDefaults } from './chart-values.ts';
 import { diffTrees } from './diff.ts';
 import { coalesce } from './merge.ts';
-import { areEqual, existingStart, getNode, type Path, type Tree } from './tree.ts';
+import { existingStart, getNode, type Path, type Tree } from './tree.ts';
 
 /** Compares two sets of the user's values as the chart sees them, with its defaults. */
 export function findChangedValues(earlier: Tree, later: Tree) {
@@ -12,7 +13,7 @@ export function findChangedValues(earlier: Tree, later: Tree) {
     /** Tells the items of a list apart. A missing key has changed if the map around it has. */
     has: (path: Path): boolean => {
       const existing = existingStart(after, path);
-      return !areEqual(getNode(before, existing), getNode(after, existing));
+      return !isDeepStrictEqual(getNode(before, existing), getNode(after, existing));
     },
   };
 }

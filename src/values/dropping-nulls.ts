@@ -1,10 +1,13 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Layer, Layers } from './layers.ts';
-import { areEqual, deleteNode, getNode, leaves, type Path, type Tree } from './tree.ts';
+import { deleteNode, getNode, leaves, type Path, type Tree } from './tree.ts';
 
 /** Whether the chart has a default that null would remove, too, such as a memory limit. */
 export function hasDefault(chartDefaults: Tree, path: Path): boolean {
   const byDefault = getNode(chartDefaults, path);
-  return byDefault !== undefined && !['', [], {}].some((empty) => areEqual(empty, byDefault));
+  return (
+    byDefault !== undefined && !['', [], {}].some((empty) => isDeepStrictEqual(empty, byDefault))
+  );
 }
 
 /** Kubernetes refuses a wrong key of a security context even if it is null. */

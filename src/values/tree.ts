@@ -95,24 +95,6 @@ function deleteBelow(node: TreeNode, path: Path): TreeNode {
   );
 }
 
-/** Whether two nodes are equal; the order of map keys does not matter. */
-export function areEqual(a: TreeNode | undefined, b: TreeNode | undefined): boolean {
-  // Nodes are immutable, so two versions of a tree usually share most of their nodes.
-  if (a === b) return true;
-  if (isList(a)) {
-    return isList(b) && a.length === b.length && a.every((item, i) => areEqual(item, b[i]));
-  }
-  if (isTree(a)) {
-    if (!isTree(b)) return false;
-    const keys = Object.keys(a);
-    return (
-      keys.length === Object.keys(b).length &&
-      keys.every((key) => Object.hasOwn(b, key) && areEqual(a[key], b[key]))
-    );
-  }
-  return false;
-}
-
 /** Every scalar, empty map and empty list with its path, in order. */
 export function* leaves(
   node: TreeNode,

@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import pMap from 'p-map';
 import { beforeEach, describe, expect, test } from 'vitest';
 import * as z from 'zod/mini';
-import { inParallel } from '../../src/base/in-parallel.ts';
 import { checkPermissions } from '../../src/cluster/api/permissions.ts';
 import { readIdentity } from '../../src/cluster/kubeconfig/identity.ts';
 import {
@@ -253,10 +253,18 @@ describeCluster('the API client', (cluster) => {
     const api = await connect(cluster);
     const path = `/api/v1/namespaces/${namespace}/configmaps`;
     const names = Array.from({ length: 1_020 }, (_, index) => `many-${index}`);
-    await inParallel(names, 8, async (name) => {
-      const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, labels: { m: 'y' } } };
-      await value(api.post(path, body, configMap));
-    });
+    await pMap(
+      names,
+      async (name) => {
+        const body = {
+          apiVersion: 'v1',
+          kind: 'ConfigMap',
+          metadata: { name, labels: { m: 'y' } },
+        };
+        await value(api.post(path, body, configMap));
+      },
+      { concurrency: 8 },
+    );
     const listed = await value(api.list(`${path}?labelSelector=m%3Dy`, configMap));
     expect(new Set(listed.map(({ metadata }) => metadata.name))).toEqual(new Set(names));
     expect(await value(api.listMetadata(`${path}?labelSelector=m%3Dy`))).toHaveLength(1_020);

@@ -2,8 +2,8 @@
 import { appendFile } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
+import pMap from 'p-map';
 import { expect, test } from 'vitest';
-import { inParallel } from '../../src/base/in-parallel.ts';
 import { describeCluster } from '../support/cluster.ts';
 import { type Disturbance, gatewayWays, isRead, type Way } from '../support/hiccups/proxy.ts';
 import { openScenario, type Scenario, scenarios } from '../support/hiccups/scenarios.ts';
@@ -51,17 +51,21 @@ describeCluster('a disturbed command ends like an undisturbed one', (cluster) =>
       const calm = await runOnce(scenario, helm);
       expect(calm.code, calm.text).toBe(0);
 
-      await inParallel(drawDisturbances(calm.requests), 5, async ({ way, at }) => {
-        const { code, text, state, requests } = await runOnce(scenario, helm, { way, at });
+      await pMap(
+        drawDisturbances(calm.requests),
+        async ({ way, at }) => {
+          const { code, text, state, requests } = await runOnce(scenario, helm, { way, at });
 
-        const isSame = code === 0 && isDeepStrictEqual(state, calm.state);
-        // A write that followed a conflict in the undisturbed run may not come again.
-        const wasDisturbed = requests.includes(at);
-        const entry = { name, helm, way, at, wasDisturbed, isSame, code, text };
-        if (log) await appendFile(log, `${JSON.stringify(entry)}\n`);
-        expect
-          .soft({ code, ...state }, `${way} at ${at}\n${text}`)
-          .toEqual({ code: 0, ...calm.state });
-      });
+          const isSame = code === 0 && isDeepStrictEqual(state, calm.state);
+          // A write that followed a conflict in the undisturbed run may not come again.
+          const wasDisturbed = requests.includes(at);
+          const entry = { name, helm, way, at, wasDisturbed, isSame, code, text };
+          if (log) await appendFile(log, `${JSON.stringify(entry)}\n`);
+          expect
+            .soft({ code, ...state }, `${way} at ${at}\n${text}`)
+            .toEqual({ code: 0, ...calm.state });
+        },
+        { concurrency: 5 },
+      );
     });
 });

@@ -9,7 +9,6 @@ describeCluster('the wizard in lines of text', (cluster) => {
     const env = { TERM: 'dumb' };
     const wizard = runWizard(place, [], { env, rows: 60 });
     await wizard.on(/How do you want to run XERV\?[\s\S]*\[1\]:/, '2', 'enter');
-    await wizard.on(/Step 1 of 6: Backend[\s\S]*\[2\]:/, 'enter');
     await wizard.on(/How many replicas\?[\s\S]*\[5\]:/, '3', 'enter');
     await wizard.on(/Which StorageClass[\s\S]*\[1\]:/, 'b', 'enter');
     await wizard.on(/How many replicas\?[\s\S]*\[3\]:$/, 'enter');
@@ -42,7 +41,6 @@ describeCluster('the wizard in lines of text', (cluster) => {
   it('shows what fails with a choice, and fixes it', async () => {
     const place = await newPlace(cluster);
     const wizard = runWizard(place, ['--plain', '--preset', 'production-raft'], { rows: 60 });
-    await wizard.on(/Step 1 of 6: Backend[\s\S]*\[2\]:/, 'enter');
     await wizard.on(/How many replicas\?[\s\S]*needs 7 nodes[\s\S]*\[5\]:/, '7', 'enter');
     const advice = await wizard.on(
       /Press f to let replicas share a node[\s\S]*f: fix XV/,

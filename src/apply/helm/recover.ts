@@ -1,13 +1,13 @@
 // A helm that has lost the API server leaves its record pending, which locks the release.
 // This releases that lock so that helm can run again, but only if the record is certainly ours.
 
+import { isDeepStrictEqual } from 'node:util';
 import { repeatIfTransient } from '../../cluster/helm/repeat-change.ts';
 import type { FailedRun, Recovery, ReleaseHistory, StoredRelease } from '../../cluster/types.ts';
 import { isLostRace } from '../../cluster/writes.ts';
 import { isPending } from '../../release/record/release-state.ts';
 import { mixManifests } from '../../release/record/unfinished-rollback.ts';
 import { helmNameOf } from '../../release/target.ts';
-import { areEqual } from '../../values/tree.ts';
 import { findLaterConflict } from '../find-conflict.ts';
 import type { Attempt, Conflict } from '../steps/step.ts';
 import { mayRunHooksOf } from './runs-hooks.ts';
@@ -79,7 +79,7 @@ function isOwnRecord(
     newest.revision === previous + 1 &&
     newest.chartName === change.chartName &&
     newest.chartVersion === change.chartVersion &&
-    areEqual(newest.values, change.values) &&
+    isDeepStrictEqual(newest.values, change.values) &&
     time >= startedAt &&
     time <= endedAt
   );

@@ -1,4 +1,4 @@
-import { inParallel } from '../../base/in-parallel.ts';
+import pMap from 'p-map';
 import { bundledServerOf } from '../../values/bundled-server.ts';
 import { byLabels } from '../api/paths.ts';
 import { ownerOf } from '../objects/object-owner.ts';
@@ -70,7 +70,7 @@ export async function listReleases(
   // A viewer of the cluster may have more rights in single namespaces.
   const lists =
     !all.ok && all.failure.kind === 'forbidden' && namespace === undefined && used.size > 0
-      ? await inParallel([...used], parallelReads, (one) => listRecords(reader, one))
+      ? await pMap([...used], (one) => listRecords(reader, one), { concurrency: parallelReads })
       : [all];
   const records = new Map(
     lists
@@ -81,23 +81,27 @@ export async function listReleases(
 
   // A record has no workload beside it after a failed install, or if Flux keeps it. Only it names the chart.
   const unclear = [...records].filter(([key]) => !own.has(key) && !foreign.has(key));
-  const reads = await inParallel(unclear, parallelReads, async ([, record]) => {
-    const read = await reader.releases.revision(record, reader.signal);
-    if (!read.ok || read.value?.chartName !== 'xerv') return read;
-    const ofFlux = asFluxRecord(read.value);
-    const runsIn = ofFlux?.runsIn ?? record.namespace;
-    if (namespace !== undefined && runsIn !== namespace) return read;
-    const key = keyOf(runsIn, record.name);
-    own.set(key, {
-      namespace: runsIn,
-      name: record.name,
-      workloads: own.get(key)?.workloads ?? [],
-      chartVersion: read.value.chartVersion,
-      managedBy: ofFlux?.owner.name,
-    });
-    records.set(key, record);
-    return read;
-  });
+  const reads = await pMap(
+    unclear,
+    async ([, record]) => {
+      const read = await reader.releases.revision(record, reader.signal);
+      if (!read.ok || read.value?.chartName !== 'xerv') return read;
+      const ofFlux = asFluxRecord(read.value);
+      const runsIn = ofFlux?.runsIn ?? record.namespace;
+      if (namespace !== undefined && runsIn !== namespace) return read;
+      const key = keyOf(runsIn, record.name);
+      own.set(key, {
+        namespace: runsIn,
+        name: record.name,
+        workloads: own.get(key)?.workloads ?? [],
+        chartVersion: read.value.chartVersion,
+        managedBy: ofFlux?.owner.name,
+      });
+      records.set(key, record);
+      return read;
+    },
+    { concurrency: parallelReads },
+  );
 
   const releases = [...own].map(([key, one]) => toRow(one, records.get(key)));
   const unreadRecords = [...lists, ...reads].flatMap((one) => (one.ok ? [] : [one.failure]));

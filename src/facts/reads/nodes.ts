@@ -1,5 +1,5 @@
+import pMap from 'p-map';
 import * as z from 'zod/mini';
-import { inParallel } from '../../base/in-parallel.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import { node as nodeObject } from '../../cluster/objects/objects.ts';
 import { defineRead, type ReadContext, unwrap } from '../reads.ts';
@@ -75,7 +75,9 @@ export const nodes = defineRead({
       const candidates = interleaveZones([...nodes.values()].filter(isCandidate));
       for (let start = 0; start < candidates.length && !isDone; start += parallelNodes) {
         const batch = candidates.slice(start, start + parallelNodes);
-        for (const node of await inParallel(batch, parallelNodes, (one) => withRoom(api, one, our)))
+        for (const node of await pMap(batch, (one) => withRoom(api, one, our), {
+          concurrency: parallelNodes,
+        }))
           nodes.set(node.name, node);
         const known = [...seen, ...nodes.values()].filter(({ free }) => free);
         const needed = subject.workloads.map((one) => withSurge(one, isWhole));
@@ -91,10 +93,10 @@ export const nodes = defineRead({
     // If the other nodes lack room, the advice names the cordoned ones that have it.
     const complete = !token && seen.every((node) => node.free !== null || !isCandidate(node));
     const cordoned = seen.filter((node) => node.unschedulable && isCandidate(uncordoned(node)));
-    const withPods = await inParallel(
+    const withPods = await pMap(
       complete ? interleaveZones(cordoned).slice(0, maxCordonedNodes) : [],
-      parallelNodes,
       (one) => withRoom(api, one, our),
+      { concurrency: parallelNodes },
     );
 
     const source = await findingSource;

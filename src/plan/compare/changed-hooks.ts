@@ -1,9 +1,9 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { withUnixLineEnds } from '../../base/line-ends.ts';
 import { type Hook, hooksDiffer, parseHooks } from '../../cluster/helm/hooks.ts';
 import { portablePath } from '../../files/stored-path.ts';
-import { areEqual } from '../../values/tree.ts';
 import type { ClusterRender } from '../cluster-render/cluster-render.ts';
 import type { Draft } from '../draft.ts';
 
@@ -19,7 +19,7 @@ export async function chartChangesHooks(
 ): Promise<boolean> {
   if (chart.bundled || !live || !hooksDiffer(live.hooks, hooks)) return false;
   if (chartVersion !== live.chartVersion || appVersion !== live.appVersion) return true;
-  if (!areEqual(chartDefaults, live.chartValues)) return true;
+  if (!isDeepStrictEqual(chartDefaults, live.chartValues)) return true;
 
   // A version identifies a chart that helm downloads.
   const isLocal = await stat(chart.reference).catch(() => undefined);

@@ -1,7 +1,8 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { FieldChange } from '../../release/preview.ts';
 import { type Field, maskField } from '../../values/mask-field.ts';
 import { findSharedArguments } from '../../values/shared-arguments.ts';
-import { areEqual, getChild, isList, isTree, type Tree, type TreeNode } from '../../values/tree.ts';
+import { getChild, isList, isTree, type Tree, type TreeNode } from '../../values/tree.ts';
 
 /** Metadata that the server writes, which no plan should show. */
 const serverFields: ReadonlySet<string> = new Set([
@@ -70,7 +71,7 @@ function compareNodes(
   field: Field,
 ): FieldChange[] {
   if (before === undefined && after === undefined) return [];
-  if (before !== undefined && after !== undefined && areEqual(before, after)) return [];
+  if (before !== undefined && after !== undefined && isDeepStrictEqual(before, after)) return [];
   if (isTree(before) && isTree(after)) return compareTrees(before, after, field);
   const identity = isList(before) && isList(after) ? identityOf([...before, ...after]) : undefined;
   if (identity && isList(before) && isList(after)) {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod/mini';
 import { brokenMembers } from '../../apply/steps/replace-broken-pods.ts';
 import { paths } from '../../cluster/api/paths.ts';
@@ -9,14 +10,7 @@ import { autoscalersOf } from '../../cluster/objects/xerv-objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { ordinalOfPod, readWorkloadPods } from '../../release/pods/running-pods.ts';
 import { claimsOfPod } from '../../release/rollout/pod-state.ts';
-import {
-  areEqual,
-  deleteNode,
-  getNode,
-  isTree,
-  type Tree,
-  type TreeNode,
-} from '../../values/tree.ts';
+import { deleteNode, getNode, isTree, type Tree, type TreeNode } from '../../values/tree.ts';
 import { type ObjectsInput, objectAfter } from './objects.ts';
 
 /** What a change does to one workload and to the pods that it has now. */
@@ -97,7 +91,7 @@ export function readWorkloadChanges(
       };
       if (!after || !pods) return { ...change, surplus: pods ?? [], outdated: [], upToDate: [] };
       const wanted = comparable(getNode(after, templatePath));
-      const isUpToDate = (pod: Pod) => areEqual(comparable(templates.get(pod)), wanted);
+      const isUpToDate = (pod: Pod) => isDeepStrictEqual(comparable(templates.get(pod)), wanted);
       const upToDate = pods.filter(isUpToDate);
       return {
         ...change,

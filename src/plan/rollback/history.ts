@@ -1,6 +1,6 @@
+import pMap from 'p-map';
 import { DeployError } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
-import { inParallel } from '../../base/in-parallel.ts';
 import { throwIfProblems } from '../../base/refuse.ts';
 import { hasShortNames, shortenCommits } from '../../base/short-names.ts';
 import type { ReadApi, ReleaseHistory, StoredRelease } from '../../cluster/types.ts';
@@ -40,10 +40,14 @@ export async function readRecords(deps: Reader, history: ReleaseHistory, signal:
   const kept = history.revisions.toReversed();
   const [revisions, records] = await Promise.all([
     readRevisions(deps, history, signal),
-    inParallel(kept, parallelReads, async ({ revision }) => {
-      const read = await deps.releases.revision({ namespace, name, revision }, signal);
-      return read.ok ? read.value : undefined;
-    }),
+    pMap(
+      kept,
+      async ({ revision }) => {
+        const read = await deps.releases.revision({ namespace, name, revision }, signal);
+        return read.ok ? read.value : undefined;
+      },
+      { concurrency: parallelReads },
+    ),
   ]);
   return kept.map(({ revision, status }, index) => ({
     revision,
@@ -114,17 +118,21 @@ export async function describeRevisions(
   records: readonly (StoredRelease | undefined)[],
   signal: AbortSignal,
 ): Promise<readonly (string | undefined)[]> {
-  const revisions = await inParallel(records, parallelReads, async (record) => {
-    if (!record) return undefined;
-    const source = pipelineSourceOf(record.manifest.objects);
-    const { namespace, chartValues, values } = record;
-    const typed = typedValues(withoutOtherShapes(coalesce(chartValues, values)));
-    return {
-      ...record,
-      pipeline: await readOwnPipeline(api, namespace, source, signal),
-      queue: await readQueue(typed, { api, namespace, signal }),
-    };
-  });
+  const revisions = await pMap(
+    records,
+    async (record) => {
+      if (!record) return undefined;
+      const source = pipelineSourceOf(record.manifest.objects);
+      const { namespace, chartValues, values } = record;
+      const typed = typedValues(withoutOtherShapes(coalesce(chartValues, values)));
+      return {
+        ...record,
+        pipeline: await readOwnPipeline(api, namespace, source, signal),
+        queue: await readQueue(typed, { api, namespace, signal }),
+      };
+    },
+    { concurrency: parallelReads },
+  );
   return revisions.map(
     (revision, index) => revision && describeRevision(revision, revisions[index - 1]),
   );

@@ -1,4 +1,4 @@
-import { inParallel } from '../../base/in-parallel.ts';
+import pMap from 'p-map';
 import type { FoundRelease } from '../../cluster/helm/list-releases.ts';
 import { readError } from '../../release/pods/read-errors.ts';
 import {
@@ -34,9 +34,9 @@ export async function findReleases(
   }
 
   const scopes: readonly (string | undefined)[] = search.value.limit?.searched ?? [namespace];
-  const kept = await inParallel(scopes, parallelNamespaces, (scope) =>
-    listKeptData(session, scope, signal),
-  );
+  const kept = await pMap(scopes, (scope) => listKeptData(session, scope, signal), {
+    concurrency: parallelNamespaces,
+  });
   signal.throwIfAborted();
   const unread = kept.flatMap((read) => (read.ok ? [] : [read.failure]));
   return {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { environmentVariable } from '../../base/environment-variable.ts';
 import { joinWithAnd } from '../../base/text.ts';
 import type { Finding } from '../../checks/types.ts';
@@ -12,7 +13,7 @@ import { coalesce } from '../../values/merge.ts';
 import { printPath, upToList } from '../../values/path.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import type { Values } from '../../values/schema/index.ts';
-import { areEqual, getNode, leaves, type Tree } from '../../values/tree.ts';
+import { getNode, leaves, type Tree } from '../../values/tree.ts';
 
 // These warnings name flags and paths, but never a value, which could hold a password.
 
@@ -97,7 +98,7 @@ function findOverride(layer: Layer, layers: Layers): string | undefined {
   const lost = [...leaves(layer.values)].find(
     ({ path, node }) => !turnsOff(node) && String(getNode(all, path)) !== String(node),
   );
-  if (!lost || !areEqual(all, withDefaults(layers.filter((other) => other !== layer))))
+  if (!lost || !isDeepStrictEqual(all, withDefaults(layers.filter((other) => other !== layer))))
     return undefined;
   const path = upToList(lost.path);
   const origin = originOf(layers.slice(layers.indexOf(layer) + 1), path);

@@ -1,10 +1,11 @@
+import { isDeepStrictEqual } from 'node:util';
 import { type Hook, hooksDiffer } from '../../cluster/helm/hooks.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { type Difference, diffTrees } from '../../values/diff.ts';
 import { type Layers, type Origin, originOf } from '../../values/layers.ts';
 import { printPath } from '../../values/path.ts';
-import { areEqual, deleteNode, setNode, type TreeNode } from '../../values/tree.ts';
+import { deleteNode, setNode, type TreeNode } from '../../values/tree.ts';
 import { renderDraft, renderDraftHooks } from '../check-draft.ts';
 import type { Draft } from '../draft.ts';
 
@@ -38,7 +39,7 @@ export async function findNoEffect(
         : setNode(draft.values, path, change.before);
     try {
       const rendered = await renderDraft({ ...draft, values }, context.signal);
-      if (!areEqual(rendered.objects as unknown as TreeNode, plannedObjects)) return false;
+      if (!isDeepStrictEqual(rendered.objects as unknown as TreeNode, plannedObjects)) return false;
       return !hooksDiffer(await renderDraftHooks({ ...draft, values }, context.signal), hooks);
     } catch {
       // The chart refuses the values without this change, so the change has an effect.

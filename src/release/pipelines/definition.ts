@@ -1,8 +1,9 @@
+import { isDeepStrictEqual } from 'node:util';
 import { parse } from 'yaml';
 import * as z from 'zod/mini';
 import { diffTrees } from '../../values/diff.ts';
 import { printPath, summarisePaths } from '../../values/path.ts';
-import { areEqual, getNode, type Tree } from '../../values/tree.ts';
+import { getNode, type Tree } from '../../values/tree.ts';
 
 /** A pipeline as far as we know it. The crate xerv-cli 0.1.0 returns no definitions. */
 export interface KnownPipeline {
@@ -126,7 +127,7 @@ export function defines(definition: string, id: string): boolean {
 export function isSamePipeline(podPipeline: KnownPipeline, definition: string): boolean {
   return podPipeline.definition === undefined
     ? defines(definition, podPipeline.pipeline ?? '')
-    : areEqual(readDefinition(podPipeline.definition), readDefinition(definition));
+    : isDeepStrictEqual(readDefinition(podPipeline.definition), readDefinition(definition));
 }
 
 /** Lists the keys in which two definitions differ. It leaves out values, which may be passwords. */
@@ -152,6 +153,6 @@ function treesToCompare(before: Tree, after: Tree): [Tree, Tree] {
   // Defaults on only one side would look like changes.
   if (!fullBefore || !fullAfter) return [before, after];
   // If XERV sees no change, the user may have mistyped a key, which only the written form shows.
-  if (areEqual(fullBefore, fullAfter)) return [before, after];
+  if (isDeepStrictEqual(fullBefore, fullAfter)) return [before, after];
   return [fullBefore, fullAfter];
 }

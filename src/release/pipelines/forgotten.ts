@@ -1,7 +1,7 @@
 // XERV keeps pipelines in memory. This finds those that stopping pods would take with them.
 
+import pMap from 'p-map';
 import type { Problem } from '../../base/errors.ts';
-import { inParallel } from '../../base/in-parallel.ts';
 import { hasFeature } from '../../base/xerv-features.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
@@ -34,14 +34,18 @@ export async function readPosted(
   const read = await readHeld(access, namespace, pods.filter(forgetsPipelines), signal);
   // Most pods load the same Secret.
   const api = shareReads(access.api);
-  const posted = await inParallel(read.held, 16, async (one) => {
-    const source = sourceOfPod(one.pod.spec);
-    const loaded = await readOwnPipeline(api, namespace, source, signal);
-    const isOwn = [loaded?.definition, own?.definition].some(
-      (definition) => definition !== undefined && isSamePipeline(one, definition),
-    );
-    return isOwn ? [] : [one];
-  });
+  const posted = await pMap(
+    read.held,
+    async (one) => {
+      const source = sourceOfPod(one.pod.spec);
+      const loaded = await readOwnPipeline(api, namespace, source, signal);
+      const isOwn = [loaded?.definition, own?.definition].some(
+        (definition) => definition !== undefined && isSamePipeline(one, definition),
+      );
+      return isOwn ? [] : [one];
+    },
+    { concurrency: 16 },
+  );
   return { ...read, held: posted.flat() };
 }
 

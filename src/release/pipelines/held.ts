@@ -1,4 +1,4 @@
-import { inParallel } from '../../base/in-parallel.ts';
+import pMap from 'p-map';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import { askXervWithoutLimit } from '../pods/ask-xerv.ts';
 import { readFromXerv, type XervAccess } from '../pods/request-xerv.ts';
@@ -42,10 +42,14 @@ export async function readHeld(
     (ids.get(pod.metadata.name) ?? []).map((pipeline) => ({ pod, pipeline })),
   );
   return {
-    held: await inParallel(listed, 16, async (one) => ({
-      ...one,
-      ...(await readPipeline(access, namespace, one.pod, one.pipeline, signal)),
-    })),
+    held: await pMap(
+      listed,
+      async (one) => ({
+        ...one,
+        ...(await readPipeline(access, namespace, one.pod, one.pipeline, signal)),
+      }),
+      { concurrency: 16 },
+    ),
     asked: [...ids.keys()],
     unreachable: answers.flatMap((one) => (one.answered ? [] : { pod: one.pod, why: one.why })),
   };

@@ -1,4 +1,4 @@
-import { inParallel } from '../../base/in-parallel.ts';
+import pMap from 'p-map';
 import { containersOf } from '../rollout/pod-state.ts';
 import type { ReleasePods } from './find-pods.ts';
 import { isLeftover } from './leftovers.ts';
@@ -30,10 +30,14 @@ export function readCrashes(
         return ended ? { pod, container, ready, ended, previous: !endedNow } : [];
       }),
     );
-  return inParallel(crashed, parallelReads, async ({ pod, container, ready, ended, previous }) => {
-    const request = { container, tail, previous };
-    const { lines } = await readLogs({ ...release, pods: [pod] }, request, signal);
-    const { exitCode } = ended;
-    return { pod: pod.metadata.name, container, exitCode, hasRecovered: ready, lines };
-  });
+  return pMap(
+    crashed,
+    async ({ pod, container, ready, ended, previous }) => {
+      const request = { container, tail, previous };
+      const { lines } = await readLogs({ ...release, pods: [pod] }, request, signal);
+      const { exitCode } = ended;
+      return { pod: pod.metadata.name, container, exitCode, hasRecovered: ready, lines };
+    },
+    { concurrency: parallelReads },
+  );
 }

@@ -1,6 +1,6 @@
 // `status --probe` asks the outside addresses from the user's machine. Nothing calls this unasked.
 
-import { inParallel } from '../../base/in-parallel.ts';
+import pMap from 'p-map';
 import { questionFlag } from '../../base/question-id.ts';
 import { withTimeLimit } from '../../base/time-limit.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
@@ -64,15 +64,19 @@ export async function probeAddresses(
     return { url, ...result, ...(result.next && { next: fitAdvice(result.next) }) };
   };
 
-  const results = await inParallel(testable, parallelAddresses, async (url) => {
-    const result = await test(url);
-    const { protocol, port } = new URL(url);
-    if (result.cause !== 'connection' || protocol !== 'http:' || port !== '') return result;
-    // A load balancer can have a certificate that no route names. AWS's then opens only port 443.
-    const secure = await test(url.replace('http:', 'https:'));
-    if (secure.cause === 'connection') return result;
-    return { ...secure, message: `${secure.message} HTTP on port 80 gave no connection.` };
-  });
+  const results = await pMap(
+    testable,
+    async (url) => {
+      const result = await test(url);
+      const { protocol, port } = new URL(url);
+      if (result.cause !== 'connection' || protocol !== 'http:' || port !== '') return result;
+      // A load balancer can have a certificate that no route names. AWS's then opens only port 443.
+      const secure = await test(url.replace('http:', 'https:'));
+      if (secure.cause === 'connection') return result;
+      return { ...secure, message: `${secure.message} HTTP on port 80 gave no connection.` };
+    },
+    { concurrency: parallelAddresses },
+  );
   return { results, notes };
 }
 

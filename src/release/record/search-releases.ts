@@ -1,4 +1,4 @@
-import { inParallel } from '../../base/in-parallel.ts';
+import pMap from 'p-map';
 import { type Listing, listReleases } from '../../cluster/helm/list-releases.ts';
 import type { ApiResult } from '../../cluster/types.ts';
 import type { ReleaseName } from '../target.ts';
@@ -36,7 +36,9 @@ export async function searchReleases(
   const names = namespaces.ok
     ? namespaces.value.map(({ name }) => name)
     : [target, contextNamespace].flatMap((known) => known?.namespace ?? []);
-  const reads = await inParallel(names, parallelNamespaces, (name) => listReleases(reader, name));
+  const reads = await pMap(names, (name) => listReleases(reader, name), {
+    concurrency: parallelNamespaces,
+  });
   for (const read of reads) if (!read.ok && read.failure.kind !== 'forbidden') return read;
 
   const searched = names.filter((_, index) => reads[index]?.ok);

@@ -1,5 +1,5 @@
+import pMap from 'p-map';
 import * as z from 'zod/mini';
-import { inParallel } from '../../base/in-parallel.ts';
 import { findCordoned } from '../../checks/shared/cordons.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
@@ -80,10 +80,10 @@ async function findRoom(
     (name) => pod.antiAffinity.length > 0 && !eligible.some((one) => one.name === name),
   );
   const [candidates, neighbours, volumes] = await Promise.all([
-    inParallel(eligible, parallelNodes, (one) =>
-      withRoom(api, one, { ...our, priority: pod.priority }),
-    ),
-    inParallel(others, parallelNodes, (name) => api.get(`${paths.nodes}/${name}`, node)),
+    pMap(eligible, (one) => withRoom(api, one, { ...our, priority: pod.priority }), {
+      concurrency: parallelNodes,
+    }),
+    pMap(others, (name) => api.get(`${paths.nodes}/${name}`, node), { concurrency: parallelNodes }),
     readVolumes(api, namespace, workload.pvcNames(0)),
   ]);
 

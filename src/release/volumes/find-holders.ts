@@ -1,5 +1,5 @@
+import pMap from 'p-map';
 import type { Problem } from '../../base/errors.ts';
-import { inParallel } from '../../base/in-parallel.ts';
 import { findAddress } from '../../cluster/api/address.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
@@ -64,10 +64,14 @@ export async function findHolders(
   signal?: AbortSignal,
 ): Promise<Holder[]> {
   const base = { api: shareReads(reader), releaseNamespace, signal };
-  const candidates = await inParallel(deleted, parallelReads, async (object) => {
-    const { id, isNamespaced } = await locate(base, object);
-    return { object, id, ...(await listClaimsNear(base, object, isNamespaced)) };
-  });
+  const candidates = await pMap(
+    deleted,
+    async (object) => {
+      const { id, isNamespaced } = await locate(base, object);
+      return { object, id, ...(await listClaimsNear(base, object, isNamespaced)) };
+    },
+    { concurrency: parallelReads },
+  );
 
   const search = {
     ...base,
@@ -76,10 +80,14 @@ export async function findHolders(
   };
   const listed = candidates.flatMap(({ claims }) => claims).filter(holdsData);
   const claims = [...new Map(listed.map((claim) => [claim.metadata.uid, claim])).values()];
-  const fates = await inParallel(claims, parallelReads, async (claim) => ({
-    claim,
-    ...(await fateOfClaim(search, claim)),
-  }));
+  const fates = await pMap(
+    claims,
+    async (claim) => ({
+      claim,
+      ...(await fateOfClaim(search, claim)),
+    }),
+    { concurrency: parallelReads },
+  );
 
   return candidates
     .map(({ object, ...nearby }) => judgeObject(object, nearby, fates))

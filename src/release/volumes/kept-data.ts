@@ -1,4 +1,4 @@
-import { inParallel } from '../../base/in-parallel.ts';
+import pMap from 'p-map';
 import type { Answers } from '../../base/question-id.ts';
 import { counted } from '../../base/text.ts';
 import { ownCommand } from '../../cli/own-command.ts';
@@ -40,23 +40,27 @@ export async function listKeptData(
   const keys = [...new Set(claims.value.map(({ metadata }) => keyOf(metadata)))].sort();
   const idle = keys.filter((key) => !running.includes(key));
 
-  const found = await inParallel(idle, parallelReads, async (key): Promise<KeptData[]> => {
-    const [namespace = '', name = ''] = key.split('/');
-    const volumes = findReleaseClaims({
-      release: name,
-      claims: claims.value.filter(({ metadata }) => keyOf(metadata) === key),
-      manifest: undefined,
-      pods: undefined,
-      volumes: new Map(),
-    })
-      .filter(({ owner, volume }) => owner !== 'user' && volume.kind !== 'none')
-      .map(({ name, size, storageClass }) => ({ name, size, storageClass }));
-    if (volumes.length === 0) return [];
+  const found = await pMap(
+    idle,
+    async (key): Promise<KeptData[]> => {
+      const [namespace = '', name = ''] = key.split('/');
+      const volumes = findReleaseClaims({
+        release: name,
+        claims: claims.value.filter(({ metadata }) => keyOf(metadata) === key),
+        manifest: undefined,
+        pods: undefined,
+        volumes: new Map(),
+      })
+        .filter(({ owner, volume }) => owner !== 'user' && volume.kind !== 'none')
+        .map(({ name, size, storageClass }) => ({ name, size, storageClass }));
+      if (volumes.length === 0) return [];
 
-    // A release can lack its workload, as in the middle of a change.
-    const history = await releases.history({ namespace, name }, signal);
-    return history.ok && isInstalled(history.value) ? [] : [{ namespace, name, volumes }];
-  });
+      // A release can lack its workload, as in the middle of a change.
+      const history = await releases.history({ namespace, name }, signal);
+      return history.ok && isInstalled(history.value) ? [] : [{ namespace, name, volumes }];
+    },
+    { concurrency: parallelReads },
+  );
   return { ok: true, value: found.flat() };
 }
 

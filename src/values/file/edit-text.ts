@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import {
   type CST,
   type Document,
@@ -12,7 +13,7 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from 'yaml';
-import { areEqual, getNode, isList, isTree, type Tree, type TreeNode } from '../tree.ts';
+import { getNode, isList, isTree, type Tree, type TreeNode } from '../tree.ts';
 import { helmJson, helmYaml, maxAliasCount } from '../yaml.ts';
 import { isDescription } from './descriptions.ts';
 import { formatYaml, lineBreakOf, type Style, styleOf } from './format.ts';
@@ -56,7 +57,7 @@ export function editText(original: string, wanted: Tree): string | undefined {
     if (document.errors.length > 0) return undefined;
     const source = { text, document, style, lineBreak };
     const values = read(source, document.contents);
-    if (areEqual(values === null ? {} : values, wanted)) {
+    if (isDeepStrictEqual(values === null ? {} : values, wanted)) {
       // The last line break of a block of text is part of its value.
       const endsInBlock = endOf(document.contents) === text.length;
       return lacksLastBreak && !endsInBlock ? text.replace(/\r?\n$/, '') : text;
@@ -111,7 +112,7 @@ interface PlacedNode {
 /** Edits a map or a list item by item where that is possible, and replaces any other node. */
 function editValue(source: Source, placed: PlacedNode, wanted: TreeNode): Splice[] {
   const { node, parent } = placed;
-  if (areEqual(read(source, node), wanted)) return [];
+  if (isDeepStrictEqual(read(source, node), wanted)) return [];
   const itemEdits = editItems(source, node, wanted);
   if (itemEdits) return itemEdits;
   if (parent.flow) return [replaceInFlow(source, placed, wanted)];
@@ -209,7 +210,7 @@ function editMap(source: Source, map: YAMLMap, wanted: Tree): Splice[] {
   );
 
   const missing = Object.entries(wanted).filter(
-    ([key, value]) => !ownPairs.has(key) && !areEqual(getNode(inherited, [key]), value),
+    ([key, value]) => !ownPairs.has(key) && !isDeepStrictEqual(getNode(inherited, [key]), value),
   );
   // This pass adds keys and the next pass removes keys, so that the map is never empty.
   if (missing.length > 0) {
@@ -270,11 +271,11 @@ function matchItems(source: Source, list: YAMLSeq, wanted: readonly TreeNode[]):
 
 /** Two items without a name also count as having the same name. */
 const hasSameName = (a: unknown, b: unknown): boolean =>
-  areEqual(getNode(a, ['name']), getNode(b, ['name']));
+  isDeepStrictEqual(getNode(a, ['name']), getNode(b, ['name']));
 
 const matchRules = [
-  { fits: areEqual, mayMove: false },
-  { fits: areEqual, mayMove: true },
+  { fits: isDeepStrictEqual, mayMove: false },
+  { fits: isDeepStrictEqual, mayMove: true },
   { fits: hasSameName, mayMove: false },
   { fits: hasSameName, mayMove: true },
 ];
@@ -283,7 +284,7 @@ function editBlockList(source: Source, list: YAMLSeq, wanted: readonly TreeNode[
   const { text, style } = source;
   const { items, srcToken } = list;
   const matches = matchItems(source, list, wanted);
-  if (areEqual(matches, [...items.keys()])) {
+  if (isDeepStrictEqual(matches, [...items.keys()])) {
     const tokens = srcToken?.type === 'block-seq' ? srcToken.items : [];
     return wanted.flatMap((value, index) =>
       editValue(source, { node: items[index], parent: list, tokens: tokens[index]?.start }, value),

@@ -1,5 +1,6 @@
+import { isDeepStrictEqual } from 'node:util';
 import { isMap, isSeq, LineCounter, parseAllDocuments } from 'yaml';
-import { areEqual, existingStart, getNode, type Path, type Tree } from '../tree.ts';
+import { existingStart, getNode, type Path, type Tree } from '../tree.ts';
 import { helmYaml, maxAliasCount } from '../yaml.ts';
 import { startOf } from './source-text.ts';
 
@@ -17,7 +18,7 @@ export function findLine(text: string, values: Tree, path: Path): number | undef
       const tree: unknown = document.toJS({ maxAliasCount });
       // The values of a parent chart hold this chart's under its name.
       const found = [written, ['xerv', ...written]].find((one) =>
-        areEqual(getNode(tree, one), getNode(values, written)),
+        isDeepStrictEqual(getNode(tree, one), getNode(values, written)),
       );
       const offset = found && offsetOf(document.contents, found);
       if (offset !== undefined) return lineCounter.linePos(offset).line;

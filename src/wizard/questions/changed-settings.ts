@@ -1,6 +1,6 @@
+import { isDeepStrictEqual } from 'node:util';
 import { questions } from '../../questions/catalogue.ts';
 import type { Question } from '../../questions/question.ts';
-import { areEqual } from '../../values/tree.ts';
 import { currentValues, liveValuesOf, type WizardState, withChoices } from '../state.ts';
 
 /**
@@ -20,7 +20,7 @@ export function changedQuestions(state: WizardState): readonly Question[] {
 /** Whether the values that the user set by their paths change the effective values. */
 export function hasEditedValues(state: WizardState): boolean {
   const unedited = withChoices(state, { edits: {} });
-  return !areEqual(currentValues(state).effective, currentValues(unedited).effective);
+  return !isDeepStrictEqual(currentValues(state).effective, currentValues(unedited).effective);
 }
 
 export const markIf = (differs: boolean) => (differs ? 'changed' : undefined);

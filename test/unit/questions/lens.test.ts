@@ -1,9 +1,9 @@
+import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { questions } from '../../../src/questions/catalogue.ts';
 import type { Question } from '../../../src/questions/question.ts';
 import type { Values } from '../../../src/values/schema/index.ts';
-import { areEqual } from '../../../src/values/tree.ts';
 import { validateValues } from '../../../src/values/validate.ts';
 import {
   type Answers,
@@ -161,7 +161,7 @@ describe('any answers in any order', () => {
     fc.assert(
       fc.property(run, answer, ({ base, answers }, again) => {
         const once: Answers = [...answers, again];
-        expect(areEqual(given(base, [...once, again]), given(base, once))).toBe(true);
+        expect(isDeepStrictEqual(given(base, [...once, again]), given(base, once))).toBe(true);
       }),
       { numRuns: 200 },
     );

@@ -1,12 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import {
-  areEqual,
-  deleteNode,
-  getNode,
-  hasNode,
-  leaves,
-  setNode,
-} from '../../../src/values/tree.ts';
+import { deleteNode, getNode, hasNode, leaves, setNode } from '../../../src/values/tree.ts';
 
 const tree = { a: { b: [{ c: 1 }, null] }, empty: {}, none: null };
 
@@ -49,14 +42,6 @@ describe('a tree of values', () => {
     const odd = setNode({}, ['__proto__', 'polluted'], true);
     expect(JSON.stringify(odd)).toBe('{"__proto__":{"polluted":true}}');
     expect(({} as { polluted?: boolean }).polluted).toBeUndefined();
-  });
-
-  it('is equal to another whatever the order of keys', () => {
-    expect(areEqual({ a: 1, b: [1, { c: null }] }, { b: [1, { c: null }], a: 1 })).toBe(true);
-    expect(areEqual({ a: undefined as never }, { b: 1 })).toBe(false);
-    expect(areEqual([1, 2], [2, 1])).toBe(false);
-    expect(areEqual({}, [])).toBe(false);
-    expect(areEqual(null, {})).toBe(false);
   });
 
   it('lists its leaves with empty maps among them', () => {

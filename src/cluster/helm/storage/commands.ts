@@ -1,5 +1,5 @@
+import pMap from 'p-map';
 import * as z from 'zod/mini';
-import { inParallel } from '../../../base/in-parallel.ts';
 import { parseJson } from '../../../base/parse-json.ts';
 import { notePasswords } from '../../../values/redact.ts';
 import type { TreeNode } from '../../../values/tree.ts';
@@ -98,7 +98,9 @@ export function createCommandStorage(helm: HelmDependencies): ReleaseStorage {
       const wanted = found.filter(
         ({ chart }) => chartName === undefined || splitChart(chart).chartName === chartName,
       );
-      const reads = await inParallel(wanted, parallelReads, (one) => history(one, signal));
+      const reads = await pMap(wanted, (one) => history(one, signal), {
+        concurrency: parallelReads,
+      });
       const releases: StoredRelease[] = [];
       for (const one of reads) {
         if (!one.ok) return one;

@@ -1,7 +1,9 @@
 // @module-tag slow
+
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import {
@@ -26,7 +28,6 @@ import { parseDocument } from '../../../../src/values/file/parse-document.ts';
 import type { Layer } from '../../../../src/values/layers.ts';
 import { mergeTrees } from '../../../../src/values/merge.ts';
 import {
-  areEqual,
   deleteNode,
   getNode,
   setNode,
@@ -107,7 +108,7 @@ function openSite(env: Record<string, string> = {}) {
       const change = { valuesFile: planned.file };
       duringReview?.();
       for await (const _ of writeValuesFile(deps, change));
-      if (!fails && (hasNewChart || !areEqual(live?.values, values))) {
+      if (!fails && (hasNewChart || !isDeepStrictEqual(live?.values, values))) {
         const made = { revision: revisions.push(values) };
         await recordValuesAsApplied({ deps, change, progress: { createdRevision: made } });
       }
@@ -190,7 +191,7 @@ describe('whatever the user wrote, and whichever command follows', () => {
     for (const path of paths)
       expectPath(model, { kind, isGiven, file, live, values, warnings }, path);
     for (const comment of comments) expect(site.text()).toContain(comment);
-    if (areEqual(live, values)) return expect(site.text()).toBe(text);
+    if (isDeepStrictEqual(live, values)) return expect(site.text()).toBe(text);
     if (live) noteAgreement(model, file, live);
     if (!fails || (!live && !isGiven)) noteAgreement(model, site.values(), values);
   }
@@ -198,21 +199,25 @@ describe('whatever the user wrote, and whichever command follows', () => {
   function expectPath({ site, ran }: Model, run: Run, path: string[]): void {
     const { kind, isGiven, file, live, values, warnings } = run;
     const [wrote, was, wanted] = [file, live, values].map((tree) => getNode(tree, path));
-    const isEdited = !areEqual(wrote, ran.get(path));
+    const isEdited = !isDeepStrictEqual(wrote, ran.get(path));
     // Without a release, an install replaces the values that an earlier release had.
     const unedited = isEdited ? undefined : wrote;
     const before = live ? was : unedited;
-    expect(getNode(site.values(), path)).toEqual(areEqual(before, wanted) ? wrote : wanted);
-    if (!live || areEqual(wrote, was)) return;
-    const isNewer = !areEqual(was, ran.get(path));
+    expect(getNode(site.values(), path)).toEqual(
+      isDeepStrictEqual(before, wanted) ? wrote : wanted,
+    );
+    if (!live || isDeepStrictEqual(wrote, was)) return;
+    const isNewer = !isDeepStrictEqual(was, ran.get(path));
     if (kind === 'apply my edits') expect(wanted).toEqual(isEdited ? wrote : was);
-    if (isGiven && isNewer && areEqual(wanted, wrote)) expect(warnings).toContain('It undoes');
-    if (isEdited && areEqual(wanted, was)) expect(warnings).toContain('not run yet');
+    if (isGiven && isNewer && isDeepStrictEqual(wanted, wrote))
+      expect(warnings).toContain('It undoes');
+    if (isEdited && isDeepStrictEqual(wanted, was)) expect(warnings).toContain('not run yet');
   }
 
   function noteAgreement({ ran }: Model, file: Tree, release: Tree): void {
     for (const path of paths)
-      if (areEqual(getNode(file, path), getNode(release, path))) ran.set(path, getNode(file, path));
+      if (isDeepStrictEqual(getNode(file, path), getNode(release, path)))
+        ran.set(path, getNode(file, path));
   }
 
   it('stays in the file unless the command changes that value', async () => {

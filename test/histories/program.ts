@@ -12,7 +12,7 @@ import { readSavedFiles, sourceFile } from './pipelines.ts';
 import { settings } from './settings.ts';
 import { readValuesFile, type World } from './world.ts';
 
-/** The review in the JSON output. Older releases lack `stops`. */
+/** The review in the JSON output. The program that `HISTORIES_CHECKOUT` names may print no `stops`. */
 export interface Review {
   readonly objects: readonly { object: string; action: string }[];
   readonly staysBehind?: readonly string[];

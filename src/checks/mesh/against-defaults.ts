@@ -74,7 +74,7 @@ export const blameProxySize = (check: Check): Check => ({
         return quotedIn(result, defaults).length > 0
           ? { ...result, message: withCause(result.message, defaults) }
           : result;
-      // A proxy's resources are an estimate. Only Istio's labels have always led to a refusal.
+      // A proxy's resources are an estimate, so the check fails only if Istio's labels add the proxy.
       const status = defaults.some(({ by }) => by === 'label') ? result.status : 'warn';
       return { ...withOptOut(result, defaults, { stopsFirst }), status };
     });

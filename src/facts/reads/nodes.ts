@@ -21,7 +21,7 @@ const schema = z.strictObject({
   complete: z.boolean(),
   /** What adds nodes when pods do not fit. */
   source: z.optional(z.string()),
-  /** Release 0.1.0 wrote it. Nothing reads it any more. */
+  /** Unused, but the facts files of 0.1.0 have it, and the schema is strict. */
   neighbours: z.optional(z.unknown()),
 });
 

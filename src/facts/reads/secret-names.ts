@@ -9,7 +9,7 @@ import { names } from './common-schemas.ts';
 /** Names of the Secrets in the namespace, by purpose. */
 const schema = z.strictObject({
   opaque: names,
-  /** The keys of those Secrets by name, where the server tells. Release 0.2.0 did not read them. */
+  /** The keys of those Secrets by name, where the server tells. Facts files of 0.2.0 lack them. */
   keys: z.optional(z.record(z.string(), names)),
   /** Those of them that this program has made, if any. */
   generated: z.optional(names),

@@ -17,9 +17,9 @@ const schema = z.record(
     exists: z.boolean(),
     type: z.string(),
     keys: names,
-    /** Set if `tls.crt` holds a certificate. Releases up to 0.5.0 did not read it. */
+    /** Set if `tls.crt` holds a certificate. Facts files up to 0.5.0 lack it. */
     certificate: z.optional(certificate),
-    /** Set for a pull Secret that holds no login. Releases up to 0.23.0 did not read it. */
+    /** Set for a pull Secret that holds no login. Facts files up to 0.23.0 lack it. */
     lacksLogin: z.optional(z.literal(true)),
   }),
 );

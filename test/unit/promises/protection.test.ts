@@ -29,7 +29,7 @@ interface Row {
   readonly pods?: Tree;
   /** Null if they cannot be read. */
   readonly classes?: IngressClasses | null;
-  /** Whether the change needs the typed name, as it did in 0.10.0. */
+  /** Whether the change needs the typed name. */
   readonly typed?: true;
 }
 

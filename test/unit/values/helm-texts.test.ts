@@ -66,7 +66,7 @@ describe.each(helms)('helm $major', (helm) => {
     expect(misread).toEqual([]);
   });
 
-  test('reads the other texts of a masked object as before', async () => {
+  test('reads the other texts of a masked object unchanged', async () => {
     const secret = (key: string) => ({ kind: 'Secret', data: { key }, texts: oddTexts });
     const [yaml = ''] = await helm.writeAll([secret('hunter2')]);
     expect(await helm.readAll([maskManifest(yaml)])).toEqual([

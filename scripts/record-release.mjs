@@ -29,7 +29,7 @@ try {
   const PATH = [join(source, 'test/support/bin'), process.env.PATH].join(delimiter);
   const env = { ...process.env, PATH, XERV_DEPLOY_RECORDED_RELEASE: release };
   process.exitCode = (await run(process.execPath, args, { cwd: root, env })).code;
-  if (process.exitCode === 0) say(`Recorded ${fixtures}`);
+  if (process.exitCode === 0) say(`Recorded ${fixtures}. Now follow test/fixtures/releases.md.`);
 } finally {
   await rm(source, { recursive: true, force: true });
 }

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { expect } from 'vitest';
 import { parse, stringify } from 'yaml';
@@ -11,16 +10,15 @@ import {
   type CommandLine,
   type FlagCase,
   type Flags,
-  newestRelease,
   readReleased,
-  releasedFiles,
+  releasedFile,
 } from '../support/released.ts';
 
 /** A valid value for each flag with free text that the previous release did not have. */
-const newExamples: Flags = { '--set-literal': 'podAnnotations.owners=ann,bob' };
+const newExamples: Flags = {};
 
 /** The operands of each command that needs one, and that the previous release did not have. */
-const newOperands: Readonly<Record<string, readonly string[]>> = { show: ['values'] };
+const newOperands: Readonly<Record<string, readonly string[]>> = {};
 
 /** These do not fit into one line with all other flags. They have tests of their own. */
 const testedApart = ['help', 'version', 'kubeconfig', 'plan', 'facts', 'resume', 'fresh'];
@@ -34,9 +32,7 @@ export async function recordOffered(
   place: Workplace,
   source: string,
 ): Promise<Record<string, unknown>> {
-  // Up to 0.3.0, the exit codes were directly in src.
-  const contents = ['cli/command-table', 'cli/flag-table', 'base/exit-codes', 'exit-codes']
-    .filter((name) => existsSync(`${source}/src/${name}.ts`))
+  const contents = ['cli/command-table', 'cli/flag-table', 'base/exit-codes']
     .map((name) => `export * from './src/${name}.ts';`)
     .join('');
   const tables: Tables = await importBundled({ stdin: { contents, resolveDir: source } });
@@ -44,8 +40,9 @@ export async function recordOffered(
     const { stdout } = await place.run([command, '-o', 'json']);
     return JSON.parse(stdout).map((entry: Record<string, string>) => entry[key]);
   };
-  const defaults = parse(await readFile(`${source}/charts/xerv/values.yaml`, 'utf8'));
-  const marked = parse(await readFile(`${releasedFiles(newestRelease)}/chart-values.yaml`, 'utf8'));
+  const read = (path: string) => readFile(`${source}/${path}`, 'utf8');
+  const defaults = parse(await read('charts/xerv/values.yaml'));
+  const marked = parse(await readFile(releasedFile('chart-values.yaml'), 'utf8'));
   return {
     'command-line.json': await commandLine(tables),
     'pipeline.yaml': pipeline,
@@ -56,11 +53,13 @@ export async function recordOffered(
       exitCodes: Object.values(tables.exitCodes),
     },
     'chart-values.yaml': stringify(coalesce(defaults, marked), { version: '1.1' }),
+    'check-output.schema.json': await read('docs/check-output.schema.json'),
+    'plan-output.schema.json': await read('docs/plan-output.schema.json'),
   };
 }
 
 async function commandLine({ commandTable, flagsOf }: Tables): Promise<CommandLine> {
-  const previous = await readReleased<CommandLine>(newestRelease, 'command-line.json');
+  const previous = await readReleased<CommandLine>('command-line.json');
   const examples: Flags = Object.assign({}, ...Object.values(previous.flags), newExamples);
   const commands = Object.values(commandTable);
   const flags = commands
@@ -74,7 +73,7 @@ async function commandLine({ commandTable, flagsOf }: Tables): Promise<CommandLi
     commands: Object.fromEntries(
       commands.map(({ name, groups }) => [
         name,
-        { operands: previous.commands[name]?.operands ?? newOperands[name], lines: [groups] },
+        { operands: previous.commands[name]?.operands ?? newOperands[name], groups },
       ]),
     ),
     refusals: previous.refusals,
@@ -98,7 +97,7 @@ function spellings({ name, short, kind, choices, hasOpposite }: Flag, examples: 
 }
 
 async function flagValues({ run }: Workplace): Promise<FlagCase[]> {
-  const cases = await readReleased<FlagCase[]>(newestRelease, 'flag-values.json');
+  const cases = await readReleased<FlagCase[]>('flag-values.json');
   return Promise.all(
     cases.map(async (one) => {
       const args = Object.entries(one.flags).map(([flag, value]) =>

@@ -1,12 +1,10 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { inject, test } from 'vitest';
-import { makeNamespace } from '../support/cluster.ts';
-import { readJsonOutputs } from '../support/json-outputs.ts';
 import { openWorkplace, type Workplace } from '../support/on-cluster.ts';
-import { productionKubeconfig, releasedFiles } from '../support/released.ts';
+import { productionKubeconfig, releaseFolder } from '../support/released.ts';
 import { recordOffered } from './offered.ts';
-import { recordStored } from './stored.ts';
+import { recordSavedPipelines, recordStored } from './stored.ts';
 
 test('records a release', async () => {
   const { source, version, commit } = JSON.parse(process.env.XERV_DEPLOY_RECORDED_RELEASE ?? '');
@@ -25,15 +23,12 @@ test('records a release', async () => {
     'README.md': `Release ${version}, commit ${commit}. See [recorded releases](../releases.md).\n`,
     ...(await recordOffered(flows, source)),
     ...(await recordStored(flows, program)),
-    'json-keys.json': await readJsonOutputs(
-      await open(await makeNamespace(cluster)),
-      join(flows.directory, 'facts.json'),
-    ),
+    'saved-pipelines.json': await recordSavedPipelines(await open('orders'), cluster),
   };
   // Last, so that a failed recording leaves no folder.
-  await mkdir(releasedFiles(version));
+  await mkdir(releaseFolder(version));
   for (const [name, content] of Object.entries(files)) {
     const text = typeof content === 'string' ? content : `${JSON.stringify(content, null, 2)}\n`;
-    await writeFile(join(releasedFiles(version), name), text);
+    await writeFile(join(releaseFolder(version), name), text);
   }
 });

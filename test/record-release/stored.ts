@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect } from 'vitest';
 import { stringify } from 'yaml';
-import { eventually } from '../support/cluster.ts';
+import { eventually, type SharedCluster } from '../support/cluster.ts';
 import type { Workplace } from '../support/on-cluster.ts';
+import { deployPipeline } from '../support/pipeline.ts';
 import type { ReleasedRevision } from '../support/released.ts';
 import { runWizard, type WizardRun } from '../support/wizard.ts';
 
@@ -22,6 +23,10 @@ resources:
     cpu: 100m
     memory: 128Mi
 `;
+
+const unpullable = ['upgrade', '--image', 'registry.example/unpullable/xerv:1', '--yes'];
+/** With a command of its own the upgrade gets no trial, so the rollout fails. */
+const failingRollout = [...unpullable, '--set', 'command[0]=xerv', '--timeout', '20s'];
 
 /** Uses a release as a user does, and returns what it stored, by file name. */
 export async function recordStored(
@@ -53,6 +58,17 @@ export async function recordStored(
   };
 }
 
+/** Lets an upgrade fail after it has stopped a pod, and returns the Secret with that pod's pipeline. */
+export async function recordSavedPipelines(place: Workplace, cluster: SharedCluster) {
+  await runExpecting(0, place, ['install', '--backend', 'raft', '--replicas', '3', '--yes']);
+  await deployPipeline(cluster, place.namespace, 'pods/xerv-2:8080');
+  await runExpecting(4, place, failingRollout);
+  const { stdout } = await place.kubectl('get', 'secret/xerv-saved-pipelines', '--output=json');
+  const { metadata, ...secret } = JSON.parse(stdout);
+  const { name, labels, annotations } = metadata;
+  return { ...secret, metadata: { name, labels, annotations } };
+}
+
 async function runExpecting(exitCode: number, place: Workplace, args: readonly string[], env = {}) {
   const { code, stdout, stderr } = await place.run(args, { env });
   expect(code, stdout + stderr).toBe(exitCode);
@@ -69,15 +85,17 @@ async function readSecrets({ kubectl }: Workplace): Promise<HelmSecret[]> {
 
 /** Changes the release so that it gets marks and notes, and returns those of each revision. */
 async function recordRevisions(place: Workplace): Promise<ReleasedRevision[]> {
-  const unpullable = ['upgrade', '--image', 'registry.example/unpullable/xerv:1', '--yes'];
-  // With a command of its own the upgrade gets no trial, so the rollout fails.
-  await runExpecting(4, place, [...unpullable, '--set', 'command[0]=xerv', '--timeout', '20s']);
+  await runExpecting(4, place, failingRollout);
   await runExpecting(0, place, ['rollback', '--yes']);
   // New pods and more members take two revisions.
   const more = ['--replicas', '5', '--set', 'podAntiAffinity.type=preferred'];
   await runExpecting(0, place, ['upgrade', ...more, '--log-level', 'warn', '--confirm=xerv']);
   // A failed trial leaves the release untouched.
   await runExpecting(4, place, unpullable);
+  return readRevisions(place);
+}
+
+async function readRevisions(place: Workplace): Promise<ReleasedRevision[]> {
   return (await readSecrets(place)).map(({ metadata, data: { release, ...notes } }) => ({
     labels: metadata.labels,
     notes: Object.fromEntries(Object.entries(notes).map(([key, text]) => [key, atob(text)])),
@@ -106,8 +124,7 @@ async function recordSessions(place: Workplace, program: string, file: string) {
     ...['--replicas', '5', '--set', 'monitoring.logging.level=warn'],
     ...['--skip-check', 'XV-801=two more nodes come tomorrow'],
   ]);
-  // Since 0.3.0 the wizard lists the files of the folder first.
-  if ((await wizard.on(/Which values file\?/)).includes('Other')) await choose(wizard, 'Other');
+  await choose(wizard, 'Other');
   await wizard.on(/Which values file\?(?![\s\S]*Other)/, file, 'enter');
   return { 'session-half-answered.json': halfAnswered, 'session-edited.json': await leave(wizard) };
 }
@@ -129,5 +146,5 @@ async function leave(wizard: WizardRun): Promise<object> {
   const saved = JSON.parse(await readFile(join(wizard.sessions, name), 'utf8'));
   await rm(wizard.sessions, { recursive: true });
   if (saved.session.folder) saved.session.folder = '/srv/deploy';
-  return 'pid' in saved ? { ...saved, pid: 4711, host: 'laptop' } : saved;
+  return saved;
 }

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
-import { copyReleased, isInGate, releases, releasesWithOwn } from '../support/released.ts';
+import { copyReleased, isInGate, releasesWith } from '../support/released.ts';
 
 describeCluster('a file that an earlier release wrote', (cluster) => {
   async function open(version: string) {
@@ -14,8 +14,7 @@ describeCluster('a file that an earlier release wrote', (cluster) => {
     return { ...place, files, run };
   }
 
-  // Each recording has a cluster of its own, whose identity is in the header.
-  test.each(releasesWithOwn('written-values.yaml', /(?<=cluster: .*)[0-9a-f]/g))(
+  test.each(releasesWith('written-values.yaml'))(
     'values of %s: they are used unchanged, and written with their comments',
     async (version) => {
       const { run, files } = await open(version);
@@ -33,9 +32,9 @@ describeCluster('a file that an earlier release wrote', (cluster) => {
     },
   );
 
-  for (const version of releases)
+  for (const version of releasesWith('facts.json'))
     test(`facts of ${version}: the checks run on them without the cluster`, {
-      tags: isInGate(version) ? [] : 'extended',
+      tags: isInGate('facts.json', version) ? [] : 'extended',
     }, async () => {
       const { run } = await open(version);
       /** What the checks say about some flags. */
@@ -57,9 +56,9 @@ describeCluster('a file that an earlier release wrote', (cluster) => {
       );
     });
 
-  for (const version of releases)
+  for (const version of releasesWith('plan.json'))
     test(`plan of ${version}: it is read, and refused for another cluster or chart`, {
-      tags: isInGate(version) ? [] : 'extended',
+      tags: isInGate('plan.json', version) ? [] : 'extended',
     }, async () => {
       const { run, files } = await open(version);
       const path = join(files, 'plan.json');

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { copyFile, readFile } from 'node:fs/promises';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
@@ -6,13 +5,13 @@ import { parse, parseAllDocuments } from 'yaml';
 import { isNewer } from '../../src/base/versions.ts';
 import type { HistoryEntry } from '../../src/release/record/history-entry.ts';
 import { describeCluster, kubectl, kubectlJson, makeNamespace } from '../support/cluster.ts';
-import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
+import { openWorkplace, outcomeOf, type Workplace } from '../support/on-cluster.ts';
 import {
   isInGate,
   type ReleasedRevision,
   readReleased,
-  releasedFiles,
-  releases,
+  releasedFile,
+  releasesWith,
 } from '../support/released.ts';
 
 interface KubernetesObject {
@@ -29,7 +28,7 @@ describeCluster('a release that an earlier version installed', (cluster) => {
     namespace: string,
     revisions?: readonly ReleasedRevision[],
   ): Promise<void> {
-    const text = await readFile(`${releasedFiles(version)}/release.yaml`, 'utf8');
+    const text = await readFile(releasedFile('release.yaml', version), 'utf8');
     const record = parse(text.replaceAll(/\bflows\b/g, namespace));
     const first = {
       labels: { name: 'xerv', owner: 'helm', status: 'deployed', version: '1' },
@@ -56,15 +55,26 @@ describeCluster('a release that an earlier version installed', (cluster) => {
       const annotations = { ...object?.metadata.annotations, ...owner };
       return object ? [{ ...object, metadata: { ...object.metadata, annotations } }] : [];
     });
-    const list = { apiVersion: 'v1', kind: 'List', items: [...secrets, ...objects] };
-    const apply = ['apply', '-n', namespace, '--server-side', '--field-manager=helm', '-f', '-'];
-    const { code, stderr } = await kubectl(cluster, apply, { input: JSON.stringify(list) });
+    await apply(namespace, [...secrets, ...objects]);
+  }
+
+  async function apply(namespace: string, items: readonly object[]): Promise<void> {
+    const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
+    const args = ['apply', '-n', namespace, '--server-side', '--field-manager=helm', '-f', '-'];
+    const { code, stderr } = await kubectl(cluster, args, { input });
     expect(code, stderr).toBe(0);
   }
 
-  for (const version of releases)
+  /** The revisions as `history` lists them, oldest first. */
+  async function historyOf({ run }: Workplace): Promise<HistoryEntry[]> {
+    const { stdout } = await run(['history', '-o', 'json']);
+    const revisions: HistoryEntry[] = JSON.parse(stdout).revisions;
+    return revisions.toSorted((one, other) => one.revision - other.revision);
+  }
+
+  for (const version of releasesWith('release.yaml'))
     test(`${version}: keeps its volumes and values in an upgrade`, {
-      tags: isInGate(version) ? [] : 'extended',
+      tags: isInGate('release.yaml', version) ? [] : 'extended',
     }, async () => {
       const namespace = await makeNamespace(cluster);
       await restore(version, namespace);
@@ -122,19 +132,16 @@ describeCluster('a release that an earlier version installed', (cluster) => {
       expect(await identities()).toEqual(volumes);
     });
 
-  const noted = releases.filter((one) => existsSync(`${releasedFiles(one)}/revisions.json`));
-
-  for (const version of noted)
+  for (const version of releasesWith('revisions.json'))
     test(`${version}: its marks and its note of the values files still count`, {
-      tags: isInGate(version, noted) ? [] : 'extended',
+      tags: isInGate('revisions.json', version) ? [] : 'extended',
     }, async () => {
       const namespace = await makeNamespace(cluster);
-      await restore(version, namespace, await readReleased(version, 'revisions.json'));
-      const { run, directory } = await openWorkplace(cluster, namespace);
+      await restore(version, namespace, await readReleased('revisions.json', version));
+      const place = await openWorkplace(cluster, namespace);
+      const { run, directory } = place;
 
-      const history = await run(['history', '-o', 'json']);
-      const revisions: HistoryEntry[] = JSON.parse(history.stdout).revisions;
-      expect(revisions.toSorted((a, b) => a.revision - b.revision)).toMatchObject([
+      expect(await historyOf(place)).toMatchObject([
         { state: 'ran' },
         { state: 'failed' },
         { state: 'ran' },
@@ -143,7 +150,7 @@ describeCluster('a release that an earlier version installed', (cluster) => {
       ]);
 
       const file = 'written-values.yaml';
-      await copyFile(`${releasedFiles(version)}/${file}`, `${directory}/${file}`);
+      await copyFile(releasedFile(file, version), `${directory}/${file}`);
       const plan = await run(['plan', '-f', file]);
       expect((plan.stdout + plan.stderr).replaceAll(/\s+/g, ' ')).toMatch(
         /changed without written-values\.yaml\. This command undoes .*monitoring\.logging\.level/,
@@ -152,6 +159,33 @@ describeCluster('a release that an earlier version installed', (cluster) => {
       // The last upgrade failed before it touched XERV, so there is nothing to undo.
       const back = await run(['rollback', '--yes']);
       expect(back.code, back.stderr).toBe(0);
-      expect(JSON.parse((await run(['history', '-o', 'json'])).stdout).revisions).toHaveLength(5);
+      expect(await historyOf(place)).toHaveLength(5);
     });
+
+  test('0.22.0: a revision that timed out during a pull counts as failed', async () => {
+    const namespace = await makeNamespace(cluster);
+    await restore('0.22.0', namespace, await readReleased('revisions-pulling.json', '0.22.0'));
+
+    const history = await historyOf(await openWorkplace(cluster, namespace));
+
+    expect(history.map(({ state }) => state)).toEqual(['ran', 'failed', 'ran']);
+  });
+
+  test.each(releasesWith('saved-pipelines.json'))(
+    '%s: the next upgrade deploys the pipelines that a failed one has saved',
+    async (version) => {
+      const namespace = await makeNamespace(cluster);
+      await restore(version, namespace);
+      await apply(namespace, [await readReleased('saved-pipelines.json', version)]);
+      const { run, kubectl: here } = await openWorkplace(cluster, namespace);
+      await here('rollout', 'status', 'statefulset/xerv', '--timeout=120s');
+
+      const upgraded = await run(['upgrade', '--yes', '-o', 'json']);
+
+      expect(outcomeOf(upgraded), upgraded.stderr).toMatchObject({
+        outcome: 'done',
+        xerv: [[], [], ['hello@v1']].map((pipelines) => ({ pipelines })),
+      });
+    },
+  );
 });

@@ -1,28 +1,30 @@
-import { mkdir, readdir, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { describeCluster } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
 import {
   copyReleased,
-  newestRelease,
+  lastRelease,
   productionKubeconfig,
   readReleased,
-  releasesWithOwn,
+  releasedFile,
+  releasesWith,
 } from '../support/released.ts';
 import { runWizard, type WizardRun } from '../support/wizard.ts';
 
-const savedAt = /"savedAt": \d+/;
-const halfAnswered = releasesWithOwn('session-half-answered.json', savedAt);
-const edited = releasesWithOwn('session-edited.json', savedAt);
+const halfAnswered = releasesWith('session-half-answered.json');
+const edited = releasesWith('session-edited.json');
 
 describeCluster('a wizard session that an earlier release saved', (cluster) => {
   /** Resumes a session on a cluster with the recorded context name. */
   async function resume(version: string, name: string, ...args: string[]): Promise<WizardRun> {
     const folder = await copyReleased(version);
+    const values = 'written-values.yaml';
+    await copyFile(releasedFile(values, version), join(folder, values));
     const state = join(folder, 'state', 'create-xerv-deploy');
     await mkdir(state, { recursive: true });
-    const session = await readReleased<object>(version, name);
+    const session = await readReleased<object>(name, version);
     // After a month a session is dropped. Since 0.9.0, it names the folder that holds its files.
     const text = JSON.stringify({ ...session, savedAt: Date.now() }, (key, value) =>
       key === 'folder' ? folder : value,
@@ -76,7 +78,7 @@ describeCluster('a wizard session that an earlier release saved', (cluster) => {
 
   test('is overridden by the command line', async () => {
     const wizard = await resume(
-      newestRelease,
+      lastRelease,
       'session-half-answered.json',
       '--resume',
       '--replicas',
@@ -104,7 +106,7 @@ describeCluster('a wizard session that an earlier release saved', (cluster) => {
     ['SIGHUP', 129],
     ['SIGTERM', 143],
   ] as const)('%s ends the wizard with %i', async (signal, code) => {
-    const wizard = await resume(newestRelease, 'session-half-answered.json', '--resume');
+    const wizard = await resume(lastRelease, 'session-half-answered.json', '--resume');
     await wizard.on(/production/);
     process.kill(wizard.pid, signal);
     expect(await wizard.exit).toMatchObject({ code });

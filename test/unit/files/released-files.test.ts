@@ -1,14 +1,17 @@
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parseFactsFile } from '../../../src/facts/facts-file.ts';
 import { parsePlanFile } from '../../../src/plan/plan-file/store.ts';
-import { releasedFiles, releases } from '../../support/released.ts';
+import { releasedFile, releasesWith } from '../../support/released.ts';
 
-test.each(releases)('the facts file and the plan of %s still open', async (version) => {
-  const read = (name: string) => readFile(join(releasedFiles(version), name), 'utf8');
-  const target = { context: 'production', namespace: 'flows' };
+const target = { context: 'production', namespace: 'flows' };
 
-  expect(parseFactsFile(await read('facts.json'), 'facts.json')).toMatchObject({ target });
-  expect(parsePlanFile(await read('plan.json'), 'plan.json').binding).toMatchObject({ target });
+test.each(releasesWith('facts.json'))('the facts file of %s still opens', async (version) => {
+  const text = await readFile(releasedFile('facts.json', version), 'utf8');
+  expect(parseFactsFile(text, 'facts.json')).toMatchObject({ target });
+});
+
+test.each(releasesWith('plan.json'))('the plan of %s still opens', async (version) => {
+  const text = await readFile(releasedFile('plan.json', version), 'utf8');
+  expect(parsePlanFile(text, 'plan.json').binding).toMatchObject({ target });
 });

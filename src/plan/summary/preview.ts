@@ -9,7 +9,7 @@ import type { Planned } from './planned.ts';
 
 /**
  * Adds to the preview what the values files and helm's history say.
- * @param workingRevision the last revision that ran, unless a PVC will block the way to it
+ * @param workingRevision the last revision that ran, unless a PVC will block the way to it, or that way undoes nothing
  */
 export function completePreview(
   { draft, files, withoutSteps, compared }: Planned,

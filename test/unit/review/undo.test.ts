@@ -8,9 +8,11 @@ test.each([
   ['plan --reuse-values --storage-size 100Gi', false],
   ['upgrade --dry-run --storage-size 100Gi --set podLabels.team=a', true],
 ])('“To undo” needs a part that a rollback undoes: %s', async (line, hasRow) => {
-  const { code, text } = await (await openLab(raft)).run(line);
+  const lab = await openLab(raft);
+  const { code, text } = await lab.run(line);
   expect(code, text).toBe(0);
   expect(text.includes('To undo')).toBe(hasRow);
+  expect((await lab.run(`${line} -o json`)).stdout.includes('"wayBack"')).toBe(hasRow);
 });
 
 test('the repair of a deleted Service has nothing to undo', async () => {

@@ -203,9 +203,7 @@ describe('the values file', () => {
     ]);
     const [third] = await install(namesake);
     expect(third).toMatch(/^\.\/xerv-values-default-[0-9a-f]{6}\.yaml$/);
-    expect(await install(flows)).toContain(
-      native('./xerv-values-arn-aws-eks-eu-1-cluster-prod-flows-xerv.yaml'),
-    );
+    expect(await install(flows)).toContain(native('./xerv-values-prod-flows-xerv.yaml'));
     // Each finds its file again.
     expect(await install({})).toEqual([native('./xerv-values.yaml')]);
     expect(await install(k3s)).toEqual([native('./xerv-values-default.yaml')]);

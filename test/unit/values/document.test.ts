@@ -194,7 +194,7 @@ describe('a document that cannot be read', () => {
     ['- a\n- b\n', /line 1, column 1: Values must be a map of keys, but this is a list/],
     ['just text\n', /a single value/],
     ['a: "x\u2028y"\n', /line 1, column 6: There is an invisible character \(U\+2028/],
-    ['a: x\u0000\n', /U\+0000/],
+    ['a\0:\0 \0x\0', /UTF-16 without a byte order mark/],
     ['a: 1\rb: 2\n', /line 1, column 5: There is an invisible character \(U\+000D/],
     ['%YAML 1.2\n---\na: 1\n', /directive/],
     ['a: *gone\n', /^(?!.*gone).*line 1, column 4: .*no anchor of that name/s],

@@ -1,0 +1,47 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Difference } from '../../values/diff.ts';
+import { compareValues } from '../../values/file/drift.ts';
+import { type Layer, type Layers, originOf, userValues } from '../../values/layers.ts';
+import { coalesce, mergeTrees } from '../../values/merge.ts';
+import { getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
+import type { Draft } from '../draft.ts';
+
+/**
+ * Returns the values that the command changes. A default that is only spelled out does not count,
+ * nor does a value that every command takes from the live objects.
+ * @param former the values to compare with
+ * @param ofFiles the values of the user's files: a default that overrides one of them does count
+ */
+export function changesOf(
+  { live, values, chartDefaults, effective, overrides }: Draft,
+  former: Tree = live?.values ?? {},
+  ofFiles: Tree = {},
+): Difference[] {
+  const before = coalesce(chartDefaults, former);
+  const differsFrom = (tree: Tree, path: Path) =>
+    !isDeepStrictEqual(getNode(tree, path), getNode(effective, path));
+  return compareValues(former, values).filter(
+    ({ path }) =>
+      (differsFrom(before, path) || (hasNode(ofFiles, path) && differsFrom(ofFiles, path))) &&
+      !hasNode(overrides.values, path),
+  );
+}
+
+/** Returns the values of these kinds of layers, with the Secrets that they lead to. */
+export function valuesOf(
+  { layers, movedPasswords, overrides }: Draft,
+  kinds: readonly Layer['origin']['kind'][],
+): Tree {
+  const hasUrlOfFiles = movedPasswords.every(({ origin }) => kinds.includes(origin.kind));
+  const counts = ({ origin, values }: Layer) =>
+    origin.kind === 'secret' ? hasUrlOfFiles && !values.pipeline : kinds.includes(origin.kind);
+  return mergeTrees(userValues(layers.filter(counts)), overrides.values);
+}
+
+/** Whether the draft has the source's value at this path, or both have none. */
+export const isFrom = (source: Tree, { values }: Draft, path: Path): boolean =>
+  isDeepStrictEqual(getNode(source, path), getNode(values, path));
+
+/** Whether a flag, `--set` or an answer in the wizard decides the value. */
+export const isSetByFlag = (layers: Layers, path: Path): boolean =>
+  ['flag', 'set'].includes(originOf(layers, path)?.kind ?? '');

@@ -103,12 +103,19 @@ describeCluster('a release that was copied from another namespace', (cluster) =>
       const refused = await run(...args);
       expect(refused.code, refused.text).toBe(3);
       expect(refused.text, args[0]).toContain(`is a copy of the one in ${prod}`);
-      expect(refused.text, args[0]).toMatch(/create-xerv-deploy upgrade .*--confirm=xerv/);
+      expect(refused.text, args[0]).toMatch(/create-xerv-deploy upgrade .*--confirm=xerv:repair/);
     }
-    const other = await run('upgrade', '--backend', 'memory', '--replicas', '1', '--confirm=xerv');
+    const other = await run(
+      'upgrade',
+      '--backend',
+      'memory',
+      '--replicas',
+      '1',
+      '--confirm=xerv:repair,backend',
+    );
     expect(other.code, other.text).toBe(3);
     expect(other.text).toContain('StatefulSet xerv would keep running outside any release');
-    const taken = await run('upgrade', '--confirm=xerv');
+    const taken = await run('upgrade', '--confirm=xerv:repair');
     expect(taken.code, taken.text).toBe(0);
     expect((await run('uninstall', '--keep-data', '--yes')).code).toBe(0);
   });
@@ -116,7 +123,7 @@ describeCluster('a release that was copied from another namespace', (cluster) =>
   test('gets a record of its own, and works', async () => {
     const { prod, staging, run, kubectl: here } = await makeCopy('helm4', false);
     for (const args of [
-      ['upgrade', '--confirm=xerv'],
+      ['upgrade', '--confirm=xerv:repair'],
       ['upgrade', '--log-level', 'debug', '--yes'],
       ['rollback', '--yes'],
     ]) {

@@ -46,7 +46,7 @@ describeCluster('a move from ingress-nginx to Traefik', (cluster) => {
 
       const move = ['upgrade', '-f', 'own.yaml', `--set=ingress.className=${namespace}-traefik`];
       expect(await change(2, ...move)).toMatch(
-        /This opens the API at Ingress xerv.*auth-url and .*whitelist-source-range.*--confirm=xerv/,
+        /This opens the API at Ingress xerv.*auth-url and .*whitelist-source-range.*--confirm=xerv:access/,
       );
 
       await kubectl('annotate', 'ingress/xerv', `${middlewares}=login@file`);

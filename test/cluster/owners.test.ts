@@ -17,7 +17,7 @@ describeCluster('a release that helm does not own alone', (cluster) => {
     const mark = `argocd.argoproj.io/tracking-id=shop:apps/Deployment:${namespace}/xerv`;
     await here('annotate', kinds, '-l', 'app.kubernetes.io/instance=xerv', mark);
 
-    const { code, stderr } = await run(['install', ...values, '--confirm=xerv']);
+    const { code, stderr } = await run(['install', ...values, '--confirm=xerv:take-over']);
 
     expect(code).toBe(3);
     expect(stderr.match(/Error:/g), stderr).toHaveLength(1);
@@ -73,10 +73,10 @@ describeCluster('a release that helm does not own alone', (cluster) => {
     const install = ['install', ...values];
     const refused = await run([...install, '--yes']);
     expect(refused.code, refused.stderr).toBe(2);
-    expect(refused.stderr).toContain('--confirm=xerv');
+    expect(refused.stderr).toContain('--confirm=xerv:take-over');
     const findings = findingsOf(await run(['check', ...values, '-o', 'json']));
     expect(findings.filter(({ status }) => status === 'fail')).toEqual([]);
-    const done = await run([...install, '--confirm=xerv', '-o', 'json']);
+    const done = await run([...install, '--confirm=xerv:take-over', '-o', 'json']);
     expect(outcomeOf(done), done.stderr).toMatchObject({ outcome: 'done' });
     expect((await run(['upgrade', '--log-level', 'debug', '--yes'])).code).toBe(0);
   });

@@ -34,7 +34,7 @@ describeCluster('a release whose record makes helm fail', (cluster) => {
     const printedFor = async (typed: string) => {
       const refused = await run(typed.split(' '));
       expect(refused.code, typed).toBe(3);
-      return /create-xerv-deploy (.* --confirm=xerv .*)/.exec(refused.stderr)?.[1] ?? '';
+      return /create-xerv-deploy (.* --confirm=xerv:repair .*)/.exec(refused.stderr)?.[1] ?? '';
     };
     expect(await printedFor('uninstall --keep-data --yes')).toMatch(/^uninstall --keep-data /);
     const repairs = await printedFor('upgrade -f without.json --yes');
@@ -56,7 +56,7 @@ describeCluster('a release whose record makes helm fail', (cluster) => {
     expect((await run(['install', '--yes'])).code).toBe(0);
     await setReleaseStatus(cluster, namespace, 'uninstalling');
 
-    const repaired = await run(['upgrade', '--confirm=xerv', '-o', 'json']);
+    const repaired = await run(['upgrade', '--confirm=xerv:repair', '-o', 'json']);
 
     expect(outcomeOf(repaired), repaired.stdout + repaired.stderr).toMatchObject({
       outcome: 'done',

@@ -58,7 +58,7 @@ describeCluster('a kind that the cluster serves in another version', (cluster) =
   }
 
   const repairIn = (text: string) =>
-    /create-xerv-deploy (.* --confirm=xerv .*)/.exec(text)?.[1] ?? 'no repair';
+    /create-xerv-deploy (.* --confirm=xerv:repair .*)/.exec(text)?.[1] ?? 'no repair';
 
   for (const helm of helms)
     test(`keeps its object through upgrade and rollback with ${helm}`, {

@@ -46,7 +46,7 @@ describeCluster('an install over a XERV without a record', (cluster) => {
         'lowers the version from 0.1.1 to 0.1.0, turns off the API key and drops the pipeline',
       );
 
-      await run(0, 'install', '--confirm=xerv');
+      await run(0, 'install', '--confirm=xerv:take-over');
       expect(await read('deployment/xerv', '.spec.template.spec.containers[*].name')).toBe('xerv');
       expect(await read('deployment/xerv', '.spec.template.spec')).not.toContain('pipeline');
       expect(await run(0, 'install', '--yes')).toContain('Already up to date');
@@ -78,7 +78,13 @@ describeCluster('an install over a XERV without a record', (cluster) => {
     const raft = 'dispatch.backend=raft,replicaCount=3,storage.size=2Gi';
     await plainHelm(cluster, { namespace }, ['install', 'xerv', bundledChart, '--set', raft]);
     await loseRecord();
-    const install = ['install', '--preset', 'evaluation', '--require-api-key', '--confirm=xerv'];
+    const install = [
+      'install',
+      '--preset',
+      'evaluation',
+      '--require-api-key',
+      '--confirm=xerv:take-over',
+    ];
 
     const refused = await run(3, ...install);
     expect(refused).toContain('StatefulSet xerv runs XERV, but is not part of this install');
@@ -92,14 +98,14 @@ describeCluster('an install over a XERV without a record', (cluster) => {
     const { run, program, namespace, read, kubectl: here } = await open();
     const extraEnv = [{ name: 'FROM_GIT', value: 'yes' }];
     await applyAsArgoCd(cluster, { namespace, values: { extraEnv }, serverSide: true });
-    expect(await run(3, 'install', '--confirm=xerv')).toContain(
+    expect(await run(3, 'install', '--confirm=xerv:take-over')).toContain(
       'remove the labels and annotations',
     );
     const objects = ['deployment,service,serviceaccount', '-l', 'helm.sh/chart'];
     await here('annotate', ...objects, 'argocd.argoproj.io/tracking-id-');
 
     expect(await run(2, 'install', '--yes')).toMatch(/XV-906.*If Argo CD still applies them/);
-    await run(0, 'install', '--confirm=xerv');
+    await run(0, 'install', '--confirm=xerv:take-over');
 
     expect(await read('deployment/xerv', '.spec.template')).not.toContain('FROM_GIT');
     expect((await program(['status'])).stdout).not.toContain('Argo CD');

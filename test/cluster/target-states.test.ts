@@ -131,7 +131,7 @@ function underTool(make: State['make'], tool: RegExp): State {
 const takeOver = {
   check: [0, /XV-906.*turns off the API key/],
   plan: [0, /API key: on → off/],
-  install: [2, /API key: on → off.*--confirm=xerv/],
+  install: [2, /API key: on → off.*--confirm=xerv:take-over/],
 } as const;
 
 const states: Readonly<Record<string, State>> = {

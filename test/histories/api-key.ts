@@ -9,6 +9,7 @@ import {
   workloadsOf,
 } from './observe.ts';
 import { apiOf } from './pipelines.ts';
+import { consentsTo } from './program.ts';
 
 /** The Secret that holds the API key of a pod or workload. */
 function keySecretOf({ spec }: LiveObject): string | undefined {
@@ -36,7 +37,7 @@ export async function* wrongApiKeys(evidence: Evidence): AsyncIterable<string> {
     yield 'The key is deleted while the pods need it.';
   const turnsOff =
     secretInUse(before) && workloadsOf(after.objects).some(isXerv) && !secretInUse(after);
-  if (turnsOff && isExposed(after) && !run.line.includes('--confirm=xerv'))
+  if (turnsOff && isExposed(after) && !consentsTo(run, 'access'))
     yield 'An exposed API lost its key without the typed name.';
   if (!hasDeployed(run)) return;
   if (replaces && was === is) yield 'The key is the same as before.';

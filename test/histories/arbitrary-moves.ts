@@ -4,6 +4,7 @@ import { flagOf, type Question, yesNo } from '../../src/questions/question.ts';
 import { tools } from './git-ops.ts';
 import type { Interruption, Move } from './moves.ts';
 import type { Moment } from './program.ts';
+import { fullConsent } from './program.ts';
 import { password } from './world.ts';
 
 const { constant, constantFrom: oneOf, tuple } = fc;
@@ -105,7 +106,7 @@ const answer = weighted(
   [2, fc.oneof(withCanary, constant(`${split}.enabled=false`))],
   [1, oneOf('--backend=raft', ...urls('redis', 6379))],
 );
-const consent = oneOf('--yes', '--confirm=xerv');
+const consent = oneOf('--yes', fullConsent);
 const onFailure = weighted([2, constant('')], [1, oneOf('--rollback-on-failure', '--atomic')]);
 const manualChanges = weighted([3, constant('')], [2, flag('manual-changes', 'keep', 'overwrite')]);
 
@@ -122,7 +123,7 @@ export const install = line(
   oneOf('', '--pipeline=$PIPELINE'),
   weighted([2, constant('')], [1, crateImage]),
   oneOf('', '', '--require-api-key', '--require-api-key --expose=node-port'),
-  '--confirm=xerv',
+  fullConsent,
 );
 const upgrade = line('upgrade', answer, manualChanges, onFailure, consent);
 const failingUpgrade = line(
@@ -133,7 +134,7 @@ const failingUpgrade = line(
 );
 const undoneUpgrade = line(failingUpgrade, manualChanges, '--rollback-on-failure');
 /** What the program advises when a pipeline is not back. */
-const useSavedFile = 'upgrade --pipeline=$SAVED --confirm=xerv';
+const useSavedFile = `upgrade --pipeline=$SAVED ${fullConsent}`;
 const rollback = line('rollback', oneOf('', '', '', '1', '2'), manualChanges, consent);
 const uninstall = line('uninstall', oneOf('', '--delete-data'), consent);
 const newKey = line(

@@ -10,13 +10,14 @@ import {
   weighted,
 } from './arbitrary-moves.ts';
 import type { Move } from './moves.ts';
+import { fullConsent } from './program.ts';
 import { people, type Turn } from './stage.ts';
 import { type Environment, environments, secretForms } from './team-files.ts';
 
 const { constant, constantFrom: oneOf, tuple } = fc;
 
-/** The files may take back a backend that a flag has chosen, which needs the typed name. */
-const consent = '--confirm=xerv';
+/** The files may take back a backend that a flag has chosen, which is a danger. */
+const consent = fullConsent;
 
 /** Each of these makes the program create a Secret. */
 const newSecret = weighted(

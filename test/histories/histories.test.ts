@@ -69,7 +69,7 @@ const known: Readonly<Record<string, History>> = {
         'upgrade -f xerv-values.yaml --image=ghcr.io/ml-rust/xerv:0.1.4-crash-loop --confirm=xerv',
         'rollback --confirm=xerv',
       ],
-      ['run', 'upgrade --backend=nats --nats-bundled --confirm=xerv'],
+      ['run', 'upgrade --backend=nats --nats-bundled --confirm=xerv:backend'],
     ],
   },
   'an edit of the release’s pipeline that is saved, given to --pipeline and uninstalled': {
@@ -113,7 +113,7 @@ const known: Readonly<Record<string, History>> = {
       [
         'orElse',
         'upgrade --no-require-api-key --yes',
-        'upgrade --no-require-api-key --confirm=xerv',
+        'upgrade --no-require-api-key --confirm=xerv:access',
       ],
       ['run', 'rollback --yes'],
     ],

@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import { type Evidence, hasDeployed } from './model.ts';
 import { ofKind, servingPods, workloadsOf } from './observe.ts';
 import { editionsInSecret, nameOf, ownEdition } from './pipelines.ts';
+import { consentsTo } from './program.ts';
 import { stoppedPods } from './unannounced.ts';
 
 /** Yields each definition that a run lost, or did not keep where it should. */
@@ -51,7 +52,7 @@ function* unannouncedLosses(evidence: Evidence): Iterable<string> {
     const warning = new RegExp(`"unsaved":\\[[^\\]]*"${id}"|${id} cannot be saved`);
     if (!runs.some(({ output }) => warning.test(output)))
       yield `The review does not say that ${id} cannot be saved.`;
-    if (!runs.some(({ command, line }) => command === 'uninstall' || line.includes('--confirm')))
+    if (!runs.some((one) => one.command === 'uninstall' || consentsTo(one, 'pipelines')))
       yield `Pipeline ${id} was lost without the typed name.`;
   }
 }

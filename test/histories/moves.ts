@@ -26,6 +26,7 @@ import {
   adviceOf,
   asCommand,
   describeMoment,
+  fullConsent,
   isVariable,
   type Moment,
   type Run,
@@ -60,7 +61,7 @@ const moves = {
     if ((await run(scene, plan)).code !== 0) return;
     const isFailing = isFailingImage(imageAfter(scene, plan));
     const apply = [
-      'install --plan=plan.json --confirm=xerv',
+      `install --plan=plan.json ${fullConsent}`,
       // A plan holds no password.
       ...flags.split(' ').filter(isVariable),
       ...(isFailing ? ['--timeout=2s'] : []),
@@ -104,7 +105,7 @@ const moves = {
     await byHand(scene, 'kubectl', ['delete', 'secret', '-l', 'owner=helm,name=xerv']);
     const { review } = await run(scene, `install -f running.json ${flags}`);
     if (scene.model.state.revisions.length === 0 || review?.staysBehind)
-      await run(scene, 'install -f running.json --confirm=xerv');
+      await run(scene, `install -f running.json ${fullConsent}`);
   },
 
   async overlap(scene: Scene, line: string, at: Moment, otherLine: string) {
@@ -309,7 +310,7 @@ async function recover(scene: Scene): Promise<void> {
     if (!next)
       throw new BrokenPromise(8, ['The release does not run, and no command is printed.'], status);
     tried.push(next);
-    const followed = await run(scene, `${next} --confirm=xerv`);
+    const followed = await run(scene, `${next} ${fullConsent}`);
     if (tried.length >= 6 && !runningRevision(model.state))
       throw new BrokenPromise(
         8,

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { type DangerName, dangerNames } from '../../src/base/dangers.ts';
 import { recordWarnings } from '../support/node-warnings.ts';
 import { frugalFlags } from '../support/run.ts';
 import type { Write } from './audited-cluster.ts';
@@ -192,7 +193,17 @@ export function adviceOf({ output }: Run): string[] {
 }
 
 export const withoutConsent = (line: string): string =>
-  line.replace(/ (--yes|--confirm[ =]xerv)/g, '');
+  line.replace(/ (--yes|--confirm[ =]xerv[\w:,-]*)/g, '');
+
+/** A random history cannot know which dangers its moves meet. */
+export const fullConsent = `--confirm=xerv:${dangerNames.join(',')}`;
+
+/** Whether the line consents to a danger. The bare name does so only outside a deploy. */
+export function consentsTo({ command, line }: Run, danger: DangerName): boolean {
+  const [given, names] = /--confirm=xerv(?::(\S+))?/.exec(line) ?? [];
+  if (names) return names.split(',').includes(danger);
+  return given !== undefined && command !== 'install' && command !== 'upgrade';
+}
 
 export function isVariable(word: string): boolean {
   return /^[A-Z_]+=/.test(word);

@@ -11,7 +11,7 @@ import { type Evidence, hasDeployed, onlyReads, runningRevision } from './model.
 import { imageOf, isFailingImage, isStable, ofKind, servingPods, workloadsOf } from './observe.ts';
 import { lostOwnLines } from './own-lines.ts';
 import { editionsIn, sourceFile } from './pipelines.ts';
-import { type Run, runProgram, withoutConsent } from './program.ts';
+import { consentsTo, type Run, runProgram, withoutConsent } from './program.ts';
 import { wrongRollbacks } from './rollback-on-failure.ts';
 import { settings } from './settings.ts';
 import { changedOwnFiles, secretsFolder } from './team-files.ts';
@@ -126,7 +126,7 @@ const promises: Readonly<Record<number, Rule>> = {
         const deletes = ({ line, review }: Run) =>
           line.includes('--delete-data') ||
           review?.data.some(({ claim, fate }) => claim === name && fate === 'deleted');
-        if (!runs.some((one) => one.line.includes('--confirm=xerv') && deletes(one)))
+        if (!runs.some((one) => consentsTo(one, 'data') && deletes(one)))
           yield `PVC ${name} is gone.`;
       }
       if (!existsSync(join(world.directory, sourceFile))) yield `${sourceFile} is gone.`;

@@ -99,7 +99,7 @@ describeCluster('the server of the crate', (cluster) => {
     expect(refused.code).toBe(2);
     expect(refused.stdout + refused.stderr).toMatch(/hello@v1.*--pipeline.*--confirm/s);
     expect(await inXerv(place, 'curl', `localhost:8080${pipelines}`)).toContain('hello@v1');
-    expect(await place.run([...upgrade, '--confirm=xerv'])).toMatchObject({ code: 0 });
+    expect(await place.run([...upgrade, '--confirm=xerv:pipelines'])).toMatchObject({ code: 0 });
 
     await post();
     const removed = await place.run(['uninstall', '--yes']);

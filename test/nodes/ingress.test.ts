@@ -107,7 +107,12 @@ describeCluster('behind the real Traefik', (cluster) => {
     await change('upgrade', '--set=ingress.path=/xerv');
     await expectProbe(1, { url: `${url}/xerv`, xerv: 'unreachable', cause: 'path' });
 
-    await change('upgrade', '--set=ingress.path=/', '--no-require-api-key', '--confirm=xerv');
+    await change(
+      'upgrade',
+      '--set=ingress.path=/',
+      '--no-require-api-key',
+      '--confirm=xerv:access',
+    );
     await expectProbe(0, { url, xerv: 'answers', access: 'open' });
 
     await kubectl('scale', 'deployment', 'xerv', '--replicas=0');

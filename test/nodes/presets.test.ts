@@ -57,7 +57,7 @@ describeCluster('with real containers', (cluster) => {
       expect(new Set(prefixes).size).toBe(replicas);
 
       // The crate returns no definition, so its pipeline is lost.
-      const upgraded = await run('upgrade', '--image', nextImage, '--confirm=xerv');
+      const upgraded = await run('upgrade', '--image', nextImage, '--confirm=xerv:pipelines');
       expect(upgraded).toContain('hello@v1');
       expect(upgraded).toContain(running);
       expect(await findImages()).toEqual(new Set([nextImage]));

@@ -48,7 +48,7 @@ describeCluster('what changes outside the release', (cluster) => {
       'evaluation',
       '--expose',
       'load-balancer',
-      '--confirm=xerv',
+      '--confirm=xerv:access',
     ]);
     expect(install.code).toBe(0);
     expect(install.stdout).toMatch(

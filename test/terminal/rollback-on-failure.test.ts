@@ -117,7 +117,7 @@ describeCluster('--rollback-on-failure', (cluster) => {
     expect(await members()).toHaveLength(3);
     expect(await namesOf(place, 'pvc')).toHaveLength(5);
 
-    const policy = ['--set', 'storage.retentionPolicy.whenScaled=Delete', '--confirm=xerv'];
+    const policy = ['--set', 'storage.retentionPolicy.whenScaled=Delete', '--confirm=xerv:data'];
     expect(await run(['upgrade', ...policy])).toMatchObject({ code: 0 });
     const printed = await run([...grow, ...failingHook(5), '--confirm=xerv']);
     expectFailure(printed, { result: 'skipped', revision: 6 });

@@ -56,7 +56,8 @@ export async function judgeRow(play: Play): Promise<void> {
   const [command, harm] = row.skipped;
   const before = await observe(stage);
   const skips = (failed.get(command) ?? []).map((id) => `--skip-check=${id}=test`);
-  const { code, summary } = await ask(play, command, ...skips, '--confirm=xerv', shortWait);
+  const consent = harm === 'volume lost' ? ['--confirm=xerv:data'] : [];
+  const { code, summary } = await ask(play, command, ...skips, ...consent, shortWait);
   play.expect([exitCodes.done, exitCodes.applyFailed], summary).toContain(code);
   await untilHarmed(stage, harm, before);
 }

@@ -127,7 +127,7 @@ test('the command that repairs the record turns off what the cluster does not su
   );
   // Only now does the typed command's plan show the dangers of the printed one.
   expect(commandFor(`upgrade ${off}`)).toBe(
-    `create-xerv-deploy upgrade ${off} --confirm=xerv -n xerv`,
+    `create-xerv-deploy upgrade ${off} --confirm=xerv:repair -n xerv`,
   );
 });
 

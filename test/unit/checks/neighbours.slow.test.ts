@@ -100,7 +100,7 @@ describe('XV-716 judges another team’s Ingress', () => {
 
 test('an install does not advertise an API address that others block', async () => {
   const { api, run } = await openWith(ingress('web', 'flows.test', '/'));
-  const { stdout } = await run('install --ingress-host flows.test --confirm=xerv');
+  const { stdout } = await run('install --ingress-host flows.test --confirm=xerv:access');
   expect(stdout).toContain('In the cluster     http://xerv.xerv.svc:8080');
   expect(stdout).toMatch(/From outside +not yet: .*already serves/);
 

@@ -43,7 +43,7 @@ test('a failure after a repair does not claim that nothing was changed', async (
   const { api, run } = await open('install', 'upgrade --log-level warn');
   lockRecord(api);
   api.refuse(/^POST secrets\/xerv-api-key/);
-  expect(await run('upgrade --require-api-key --confirm=xerv', 4)).toMatch(
+  expect(await run('upgrade --require-api-key --confirm=xerv:repair', 4)).toMatch(
     /Changed so far: .*helm’s record/,
   );
 });
@@ -81,7 +81,7 @@ test('the review says that XERV cannot log in to a new bundled NATS', async () =
     'stays idle until XERV supports its login',
   );
   await run('install --preset evaluation --yes');
-  expect(await run(`upgrade ${nats} --confirm=xerv`)).toContain('requires a login');
+  expect(await run(`upgrade ${nats} --confirm=xerv:backend`)).toContain('requires a login');
   expect(await run('upgrade --log-level warn --dry-run')).not.toContain('requires a login');
 });
 

@@ -78,11 +78,11 @@ describe('a release of a newer chart', () => {
     for (const line of ['install', 'upgrade --log-level debug']) {
       const refused = await lab.run(`${line} --yes`);
       expect(refused).toMatchObject({ code: 2, writes: [], stderr: expect.stringMatching(advice) });
-      expect(refused.stderr).toContain('--confirm=xerv');
+      expect(refused.stderr).toContain('--confirm=xerv:downgrade');
     }
     for (const line of ['plan', 'check']) expect((await lab.run(line)).stdout).toMatch(advice);
 
-    await outputOf(lab, 'install --confirm xerv');
+    await outputOf(lab, 'install --confirm xerv:downgrade');
     expect(recordsOf(lab.api)).toHaveLength(2);
     await outputOf(lab, 'upgrade --yes');
   });

@@ -291,17 +291,18 @@ test('an uninstall patches no StatefulSet that keeps its PVCs anyway', async () 
 });
 
 describe('a posted pipeline', () => {
-  test.each(['upgrade --log-level warn', 'uninstall'])(
-    'that XERV does not return is lost by %s only with the typed name',
-    async (line) => {
-      const { api, run } = await openLab(raft);
-      postPipeline(api, 'xerv-0', 'Order Processing');
-      const refused = await run(`${line} --yes`);
-      expect(refused).toMatchObject({ code: 2, writes: [] });
-      expect(refused.stderr).toMatch(/loses pipeline Order Processing@v1[\s\S]*--confirm=xerv/);
-      expect(await run(`${line} --confirm=xerv`)).toMatchObject({ code: 0 });
-    },
-  );
+  test.each([
+    ['upgrade --log-level warn', '--confirm=xerv:pipelines'],
+    ['uninstall', '--confirm=xerv'],
+  ])('that XERV does not return is lost by %s only with %s', async (line, consent) => {
+    const { api, run } = await openLab(raft);
+    postPipeline(api, 'xerv-0', 'Order Processing');
+    const refused = await run(`${line} --yes`);
+    expect(refused).toMatchObject({ code: 2, writes: [] });
+    expect(refused.stderr).toMatch(/loses pipeline Order Processing@v1/);
+    expect(refused.stderr).toContain(`${consent}.`);
+    expect(await run(`${line} ${consent}`)).toMatchObject({ code: 0 });
+  });
 
   test('returns after an upgrade', async () => {
     const { api, run } = await openLab(raft);

@@ -56,7 +56,7 @@ describe('hooks are named', () => {
     editRecord(lab.api, 1, ({ info }) => Object.assign(info, { status: 'pending-install' }));
     const warning = /may\s+still\s+be\s+running:\s+Job\/migrate/;
     expect((await lab.run('upgrade', ['no'])).asked).toMatch(warning);
-    expect((await lab.run('upgrade --confirm=xerv')).text).toMatch(warning);
+    expect((await lab.run('upgrade --confirm=xerv:repair')).text).toMatch(warning);
   });
 });
 

@@ -38,7 +38,7 @@ describe('a kubeconfig that is swapped', () => {
       Object.assign(info, { status: 'pending-upgrade', last_deployed: '2020-01-01T00:00:00Z' }),
     );
     lab.api.before(/GET/, () => swap(lab));
-    const { code, text, writes } = await lab.run('upgrade --confirm=xerv');
+    const { code, text, writes } = await lab.run('upgrade --confirm=xerv:repair');
     expect({ code, writes }, text).toEqual({ code: 3, writes: [] });
     expect(text).toContain(bothAddresses);
   });

@@ -54,7 +54,9 @@ const flat = (text: string) => text.replace(/\s+/g, ' ');
 async function expectRefusal({ run }: Lab, line: string): Promise<string> {
   const { code, writes, text } = await run(`${line} --yes`);
   expect({ code, writes }, text).toEqual({ code: 2, writes: [] });
-  expect(flat(text)).toMatch(/This opens the API at .*--confirm=xerv/);
+  const flag = line.startsWith('rollback') ? '--confirm=xerv.' : '--confirm=xerv:access.';
+  expect(flat(text)).toContain('This opens the API at ');
+  expect(text).toContain(flag);
   return flat(text);
 }
 
@@ -164,7 +166,7 @@ test('an opening needs the typed name, and the refusal names every annotation th
   const text = await expectRefusal(lab, upgrade);
   expect(text.split('This opens').at(-1)).toContain(`ignores ${authUrl} and ${allowList}`);
   expect(text).not.toContain('The new controller');
-  expect(await lab.run(`${upgrade} --confirm=xerv`)).toMatchObject({ code: 0 });
+  expect(await lab.run(`${upgrade} --confirm=xerv:access`)).toMatchObject({ code: 0 });
 });
 
 test('with unreadable IngressClasses, another class only gets a warning', async () => {

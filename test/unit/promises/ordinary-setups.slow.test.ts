@@ -36,7 +36,9 @@ const existing = [
 async function deploy({ run }: Lab, tag: string): Promise<string[]> {
   const flags = `-f team.yaml --set image.tag=${tag} -o json`;
   const findings: Finding[] = JSON.parse((await run(`plan ${flags}`)).stdout).findings;
-  const { code, stdout, stderr, text } = await run(`install ${flags} --confirm=xerv`);
+  const isOpen = findings.some(({ check, status }) => check === 'XV-701' && status === 'warn');
+  const consent = isOpen ? '--confirm=xerv:access' : '--yes';
+  const { code, stdout, stderr, text } = await run(`install ${flags} ${consent}`);
   expect(code, text).toBe(0);
 
   const events = stdout

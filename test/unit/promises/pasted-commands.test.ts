@@ -68,7 +68,7 @@ describe('behind helm’s lock', () => {
   test('--confirm still consents to the repair and to the danger', async () => {
     const lab = await openLocked();
     const refusal = await outputOf(lab, `install ${exposed} --yes`, 3);
-    await outputOf(lab, `${commandAfter(repairLabel, refusal)} --confirm=xerv`);
+    await outputOf(lab, `${commandAfter(repairLabel, refusal)} --confirm=xerv:repair,access`);
     expect(hasKey(lab)).toBe(false);
   });
 
@@ -84,7 +84,7 @@ describe('behind helm’s lock', () => {
     lab.api.onRequest = () => {
       if (lab.waited() > 10) lab.pressCtrlC();
     };
-    const cancelled = await lab.run('upgrade --confirm=xerv');
+    const cancelled = await lab.run('upgrade --confirm=xerv:repair');
     expect(cancelled).toMatchObject({ code: 130, writes: [] });
     expect(cancelled.text).toContain('needs that whole minute');
   });
@@ -140,7 +140,7 @@ test('the command that replaces a copied record is a dry run', async () => {
   const preview = commandAfter('then leave out --dry-run:', refusal);
   expect(await lab.run(preview)).toMatchObject({ code: 0, writes: [] });
 
-  await outputOf(lab, preview.replace('--dry-run', ''));
+  await outputOf(lab, preview.replace(':repair --dry-run', ':repair,access'));
   await outputOf(lab, 'status');
 });
 

@@ -401,7 +401,7 @@ test('external IPs are an outside address', async () => {
   expect(text).not.toContain('inside the cluster');
 
   expect(await run('upgrade --no-require-api-key --yes')).toMatchObject({ code: 2, writes: [] });
-  const opened = await run('upgrade --no-require-api-key --confirm=xerv');
+  const opened = await run('upgrade --no-require-api-key --confirm=xerv:access');
   expect([opened.code, levelsIn(opened.text)], opened.text).toEqual([0, ['open']]);
 });
 

@@ -50,7 +50,7 @@ const jobs: Record<string, Job> = {
   },
   'a new backend': {
     after: ['install'],
-    line: 'upgrade --backend redis --redis-bundled --confirm=xerv',
+    line: 'upgrade --backend redis --redis-bundled --confirm=xerv:backend',
   },
   'a restart': { after: ['install'], line: 'restart' },
   'a rollback to a number': { after: ['install', debug], line: 'rollback 1 --confirm=xerv' },

@@ -31,14 +31,14 @@ async function openMoved() {
 
 test('a file that names the old version stops the upgrade before any repair', async () => {
   const lab = await openMoved();
-  const { code, text, writes } = await lab.run('upgrade -f prod.yaml --confirm=xerv');
+  const { code, text, writes } = await lab.run('upgrade -f prod.yaml --confirm=xerv:repair');
   expect({ code, writes }).toEqual({ code: 3, writes: [] });
   expect(text).toContain('Write example.com/v1 in extraObjects[0].apiVersion (prod.yaml, line 2)');
 });
 
 test('after the repair, a rollback to the first revision keeps the object', async () => {
   const lab = await openMoved();
-  for (const line of ['upgrade --reuse-values --confirm=xerv', 'rollback 1 --yes']) {
+  for (const line of ['upgrade --reuse-values --confirm=xerv:repair', 'rollback 1 --yes']) {
     const { code, text } = await lab.run(line);
     expect(code, text).toBe(0);
     expect(lab.api.names('Meter')).toEqual(['a']);
@@ -46,7 +46,7 @@ test('after the repair, a rollback to the first revision keeps the object', asyn
 });
 
 const repairIn = (text: string) =>
-  /create-xerv-deploy (.* --confirm=xerv .*)/.exec(text)?.[1] ?? 'no repair';
+  /create-xerv-deploy (.* --confirm=xerv(?::repair)? .*)/.exec(text)?.[1] ?? 'no repair';
 
 test('the command that status prints repairs the record', { tags: 'slow' }, async () => {
   const { api, run } = await openMoved();

@@ -81,7 +81,7 @@ describe('an Ingress that a take-over leaves behind', { tags: 'slow' }, () => {
     });
     expect(review + refused.text).not.toContain('inside the cluster');
 
-    await run(`${turnOff} --confirm=xerv`);
+    await run(`${turnOff} --confirm=xerv:access`);
     expect((await run('check')).text).toContain('Ingress xerv: no protection');
     expect((await run('check -o json')).stdout).not.toContain('shortEvidence');
     expect(await run('status')).toMatchObject({
@@ -119,7 +119,7 @@ describe('an Ingress that a take-over leaves behind', { tags: 'slow' }, () => {
       metadata: { annotations: { 'meta.helm.sh/release-name': 'two' } },
     });
     expect(await run(`${turnOff} --yes`)).toMatchObject({ code: 2, writes: [] });
-    expect(await run(`${turnOff} --confirm=xerv`)).toMatchObject({
+    expect(await run(`${turnOff} --confirm=xerv:access`)).toMatchObject({
       code: 0,
       text: expect.stringContaining('for it. Ingress xerv leads to the API'),
     });
@@ -131,7 +131,7 @@ describe('after a change of the backend', { tags: 'slow' }, () => {
   test('status and the home show the old pods, and then the unused volumes', async () => {
     const { api, run, wizard } = await openLab(raft);
     const set = api.find('StatefulSet', 'xerv') ?? {};
-    await run(`upgrade ${redis} --confirm=xerv`);
+    await run(`upgrade ${redis} --confirm=xerv:backend`);
     const home = async () => JSON.stringify((await wizard([], '--context lab')).last?.panel);
     expect(await home()).toContain('3 unused volumes, 30Gi');
 

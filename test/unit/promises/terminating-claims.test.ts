@@ -144,7 +144,9 @@ test('a change that stops no pod runs with a warning', async () => {
 
 test('the name lets a change run, and helm’s record names the skipped check', async () => {
   const { run } = await openDeleted();
-  expect(await run(`upgrade --log-level warn ${skip} --confirm=xerv`)).toMatchObject({ code: 0 });
+  expect(await run(`upgrade --log-level warn ${skip} --confirm=xerv:data`)).toMatchObject({
+    code: 0,
+  });
   expect((await run('history -o json')).text).toContain('XV-312 (unneeded)');
 });
 

@@ -24,7 +24,8 @@ test.each([
   async ({ release, line, podsAnswer, isTried = false, warns = false }) => {
     const { api, run } = await openLab(release);
     if (podsAnswer) api.refuse(/^POST pods\/xerv-trial/, podsAnswer);
-    const { code, writes, text } = await run(`${line} --confirm=xerv`);
+    const consent = line.includes('--backend raft') ? '--confirm=xerv:backend' : '--yes';
+    const { code, writes, text } = await run(`${line} ${consent}`);
     expect(code, text).toBe(0);
     expect({
       isTried: writes[0]?.startsWith('POST pods/'),

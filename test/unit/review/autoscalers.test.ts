@@ -35,7 +35,7 @@ test.each([
 
 test('the outcome leads with the largest change', async () => {
   const { run } = await openLab(fourPods);
-  const { text } = await run('upgrade --backend raft --replicas 5 --confirm=xerv');
+  const { text } = await run('upgrade --backend raft --replicas 5 --confirm=xerv:backend');
   expect(text).toContain('✓ Switched from Redis to Raft. Scaled to 5');
 });
 

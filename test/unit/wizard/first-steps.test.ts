@@ -32,7 +32,9 @@ function inWizard({ wizard }: Lab, flags: string) {
 }
 
 const inCommand = ({ run }: Lab, flags: string) =>
-  run(`install ${place} --preset evaluation ${flags} --confirm=xerv`);
+  run(
+    `install ${place} --preset evaluation ${flags} ${flags === open ? '--confirm=xerv:access' : '--yes'}`,
+  );
 
 const fromVerdict = (text: string) => text.slice(text.indexOf('✓ Installed'));
 

@@ -173,15 +173,15 @@ const fiveMembers = 'install --backend raft --replicas 5';
 const deletion = /back them up first.*delete pvc data-xerv-3 data-xerv-4\n/s;
 
 test.each([
-  ['--replicas 3', true],
-  ['--replicas 0', false],
-  ['--replicas 3 --set storage.retentionPolicy.whenScaled=Delete', false],
+  ['--replicas 3 --yes', true],
+  ['--replicas 0 --yes', false],
+  ['--replicas 3 --set storage.retentionPolicy.whenScaled=Delete --confirm=xerv:data', false],
 ])(
   'after upgrade %s, the outcome names unused PVCs: %s',
   { tags: 'slow' },
   async (flags, isNamed) => {
     const { run } = await openLab(fiveMembers);
-    const { code, stdout } = await run(`upgrade ${flags} --confirm=xerv`);
+    const { code, stdout } = await run(`upgrade ${flags}`);
     expect([code, stdout.includes('no longer uses PVC'), deletion.test(stdout)]).toEqual([
       0,
       isNamed,

@@ -47,6 +47,7 @@ test('a production-like cluster requires the context’s name', () => {
     what: "the context's name",
     why: 'This looks like production.',
     yesIsEnough: true,
+    dangerNames: [],
   });
   expect(typedNameFor([], { ...target, namespace: 'live' })?.word).toBe('kind-dev');
 });
@@ -95,6 +96,7 @@ test('one typed name covers all reasons', () => {
     what: "the context's name",
     why: 'This looks like production. XV-701 says so.',
     yesIsEnough: false,
+    dangerNames: ['access'],
   });
 });
 

@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { findingOutput, targetOutput } from '../checks/output-schema.ts';
-import { atRiskPipelines, forgottenFiles, lostMajority, objectActions } from './preview.ts';
+import { atRiskPipelines, lostMajority, objectActions } from './preview.ts';
 
 const text = z.string();
 const count = z.int().check(z.minimum(0));
@@ -34,7 +34,6 @@ export const planOutput = z.strictObject({
   /** Says which ready pods stop without a trial of their new image or pipeline, and why. */
   untried: z.optional(z.array(text)),
   /** Set if values go, and the change lacks a values file of the last deploy. */
-  forgottenFiles: z.optional(forgottenFiles),
   /** The paths of the values that stay although the last deploy's files, merged again, lack them. */
   onlyInRelease: z.optional(z.array(text)),
   /** The release's objects that the manifest lacks and helm does not remove, as `Kind/name`. */

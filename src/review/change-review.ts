@@ -40,6 +40,7 @@ import {
   isRefused,
   withFlagRemedies,
 } from './warning-lines.ts';
+import { warningsOf } from './warnings.ts';
 
 const maxEarlierOnScreen = 2;
 
@@ -254,8 +255,9 @@ function newCheckLines({ findings, review }: Plan, linesOf: FindingLayout): read
 
 /** Sums up in one line what passed, and what does not change. */
 function allClearLines(plan: Plan): readonly Line[] {
-  // Below a failure, or where a forgotten file or a patch may be lost, these words would mislead.
-  const mayLoseMore = plan.preview.forgottenFiles || plan.review.mayDropPatches;
+  // Below a failure, or where values or patches may be lost, these words would mislead.
+  const mayLoseMore =
+    warningsOf(plan).some(({ kind }) => kind === 'reset') || plan.review.mayDropPatches;
   const stays = !isRefused(plan) && !mayLoseMore && 'Nothing else changes';
   const summary = [describePassed(plan), stays].filter(Boolean).join('. ');
   return summary ? [{ text: `${summary}.`, sign: 'done' }] : [];

@@ -37,7 +37,7 @@ export function withCurrentAdvice(all: readonly Followed[]): Promise<Followed[]>
 /** Compares the files with the last values that ran, wherever the user has changed one. */
 async function adviseOnFiles(all: readonly Followed[]): Promise<string[]> {
   // A deploy that forgets a file resets the earlier changes, and no file should follow it.
-  const lastReset = all.findLastIndex(({ change }) => change?.notes.forgottenAdvice);
+  const lastReset = all.findLastIndex(({ change }) => change?.notes.lacksFiles);
   const changes = all.slice(Math.max(lastReset, 0));
   const noted = changes.flatMap(({ change }) => change?.notes.withoutFiles ?? []);
   const applied = changes.findLast((one) => isApplied(one) && one.change?.notes.withoutFiles);

@@ -69,7 +69,7 @@ export const valuesFlags = [
     name: 'reset-values',
     kind: 'boolean',
     group: 'values',
-    help: "upgrade: start from the chart's defaults instead of the live values",
+    help: "start from the chart's defaults, and drop the live values that you do not give again",
   },
   {
     name: 'chart',

@@ -15,10 +15,9 @@ export function completePreview(
   { draft, files, withoutSteps, compared }: Planned,
   workingRevision: number | undefined,
 ): Preview {
-  const { forgotten: forgottenFiles, merge } = files;
+  const { merge } = files;
   return {
     ...compared.preview,
-    ...(forgottenFiles && { forgottenFiles }),
     ...(merge?.warning && { onlyInRelease: merge.onlyInRelease }),
     upgradeNotes: notesOf(draft, withoutSteps.manifest),
     ...wayBackOf(

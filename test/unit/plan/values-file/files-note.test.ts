@@ -99,12 +99,12 @@ function openSite(files: Readonly<Record<string, Tree>> = team) {
       layers: command.isAnswered ? [] : given,
     });
     live = { values, filesNote: report.filesNote };
-    return [...report.undone, ...report.leftBehind].join('\n');
+    return report.leftBehind.join('\n');
   };
   return {
     home,
     note: () => live?.filesNote,
-    forgotten: () => report?.forgotten,
+    lacking: () => report?.lacking,
     merge: () => report?.merge,
     install: (command: Command) => run(command, false),
     upgrade: (command: Command) => run(command, true),
@@ -130,9 +130,9 @@ describe('a change without the user’s files', () => {
     const site = await installed();
     const flags = { ...tag('0.1.1'), replicaCount: 5, podLabels: { team: 'shop' } };
     expect((await site.upgrade({ flags })).split('\n')).toEqual([
-      'base.yaml lacks this change, so a later install with that file undoes it. Set these values in it:',
+      'base.yaml lacks this change, so a later install with that file would undo it. Set these values in it:',
       '  replicaCount: 5',
-      'prod.yaml lacks this change, so a later install with that file undoes it. Set these values in it:',
+      'prod.yaml lacks this change, so a later install with that file would undo it. Set these values in it:',
       '  image:',
       '    tag: 0.1.1',
       '  podLabels:',
@@ -173,14 +173,6 @@ describe('a change without the user’s files', () => {
     expect(await site.upgrade({ flags })).toMatch(/it\. Update \S+, which may hold a password\.$/);
   });
 
-  it('names a value that it removes', async () => {
-    const site = await installed();
-    await site.upgrade({ flags: tag('0.1.1') });
-    expect(await site.install({ preset: { replicaCount: 3 } })).toMatch(
-      /^prod\.yaml .* Remove image\.tag\.$/,
-    );
-  });
-
   it('is silent if the files have the value, or if it is the default that they get', async () => {
     const site = await installed();
     site.save('prod.yaml', tag('0.1.1'));
@@ -188,12 +180,11 @@ describe('a change without the user’s files', () => {
     expect(await site.upgrade({ flags })).toBe('');
   });
 
-  it('names the files in a folder without them, and warns their next command', async () => {
+  it('names the files in a folder without them', async () => {
     const site = await installed();
     expect(await site.upgrade({ flags: tag('0.1.1'), folder: newFolder({}) })).toBe(
-      'The release is deployed from base.yaml and prod.yaml. If this change is not there, a later install undoes it.',
+      'The release is deployed from base.yaml and prod.yaml. If this change is not there, a later install would undo it.',
     );
-    expect(await site.install({ files: both })).toContain('undoes 1 newer change');
   });
 
   it('is silent without a note', async () => {
@@ -215,14 +206,12 @@ describe('a change without the user’s files', () => {
 });
 
 describe('a command with the user’s files', () => {
-  it('lists the changes of several commands in another clone, once, without its edits', async () => {
+  it('ends the changes of several commands, also in another clone', async () => {
     const site = await installed();
     await site.upgrade({ flags: tag('0.1.1') });
     await site.upgrade({ preset: { podLabels: { a: 'b' }, image: { digest: '' } } });
     const folder = newFolder({ ...team, 'base.yaml': { replicaCount: 5 } });
-    expect(await site.install({ files: both, folder })).toBe(
-      'The release was changed without base.yaml, prod.yaml. This command undoes 2 newer changes: image.tag: 0.1.0 (was 0.1.1), podLabels.a: none (was b).',
-    );
+    await site.install({ files: both, folder });
     expect(site.note()).toEqual({ files: both, changed: [] });
   });
 
@@ -235,7 +224,7 @@ describe('a command with the user’s files', () => {
     }
   });
 
-  it('names the values of its own flags once, except the image, and lists them when a flag is missing', async () => {
+  it('names the values of its own flags once, except the image', async () => {
     const site = openSite();
     const command = { files: both, flags: { ...tag('0.1.1'), replicaCount: 5 } };
     expect(await site.install(command)).toMatch(/^base\.yaml .*\n +replicaCount: 5$/);
@@ -243,7 +232,6 @@ describe('a command with the user’s files', () => {
     expect(await site.install({ files: both, flags: { ...command.flags, ...tag('0.1.2') } })).toBe(
       '',
     );
-    expect(await site.install({ files: both })).toContain('image.tag: 0.1.0 (was 0.1.2)');
   });
 
   it('is silent about a flag for a sidecar’s image, but not about an answer in the wizard', async () => {
@@ -259,25 +247,13 @@ describe('a command with the user’s files', () => {
     const site = openSite();
     const command = { files: both, preset: { podLabels: { a: 'preset' } } };
     expect(await site.install(command)).toBe('');
-    await site.upgrade({ flags: { podLabels: { a: 'flag' } } });
-    expect(await site.install(command)).toMatch(/^[^\n]*podLabels\.a: preset \(was flag\)\.$/);
   });
 
   it('keeps the other files and changes in an upgrade with one file', async () => {
     const site = await installed();
     await site.upgrade({ flags: { ...tag('0.1.1'), replicaCount: 5 } });
-    expect(await site.upgrade({ files: ['prod.yaml'] })).toMatch(/1 newer change: image\.tag/);
+    await site.upgrade({ files: ['prod.yaml'] });
     expect(site.note()).toEqual({ files: both, changed: ['replicaCount'] });
-  });
-
-  it('knows the files from another folder of the clone, but not other files', async () => {
-    const site = await installed({ 'deploy/prod.yaml': tag('0.1.0') });
-    await site.upgrade({ flags: tag('0.1.1') });
-    const folder = join(site.home, 'deploy');
-    expect(await site.install({ files: ['prod.yaml'], folder })).toContain('undoes');
-    await site.upgrade({ flags: tag('0.1.1') });
-    site.save('other.yaml', tag('0.1.0'));
-    expect(await site.install({ files: ['other.yaml'] })).toBe('');
   });
 });
 
@@ -292,9 +268,7 @@ describe('secrets', () => {
     expect(behind).toMatch(/^prod\.yaml .*\n {2}podLabels:\n {4}a: b\n/);
     expect(behind).toMatch(/secrets\.yaml .* Set dispatch\.redis\.url to the URL .*extraEnv/);
     const note = JSON.stringify(site.note());
-    const undone = await site.install({ files: Object.keys(withSecrets) });
-    expect(undone).toContain('dispatch.redis.existingSecret');
-    expect(behind + undone + note).not.toMatch(/hunter2|-password/);
+    expect(behind + note).not.toMatch(/hunter2|-password/);
   });
 
   it('need no line in the files if they come with the command', async () => {
@@ -314,52 +288,21 @@ describe('a forgotten file', () => {
   const withSecrets = { ...team, 'secrets.yaml': secrets };
   const all = Object.keys(withSecrets);
 
-  it('is named with the values that go, in a clone that lacks it', async () => {
-    const site = await installed(withSecrets);
-    await site.install({ files: both, folder: newFolder(team) });
-    expect(site.forgotten()).toEqual({
-      files: ['secrets.yaml'],
-      removed: ['extraEnv'],
-      message:
-        'The last deploy used secrets.yaml, but this one does not. It removes extraEnv. If you still need that file, give it too.',
-    });
-  });
-
-  it('is named if a weaker file has the list without its entry', async () => {
-    const other = { extraEnv: [{ name: 'REGION', value: 'eu' }] };
-    const site = await installed({ 'base.yaml': other, 'secrets.yaml': secrets });
-    await site.install({ files: ['base.yaml'] });
-    expect(site.forgotten()?.removed).toEqual(['extraEnv']);
-  });
-
-  it('is not said to remove a list that it still sets under a new name', async () => {
-    const job = (image: string) => ({ extraObjects: [{ kind: 'Job', image }] });
-    const site = await installed({ 'old.yaml': { ...job('a'), ...secrets } });
-    await site.install({ files: ['new.yaml'], folder: newFolder({ 'new.yaml': job('b') }) });
-    expect(site.forgotten()?.removed).toEqual(['extraEnv']);
-  });
-
-  it('is named by a command without any file', async () => {
-    const site = await installed();
-    await site.install({ flags: tag('0.1.1') });
-    expect(site.forgotten()).toMatchObject({ files: both, removed: ['replicaCount'] });
-  });
-
   it('is not mistaken for a file with the same name in another folder', async () => {
     const site = await installed({ 'values.yaml': tag('0.1.0'), 'secret/values.yaml': secrets });
     await site.install({ files: ['values.yaml'] });
-    expect(site.forgotten()?.files).toEqual(['secret/values.yaml']);
+    expect(site.lacking()?.files).toEqual(['secret/values.yaml']);
   });
 
   it('is named next to the written file, which alone stands for all files', async () => {
     const site = await installed();
     site.saveWritten(tag('0.1.0'));
     await site.install({ files: ['xerv-values.yaml'] });
-    expect(site.forgotten()).toBeUndefined();
+    expect(site.lacking()?.onlyHasSavedFile).toBe(true);
     site.save('secrets.yaml', secrets);
     await site.install({ files: ['xerv-values.yaml', 'secrets.yaml'] });
     await site.install({ files: ['xerv-values.yaml'] });
-    expect(site.forgotten()?.files).toEqual(['secrets.yaml']);
+    expect(site.lacking()).toMatchObject({ files: ['secrets.yaml'], onlyHasSavedFile: false });
   });
 
   it.each(['a pipe', 'a path outside the folder'])('is noticed if it was %s', async (route) => {
@@ -369,9 +312,9 @@ describe('a forgotten file', () => {
     await site.install(command);
     site.save('base.yaml', {});
     await site.install(command);
-    expect(site.forgotten()).toBeUndefined();
+    expect(site.lacking()).toBeUndefined();
     await site.install({ files: both });
-    expect(site.forgotten()?.message).toMatch(/^The last deploy used 1 file from a pipe or /);
+    expect(site.lacking()).toMatchObject({ unnamed: 1, lastDeploy: undefined });
   });
 
   it.each<[string, (home: string) => Command]>([
@@ -389,26 +332,19 @@ describe('a forgotten file', () => {
     mkdirSync(join(site.home, 'sub'));
     site.save('base.yaml', {});
     await site.install(commandIn(site.home));
-    expect(site.forgotten()).toBeUndefined();
+    expect(site.lacking()).toBeUndefined();
   });
 
-  it.each<[string, Command]>([
-    ['it is renamed', { files: [...both, 'renamed.yaml'] }],
-    ['it is piped', { files: [...both, '-'], stdin: secrets }],
-    ['a flag removes its values', { files: both, flags: { extraEnv: [] } }],
-  ])('is not named if %s', async (_, command) => {
+  it('may be piped', async () => {
     const site = await installed(withSecrets);
-    site.save('renamed.yaml', secrets);
-    await site.install(command);
-    expect(site.forgotten()).toBeUndefined();
+    await site.install({ files: [...both, '-'], stdin: secrets });
+    expect(site.lacking()).toBeUndefined();
   });
 
-  it('is not blamed for the value of a flag, or by an upgrade that merges', async () => {
-    const site = await installed({ ...team, 'empty.yaml': {} });
-    await site.upgrade({ files: ['prod.yaml'], flags: { podLabels: { a: 'b' } } });
-    expect(site.forgotten()).toBeUndefined();
-    await site.install({ files: both });
-    expect(site.forgotten()).toBeUndefined();
+  it('is none in an upgrade that merges', async () => {
+    const site = await installed();
+    await site.upgrade({ files: ['prod.yaml'] });
+    expect(site.lacking()).toBeUndefined();
   });
 });
 

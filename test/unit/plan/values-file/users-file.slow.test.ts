@@ -17,7 +17,6 @@ import {
   comparedReleaseOf,
   compareOwnFile,
   describeOwnFile,
-  warnOfOldOwnFile,
 } from '../../../../src/plan/values-file/edits.ts';
 import { planValuesFile } from '../../../../src/plan/values-file/values-file.ts';
 import { readWritten } from '../../../../src/plan/values-file/written-file.ts';
@@ -25,7 +24,6 @@ import type { Target } from '../../../../src/release/target.ts';
 import { printCommands } from '../../../../src/shell/print.ts';
 import { withEdits } from '../../../../src/values/file/drift.ts';
 import { parseDocument } from '../../../../src/values/file/parse-document.ts';
-import type { Layer } from '../../../../src/values/layers.ts';
 import { mergeTrees } from '../../../../src/values/merge.ts';
 import {
   deleteNode,
@@ -80,14 +78,6 @@ function openSite(env: Record<string, string> = {}) {
     files: () => readdirSync(workingDirectory),
     save: (content: string) => writeFileSync(path, content),
     edit: (values: Tree) => writeFileSync(path, document().with(values).toString()),
-    /** The warnings for `-f xerv-values.yaml -f other.yaml`. */
-    undoneBelowAnother(values: Tree) {
-      const layers = [path, 'other.yaml'].map(
-        (name): Layer => ({ origin: { kind: 'file', path: name }, values }),
-      );
-      const live = comparedReleaseOf(releases, newest() as never, signal);
-      return warnOfOldOwnFile(context, target, { layers, topmostFile: undefined }, live, values);
-    },
     compare: () => compareOwnFile(context, { target, releases }),
     status: async () =>
       printCommands((await describeOwnFile(context, { target, releases })).join()),
@@ -96,13 +86,6 @@ function openSite(env: Record<string, string> = {}) {
       const live = newest() && comparedReleaseOf(releases, newest() as never, signal);
       const given = isGiven ? (await readWritten(context, path)).document : undefined;
       const topmostFile = given && { path: './xerv-values.yaml', document: given };
-      const undone = await warnOfOldOwnFile(
-        context,
-        target,
-        { layers: [], topmostFile },
-        live,
-        values,
-      );
       const planned = await planValuesFile(context, target, { topmostFile }, values, { live });
       const deps = { cleanup: createCleanup() };
       const change = { valuesFile: planned.file };
@@ -112,7 +95,7 @@ function openSite(env: Record<string, string> = {}) {
         const made = { revision: revisions.push(values) };
         await recordValuesAsApplied({ deps, change, progress: { createdRevision: made } });
       }
-      return printCommands([...undone, ...planned.notices].join('\n'));
+      return printCommands(planned.notices.join('\n'));
     },
   };
 }
@@ -150,7 +133,6 @@ describe('whatever the user wrote, and whichever command follows', () => {
   /** A command that has run: the file and the release before it, its values, and its warnings. */
   interface Run {
     readonly kind: CommandKind;
-    readonly isGiven: boolean;
     readonly file: Tree;
     readonly live: Tree | undefined;
     readonly values: Tree;
@@ -188,8 +170,7 @@ describe('whatever the user wrote, and whichever command follows', () => {
     }[kind];
     const isGiven = kind.endsWith('-f') || kind === 'apply my edits';
     const warnings = await site.run(values, { isGiven, fails });
-    for (const path of paths)
-      expectPath(model, { kind, isGiven, file, live, values, warnings }, path);
+    for (const path of paths) expectPath(model, { kind, file, live, values, warnings }, path);
     for (const comment of comments) expect(site.text()).toContain(comment);
     if (isDeepStrictEqual(live, values)) return expect(site.text()).toBe(text);
     if (live) noteAgreement(model, file, live);
@@ -197,7 +178,7 @@ describe('whatever the user wrote, and whichever command follows', () => {
   }
 
   function expectPath({ site, ran }: Model, run: Run, path: string[]): void {
-    const { kind, isGiven, file, live, values, warnings } = run;
+    const { kind, file, live, values, warnings } = run;
     const [wrote, was, wanted] = [file, live, values].map((tree) => getNode(tree, path));
     const isEdited = !isDeepStrictEqual(wrote, ran.get(path));
     // Without a release, an install replaces the values that an earlier release had.
@@ -207,10 +188,7 @@ describe('whatever the user wrote, and whichever command follows', () => {
       isDeepStrictEqual(before, wanted) ? wrote : wanted,
     );
     if (!live || isDeepStrictEqual(wrote, was)) return;
-    const isNewer = !isDeepStrictEqual(was, ran.get(path));
     if (kind === 'apply my edits') expect(wanted).toEqual(isEdited ? wrote : was);
-    if (isGiven && isNewer && isDeepStrictEqual(wanted, wrote))
-      expect(warnings).toContain('It undoes');
     if (isEdited && isDeepStrictEqual(wanted, was)) expect(warnings).toContain('not run yet');
   }
 
@@ -263,11 +241,8 @@ describe.skipIf(onWindows)('a values file beside its release', () => {
       './xerv-values.yaml is from revision 1 of 5. It lacks replicaCount: 7 (was 3).',
     );
     site.edit({ replicaCount: 3, team: 'a' });
-    expect(await site.undoneBelowAnother(site.values())).toHaveLength(1);
     expect(await site.status()).toContain('Apply it: create-xerv-deploy upgrade --set team=a ');
-    expect(await site.run(site.values(), { isGiven: true })).toBe(
-      './xerv-values.yaml is from revision 1 of 5. It undoes 1 newer change: replicaCount: 3 (was 7).',
-    );
+    await site.run(site.values(), { isGiven: true });
     expect(site.text()).toContain('applied: revision 6,');
   });
 
@@ -280,8 +255,6 @@ describe.skipIf(onWindows)('a values file beside its release', () => {
       edits: [{ path: ['team'] }],
       newer: [{ path: ['replicaCount'] }],
     });
-    for (const replicaCount of [6, 7]) site.revisions.push({ replicaCount });
-    expect(await site.run(site.values(), { isGiven: true })).toContain('undo no newer change');
   });
 
   it('keeps an edit that is saved while the review is open', async () => {

@@ -113,14 +113,16 @@ test.each(['ran', 'failed', 'unwritable', 'halfway'] as const)(
 test('notes are stored beside the record, which stays readable', async () => {
   const { deps, readHistory } = await storeRelease();
   await deps.releases.noteInputs(second, digests);
-  await deps.releases.noteFiles(second, note);
+  await deps.releases.noteSources(second, { filesNote: note });
   expect((await readHistory()).newest).toMatchObject({ inputDigests: digests, filesNote: note });
 });
 
 test('empty digests and an oversized note are not written', async () => {
   const { deps, sent } = await storeRelease();
   await deps.releases.noteInputs(second, {});
-  await deps.releases.noteFiles(second, { ...note, changed: ['a'.repeat(maxNoteBytes)] });
+  await deps.releases.noteSources(second, {
+    filesNote: { ...note, changed: ['a'.repeat(maxNoteBytes)] },
+  });
   expect(sent).toEqual([]);
 });
 
@@ -132,6 +134,6 @@ test('a record in a ConfigMap keeps its encoding, and gets no digests of Secrets
   await storage.noteInputs(second, digests);
   expect(api.writes).toEqual([]);
   await storage.change(second, unlock);
-  await storage.noteFiles(second, note);
+  await storage.noteSources(second, { filesNote: note });
   expect(await storage.revision(second)).toMatchObject({ value: { ...unlock, filesNote: note } });
 });

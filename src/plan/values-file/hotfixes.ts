@@ -1,0 +1,62 @@
+// A hotfix is a value that a flag or the wizard sets, while the files still hold the old one. A file's age
+// cannot reveal it, because a CI job deploys each edit from a fresh checkout, whose header never changes.
+// So helm's record notes which values were replaced in that way.
+
+import type { ValuesNote } from '../../cluster/helm/storage/values-note.ts';
+import type { Release } from '../../cluster/types.ts';
+import type { Difference } from '../../values/diff.ts';
+import { checksumOf, compareValues } from '../../values/file/drift.ts';
+import { parsePath, printPath } from '../../values/path.ts';
+import { getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
+import type { Draft } from '../draft.ts';
+import { changesOf, isFrom, isSetByFlag, valuesOf } from '../values/changed-values.ts';
+
+/** A job may set an image's tag by flag for years, and the note must stay small. */
+const maxChecksums = 100;
+
+const checksumAt = (values: Tree, path: Path): string => checksumOf(getNode(values, path));
+
+/** Returns a test of whether the command's files and presets decide a value, or leave it out. */
+function decidedByFiles(draft: Draft, startsFromLive: boolean): (path: Path) => boolean {
+  const ofFiles = valuesOf(draft, ['file', 'preset']);
+  return (path) =>
+    !isSetByFlag(draft.layers, path) &&
+    isFrom(ofFiles, draft, path) &&
+    (!startsFromLive || hasNode(ofFiles, path));
+}
+
+/** Adds what this command replaces by flag, and forgets what its files decide. */
+export function noteReplaced(draft: Draft, startsFromLive: boolean): ValuesNote['replaced'] {
+  const { live, values } = draft;
+  const replaced = new Map(Object.entries(live?.valuesNote?.replaced ?? {}));
+
+  const below = startsFromLive ? (live?.values ?? {}) : valuesOf(draft, ['file', 'preset']);
+  for (const { path } of compareValues(below, values)) {
+    const name = printPath(path);
+    const [before, after] = [checksumAt(below, path), checksumAt(values, path)];
+    const earlier = [...new Set([...(replaced.get(name) ?? []), before])];
+    replaced.set(name, [...earlier.filter((one) => one !== after), after].slice(-maxChecksums));
+  }
+
+  const isOfFiles = decidedByFiles(draft, startsFromLive);
+  return Object.fromEntries([...replaced].filter(([name]) => !isOfFiles(parsePath(name) ?? [])));
+}
+
+/**
+ * Returns the changes with which the files restore a value that a hotfix has replaced.
+ * @param working the revision that ran, because a hotfix that has failed is no loss
+ */
+export function findTakenBack(
+  draft: Draft,
+  working: Release,
+  startsFromLive: boolean,
+): Difference[] {
+  const replaced = new Map(Object.entries(draft.live?.valuesNote?.replaced ?? {}));
+  const isOfFiles = decidedByFiles(draft, startsFromLive);
+  return changesOf(draft, working.values).filter(({ path }) => {
+    const checksums = replaced.get(printPath(path)) ?? [];
+    const indexIn = (values: Tree) => checksums.indexOf(checksumAt(values, path));
+    const wanted = indexIn(draft.values);
+    return wanted !== -1 && wanted < indexIn(working.values) && isOfFiles(path);
+  });
+}

@@ -104,16 +104,9 @@ describeCluster('the manual', (cluster) => {
     expectNoSecret(deployed, 'change-me');
     expect(deployed).not.toMatch(/The last deploy used|lacks this change/);
     expect(await read('deployment/xerv', '.spec.template')).toContain('DB_PASSWORD');
-    // The GitOps page asks for values without a password, and a fresh clone loses it.
-    const fromClone = stepsOf(recipes).at(-1)?.command.replace(' -f secrets.yaml', '') ?? '';
-    const planned = await run('create-xerv-deploy plan -f base.yaml -f prod.yaml -n prod -o json');
-    expect(JSON.parse(planned).forgottenFiles).toMatchObject({
-      files: ['secrets.yaml'],
-      removed: ['extraEnv'],
-    });
-    const forgetful = await run(fromClone);
-    expect(forgetful).toContain('The last deploy used secrets.yaml, but this one does not.');
-    expect(forgetful).not.toContain('Nothing else changes');
+    // The GitOps page asks for values without a password.
+    const last = stepsOf(recipes).findLast(({ command }) => command.includes(' install '));
+    await run(`${last?.command.replace(' -f secrets.yaml', '')} --reset-values`);
     const before = {
       key: atob(await read('secret/xerv-api-key', '.data.api-key')),
       template: await read('deployment/xerv', '.spec.template'),

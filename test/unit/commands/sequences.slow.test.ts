@@ -21,7 +21,7 @@ async function open(...history: string[]) {
   };
 }
 
-test('the user’s own files list what they undo after a saved plan and a failure', async () => {
+test('the user’s own files list the hotfix that they take back after a saved plan and a failure', async () => {
   const { run, write } = await open();
   await write('prod.yaml', 'podLabels: {tier: old}\n');
   const files = '--preset evaluation -f prod.yaml';
@@ -31,9 +31,10 @@ test('the user’s own files list what they undo after a saved plan and a failur
     /XERV is running.*prod\.yaml lacks.*\n( +)podLabels:\n\1 {2}tier: new/s,
   );
 
-  const undoes = 'undoes 1 newer change: podLabels.tier: old (was new)';
-  expect(await run(`install ${files} ${unpullable} --atomic --yes`, 4)).toContain(undoes);
-  expect(await run(`install ${files} --yes -o json`)).toContain(undoes);
+  const undoes = 'has set: podLabels.tier: new → old';
+  const confirmed = `install ${files} --confirm=xerv:hotfix`;
+  expect(await run(`${confirmed} ${unpullable} --atomic`, 4)).toContain(undoes);
+  expect(await run(`${confirmed} -o json`)).toContain(undoes);
   expect(await run('rollback --dry-run')).toMatch(
     /prod\.yaml lacks.*\n( +)podLabels:\n\1 {2}tier: new/,
   );
@@ -60,7 +61,7 @@ test('helm-style command lines behave as they do in helm', async () => {
   await run(`upgrade --install ${line}`);
   const inUse = await run(`install ${line} --set podLabels.b=y`, 3);
   expect(await labels()).toEqual({ a: 'x' });
-  await run(`${/create-xerv-deploy (.*)/.exec(inUse)?.[1]} --yes`);
+  await run(`${/create-xerv-deploy (.*)/.exec(inUse)?.[1]} --reset-values --yes`);
   expect(await labels()).toEqual({ b: 'y' });
   await run(`upgrade ${line} --set podLabels.c=z --reuse-values`);
   expect(await labels()).toEqual({ b: 'y', c: 'z' });

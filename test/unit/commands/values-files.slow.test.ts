@@ -29,7 +29,7 @@ test('an edit in an outdated file stays, and the wizard applies it without undoi
 
   await outputOf(lab, 'upgrade --set=podLabels.newer=work --values-out=/dev/null --yes');
   expect(await outputOf(lab, 'plan -f xerv-values.yaml')).toContain(
-    'is from revision 1 of 2. It undoes 1 newer change: podLabels.newer',
+    'takes back what a flag or the wizard has set: podLabels.newer',
   );
 
   const { code, screens, last } = await lab.wizard(['enter', 'y', 'esc'], '--context lab');

@@ -216,11 +216,11 @@ test.each([
 describe('an install from other files', () => {
   const level = 'monitoring: {logging: {level: warn}}\n';
 
-  /** Installs from files with these texts. */
+  /** Installs from files with these texts, and lets every other value go. */
   async function deploy({ run, directory }: Lab, files: Record<string, string>) {
     for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
     const given = Object.keys(files).map((name) => `-f ${name}`);
-    const { code, text } = await run(`install ${given.join(' ')} --yes`);
+    const { code, text } = await run(`install ${given.join(' ')} --reset-values --yes`);
     expect(code, text).toBe(0);
     return text;
   }
@@ -243,7 +243,7 @@ describe('an install from other files', () => {
   });
 
   const toleration = (key: string) => `tolerations: [{key: ${key}, operator: Exists}]\n`;
-  const install = 'install -f team.yaml --yes';
+  const install = 'install -f team.yaml --reset-values --yes';
   const merge = 'upgrade -f team.yaml --yes';
   const reset = [
     'plan --reset-values --log-level info --out plan.json',

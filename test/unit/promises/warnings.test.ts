@@ -83,14 +83,6 @@ const situations: readonly Situation[] = [
     comparesJson: true,
   },
   {
-    name: 'an empty file that drops the live values',
-    open: () => openLab('install --log-level warn'),
-    prepare: (lab) => write(lab, ''),
-    line: 'install -f team.yaml',
-    warns: 'drops these values',
-    comparesJson: true,
-  },
-  {
     name: 'an empty file',
     prepare: (lab) => write(lab, ''),
     line: 'install -f team.yaml',
@@ -99,10 +91,12 @@ const situations: readonly Situation[] = [
     stream: 'stderr',
   },
   {
-    name: 'a forgotten file',
+    name: 'a hotfix that is taken back',
     open: openDeployed,
-    line: 'install --log-level warn',
-    warns: 'The last deploy used',
+    prepare: ({ run }) => run('upgrade --set podLabels.hot=fix --yes'),
+    line: 'install -f team.yaml',
+    warns: 'This takes back',
+    comparesJson: true,
   },
   {
     name: 'a flag beside a file',

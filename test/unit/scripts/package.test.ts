@@ -50,7 +50,8 @@ test('every bundled library is listed with its licence', async () => {
   const notices = await readFile(join(dist, 'LICENCES.txt'), 'utf8');
   for (const library of ['ink', 'react', 'yoga-layout', 'yaml', 'zod'])
     expect(notices).toMatch(new RegExp(`^${library} [\\d.]+ \\((MIT|ISC)\\)$`, 'm'));
-  const granted = /^permission (is hereby granted|to use)|^Redistribution and use|^Apache License$/im;
+  const granted =
+    /^permission (is hereby granted|to use)|^Redistribution and use|^Apache License$/im;
   for (const section of notices.split(`\n${'-'.repeat(80)}\n`).slice(1)) {
     expect(section).toMatch(/^\n\S+ \d+\.\d+\.\d+\S* \([\w.-]+\)\n/);
     expect(section).toMatch(granted);

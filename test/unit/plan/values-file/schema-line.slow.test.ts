@@ -16,7 +16,7 @@ describe.each<[string, (text: string) => string]>([
   test.each([
     [`install -f ${file} --memory 3Gi --yes`],
     ['upgrade --memory 3Gi --yes', 'rollback --yes'],
-    ['install --log-level error --yes'],
+    ['install --log-level error --reset-values --yes'],
     ['upgrade --reset-values --yes'],
     [`check -f ${file} --replicas 3 --fix`],
     [`render --log-level error --values-out ${file}`],

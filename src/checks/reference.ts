@@ -49,13 +49,10 @@ export function referenceOf(check: Check) {
 }
 
 /** The consent that this check's finding requires; undefined if `--yes` is enough. */
-function consentText({ needsTypedName }: Pick<Check, 'needsTypedName'>): string | undefined {
-  if (!needsTypedName) return undefined;
-  const when =
-    needsTypedName === 'always'
-      ? ''
-      : `, where one of these changes: ${needsTypedName.changing.join(', ')}`;
-  return `Continuing requires the release's name, typed or in --confirm${when}. --yes is not enough.`;
+function consentText({ danger }: Check): string | undefined {
+  if (!danger) return undefined;
+  const when = danger.changing ? ` if one of these changes: ${danger.changing.join(', ')}` : '';
+  return `To continue, type the release's name or pass --confirm=RELEASE:${danger.name}. --yes is not enough${when}.`;
 }
 
 function section(check: Check): string[] {

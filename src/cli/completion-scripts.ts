@@ -14,8 +14,9 @@ _create_xerv_deploy() {
   COMPREPLY=($(compgen -W "$(cut -f1 <<<"$answer")" -- "${'$'}{line##* }"))
   # With any other IFS, bash 3.2 joins the candidates below into one.
   IFS=' '
-  # Usually, bash replaces only what follows "=".
+  # Usually, bash replaces only what follows "=" or ":".
   [[ $COMP_WORDBREAKS != *=* ]] || COMPREPLY=("${'$'}{COMPREPLY[@]#--*=}")
+  [[ $COMP_WORDBREAKS != *:* ]] || COMPREPLY=("${'$'}{COMPREPLY[@]#*:}")
 }
 complete -o default -F _create_xerv_deploy create-xerv-deploy
 `,

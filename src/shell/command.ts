@@ -18,8 +18,6 @@ export interface Call {
   readonly hasKey?: true;
   /** Set by `beyondSync`: what to run instead if a tool such as Flux manages the release. */
   readonly underTool?: readonly Call[];
-  /** Set by `repairCommand`: the same command with `--confirm`, for a caller that knows the change's dangers. */
-  readonly confirmed?: readonly Call[];
 }
 
 /**

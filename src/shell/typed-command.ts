@@ -41,4 +41,6 @@ export interface TypedCommand {
   readonly flags: GivenFlags;
   /** Whether a variable stands for `--yes` or `--confirm`, as it would for a pasted command. */
   readonly consentsByVariable?: boolean | undefined;
+  /** The value of `--confirm`, also if a variable gives it. */
+  readonly confirm?: string | undefined;
 }

@@ -36,6 +36,7 @@ for (const [shell, args, load] of shells)
       ['install --no-inter', 'install --no-interactive'],
       ['install --backend n', 'install --backend nats'],
       ['install --backend=n', 'install --backend=nats'],
+      ['install --confirm=xerv:b', 'install --confirm=xerv:backend'],
       ['install -f my', 'install -f my\\ values.yaml'],
       ['install --values=my', 'install --values=my\\ values.yaml'],
     ] as const) {

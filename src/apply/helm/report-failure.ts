@@ -15,7 +15,7 @@ import {
   wasStopped,
 } from '../../release/record/describe-state.ts';
 import { isPending } from '../../release/record/release-state.ts';
-import { confirmRepair, repairCommand } from '../../release/record/repair-command.ts';
+import { repairCommand } from '../../release/record/repair-command.ts';
 import { helmNameOf } from '../../release/target.ts';
 import { onCluster } from '../../shell/cluster-commands.ts';
 import type { Attempt } from '../steps/step.ts';
@@ -182,7 +182,6 @@ export function adviseFinish({ change }: Attempt, mayBeLocked = false): string {
   const { target, action } = change;
   if (action === 'rollback') return finishRollback(target, change.revision);
   if (!mayBeLocked) return advise('Finish the change', typedCommand(target));
-  // The user has already agreed to this change, and to its dangers.
-  const repair = confirmRepair(repairCommand(target, action));
+  const repair = repairCommand(target, action);
   return advise('Release the lock, which takes a minute, and finish the change', repair);
 }

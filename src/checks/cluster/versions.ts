@@ -27,7 +27,7 @@ export const chartVersionCheck: Check = {
   fix: `For an upgrade, use the newest version of this program, or name your fork with --chart. Before a rollback, back up the volumes. ${backupGuide}`,
   reads:
     "the chart version in helm's release record; in a rollback, the XERV versions of both revisions",
-  needsTypedName: 'always',
+  danger: { name: 'downgrade' },
   applies: (input) => input.action !== 'install' || labelledVersion(input) !== undefined,
   run: async (input, cluster) => {
     const record = await cluster.read(release, "helm's release record");

@@ -194,7 +194,7 @@ export const takeOverCheck: Check = {
   fix: 'Stop the script or CI job that applies them, then install with the values that they run with.',
   reads:
     'the release’s live workloads; the labels, annotations and owners of existing objects with the name of a rendered one',
-  needsTypedName: 'always',
+  danger: { name: 'take-over' },
   anyChart: true,
   stopsHelm: true,
   applies: () => true,

@@ -35,7 +35,7 @@ export const terminatingClaimsCheck: Check = {
   reads:
     'the PVCs that the pods mount, and the reclaim policy of their volumes; in a change, also their conditions',
   anyChart: true,
-  needsTypedName: 'always',
+  danger: { name: 'data' },
   applies: ({ current }) => {
     const running = current?.running ?? [];
     return newClaims(running, []).length + foreignClaimNames(running).length > 0;

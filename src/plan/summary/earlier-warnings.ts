@@ -8,7 +8,7 @@ import { versionIn } from '../../release/xerv-version.ts';
 import { checkDraft } from '../check-draft.ts';
 import type { Draft } from '../draft.ts';
 import { liveSide, type Rendered } from './settings.ts';
-import { needsTypedName } from './typed-name.ts';
+import { dangerIn } from './typed-name.ts';
 
 /** These warnings only matter when a pod stops or starts. */
 const aboutNewPods: readonly CheckId[] = [
@@ -55,7 +55,7 @@ export async function findEarlierWarnings(
 /** Returns false for a warning about the change itself, whatever the live release has. */
 export function mayBeEarlier(finding: Finding, { objects, steps }: Preview): boolean {
   const { status, category, check } = finding;
-  if (status !== 'warn' || category === 'release' || needsTypedName(finding, objects)) return false;
+  if (status !== 'warn' || category === 'release' || dangerIn(finding, objects)) return false;
   // This check compares with the running members, so it always describes the change.
   if (check === 'XV-209') return false;
   // Someone may have deleted the PVC long after the last change, so this warning is always news.

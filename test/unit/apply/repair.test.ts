@@ -8,7 +8,7 @@ import { changeRecord } from '../../../src/cluster/helm/storage/record.ts';
 import { parseManifest } from '../../../src/cluster/objects/manifest.ts';
 import { withServedVersions } from '../../../src/release/record/moved-kinds.ts';
 import { objectProblems, readObjectStates } from '../../../src/release/record/object-states.ts';
-import { confirmRepair, repairCommand } from '../../../src/release/record/repair-command.ts';
+import { repairCommand } from '../../../src/release/record/repair-command.ts';
 import type { ReleaseWriter } from '../../../src/release/types.ts';
 import { editRecord } from '../../support/memory/helm.ts';
 import { lockRecord, upgradeAsColleague } from '../../support/memory/others.ts';
@@ -116,7 +116,7 @@ test('the command that repairs the record turns off what the cluster does not su
     const [monitor] = parseManifest(
       'apiVersion: v1\nkind: ServiceMonitor\nmetadata: {name: xerv}\n',
     );
-    return printed(confirmRepair(repairCommand(typed, 'upgrade', monitor ? [monitor] : [])));
+    return printed(repairCommand(typed, 'upgrade', monitor ? [monitor] : []));
   };
   const off = '--set metrics.serviceMonitor.enabled=false';
   // Without typed values, the release keeps its own.
@@ -125,8 +125,8 @@ test('the command that repairs the record turns off what the cluster does not su
   expect(commandFor('check --preset redis --set a=1')).toBe(
     `create-xerv-deploy install --preset redis --set a=1 ${off} -n xerv`,
   );
-  // Only now does the typed command's plan show the dangers of the printed one.
-  expect(commandFor(`upgrade ${off}`)).toBe(
+  // Only the typed command gets consent.
+  expect(commandFor('upgrade --yes')).toBe(
     `create-xerv-deploy upgrade ${off} --confirm=xerv:repair -n xerv`,
   );
 });

@@ -15,7 +15,16 @@ test.each([
   { line: `install --release ${'x'.repeat(54)}`, says: /54 characters; the maximum is 53/ },
   { line: 'install --backend redis', says: /dispatch\.redis/ },
   { line: 'install --no-require-api-key --api-key-secret=mine', says: /Leave out one/ },
-  { line: 'uninstall --delete-data', says: /needs the name of the release.*--confirm=xerv/s },
+  { line: 'uninstall --delete-data', says: /--delete-data needs --confirm=xerv;/ },
+  {
+    line: 'uninstall --delete-data --confirm=xerv:repair',
+    says: /needs --confirm=xerv:repair,data;/,
+  },
+  {
+    line: 'upgrade --confirm=shop:date',
+    says: /does not name the release.*unknown danger: "date".*data/s,
+  },
+  { line: 'upgrade --confirm=xerv:data:backend', says: /unknown danger: "data:backend"/ },
   { line: 'uninstall --delete-data --confirm=other', says: /does not name the release/ },
   { line: 'upgrade --replicas 3', says: /Nothing is installed/, code: 3 },
   { line: 'uninstall', says: /Nothing is installed/, code: 3 },

@@ -300,7 +300,7 @@ describe('a posted pipeline', () => {
     const refused = await run(`${line} --yes`);
     expect(refused).toMatchObject({ code: 2, writes: [] });
     expect(refused.stderr).toMatch(/loses pipeline Order Processing@v1/);
-    expect(refused.stderr).toContain(`${consent}.`);
+    expect(refused.stderr).toContain(`${consent};`);
     expect(await run(`${line} ${consent}`)).toMatchObject({ code: 0 });
   });
 

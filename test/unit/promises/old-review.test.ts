@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { clock } from '../../../src/base/clock.ts';
 import type { MemoryApi } from '../../support/memory/api.ts';
 import { openLab, raft } from '../../support/memory/lab.ts';
+import { postPipeline } from '../../support/memory/others.ts';
 
 const upgrade = 'upgrade --log-level warn';
 const history = [`${raft} --require-api-key`, 'upgrade --log-level debug'];
@@ -11,6 +12,7 @@ const failMember = (api: MemoryApi) =>
   api.patch('Pod', 'xerv-0', { status: { conditions: [{ type: 'Ready', status: 'False' }] } });
 const deleteKey = (api: MemoryApi) => api.remove('Secret', 'xerv-api-key');
 const deleteOwnSecret = (api: MemoryApi) => api.remove('Secret', 'mine');
+const postUnsaved = (api: MemoryApi) => postPipeline(api, 'xerv-0', 'Order Processing');
 const goAway = (api: MemoryApi) => Object.assign(api, { gateway: () => 503 });
 
 test.each([
@@ -22,6 +24,7 @@ test.each([
     meanwhile: deleteOwnSecret,
     said: 'XV-202',
   },
+  { line: upgrade, meanwhile: postUnsaved, said: 'loses pipeline Order Processing' },
   { line: 'restart', meanwhile: goAway, said: 'could not be checked again' },
 ])('a late yes to $line writes nothing: $said', async ({ line, meanwhile, said }) => {
   const { api, run, onPrompt } = await openLab(...history);

@@ -54,7 +54,7 @@ const flat = (text: string) => text.replace(/\s+/g, ' ');
 async function expectRefusal({ run }: Lab, line: string): Promise<string> {
   const { code, writes, text } = await run(`${line} --yes`);
   expect({ code, writes }, text).toEqual({ code: 2, writes: [] });
-  const flag = line.startsWith('rollback') ? '--confirm=xerv.' : '--confirm=xerv:access.';
+  const flag = line.startsWith('rollback') ? '--confirm=xerv;' : '--confirm=xerv:access;';
   expect(flat(text)).toContain('This opens the API at ');
   expect(text).toContain(flag);
   return flat(text);

@@ -43,38 +43,40 @@ describe('behind helm’s lock', () => {
     async (flags) => {
       const lab = await openLocked();
       const refusal = await outputOf(lab, `upgrade --log-level debug ${flags}`, 3);
-      expect(refusal).not.toContain('dangerous');
-
       await outputOf(lab, commandAfter(repairLabel, refusal));
       expect(JSON.stringify(deployedValues(lab.api))).toContain('debug');
       expect(hasKey(lab)).toBe(true);
     },
   );
 
-  test.each([
-    { line: `install ${exposed} --yes`, danger: 'has an outside address' },
-    { line: `install ${exposed} --yes -o json`, danger: 'has an outside address' },
-    { line: `XERV_DEPLOY_YES=true install ${exposed}`, danger: 'has an outside address' },
-    { line: 'install --preset evaluation --dry-run', danger: 'turns the API key off' },
-    { line: 'upgrade --backend redis --redis-bundled --yes', danger: 'The backend changes' },
-  ])('$line names its danger, and no pasted command writes', async ({ line, danger }) => {
-    const lab = await openLocked();
-    const refused = await lab.run(line);
-    expect(refused.code).toBe(3);
-    expect(line.includes('json') ? refused.stdout : refused.stderr).toContain(danger);
-    await expectNoPasteWrites(lab, refused.text);
-  });
+  const opening = 'upgrade --no-require-api-key';
 
-  test('--confirm still consents to the repair and to the danger', async () => {
-    const lab = await openLocked();
-    const refusal = await outputOf(lab, `install ${exposed} --yes`, 3);
-    await outputOf(lab, `${commandAfter(repairLabel, refusal)} --confirm=xerv:repair,access`);
-    expect(hasKey(lab)).toBe(false);
-  });
+  test.each([`${opening} --yes`, `${opening} --yes -o json`, `XERV_DEPLOY_YES=true ${opening}`])(
+    'after %s, the printed repair stops at the danger',
+    async (line) => {
+      const lab = await openLocked();
+      const repair = commandAfter(repairLabel, await outputOf(lab, line, 3));
+      expect(await outputOf(lab, repair, 2)).toContain('needs --confirm=xerv:repair,access;');
+      expect(hasKey(lab)).toBe(true);
+
+      await outputOf(lab, repair.replace(':repair', ':repair,access'));
+      expect(hasKey(lab)).toBe(false);
+    },
+  );
+
+  test.each(['--confirm=xerv:access', 'XERV_DEPLOY_CONFIRM=xerv:access'])(
+    'the printed repair keeps the danger of %s',
+    async (consent) => {
+      const lab = await openLocked();
+      const refusal = await outputOf(lab, `${opening} ${consent}`, 3);
+      await outputOf(lab, commandAfter(repairLabel, refusal));
+      expect(hasKey(lab)).toBe(false);
+    },
+  );
 
   test('a terminal asks for the repair, and again for the danger', async () => {
     const lab = await openLocked();
-    const { asked } = await lab.run(`install ${exposed}`, ['xerv', '']);
+    const { asked } = await lab.run(opening, ['xerv', '']);
     expect(asked).toMatch(/It takes a minute.*has an outside address/s);
     expect(hasKey(lab)).toBe(true);
   });
@@ -98,14 +100,12 @@ describe('behind helm’s lock', () => {
     return lab;
   }
 
-  test.each(['status', 'plan', 'check --reuse-values', 'restart --yes', 'install --yes'])(
+  test.each(['status', 'plan', 'check --reuse-values', 'restart --confirm=xerv'])(
     '%s does not consent to the change that was interrupted',
     async (line) => {
       const lab = await openWithDangerousRecord();
       const { text } = await lab.run(line);
-      const pasted = await lab.run(commandAfter(repairLabel, text));
-      expect(pasted).toMatchObject({ code: 3, writes: [] });
-      expect(pasted.text).toContain('has an outside address');
+      expect(await lab.run(commandAfter(repairLabel, text))).toMatchObject({ code: 3, writes: [] });
     },
   );
 
@@ -136,11 +136,11 @@ test('the command that replaces a copied record is a dry run', async () => {
   editRecord(lab.api, 1, (record) => {
     record.namespace = 'production';
   });
-  const refusal = await outputOf(lab, `install ${exposed} --yes`, 3);
+  const refusal = await outputOf(lab, 'upgrade --yes', 3);
   const preview = commandAfter('then leave out --dry-run:', refusal);
   expect(await lab.run(preview)).toMatchObject({ code: 0, writes: [] });
 
-  await outputOf(lab, preview.replace(':repair --dry-run', ':repair,access'));
+  await outputOf(lab, preview.replace('--dry-run', ''));
   await outputOf(lab, 'status');
 });
 

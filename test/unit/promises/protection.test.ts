@@ -5,7 +5,7 @@ import { catalogue } from '../../../src/checks/catalogue.ts';
 import { runChecks } from '../../../src/checks/run.ts';
 import type { ManifestObject } from '../../../src/cluster/objects/manifest.ts';
 import type { IngressClasses } from '../../../src/facts/reads/ingress-classes.ts';
-import { needsTypedName } from '../../../src/plan/summary/typed-name.ts';
+import { dangerIn } from '../../../src/plan/summary/typed-name.ts';
 import {
   callersOf,
   describeCallers,
@@ -332,7 +332,7 @@ test.each(
       check: levelsIn(findings[0]?.message),
       outcome: levelsIn(describeCallers(objects, [], surroundings).join(' ')),
       status: levelsIn(`${protection} ${warning}`),
-      typed: findings.some((finding) => needsTypedName(finding, changes)),
+      typed: findings.some((finding) => dangerIn(finding, changes)),
     }).toEqual({ check: [level], outcome: [level], status: [level], typed });
   },
 );

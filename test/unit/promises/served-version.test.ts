@@ -46,7 +46,7 @@ test('after the repair, a rollback to the first revision keeps the object', asyn
 });
 
 const repairIn = (text: string) =>
-  /create-xerv-deploy (.* --confirm=xerv(?::repair)? .*)/.exec(text)?.[1] ?? 'no repair';
+  /create-xerv-deploy (.* --confirm=xerv:repair .*)/.exec(text)?.[1] ?? 'no repair';
 
 test('the command that status prints repairs the record', { tags: 'slow' }, async () => {
   const { api, run } = await openMoved();
@@ -60,22 +60,21 @@ test('the command that status prints repairs the record', { tags: 'slow' }, asyn
   expect(api.names('Meter')).toEqual(['a']);
 });
 
-test('an uninstall gets a ready repair command, unless it deletes the data', async () => {
+test('an uninstall gets a repair command, which does not consent to deleting the data', async () => {
   const { api, run } = await openMoved();
   const deleting = await run('uninstall --delete-data --yes', []);
-  expect(deleting.text).toContain('This deletes data.');
-  expect(repairIn(deleting.text)).toBe('no repair');
+  expect(await run(repairIn(deleting.text))).toMatchObject({ code: 2, writes: [] });
 
   expect(await run(repairIn((await run('uninstall --yes')).text))).toMatchObject({ code: 0 });
   expect(api.names('Meter')).toEqual([]);
 });
 
-test('an uninstall that would lose a pipeline gets no ready repair command', async () => {
+test('the repair command of an uninstall does not consent to losing a pipeline', async () => {
   const { api, run } = await openMoved();
   postPipeline(api, api.names('Pod')[0], 'Order Processing');
-  const { text } = await run('uninstall --yes');
-  expect(text).toContain('This loses pipeline Order Processing');
-  expect(repairIn(text)).toBe('no repair');
+  const { code, text } = await run(repairIn((await run('uninstall --yes')).text));
+  expect(code).toBe(2);
+  expect(text).toMatch(/needs --confirm=xerv:repair,pipelines;.*loses pipeline Order Processing/s);
 });
 
 test('a rollback repairs the record if only an earlier revision names the old version', {

@@ -100,9 +100,19 @@ test('one typed name covers all reasons', () => {
   });
 });
 
-test('the checks that require a typed name', () => {
-  const typed = catalogue.filter((check) => check.needsTypedName).map(({ id }) => id);
-  expect(typed.sort()).toEqual(['XV-206', 'XV-312', 'XV-701', 'XV-901', 'XV-904', 'XV-906']);
+test('each check that requires a typed name has its danger', () => {
+  const named = catalogue.flatMap(({ id }) => {
+    const typed = typedNameFor([finding(id, 'warn')], target, opening);
+    return typed ? `${id} ${typed.dangerNames}` : [];
+  });
+  expect(named.sort()).toEqual([
+    'XV-206 backend',
+    'XV-312 data',
+    'XV-701 access',
+    'XV-901 repair',
+    'XV-904 downgrade',
+    'XV-906 take-over',
+  ]);
 });
 
 /** Runs every check of the catalogue with another body, and returns those that demand the name. */
@@ -120,7 +130,7 @@ test('a check that can demand the name demands it when it crashes', async () => 
   });
   expect(demands).toEqual(
     catalogue
-      .filter((check) => check.needsTypedName)
+      .filter((check) => check.danger)
       .map(({ id }) => `Check ${id} crashed, so it cannot rule out a dangerous change.`),
   );
 });

@@ -77,7 +77,8 @@ const stablePartOf = (text: string) =>
 /** Runs the examples of the README and of "Getting started", and expects the output that they show. */
 async function followFirstPages(playground: Record<string, string>): Promise<void> {
   const pages = await Promise.all(['../README.md', 'getting-started.md'].map(readPage));
-  const env = { ...playground, XERV_DEPLOY_YES: 'true' };
+  // The variable stands for the reader's answers: y, and the typed name for the uninstall.
+  const env = { ...playground, XERV_DEPLOY_CONFIRM: 'xerv' };
 
   const codes: number[] = [];
   for (const { args, excerpts } of pages.flatMap(examplesOf)) {

@@ -4,6 +4,7 @@ import type { ExitCode } from '../base/exit-codes.ts';
 import type { CommandContext } from '../command-context.ts';
 import { planHandOver } from '../plan/hand-over/hand-over.ts';
 import { openSession, type Session } from '../plan/session.ts';
+import { refuseGuess } from '../plan/target/refuse-guess.ts';
 import { concludeDone } from '../release/outcome.ts';
 import { askToChange, declined, misnamedConsent } from '../review/consent.ts';
 import { showHandOver } from '../review/hand-over.ts';
@@ -14,6 +15,7 @@ export async function handOver(context: CommandContext): Promise<ExitCode> {
   const problems = [...context.invocation.problems, ...misnamedConsent(context)];
   const session = await openSession(context, problems);
   try {
+    await refuseGuess(context, session);
     return await reviewAndApply(context, session);
   } finally {
     await session.close();

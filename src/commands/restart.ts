@@ -9,6 +9,7 @@ import { readSkips } from '../plan/input/skips.ts';
 import type { Plan } from '../plan/plan.ts';
 import { makeRestartPlan } from '../plan/restart/restart.ts';
 import { openSession } from '../plan/session.ts';
+import { refuseGuess } from '../plan/target/refuse-guess.ts';
 import { confirmAndApply } from '../review/confirm-and-apply.ts';
 import { misnamedConsent } from '../review/consent.ts';
 
@@ -18,6 +19,7 @@ export async function restart(context: CommandContext): Promise<ExitCode> {
   const skips = readSkips(context, problems);
   const session = await openSession(context, problems);
   try {
+    await refuseGuess(context, session);
     const plan = await makeRestartPlan(context, session, skips);
     throwIfProblems(exitCodes.notReady, refusalsOf(context, plan));
     return await confirmAndApply(context, plan);

@@ -8,6 +8,7 @@ import { readSettled } from '../plan/rollback/rollback-draft.ts';
 import { findUntouchedRevision } from '../plan/rollback/untouched.ts';
 import { openSession } from '../plan/session.ts';
 import type { LiveState } from '../plan/target/live-state.ts';
+import { refuseGuess } from '../plan/target/refuse-guess.ts';
 import { confirmAndApply } from '../review/confirm-and-apply.ts';
 import { misnamedConsent } from '../review/consent.ts';
 import { planWithPrompts } from '../review/plan-with-prompts.ts';
@@ -23,6 +24,7 @@ export async function rollback(context: CommandContext): Promise<ExitCode> {
 
   const session = await openSession(context, problems);
   try {
+    await refuseGuess(context, session);
     const onWait = (message: string) => context.showOnStderr(`${message}\n`);
     let liveState: LiveState | undefined = await readSettled(session, context.signal, onWait);
     const nothingToDo = await findUntouchedRevision(session, liveState, revision, context.signal);

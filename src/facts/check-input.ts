@@ -11,9 +11,10 @@ import type { Path, Tree } from '../values/tree.ts';
 /** `unknown`: the user may not read namespaces. */
 export type NamespaceState = 'present' | 'absent' | 'terminating' | 'unknown';
 
-/** The default namespace of the kubeconfig context. */
+/** A namespace that helm would use without `-n`. */
 export interface ContextNamespace {
   readonly namespace: string;
+  readonly source: 'HELM_NAMESPACE' | 'your context';
   /** The user's command, changed to that namespace. */
   readonly command: string;
   /** Whether the user named no other namespace, so that the release may be looked for here. */
@@ -25,7 +26,7 @@ export function useContextNamespace({
   contextNamespace: own,
 }: Pick<CheckInput, 'contextNamespace'>): Pick<Problem, 'next'> {
   return own
-    ? { next: `The namespace of your context is ${own.namespace}. To use it: ${own.command}` }
+    ? { next: `The namespace of ${own.source} is ${own.namespace}. To use it: ${own.command}` }
     : {};
 }
 

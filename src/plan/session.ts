@@ -35,13 +35,15 @@ import {
   type Writes,
 } from '../cluster/writes.ts';
 import { type CommandContext, isAtTerminal } from '../command-context.ts';
-import type { Target } from '../release/target.ts';
+import type { ContextNamespace } from '../facts/check-input.ts';
+import { fileContexts, type Target } from '../release/target.ts';
 import type { ReleaseReader, ReleaseWriter } from '../release/types.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
+import { explainBadName } from '../values/target-names.ts';
 import { hidingLookups } from './cluster-render/recorded-lookups.ts';
 import { readTargetFlags } from './input/target-flags.ts';
-import { chooseNamespace } from './target/helm-namespace.ts';
 import { shortContextNames } from './target/short-context.ts';
+import { readFileContexts } from './values-file/folder-releases.ts';
 
 /** An open connection to one cluster, for one release. It only reads until the user consents. */
 export interface Session extends ReleaseReader {
@@ -52,6 +54,8 @@ export interface Session extends ReleaseReader {
    * rollback raises only this one, and an automatic uninstall omits the last, so one field would change those waits.
    */
   readonly timeoutSeconds: number | undefined;
+  /** The namespaces of HELM_NAMESPACE and of the context, unless they are the target's. */
+  readonly otherNamespaces: readonly ContextNamespace[];
   readonly helmVersion: HelmVersion;
   readonly loginOutput: LoginOutput;
   /** Opens the cluster for one change. Its requests wait for the API server; those of the session never do. */
@@ -103,11 +107,10 @@ export async function openSession(
     signal.throwIfAborted();
 
     const reader = { api, access, releases: openReleaseStorage(api, helmDependencies) };
+    const place = { ...printedTarget, server: access.server ?? 'unknown address', ...identity };
     const target: Target = {
-      ...printedTarget,
-      namespace: await chooseNamespace(context, reader, printedTarget),
-      server: access.server ?? 'unknown address',
-      ...identity,
+      ...place,
+      [fileContexts]: await readFileContexts(context, place),
       ...(isAtTerminal(context) && {
         [shortContext]: shortContextNames(contexts).get(contextName) ?? contextName,
         [countsNodes]: context.terminal.draws,
@@ -124,6 +127,7 @@ export async function openSession(
       cleanup,
       ...clock,
     };
+    const otherNamespaces = findOtherNamespaces(context, target, resolved.namespace);
     const hideLookups = hidingLookups(context, { ...reader, helm, target });
     const writerFor = (writes: Writes, patience?: Patience): ReleaseWriter => {
       const retrying = patience && withLoginTries(connection, patience, signal);
@@ -137,7 +141,7 @@ export async function openSession(
         ...writer,
         releases: hideLookups(writer.releases),
         historyLimit: historyLimitOf(helmEnv),
-        contextNamespace: otherNamespace(context, target, resolved.namespace),
+        contextNamespace: otherNamespaces[0],
       };
     };
     const withoutConsent = writerFor(forbiddenWrites);
@@ -146,6 +150,7 @@ export async function openSession(
       helmVersion: usableVersion(version),
       timeoutSeconds,
       target,
+      otherNamespaces,
       loginOutput,
       withConsent: () => writerFor(context.writes, new Patience({ ...clock, signal })),
       withoutConsent,
@@ -289,19 +294,23 @@ async function findAccess(context: CommandContext, earlier: readonly Problem[]) 
   return { targetFlags, helmPath: helm.path, kubectl: kubectl.path, resolved };
 }
 
-/** Returns the namespace of the kubeconfig context, if the command works in another one. */
-function otherNamespace(
+/** As in helm, HELM_NAMESPACE comes before the namespace of the context. */
+function findOtherNamespaces(
   { invocation }: CommandContext,
   target: Target,
-  namespace: string | undefined,
-): Session['contextNamespace'] {
-  if (namespace === undefined || namespace === target.namespace) return undefined;
-  return {
-    namespace,
-    command: suggestedCommand({ ...target, namespace }),
-    isLikely:
-      target.namespace === defaultNamespace && invocation.flags.text('namespace') === undefined,
-  };
+  ofContext: string | undefined,
+): ContextNamespace[] {
+  const isLikely =
+    target.namespace === defaultNamespace && invocation.flags.text('namespace') === undefined;
+  const sources = [
+    ['HELM_NAMESPACE', invocation.helmNamespace],
+    ['your context', ofContext],
+  ] as const;
+  return sources.flatMap(([source, namespace]) =>
+    !namespace || namespace === target.namespace || explainBadName('namespace', namespace)
+      ? []
+      : { namespace, source, command: suggestedCommand({ ...target, namespace }), isLikely },
+  );
 }
 
 function usableVersion(result: HelmResult<HelmVersion>): HelmVersion {

@@ -208,6 +208,7 @@ export async function planRollback(
     helmVersion: version.value,
     historyLimit: defaultLimit,
     timeoutSeconds: undefined,
+    otherNamespaces: [],
     loginOutput: new LoginOutput(),
     withConsent: () => deps,
     withoutConsent: deps,

@@ -10,7 +10,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 export interface HelmVariables {
   /** The flags that they stand for. */
   readonly followed: ReadonlyMap<string, string[]>;
-  /** HELM_NAMESPACE, if the releases in the cluster decide whether it counts. */
+  /** HELM_NAMESPACE, if it names another namespace than the default, and no flag names one. */
   readonly undecided?: string | undefined;
   /** HELM_KUBEAPISERVER, if the kubeconfig must lead to the same server. */
   readonly server?: string | undefined;
@@ -68,7 +68,10 @@ export function readHelmVariables(
   const isOther = namespace !== undefined && namespace !== defaultNamespace;
   if (namespace && command === 'list' && !given.has('all-namespaces'))
     notices.push(notUsed(variables.namespace, `-n ${namespace}`, 'this lists all namespaces'));
-  if (isOther && command === 'render') notices.push(helmNamespaceWarning(namespace));
+  if (isOther && command !== 'list' && !given.has('plan'))
+    notices.push(
+      `Warning: HELM_NAMESPACE does not change the default namespace, ${defaultNamespace}. To use it, add -n ${namespace}`,
+    );
   const undecided = isOther && connects && command !== 'list' ? namespace : undefined;
   const isGuarded = server && release && (command === 'uninstall' || command === 'rollback');
   return { followed: new Map(), undecided, ...(isGuarded && { server }), notices, problems: [] };
@@ -80,11 +83,6 @@ export function findOtherServer(forHelm: string | undefined, server = ''): Probl
     .map((text) => (text.includes('://') ? text : `https://${text}`))
     .map((url) => (URL.canParse(url) ? new URL(url).href.replace(/\/$/, '') : url));
   return one === other ? [] : [otherServer];
-}
-
-/** The warning for a command that does not follow HELM_NAMESPACE. */
-export function helmNamespaceWarning(namespace: string): string {
-  return notUsed(variables.namespace, `-n ${namespace}`, `the namespace is ${defaultNamespace}`);
 }
 
 function notUsed(variable: string, flags: string, why?: string): string {

@@ -24,7 +24,3 @@ export function notFoundError(target: CommandTarget, what: string): DeployError 
     next: `See where XERV is installed: ${ownCommand({ ...target, namespace: '', release: defaultRelease }, 'list', '-A')}`,
   });
 }
-
-export function contextNamespaceNotice(target: CommandTarget, namespace: string): string {
-  return `${namespace} is the namespace of your context. In namespace ${target.namespace} there is no release ${target.release}, or you may not read it.`;
-}

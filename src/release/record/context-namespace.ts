@@ -1,6 +1,5 @@
 import { checkPermissions } from '../../cluster/api/permissions.ts';
 import { withNotedChart } from '../../cluster/helm/storage/chart-note.ts';
-import { contextNamespaceNotice } from '../pods/read-errors.ts';
 import type { Target } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
 import {
@@ -11,7 +10,7 @@ import {
 } from './target-state.ts';
 
 /** The namespace of the context, if the user named none and so may mean that one. */
-export const fallbackNamespace = ({
+const fallbackNamespace = ({
   contextNamespace: own,
 }: Pick<ReleaseReader, 'contextNamespace'>): string | undefined =>
   own?.isLikely ? own.namespace : undefined;
@@ -40,7 +39,7 @@ export async function locateRelease(
   return there
     ? {
         ...locatedAt(there.target, there.state),
-        notice: contextNamespaceNotice(target, there.target.namespace),
+        notice: `${there.target.namespace} is the namespace of ${deps.contextNamespace?.source}. In namespace ${target.namespace} there is no release ${target.release}, or you may not read it.`,
       }
     : locatedAt(target, here.state);
 }

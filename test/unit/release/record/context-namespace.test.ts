@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { Manifest } from '../../../../src/cluster/objects/manifest.ts';
 import type { ReleaseHistory } from '../../../../src/cluster/types.ts';
+import type { ContextNamespace } from '../../../../src/facts/check-input.ts';
 import {
   needsContextNamespace,
   readInContextNamespace,
@@ -25,7 +26,12 @@ const forbidden: TargetState = {
   namespace: 'unknown',
   problems: [{ message: 'no' }],
 };
-const own = { namespace: 'team-a', command: 'status -n team-a', isLikely: true };
+const own: ContextNamespace = {
+  namespace: 'team-a',
+  source: 'your context',
+  command: 'status -n team-a',
+  isLikely: true,
+};
 
 describe('the namespace of the context', () => {
   const find = async (state: TargetState, contextNamespace = own) => {

@@ -1,0 +1,244 @@
+// Two releases share a cluster, a kubeconfig or a folder. No command takes one for the other.
+
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { type Lab, openLab } from '../../support/memory/lab.ts';
+
+const usual = 'xerv-values.yaml';
+const slow = { tags: ['slow'] };
+
+async function succeed(lab: Lab, line: string): Promise<string> {
+  const { code, text } = await lab.run(line);
+  expect(code, text).toBe(0);
+  return text;
+}
+
+async function refuse(lab: Lab, line: string): Promise<string> {
+  const { code, text, writes } = await lab.run(line);
+  expect({ code, writes }, text).toEqual({ code: 2, writes: [] });
+  return text;
+}
+
+/** Returns the arguments of the command that follows these words. */
+function commandAfter(words: string, text: string): string {
+  const line = text.split('\n').find((one) => one.includes(words));
+  expect(line, text).toContain(': create-xerv-deploy ');
+  return line?.replace(/^.*?: create-xerv-deploy /, '') ?? '';
+}
+
+async function editKubeconfig({ env }: Lab, from: string, to: string): Promise<void> {
+  const path = env.KUBECONFIG ?? '';
+  await writeFile(path, (await readFile(path, 'utf8')).replaceAll(from, to));
+}
+
+const useStaging = (lab: Lab) =>
+  editKubeconfig(lab, '"cluster":"memory"', '"namespace":"staging","cluster":"memory"');
+const read = ({ directory }: Lab, name: string) => readFile(join(directory, name), 'utf8');
+const namespacesOf = ({ api }: Lab) =>
+  api.objects.filter(({ kind }) => kind === 'Deployment').map(({ metadata }) => metadata.namespace);
+
+/** Staging's file is the usual one. Production's cluster is empty, and its context is `prod`. */
+async function openTwoClusters(flags = '') {
+  const staging = await openLab();
+  await succeed(staging, `install ${flags} --yes`);
+  const production = await openLab();
+  production.moveTo(staging.directory);
+  await editKubeconfig(production, '"current-context":"lab"', '"current-context":"prod"');
+  return { staging, production };
+}
+
+describe('without -n, a change does not guess', () => {
+  const openBoth = () => openLab('install', 'install -n staging');
+  const signs = {
+    'the context': useStaging,
+    'helm’s variable': async ({ env }: Lab) =>
+      void Object.assign(env, { HELM_NAMESPACE: 'staging' }),
+    'the folder': (lab: Lab) => succeed(lab, 'upgrade -n staging --memory 3Gi --yes'),
+  };
+
+  test.each(Object.entries(signs))('if %s points to another release', async (_, point) => {
+    const lab = await openBoth();
+    await point(lab);
+
+    const text = await refuse(lab, 'uninstall --confirm=xerv');
+
+    expect(text).not.toContain('--confirm');
+    await succeed(lab, `${commandAfter('For xerv in namespace staging', text)} --yes`);
+    expect(namespacesOf(lab)).toEqual(['xerv']);
+    await succeed(lab, `${commandAfter('For xerv in namespace xerv', text)} --yes`);
+    expect(namespacesOf(lab)).toEqual([]);
+  });
+
+  test.each([
+    'install --yes',
+    'upgrade --memory 3Gi --dry-run',
+    'plan',
+    'rollback --yes',
+    'restart --yes',
+    'hand-over --yes',
+  ])('in %s', async (line) => {
+    const lab = await openBoth();
+    await useStaging(lab);
+
+    expect(await refuse(lab, line)).toContain('The namespace of your context is staging.');
+  });
+
+  test('and the wizard asks', async () => {
+    const lab = await openBoth();
+    await useStaging(lab);
+
+    expect((await lab.wizard([])).last?.title).toBe('Which namespace?');
+  });
+
+  test('even if only the other release exists, which status then reads', slow, async () => {
+    const lab = await openLab('install -n staging');
+    lab.env.HELM_NAMESPACE = 'staging';
+
+    await refuse(lab, 'install --yes');
+    await refuse(lab, 'uninstall --ignore-not-found --yes');
+    expect(await succeed(lab, 'status')).toContain('staging is the namespace of HELM_NAMESPACE');
+  });
+
+  test('between a release and the volumes that another has left', async () => {
+    const lab = await openLab(
+      'install',
+      'install -n staging --persistence',
+      'uninstall -n staging',
+    );
+    await useStaging(lab);
+
+    await refuse(lab, 'uninstall --delete-data --confirm=xerv');
+    await succeed(lab, 'restart --yes');
+  });
+
+  test('between two clusters, if the folder has only the other one’s file', async () => {
+    const { production } = await openTwoClusters();
+    await succeed(production, 'install --values-out /dev/null --yes');
+
+    const text = await refuse(production, 'uninstall --delete-data --confirm=xerv');
+
+    expect(commandAfter('on lab:', text)).toBe('uninstall --delete-data --context lab -n xerv');
+    await succeed(production, 'upgrade --memory 3Gi --context prod --yes');
+    await succeed(production, 'upgrade --memory 4Gi --yes');
+  });
+
+  test('but a file with the release’s header names it, as in a CI job', async () => {
+    const lab = await openBoth();
+    await succeed(lab, 'upgrade --memory 3Gi --yes');
+    await useStaging(lab);
+
+    await succeed(lab, `install -f ${usual} --yes`);
+  });
+
+  test('and a second file does not outweigh the usual one', slow, async () => {
+    const lab = await openBoth();
+    await succeed(lab, 'upgrade --memory 3Gi --yes');
+    await succeed(lab, 'upgrade -n staging --memory 3Gi --yes');
+
+    await succeed(lab, 'restart --yes');
+  });
+
+  test('and a release that the user may not see does not count', async () => {
+    const lab = await openBoth();
+    await useStaging(lab);
+    lab.api.onRequest = (_, namespace) => (namespace === 'staging' ? 403 : undefined);
+
+    await succeed(lab, 'restart --yes');
+  });
+});
+
+describe('another release’s file', () => {
+  test('does not change a release, and the correction names its own file', async () => {
+    const { production } = await openTwoClusters();
+    const first = `install -f ${usual} --memory 3Gi --context prod --yes`;
+    await succeed(production, first);
+    await succeed(production, first);
+
+    const text = await refuse(production, `install -f ${usual} --context prod --confirm=xerv:data`);
+
+    expect(text).not.toMatch(/create-xerv-deploy .*xerv-values\.yaml/);
+    const correction = commandAfter('For xerv in namespace xerv on prod', text);
+    expect(correction).toContain('xerv-values-prod.yaml');
+    expect(await succeed(production, `${correction} --yes`)).not.toContain('The last deploy');
+  });
+
+  test('may correct a first install that has not run', async () => {
+    const { production } = await openTwoClusters();
+    const install = `install -f ${usual} --context prod --yes`;
+    const failed = await production.run(`${install} --image registry.example/unpullable:1`);
+    expect(failed.code).toBe(4);
+
+    await succeed(production, install);
+  });
+
+  test('gives a new release no host, unless the user names it', async () => {
+    const { production } = await openTwoClusters('--ingress-host a.example.test --require-api-key');
+
+    const text = await refuse(production, `install -f ${usual} --context prod --yes`);
+
+    await succeed(
+      production,
+      commandAfter('Name the host', text).replace('HOST', 'a.example.test'),
+    );
+  });
+
+  test('restores its host on a new cluster of the same name', async () => {
+    const { production } = await openTwoClusters('--ingress-host a.example.test --require-api-key');
+    const restore = `install -f ${usual} --context lab --yes`;
+
+    expect(await succeed(production, restore)).toContain('The host a.example.test comes from');
+    await succeed(production, restore);
+  });
+
+  test('gives a new release no server', async () => {
+    const { production } = await openTwoClusters(
+      '--backend redis --redis-url redis://a.example.test',
+    );
+
+    const text = await refuse(production, `install -f ${usual} --context prod --yes`);
+
+    const url = 'redis://b.example.test';
+    await succeed(production, commandAfter('Name the server', text).replace('URL', url));
+  });
+
+  test('may name a Service, which is another one on another cluster', slow, async () => {
+    const flags = '--backend redis --redis-url redis://redis.data.svc --skip-check XV-203=later';
+    const { production } = await openTwoClusters(flags);
+
+    await succeed(production, `install -f ${usual} --skip-check XV-203=later --context prod --yes`);
+  });
+});
+
+describe('one release has one file', () => {
+  test('whatever a colleague calls the context', async () => {
+    const { staging, production } = await openTwoClusters();
+    await succeed(production, 'install --yes');
+    await editKubeconfig(production, '"prod"', '"eu"');
+
+    await succeed(production, 'upgrade --memory 3Gi --yes');
+
+    expect(await readdir(staging.directory)).toEqual(['xerv-values-prod.yaml', usual]);
+    expect(await read(staging, 'xerv-values-prod.yaml')).toContain('3Gi');
+  });
+
+  test('and its header reveals production', async () => {
+    const lab = await openLab();
+    await succeed(lab, 'install --context prod --yes');
+
+    const declined = await lab.run('upgrade --memory 3Gi', ['y']);
+    expect(declined.asked).toContain('type the context of its values file (prod)');
+    expect(declined.writes).toEqual([]);
+    expect((await lab.run('upgrade --memory 3Gi', ['prod'])).code).toBe(0);
+  });
+
+  test('which the wizard’s list repeats', async () => {
+    const lab = await openLab();
+    await succeed(lab, 'install -n staging --yes');
+    await succeed(lab, 'install -n xerv --context prod --yes');
+
+    const { last } = await lab.wizard([]);
+
+    expect(last?.options?.map(({ label }) => label)).toContain('xerv in namespace xerv on prod');
+  });
+});

@@ -70,34 +70,33 @@ describeCluster("helm's lines", (shared) => {
     const shop = { HELM_NAMESPACE: 'shop' };
     const installed = await run('install own xerv/xerv --yes', 0, shop);
     const found = await run('status own', 0, shop);
-    for (const { stdout, stderr } of [installed, found]) {
-      expect(stdout).toContain('namespace shop');
-      expect(stderr).not.toContain('HELM_NAMESPACE');
-    }
+    for (const { stdout } of [installed, found]) expect(stdout).toContain('namespace shop');
+    expect(installed.stderr).not.toContain('HELM_NAMESPACE');
+    expect(found.stderr).toContain('shop is the namespace of HELM_NAMESPACE');
     const openWizard = () => runWizard(place, ['--release', 'own'], { env: shop });
     const following = openWizard();
+    await following.on(/Which namespace\?/, 'enter');
     await following.on(/namespace shop[\s\S]*own runs XERV/);
     await following.quit();
     await following.exit;
 
-    const kept = await run('install --release own --yes', 0, { HELM_NAMESPACE: 'other' });
-    expect(kept.stdout).toContain('namespace xerv');
-    expect(kept.stderr).toMatch(/HELM_NAMESPACE is not used.* -n other/);
+    // The folder's values file is that of the first install.
+    const guess = await run('install --release own --yes', 2, { HELM_NAMESPACE: 'other' });
+    expect(guess.stderr).toMatch(/HELM_NAMESPACE does not change.* -n other/);
+    await run('install --release own -n xerv --yes');
     expect((await run('status own', 0, shop)).stderr).toMatch(/HELM_NAMESPACE .* -n shop/);
     await run('plan own -n xerv --out plan.json');
     expect((await run('install --plan plan.json --yes', 0, shop)).stderr).toContain(
       'HELM_NAMESPACE',
     );
-    const asking = openWizard();
-    await asking.on(/Which namespace\?[\s\S]*HELM_NAMESPACE/, 'enter');
-    // The folder's values file is that of the first install.
-    await asking.on(/∙ namespace xerv ∙[\s\S]*Which release do you mean\?/, 'escape');
-    await asking.exit;
 
     const refused = await run('uninstall own --yes', 2, shop);
-    const [, chosen = ''] = /In xerv: create-xerv-deploy (.*)/.exec(refused.stderr) ?? [];
+    const [, chosen = ''] =
+      /For own in namespace xerv on .*?: create-xerv-deploy (.*)/.exec(refused.stderr) ?? [];
     await run(chosen, 2, shop);
     await run(`${chosen} --yes`, 0, shop);
-    expect((await run('delete own --yes', 0, shop)).stdout).toMatch(/removed.* in namespace shop/);
+    expect((await run('delete own -n shop --yes', 0, shop)).stdout).toMatch(
+      /removed.* in namespace shop/,
+    );
   });
 });

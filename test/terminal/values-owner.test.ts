@@ -5,7 +5,7 @@ import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { newPlace, runWizard } from '../support/wizard.ts';
 
 describeCluster('a values file of another release', (cluster) => {
-  it('may start a new release, after a warning or the wizard’s question', async () => {
+  it('may start a new release, after a note or the wizard’s question', async () => {
     const { env, directory, run } = await newPlace(cluster);
     const team = await makeNamespace(cluster);
     // With the line ends of a checkout on Windows.
@@ -17,7 +17,7 @@ describeCluster('a values file of another release', (cluster) => {
 
     const tried = await run(['install', '-f', 'team.yaml', ...args, '--dry-run'], { env: unnamed });
     expect(tried.code).toBe(0);
-    expect(tried.stderr).toContain(`another release: flows in namespace ${team}`);
+    expect(tried.stdout).toContain(`still names flows in namespace ${team}`);
 
     const wizard = runWizard({ env: unnamed, directory }, args, { columns: 140 });
     await wizard.on(/How do you want to run XERV\?/, ...Array(6).fill('down'), 'enter');

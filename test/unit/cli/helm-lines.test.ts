@@ -235,7 +235,7 @@ describe("helm's variables", () => {
   });
 
   test.each<[string, Variables, RegExp]>([
-    ['render', shop, /HELM_NAMESPACE is not used.* -n shop$/],
+    ['render', shop, /HELM_NAMESPACE does not change.* -n shop$/],
     ['ls', shop, /HELM_NAMESPACE is not used.* -n shop$/],
     ['status', { HELM_KUBEASUSER: 'ci' }, /HELM_KUBEASUSER is not used.* --as ci$/],
     ['status', { HELM_KUBETOKEN: 'hunter2' }, /^Warning: HELM_KUBETOKEN is not used[^2]*$/],

@@ -70,15 +70,18 @@ describe('a values file', () => {
   test.each<{ of: keyof typeof edits; flags: string; advises?: string }>([
     { of: 'this release', flags: '' },
     { of: 'another release', flags: '-n xerv --context lab', advises: '--release two' },
-    { of: 'another release', flags: '', advises: '--release xerv' },
-    { of: 'another release', flags: '--release xerv' },
+    { of: 'another release', flags: '--release xerv', advises: 'a copy without the header' },
     { of: 'another namespace', flags: '--release xerv', advises: '--context lab -n team' },
-    { of: 'another namespace', flags: '-n xerv' },
+    { of: 'another namespace', flags: '-n xerv', advises: 'a copy without the header' },
     { of: 'another cluster', flags: '-n xerv', advises: '--context prod' },
     { of: 'another cluster', flags: '--kubeconfig FILE', advises: '--context prod' },
-    { of: 'another cluster', flags: '--context lab' },
+    { of: 'another cluster', flags: '--context lab', advises: 'a copy without the header' },
     { of: 'a cluster of the same name', flags: '', advises: '--kubeconfig' },
-    { of: 'a cluster of the same name', flags: '--kubeconfig FILE' },
+    {
+      of: 'a cluster of the same name',
+      flags: '--kubeconfig FILE',
+      advises: 'a copy without the header',
+    },
   ])('of $of with $flags is refused in favour of $advises', async ({ of, flags, advises }) => {
     const lab = await openWithFile(of);
     const result = await lab.run(`${install} ${flags.replace('FILE', lab.env.KUBECONFIG ?? '')}`);
@@ -100,15 +103,15 @@ describe('a values file', () => {
     { of: 'another cluster', uninstallWarns: true },
     { of: 'a cluster of the same name', uninstallWarns: false },
   ] as const)(
-    'of $of gets a warning where it overwrites nothing',
+    'of $of does not stop an uninstall that names its namespace, nor a new install',
     async ({ of, uninstallWarns }) => {
       const { run } = await openWithFile(of);
-      expect((await run('uninstall --yes')).stderr.includes('another release')).toBe(
+      expect((await run('uninstall -n xerv --yes')).stderr.includes('another release')).toBe(
         uninstallWarns,
       );
       expect(await run(install)).toMatchObject({
         code: 0,
-        stderr: expect.stringContaining('another release'),
+        stdout: expect.stringContaining('xerv-values.yaml belongs to'),
       });
     },
   );

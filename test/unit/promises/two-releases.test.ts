@@ -35,8 +35,23 @@ async function editKubeconfig({ env }: Lab, from: string, to: string): Promise<v
 const useStaging = (lab: Lab) =>
   editKubeconfig(lab, '"cluster":"memory"', '"namespace":"staging","cluster":"memory"');
 const read = ({ directory }: Lab, name: string) => readFile(join(directory, name), 'utf8');
-const namespacesOf = ({ api }: Lab) =>
-  api.objects.filter(({ kind }) => kind === 'Deployment').map(({ metadata }) => metadata.namespace);
+
+/** A lab holds one release of each name, so a second lab answers for the namespace `staging`. */
+async function addStaging({ api }: Lab, ...history: readonly string[]): Promise<void> {
+  const staging = (await openLab(...history)).api;
+  const send = api.send.bind(api);
+  api.send = (request) => {
+    const path = request.path.replace('/namespaces/staging', '/namespaces/xerv');
+    return path === request.path ? send(request) : staging.send({ ...request, path });
+  };
+  staging.onRequest = (request) => api.onRequest(request, 'staging');
+}
+
+async function openBoth(...ofStaging: readonly string[]): Promise<Lab> {
+  const lab = await openLab('install');
+  await addStaging(lab, ...(ofStaging.length > 0 ? ofStaging : ['install']));
+  return lab;
+}
 
 /** Staging's file is the usual one. Production's cluster is empty, and its context is `prod`. */
 async function openTwoClusters(flags = '') {
@@ -49,12 +64,15 @@ async function openTwoClusters(flags = '') {
 }
 
 describe('without -n, a change does not guess', () => {
-  const openBoth = () => openLab('install', 'install -n staging');
   const signs = {
     'the context': useStaging,
     'helm’s variable': async ({ env }: Lab) =>
       void Object.assign(env, { HELM_NAMESPACE: 'staging' }),
-    'the folder': (lab: Lab) => succeed(lab, 'upgrade -n staging --memory 3Gi --yes'),
+    'the folder': async (lab: Lab) => {
+      await succeed(lab, 'upgrade --memory 3Gi --yes');
+      const text = (await read(lab, usual)).replace('namespace: xerv', 'namespace: staging');
+      await writeFile(join(lab.directory, usual), text);
+    },
   };
 
   test.each(Object.entries(signs))('if %s points to another release', async (_, point) => {
@@ -64,10 +82,11 @@ describe('without -n, a change does not guess', () => {
     const text = await refuse(lab, 'uninstall --confirm=xerv');
 
     expect(text).not.toContain('--confirm');
-    await succeed(lab, `${commandAfter('For xerv in namespace staging', text)} --yes`);
-    expect(namespacesOf(lab)).toEqual(['xerv']);
-    await succeed(lab, `${commandAfter('For xerv in namespace xerv', text)} --yes`);
-    expect(namespacesOf(lab)).toEqual([]);
+    expect(commandAfter('namespace staging on lab:', text)).toBe(
+      'uninstall --context lab -n staging',
+    );
+    await succeed(lab, `${commandAfter('namespace xerv on lab:', text)} --yes`);
+    expect(lab.api.names('Deployment')).toEqual([]);
   });
 
   test.each([
@@ -91,21 +110,28 @@ describe('without -n, a change does not guess', () => {
     expect((await lab.wizard([])).last?.title).toBe('Which namespace?');
   });
 
-  test('even if only the other release exists, which status then reads', slow, async () => {
-    const lab = await openLab('install -n staging');
-    lab.env.HELM_NAMESPACE = 'staging';
+  test('even if only the other release exists', async () => {
+    const lab = await openLab();
+    await succeed(lab, 'install --release shop --yes');
 
     await refuse(lab, 'install --yes');
-    await refuse(lab, 'uninstall --ignore-not-found --yes');
-    expect(await succeed(lab, 'status')).toContain('staging is the namespace of HELM_NAMESPACE');
+    const text = await refuse(lab, 'uninstall --ignore-not-found --yes');
+
+    await succeed(lab, `${commandAfter('For shop', text)} --yes`);
+    expect(lab.api.names('Deployment')).toEqual([]);
+    await succeed(lab, 'install --yes');
+  });
+
+  test('or if the cluster cannot say what is installed', async () => {
+    const lab = await openBoth('install', 'uninstall');
+    await useStaging(lab);
+    lab.api.onRequest = (_, namespace) => (namespace === 'staging' ? 500 : undefined);
+
+    expect(await lab.run('restart --yes')).toMatchObject({ code: 3, writes: [] });
   });
 
   test('between a release and the volumes that another has left', async () => {
-    const lab = await openLab(
-      'install',
-      'install -n staging --persistence',
-      'uninstall -n staging',
-    );
+    const lab = await openBoth('install --persistence', 'uninstall');
     await useStaging(lab);
 
     await refuse(lab, 'uninstall --delete-data --confirm=xerv');
@@ -134,7 +160,7 @@ describe('without -n, a change does not guess', () => {
   test('and a second file does not outweigh the usual one', slow, async () => {
     const lab = await openBoth();
     await succeed(lab, 'upgrade --memory 3Gi --yes');
-    await succeed(lab, 'upgrade -n staging --memory 3Gi --yes');
+    await succeed(lab, 'install --release two --yes');
 
     await succeed(lab, 'restart --yes');
   });
@@ -161,6 +187,15 @@ describe('another release’s file', () => {
     const correction = commandAfter('For xerv in namespace xerv on prod', text);
     expect(correction).toContain('xerv-values-prod.yaml');
     expect(await succeed(production, `${correction} --yes`)).not.toContain('The last deploy');
+  });
+
+  test('is the only mistake that the command names, since the others follow from it', async () => {
+    const { production } = await openTwoClusters('--log-level warn');
+    await succeed(production, 'install --memory 3Gi --yes');
+
+    expect(await refuse(production, `plan -f ${usual} --context prod`)).not.toContain(
+      '--reset-values',
+    );
   });
 
   test('may correct a first install that has not run', async () => {
@@ -203,10 +238,10 @@ describe('another release’s file', () => {
   });
 
   test('may name a Service, which is another one on another cluster', slow, async () => {
-    const flags = '--backend redis --redis-url redis://redis.data.svc --skip-check XV-203=later';
+    const flags = '--backend redis --redis-url redis://redis.data.svc --skip-check XV-201=later';
     const { production } = await openTwoClusters(flags);
 
-    await succeed(production, `install -f ${usual} --skip-check XV-203=later --context prod --yes`);
+    await succeed(production, `install -f ${usual} --skip-check XV-201=later --context prod --yes`);
   });
 });
 
@@ -218,7 +253,7 @@ describe('one release has one file', () => {
 
     await succeed(production, 'upgrade --memory 3Gi --yes');
 
-    expect(await readdir(staging.directory)).toEqual(['xerv-values-prod.yaml', usual]);
+    expect(await readdir(staging.directory)).toEqual(['home', 'xerv-values-prod.yaml', usual]);
     expect(await read(staging, 'xerv-values-prod.yaml')).toContain('3Gi');
   });
 
@@ -234,7 +269,7 @@ describe('one release has one file', () => {
 
   test('which the wizard’s list repeats', async () => {
     const lab = await openLab();
-    await succeed(lab, 'install -n staging --yes');
+    await succeed(lab, 'install --release two --yes');
     await succeed(lab, 'install -n xerv --context prod --yes');
 
     const { last } = await lab.wizard([]);

@@ -146,17 +146,6 @@ test.each(situations)('plan has every warning of a dry run: $name', async (situa
   );
 });
 
-test('the JSON of plan warns of another release’s file, and standard error does so once', async () => {
-  const { run } = await openLab();
-  await run('install --release shop --yes');
-  const warning = 'holds the values of another release';
-
-  const { stdout, stderr } = await run('plan -f xerv-values.yaml -o json');
-
-  expect(JSON.parse(stdout).warnings).toContainEqual(expect.stringContaining(warning));
-  expect(stderr.split(warning)).toHaveLength(2);
-});
-
 test.each(['plan', 'plan --reset-values', 'plan --reuse-values --memory 2Gi'])(
   '%s has no warning for a healthy release',
   async (line) => {

@@ -50,7 +50,7 @@ const commands: Record<string, string> = {
 
 /** All that a command can say about the file's owner. A group holds the file that the text names. */
 const warnings: Record<string, RegExp> = {
-  refuses: /This command would overwrite/,
+  refuses: /It must not change/,
   'mix-up': /Warning: .* This command is for/,
   'not yours': /holds the values of another .*\n.*--values-out/,
   taken: /the usual file is taken|holds the values of another .* This release’s values go to/,
@@ -94,7 +94,7 @@ previous | usual   | nothing   | plan -f here    |                    |         
 previous | usual   | nothing   | fix -f here     | usual, usual.1     |                                | 0
 previous | usual   | same      | install         | usual, usual.1     |                                | 0
 previous | usual   | same      | upgrade         | usual, usual.1     |                                | 0
-previous | usual   | same      | install -f      |                    | refuses                        | 2
+previous | usual   | same      | install -f      |                    | takes over                     | 0
 previous | usual   | same      | install -f here |                    | takes over                     | 0
 previous | usual   | same      | change -f here  | usual, usual.1     | takes over                     | 0
 previous | usual   | same      | merge -f here   |                    | takes over                     | 0
@@ -121,38 +121,38 @@ previous | below   | other     | install -f here | usual              | goes to 
 previous | below   | other     | fix -f here     |                    | not yours                      | 2
 
 namesake | usual   | nothing   | install         | second             | taken                          | 0
-namesake | usual   | nothing   | install -f      | second             | mix-up, taken, goes to second  | 0
+namesake | usual   | nothing   | install -f      | second             | taken, goes to second          | 0
 namesake | usual   | nothing   | plan -f here    |                    | goes to second                 | 0
 namesake | usual   | other     | upgrade         | second             | taken                          | 0
 namesake | usual   | other     | install -f      |                    | refuses                        | 2
-namesake | usual   | other     | install -f here | second             | taken, goes to second          | 0
+namesake | usual   | other     | install -f here |                    | refuses                        | 2
 namesake | usual   | other     | fix -f here     | second             |                                | 0
 namesake | usual   | other     | status          |                    |                                | 0
-namesake | renamed | nothing   | install -f      | usual              | mix-up, old header             | 0
-namesake | renamed | other     | install -f here | usual              | old header                     | 0
+namesake | renamed | nothing   | install -f      | usual              | old header                     | 0
+namesake | renamed | other     | install -f here |                    | refuses                        | 2
 namesake | renamed | other     | fix -f here     |                    | not yours                      | 2
 
 cluster  | usual   | nothing   | install         | second             | taken                          | 0
-cluster  | usual   | nothing   | install -f      | second             | mix-up, taken, goes to second  | 0
+cluster  | usual   | nothing   | install -f      | second             | taken, goes to second          | 0
 cluster  | usual   | nothing   | plan -f here    |                    | goes to second                 | 0
 cluster  | usual   | other     | upgrade         | second             | taken                          | 0
 cluster  | usual   | other     | install -f      |                    | refuses                        | 2
-cluster  | usual   | other     | install -f here | second             | taken, goes to second          | 0
+cluster  | usual   | other     | install -f here |                    | refuses                        | 2
 cluster  | usual   | other     | fix -f here     | second             |                                | 0
 cluster  | usual   | other     | status          |                    |                                | 0
-cluster  | renamed | nothing   | install -f      | usual              | mix-up, old header             | 0
-cluster  | renamed | other     | install -f here | usual              | old header                     | 0
+cluster  | renamed | nothing   | install -f      | usual              | old header                     | 0
+cluster  | renamed | other     | install -f here |                    | refuses                        | 2
 cluster  | renamed | other     | fix -f here     |                    | not yours                      | 2
 
 release  | usual   | nothing   | install         | second             | taken                          | 0
-release  | usual   | nothing   | install -f      | second             | mix-up, taken, goes to second  | 0
-release  | usual   | nothing   | plan -f here    |                    | mix-up, goes to second         | 0
+release  | usual   | nothing   | install -f      | second             | taken, goes to second          | 0
+release  | usual   | nothing   | plan -f here    |                    | goes to second                 | 0
 release  | usual   | other     | upgrade         | second             | taken                          | 0
 release  | usual   | other     | install -f      |                    | refuses                        | 2
 release  | usual   | other     | install -f here |                    | refuses                        | 2
 release  | usual   | other     | fix -f here     | second             | mix-up                         | 0
 release  | usual   | other     | status          |                    | mix-up                         | 0
-release  | renamed | nothing   | install -f      | usual              | mix-up, old header             | 0
+release  | renamed | nothing   | install -f      | usual              | old header                     | 0
 release  | renamed | other     | install -f here |                    | refuses                        | 2
 release  | renamed | other     | fix -f here     |                    | mix-up, not yours              | 2
 `;

@@ -38,5 +38,11 @@ describeCluster('a user whose only namespace is in the context', (cluster) => {
     expect(status.stdout).toMatch(
       / in namespace team-a on [\s\S]*team-a is the namespace of your context/,
     );
+
+    // A change does not guess, and its printed command reaches the release.
+    const guess = await run(['uninstall', ...release, '--yes'], { env: unnamed });
+    expect(guess.code, guess.stderr).toBe(2);
+    const printed = /create-xerv-deploy (.*-n team-a --release \S+)/.exec(guess.stderr)?.[1] ?? '';
+    expect((await run([...printed.split(' '), '--yes'], { env: unnamed })).code).toBe(0);
   });
 });

@@ -101,7 +101,7 @@ test('an uninstall that keeps data saves the values, and the wizard reinstalls w
 describe('a values file of another release', () => {
   const target = '--context lab -n xerv';
 
-  test('changes a running release only if the command names it', async () => {
+  test('changes no running release', async () => {
     const { lab, file, read } = await install();
     const own = await read();
     await writeFile(
@@ -112,9 +112,9 @@ describe('a values file of another release', () => {
     const stderr = expect.stringContaining(
       'flows.yaml holds the values of another release: flows in namespace xerv',
     );
-    for (const line of ['upgrade --confirm=xerv', 'plan --out plan.json'])
-      expect(await lab.run(`${line} ${given}`)).toMatchObject({ code: 2, stderr, writes: [] });
-    for (const line of ['plan', 'check', 'render'])
+    for (const line of ['upgrade --confirm=xerv', 'plan', 'plan --out plan.json'])
+      expect(await lab.run(`${line} ${given}`)).toMatchObject({ code: 2, writes: [] });
+    for (const line of ['check', 'render'])
       expect(await lab.run(`${line} ${given}`)).toMatchObject({ code: 0, stderr });
     expect((await lab.wizard(['enter'], `${given} ${target}`)).last?.title).toContain(
       'Install flows on',

@@ -70,6 +70,17 @@ test('a command, plan and the wizard name the patched field, and no other', asyn
   }
 });
 
+test('--yes drops no patch, but upgrades a release without one', async () => {
+  const line = 'upgrade --memory 2Gi --yes';
+  expect((await (await open()).run(line)).code).toBe(0);
+
+  const { run } = await open(addAlias);
+  const refused = await run(line);
+  expect(refused).toMatchObject({ code: 2, writes: [] });
+  expect(refused.stderr).toContain('--confirm=xerv:patches');
+  expect((await run(`${line} --confirm=xerv:patches`)).code).toBe(0);
+});
+
 test.for<[string, Patch, string]>([
   [
     'a removed field',
@@ -144,7 +155,7 @@ test('an API that the cluster has gained gets no blame', async () => {
 
 test('a revision of ours costs no render, unless it restores an earlier manifest', async () => {
   const lab = await open(addAlias);
-  await review(lab, 'upgrade --log-level warn --yes');
+  await review(lab, 'upgrade --log-level warn --confirm=xerv:patches');
   const renders = vi.spyOn(render, 'renderValues');
   const limits = () => renders.mock.calls.map(([, values]) => JSON.stringify(values.resources));
   expect(await review(lab)).toContain(allClear);
@@ -202,6 +213,6 @@ test('the defaults of another chart get no blame', async () => {
 test('the other tool’s revision does not become ours if helm fails before it makes a new one', async () => {
   const lab = await open(addAlias);
   lab.api.refuse(/^helm upgrade/);
-  expect((await lab.run('upgrade --log-level warn --yes')).code).toBe(4);
+  expect((await lab.run('upgrade --log-level warn --confirm=xerv:patches')).code).toBe(4);
   expect(await review(lab)).toContain(lostAlias);
 });

@@ -4,6 +4,7 @@ import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { root } from '../../../scripts/setup.mjs';
+import { expectDanger } from '../../support/memory/dangers.ts';
 import { editRecord } from '../../support/memory/helm.ts';
 import { openLab, unpullable } from '../../support/memory/lab.ts';
 
@@ -62,8 +63,9 @@ test('a run that changes nothing replaces no chart', async () => {
 });
 
 test('a rollback takes over the note of its destination', async () => {
-  const { run, review } = await installFork();
-  await run('upgrade --yes');
+  const lab = await installFork();
+  const { run, review } = lab;
+  await expectDanger(lab, 'upgrade', 'xerv:patches');
   expect(await review()).not.toContain(warning);
   await run('rollback 1 --yes');
   expect(await review()).toContain(warning);
@@ -73,16 +75,16 @@ test('a rollback takes over the note of its destination', async () => {
 
 test('an automatic rollback brings the note back', async () => {
   const { run, review } = await installFork();
-  await run(`upgrade ${unpullable} --atomic --yes`);
+  await run(`upgrade ${unpullable} --atomic --confirm=xerv:patches`);
   expect(await review()).toContain(warning);
 });
 
 test('the deployed revision keeps its note behind a failed one', async () => {
   const { api, run, review } = await installFork();
-  await run('upgrade --yes');
+  await run('upgrade --confirm=xerv:patches');
   editRecord(api, 1, ({ info }) => Object.assign(info, { status: 'deployed' }));
   editRecord(api, 2, ({ info }) => Object.assign(info, { status: 'failed' }));
-  await run('upgrade --log-level warn --yes');
+  await run('upgrade --log-level warn --confirm=xerv:patches');
   await run('rollback 1 --yes');
   expect(await review()).toContain(warning);
 });

@@ -1,3 +1,4 @@
+import { paths } from '../../cluster/api/paths.ts';
 import {
   allWorkloadsOf,
   type ManifestObject,
@@ -11,6 +12,13 @@ export interface NeededObject {
   readonly name: string;
   readonly keys: ReadonlySet<string>;
 }
+
+export const collections = {
+  Secret: paths.secrets,
+  ConfigMap: paths.configMaps,
+  ServiceAccount: paths.serviceAccounts,
+  PersistentVolumeClaim: paths.claims,
+} as const;
 
 /** The common shape of all references to Secrets and ConfigMaps. */
 interface Reference {

@@ -111,10 +111,3 @@ function gainsSuffix(older: ReleaseVersion, newer: ReleaseVersion): boolean {
 function undescribed(version: string): UpgradeNote {
   return { of: 'server', version, note: `This chart has no notes on XERV ${version}.` };
 }
-
-/** XERV's version from the image tag; undefined if the tag is not a full version. */
-export function serverVersion({ objects }: Pick<ReleaseVersion, 'objects'>): string | undefined {
-  const version = versionIn(objects);
-  // A tag such as 0.2 moves, so it is neither older nor newer than 0.2.1.
-  return version && /^v?\d+\.\d+\.\d+/.test(version) ? version : undefined;
-}

@@ -1,7 +1,13 @@
-import { type ManifestObject, workloadsOf } from '../cluster/objects/manifest.ts';
+import { newestXerv } from '../base/versions.ts';
+import {
+  type ManifestObject,
+  type ManifestWorkload,
+  workloadsOf,
+} from '../cluster/objects/manifest.ts';
 import type { Pod } from '../cluster/objects/objects.ts';
 import { isCanary, xervContainerOf } from '../cluster/objects/xerv-workloads.ts';
 import { imageVersion } from '../values/image-name.ts';
+import { isPodOf } from './pods/running-pods.ts';
 import { isPodReady, type Snapshot, xervWorkloads } from './rollout/snapshot.ts';
 
 export function versionInPod(spec: Pod['spec'] | undefined): string | undefined {
@@ -27,4 +33,18 @@ export function runningVersion(snapshot: Snapshot): string | undefined {
   const count = (version: string | undefined) => ready.filter((one) => one === version).length;
   const [mostCommon] = ready.toSorted((one, other) => count(other) - count(one));
   return mostCommon ?? versionInPod(stable?.live?.spec.template?.spec);
+}
+
+/**
+ * The version that has last used the data: the newest among the workload's ready pods.
+ * @param ran the objects of the last revision that ran. They decide if no pod is ready.
+ */
+export function versionThatRan(
+  workload: ManifestWorkload | undefined,
+  pods: readonly Pod[],
+  ran: readonly ManifestObject[],
+): string | undefined {
+  const ready = pods.filter((pod) => workload && isPodOf(pod, workload) && isPodReady(pod));
+  const versions = ready.map(({ spec }) => versionInPod(spec));
+  return newestXerv(versions) ?? versions[0] ?? versionIn(ran);
 }

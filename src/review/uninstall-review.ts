@@ -20,7 +20,7 @@ import { hookLines } from './rows.ts';
 
 /** The review of an uninstall: what it removes and what it keeps. */
 export function uninstallLines(plan: UninstallPlan, deletesData: boolean): readonly Line[] {
-  const { target, claims, ownPipelines } = plan;
+  const { target, claims, ownPipelines, versionNote } = plan;
   const erased = findErased(plan, deletesData);
   const others = claims.filter((claim) => !erased.includes(claim));
   const { staying } = sortHolders(plan, deletesData);
@@ -33,7 +33,12 @@ export function uninstallLines(plan: UninstallPlan, deletesData: boolean): reado
       'Keeps',
       staying.map((holder) => describeHolder(holder, target.namespace)),
     ),
-    ...labelled('Volumes', describeFates(others, deletesData ? ownClaims(plan) : [])),
+    ...labelled('Volumes', [
+      ...describeFates(others, deletesData ? ownClaims(plan) : []),
+      ...(versionNote && !deletesData
+        ? [`annotated with XERV's version, ${versionNote.version}`]
+        : []),
+    ]),
     ...labelled(
       'Pipeline',
       ownPipelines.map(({ name }) => `${name} is ${pipelineFate}`),

@@ -14,7 +14,9 @@ describeCluster('create-xerv-deploy rollback', (cluster) => {
     const volume = async () =>
       (await kubectl('get', 'pvc', '-o', 'jsonpath={.items[*].metadata.uid}')).stdout;
     const before = await volume();
-    expect(await run(['upgrade', '--no-persistence', '--yes'])).toMatchObject({ code: 0 });
+    expect(await run(['upgrade', '--no-persistence', '--confirm=xerv:data'])).toMatchObject({
+      code: 0,
+    });
 
     const done = await run(['rollback', '--yes']);
     expect(done, done.stdout + done.stderr).toMatchObject({ code: 0 });

@@ -45,6 +45,10 @@ export interface UninstallPlan {
   readonly namedClaims?: readonly string[];
   /** Every PVC of the release, and what happens to it. */
   readonly claims: readonly ReleaseClaim[];
+  /** The version of XERV to note on these PVCs if the data stays. */
+  readonly versionNote?:
+    | { readonly version: string; readonly claims: readonly string[] }
+    | undefined;
   /** Secrets that this program created for the release. The uninstall deletes them. */
   readonly secrets: readonly string[];
   /** The Secrets' reservations at the review. The uninstall ignores them, since a killed command leaves some. */

@@ -1,5 +1,4 @@
 import { bundledChartVersion } from '../../base/bundled-chart.ts';
-import { backupGuide } from '../../base/repository.ts';
 import { isInRange, isNewer, oldestKubernetes } from '../../base/versions.ts';
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import { chartLabel } from '../../cluster/objects/xerv-workloads.ts';
@@ -18,15 +17,14 @@ const labelledVersion = ({ current }: CheckInput): string | undefined =>
     '',
   );
 
-/** An old copy of this program must not downgrade a release without asking. A rollback uses this id, too. */
+/** An old copy of this program must not downgrade a release without asking. */
 export const chartVersionCheck: Check = {
   id: 'XV-904',
   category: 'release',
-  title: 'You do not downgrade the chart or roll back to an older XERV',
-  why: 'An older XERV may not read the data that a newer one has written. A rollback can lead to an older XERV, and so can an upgrade with an older chart. Your copy of this program may be old if you have pinned its version, or installed it globally or in a project.',
-  fix: `For an upgrade, use the newest version of this program, or name your fork with --chart. Before a rollback, back up the volumes. ${backupGuide}`,
-  reads:
-    "the chart version in helm's release record; in a rollback, the XERV versions of both revisions",
+  title: 'You do not downgrade the chart',
+  why: 'An older chart may lack settings that your release uses, and may bring an older XERV. Your copy of this program may be old if you have pinned its version, or installed it globally or in a project.',
+  fix: 'Use the newest version of this program, or name your fork with --chart.',
+  reads: "the chart version in helm's release record",
   danger: { name: 'downgrade' },
   applies: (input) => input.action !== 'install' || labelledVersion(input) !== undefined,
   run: async (input, cluster) => {

@@ -1,12 +1,13 @@
 import { opensWizard } from '../../cli/opens-wizard.ts';
 import type { CommandContext } from '../../command-context.ts';
+import { notedVersion } from '../../release/preview.ts';
 import type { ReleaseClaim } from '../../release/volumes/claims.ts';
 import { originOf } from '../../values/layers.ts';
 import { getNode } from '../../values/tree.ts';
 import { hasSavedFile } from '../values-file/kept-values.ts';
 import type { Planned } from './planned.ts';
 
-/** Warns of guesses on kept data: only the values that the uninstall saved say what ran there. */
+/** Warns of guesses on kept data, unless the uninstall's note or its saved values say what ran there. */
 export async function warnOfKeptData(context: CommandContext, planned: Planned): Promise<string[]> {
   const { draft, request, compared } = planned;
   const { keptData } = draft.state;
@@ -17,7 +18,7 @@ export async function warnOfKeptData(context: CommandContext, planned: Planned):
   if (mounted.length === 0) return [];
 
   const warnings = [
-    ...warnOfVersion(context, planned),
+    ...(mounted.some((claim) => claim[notedVersion]) ? [] : warnOfVersion(context, planned)),
     ...(mounted.some(isOfMember) ? warnOfMembers(planned, kept.filter(isOfMember).length) : []),
   ];
   if (warnings.length === 0) return [];

@@ -1,3 +1,4 @@
+import { ownAnnotations } from '../../../src/base/labels.ts';
 import { pipeline } from '../pipeline.ts';
 import type { MemoryApi } from './api.ts';
 import { addRevision, editRecord, recordsOf } from './helm.ts';
@@ -54,4 +55,9 @@ export function setImage(api: MemoryApi, image: string): void {
   set.spec = structuredClone(set.spec);
   set.spec.template.spec.containers[0].image = image;
   rollOut(api, set);
+}
+
+/** Leaves the kept PVCs as `helm uninstall` does: without XERV's version. */
+export function dropVersionNotes(api: MemoryApi): void {
+  for (const { metadata } of api.objects) delete metadata.annotations?.[ownAnnotations.xervVersion];
 }

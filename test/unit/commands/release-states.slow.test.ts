@@ -74,7 +74,7 @@ describe('before a change', () => {
     const { run } = await openLab('install --persistence', 'upgrade --xerv-version 0.2.0');
     const { code, text } = await run('rollback --yes');
     expect(code).toBe(2);
-    expect(text).toContain('XERV 0.1.0 may not read the data that XERV 0.2.0 has written.');
+    expect(text).toContain('XERV 0.1.0 may not read the data that 0.2.0 has written.');
   });
 
   test.each(['rollback', 'restart'])(

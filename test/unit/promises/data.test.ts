@@ -246,7 +246,7 @@ describe('a PVC that the chart does not protect', () => {
 
   test('is marked before an upgrade drops it', async () => {
     const { writes } = await (await openOldRelease()).run(
-      'upgrade --no-persistence --confirm=xerv',
+      'upgrade --no-persistence --confirm=xerv:data',
     );
     expect(writes.slice(0, 2)).toEqual([
       'PATCH persistentvolumeclaims/xerv-data',
@@ -254,6 +254,9 @@ describe('a PVC that the chart does not protect', () => {
     ]);
   });
 });
+
+const withoutClaims = (writes: string[]) =>
+  writes.filter((write) => !write.startsWith('PATCH persistentvolumeclaims'));
 
 test.each([
   { line: 'uninstall --yes', letsGo: true, runsHelm: true },
@@ -278,7 +281,7 @@ test.each([
     if (letsGo) api.before(/^PATCH statefulsets\//, () => own('Backup'));
     else api.refuse(/^PATCH persistentvolumeclaims/);
     const { writes } = await run(line);
-    expect(writes.slice(0, 2)).toEqual([
+    expect(withoutClaims(writes).slice(0, 2)).toEqual([
       'PATCH statefulsets/xerv',
       ...(runsHelm ? ['helm uninstall xerv'] : []),
     ]);
@@ -287,7 +290,7 @@ test.each([
 
 test('an uninstall patches no StatefulSet that keeps its PVCs anyway', async () => {
   const { writes } = await (await openLab(raft)).run('uninstall --yes');
-  expect(writes).toEqual(['helm uninstall xerv']);
+  expect(withoutClaims(writes)).toEqual(['helm uninstall xerv']);
 });
 
 describe('a posted pipeline', () => {

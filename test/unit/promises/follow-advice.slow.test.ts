@@ -67,10 +67,11 @@ describe('several replicas on one volume', () => {
     'the fix for %s keeps the volume',
     async (flags) => {
       const { run, podSpec } = await withFile({}, single);
-      const { text } = await run(`upgrade ${flags} --confirm=xerv`);
-      expect(JSON.stringify(podSpec().volumes), text).not.toContain('xerv-data');
+      const { code, text } = await run(`upgrade ${flags} --yes`);
+      expect(code, text).toBe(3);
 
-      const fixed = await run(`upgrade ${flagsAfter('XV-303', text)} --confirm=xerv`);
+      const fixed = await run(`upgrade ${flags} ${flagsAfter('XV-303', text)} --yes`);
+      expect(fixed.code, fixed.text).toBe(0);
       expect(JSON.stringify(podSpec().volumes), text + fixed.text).toContain('xerv-data');
     },
   );

@@ -131,7 +131,7 @@ describe('after a change of the backend', { tags: 'slow' }, () => {
   test('status and the home show the old pods, and then the unused volumes', async () => {
     const { api, run, wizard } = await openLab(raft);
     const set = api.find('StatefulSet', 'xerv') ?? {};
-    await run(`upgrade ${redis} --confirm=xerv:backend`);
+    await run(`upgrade ${redis} --confirm=xerv:backend,data`);
     const home = async () => JSON.stringify((await wizard([], '--context lab')).last?.panel);
     expect(await home()).toContain('3 unused volumes, 30Gi');
 

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { planOutput } from '../../../src/release/preview-schema.ts';
 import { cacheLab } from '../../support/cached-lab.ts';
 import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
-import { postPipeline } from '../../support/memory/others.ts';
+import { dropVersionNotes, postPipeline } from '../../support/memory/others.ts';
 
 interface Situation {
   readonly name: string;
@@ -34,6 +34,7 @@ const situations: readonly Situation[] = [
   {
     name: 'the default version on kept data',
     open: () => openLab(newer, 'uninstall'),
+    prepare: ({ api }) => dropVersionNotes(api),
     line: 'install --persistence',
     warns: 'The version that last ran on the kept data is unknown',
   },

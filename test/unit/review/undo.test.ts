@@ -29,7 +29,8 @@ test.each([
 ])('undoing the manual image %s is a downgrade: %s', async (image, warns, result) => {
   const { api, wizard } = await openLab(raft);
   setImage(api, image);
-  const { screens, last } = await wizard(['wait', 'Undo manual changes', 'y'], '--context lab');
+  const consent = warns ? 'xerv' : 'y';
+  const { screens, last } = await wizard(['wait', 'Undo manual changes', consent], '--context lab');
   expect(screens[2]?.title).toBe('Change XERV on lab?');
   expect(screens[2]?.text.includes('may not read the data')).toBe(warns);
   expect(last?.panel?.notes[0]?.text).toContain(result);

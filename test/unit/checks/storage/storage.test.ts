@@ -99,12 +99,12 @@ const byDefault = (...defaults: string[]): CheckSituation => ({
 
 const table: readonly Row[] = [
   ['XV-303', 'one replica', { values: kept() }, ['pass']],
-  ['XV-303', 'two replicas', { values: redis(kept({}, { replicaCount: 2 })) }, ['warn']],
+  ['XV-303', 'two replicas', { values: redis(kept({}, { replicaCount: 2 })) }, ['fail']],
   [
     'XV-303',
     'two replicas with ReadWriteMany',
     { values: redis(kept({ accessMode: 'ReadWriteMany' }, { replicaCount: 2 })) },
-    ['warn'],
+    ['fail'],
   ],
   [
     'XV-303',

@@ -103,7 +103,9 @@ describeCluster('a release that was copied from another namespace', (cluster) =>
       const refused = await run(...args);
       expect(refused.code, refused.text).toBe(3);
       expect(refused.text, args[0]).toContain(`is a copy of the one in ${prod}`);
-      expect(refused.text, args[0]).toMatch(/create-xerv-deploy upgrade .*--confirm=xerv:repair/);
+      expect(refused.text, args[0]).toMatch(
+        /create-xerv-deploy upgrade .*--confirm=xerv:repair,take-over/,
+      );
     }
     const other = await run(
       'upgrade',
@@ -115,7 +117,7 @@ describeCluster('a release that was copied from another namespace', (cluster) =>
     );
     expect(other.code, other.text).toBe(3);
     expect(other.text).toContain('StatefulSet xerv would keep running outside any release');
-    const taken = await run('upgrade', '--confirm=xerv:repair');
+    const taken = await run('upgrade', '--confirm=xerv:repair,take-over');
     expect(taken.code, taken.text).toBe(0);
     expect((await run('uninstall', '--keep-data', '--yes')).code).toBe(0);
   });
@@ -123,7 +125,7 @@ describeCluster('a release that was copied from another namespace', (cluster) =>
   test('gets a record of its own, and works', async () => {
     const { prod, staging, run, kubectl: here } = await makeCopy('helm4', false);
     for (const args of [
-      ['upgrade', '--confirm=xerv:repair'],
+      ['upgrade', '--confirm=xerv:repair,take-over'],
       ['upgrade', '--log-level', 'debug', '--yes'],
       ['rollback', '--yes'],
     ]) {

@@ -72,7 +72,8 @@ describeCluster("helm's lines", (shared) => {
     const found = await run('status own', 0, shop);
     for (const { stdout } of [installed, found]) expect(stdout).toContain('namespace shop');
     expect(installed.stderr).not.toContain('HELM_NAMESPACE');
-    expect(found.stderr).toContain('shop is the namespace of HELM_NAMESPACE');
+    expect(found.stdout).toContain('shop is the namespace of HELM_NAMESPACE');
+    expect(found.stderr).not.toContain('another release');
     const openWizard = () => runWizard(place, ['--release', 'own'], { env: shop });
     const following = openWizard();
     await following.on(/Which namespace\?/, 'enter');

@@ -7,7 +7,7 @@ import { anyObject } from '../../cluster/objects/objects.ts';
 import { type CheckInput, takesValues } from '../../facts/check-input.ts';
 import { isInRelease } from '../../facts/own-objects.ts';
 import { unwrapOptional } from '../../facts/reads.ts';
-import { kubectlCommand } from '../../shell/cluster-commands.ts';
+import { cmd } from '../../shell/command.ts';
 import { fail, orElse, orPass } from '../results.ts';
 import { awaited } from '../shared/coming-later.ts';
 import type { Check, CheckResult } from '../types.ts';
@@ -64,13 +64,12 @@ function judge(one: Departing, live: Annotated | undefined, input: CheckInput): 
 
   const message = `This change deletes ${kind} ${name}, but the pods still need it.`;
   const keep = `${resourcePolicyAnnotation}=keep`;
-  const annotate = ['annotate', '--overwrite', kind.toLowerCase(), name, keep];
   const remedies = [
     hook
       ? { text: `Annotate its hook with “${resourcePolicyAnnotation}: keep”.` }
       : {
           text: 'Tell helm to keep it. It then no longer belongs to the release.',
-          command: kubectlCommand(input.target, ...annotate),
+          command: cmd`kubectl -n ${input.target.namespace} annotate --overwrite ${kind.toLowerCase()} ${name} ${keep}`,
         },
     ...(takesValues(input) ? [orElse('remove the reference to it from your values.')] : []),
   ];

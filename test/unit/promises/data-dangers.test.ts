@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { jobManifest, withObjects } from '../../support/hooks.ts';
 import { expectDanger, expectNoDanger, fileWith } from '../../support/memory/dangers.ts';
 import { openLab, unpullable } from '../../support/memory/lab.ts';
 
@@ -61,4 +62,14 @@ test.each([
   const { code, text, writes } = await run(`install ${flags} --yes`);
   expect([code === 0, writes], text).toEqual([false, []]);
   expect(text).toContain('XV-303');
+});
+
+test('an automatic rollback undoes both dangers without further consent', async () => {
+  const job = jobManifest({ name: 'seed', labels: { 'app.kubernetes.io/managed-by': 'Helm' } });
+  const { run } = await openLab(`${single} ${withObjects(job)}`);
+  const folder = '--set extraEnv[0].name=XERV_DATA_DIR,extraEnv[0].value=/data/new';
+  const { code, text } = await run(
+    `upgrade --xerv-version 0.2.0 ${folder} --wait-for-jobs --timeout 40s --atomic --confirm=xerv:data`,
+  );
+  expect([code, text]).toEqual([4, expect.stringMatching(/0\.2\.0 has written.*is rolled back/s)]);
 });

@@ -21,7 +21,9 @@ async function openWith(values: object): Promise<Lab> {
 async function expectKept(lab: Lab, line: string, kind: string, name: string): Promise<void> {
   const { code, text, writes } = await lab.run(`${line} --yes`);
   expect({ code, writes }, text).toEqual({ code: 3, writes: [] });
-  expect(text).toContain(`--overwrite ${kind.toLowerCase()} ${name} helm.sh/resource-policy=keep`);
+  expect(text).toContain(
+    ` kubectl --context lab -n xerv annotate --overwrite ${kind.toLowerCase()} ${name} helm.sh/resource-policy=keep`,
+  );
 
   lab.api.patch(kind, name, { metadata: { annotations: { 'helm.sh/resource-policy': 'keep' } } });
   await expectNoDanger(lab, line);

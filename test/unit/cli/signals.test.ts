@@ -19,7 +19,7 @@ test.each([
 /** A process that only counts how it was ended. */
 function listen() {
   const exit = vi.fn();
-  const proc = Object.assign(new EventEmitter(), { exit });
+  const proc = Object.assign(new EventEmitter(), { exit, env: {} });
   return { proc, exit, cancellation: listenForSignals(proc as unknown as NodeJS.Process) };
 }
 

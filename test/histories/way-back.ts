@@ -28,6 +28,9 @@ function* wrongTargets({ model, run, rivals, before, after }: Evidence): Iterabl
   const made = after.revisions.find(({ number }) => number > (before.revisions[0]?.number ?? 0));
   const target = Number(/^Rollback to (\d+)/.exec(made?.description ?? '')?.[1]);
   if (hasFailed(target)) yield `It chose revision ${target}, which never ran.`;
+  const restored = Number(/^Rollback to (\d+)/.exec(before.revisions[0]?.description ?? '')?.[1]);
+  if (restored && target && target !== restored)
+    yield `It chose revision ${target}, which undoes the rollback to ${restored}.`;
   if (last && target < last.number) yield `It chose revision ${target}, but ${last.number} ran.`;
   if (last && /No earlier revision of/.test(run.output))
     yield `It found none, but revision ${last.number} ran.`;

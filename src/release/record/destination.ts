@@ -29,10 +29,17 @@ export function findOpenRollback(history: ReleaseHistory): OpenRollback | undefi
   return attempted === undefined ? undefined : { attempted, isApplied: true, left };
 }
 
-/** The revision that the wizard preselects: the one that finishes an open rollback, or else the command's default. */
+/** Returns the destination of the newest revision, if that is a rollback which a return to `ranBefore` would undo. */
+export function rollbackAtStake(history: ReleaseHistory): number | undefined {
+  const restored = restoredRevision(history.newest);
+  return (ranBefore(history) ?? restored) === restored ? undefined : restored;
+}
+
+/** The revision that the wizard preselects. It undoes a rollback only if the pods of that rollback have failed. */
 export function suggestedDestination(history: ReleaseHistory): number | undefined {
   const open = findOpenRollback(history);
-  if (!open) return ranBefore(history);
+  const hasFailed = stateOf(history, history.newest.revision) === 'failed';
+  if (!open) return (hasFailed ? undefined : rollbackAtStake(history)) ?? ranBefore(history);
   const beforeLeft = { ...history, newest: { ...history.newest, revision: open.left ?? 0 } };
   return open.attempted ?? ranBefore(beforeLeft);
 }

@@ -393,3 +393,17 @@ test.each([
     );
   },
 );
+
+test('a rollback without a number does not undo a rollback, and the wizard does not suggest that', async () => {
+  const lab = await openLab('install', 'upgrade --log-level debug');
+  expect((await lab.run('rollback --yes')).code).toBe(0);
+
+  const { code, text, writes } = await lab.run('rollback --yes');
+  expect([code, writes], text).toEqual([3, []]);
+  expect(text).toMatch(/Keep the rollback: .* rollback 1.*\n.*Undo it.* rollback 2/);
+  expect((await lab.run('status')).text).not.toContain('rollback 2');
+  expect((await lab.wizard(['Roll back'])).last).toMatchObject({ selected: '1' });
+
+  expect(await lab.run('rollback 1 --yes')).toMatchObject({ code: 0, writes: [] });
+  expect((await lab.run('rollback 2 --yes')).text).toContain('Revision 2 is restored');
+});

@@ -48,12 +48,14 @@ async function findBreach(history: ShortHistory): Promise<string | undefined> {
     if (!chosen?.marks.includes('ran') || isBad(chosen))
       return `chooses ${answer}, which did not work`;
     if (answer === open?.left) return `chooses ${answer}, which it was leaving`;
+    const restored = /^Rollback to (\d+)/.exec(history.records.at(-1)?.description ?? '')?.[1];
+    if (restored && answer !== Number(restored)) return `chooses ${answer}, and undoes a rollback`;
     return suggested === answer ? undefined : `chooses ${answer}, but the wizard ${suggested}`;
   }
 
   const offers = [
     ...answer.matchAll(
-      /^(Finish the rollback|Or return|Roll back|Or|Choose one).*?rollback\W+(\d+)/gm,
+      /^(Finish the rollback|Keep the rollback|Undo it|Or return|Roll back|Or|Choose one).*?rollback\W+(\d+)/gm,
     ),
   ];
   const destination = recordOf(history, open?.destination);
@@ -62,6 +64,9 @@ async function findBreach(history: ShortHistory): Promise<string | undefined> {
     if (verb === 'Finish the rollback') {
       if (Number(number) !== open?.destination)
         return `finishes another rollback: ${printed(answer)}`;
+    } else if (verb === 'Keep the rollback') {
+      if (history.records.at(-1)?.description !== `Rollback to ${number}`)
+        return `keeps another rollback: ${printed(answer)}`;
     } else if (!offered || isBad(offered)) return `offers a bad revision: ${printed(answer)}`;
     else if (
       verb === 'Or return' &&

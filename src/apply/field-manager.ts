@@ -12,7 +12,7 @@ const maxAttempts = 5;
 const fields = z.record(z.string(), z.unknown());
 
 /**
- * Gives up our ownership of a workload's fields. Otherwise server-side apply would refuse a later
+ * Gives up our ownership of an object's fields. Otherwise server-side apply would refuse a later
  * helm upgrade or rollback that changes them. A failure here does not stop the current change.
  */
 export async function disownFields(api: Api, path: string): Promise<void> {

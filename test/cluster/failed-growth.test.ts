@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { applyRelease } from '../../src/apply/apply.ts';
+import { fieldManager } from '../../src/cluster/objects/field-managers.ts';
 import { growthOf } from '../../src/cluster/objects/resizing.ts';
 import {
   type PersistentVolumeClaim,
@@ -100,6 +101,25 @@ describeCluster('a volume that fails to grow', (cluster) => {
       expect(smaller.code, smaller.stderr).toBe(0);
       expect(await get('pvc', '.status.capacity.storage')).toBe(sizes);
       expect(await get('pod', '.metadata.uid')).toBe(pods);
+    },
+  );
+
+  test.for(['helm3', 'helm4'] as const)(
+    'grows the single PVC before its pod stops, and leaves its size to %s',
+    { tags: 'extended' },
+    async (helm) => {
+      const { run, kubectl } = await openWorkplace(cluster, await makeNamespace(cluster), { helm });
+      const upgrade = (line: string) => run(['upgrade', ...line.split(' '), '--yes']);
+      await run(['install', '--persistence', '--persistence-size', '1Gi', '--yes']);
+
+      const both = await upgrade('--persistence-size 2Gi --log-level debug');
+      expect(both.code, both.stderr).toBe(0);
+      expect(both.stdout).toContain('grow PVC xerv-data to 2Gi');
+      const claim = await kubectl('get', 'pvc', '--show-managed-fields', '-o', 'json');
+      expect(claim.stdout).not.toContain(`"manager": "${fieldManager}"`);
+
+      const alone = await upgrade('--persistence-size 3Gi');
+      expect(alone.stdout, alone.stderr).toContain('Volumes grew to 3Gi.');
     },
   );
 

@@ -32,18 +32,21 @@ export function findAwaitedClaims(
     const wanted = sizes.get(name);
     if (wanted === undefined || claim[fixedSize] || !isSmaller(size, wanted)) return [];
     const request = growth?.request ?? size;
-    // If the single PVC already asks for the size, the change only records someone else's growth.
-    const former = ofMembers.has(name) ? (recorded.get(name) ?? wanted) : request;
+    const isDamaged = growth?.state === 'damaged';
+    // The PVC may already ask for the size. If that growth has failed, the change only records it.
+    const hasFailed = ofMembers.has(name) ? isDamaged : growth?.error !== undefined;
+    const former = hasFailed ? request : (recorded.get(name) ?? wanted);
     const setsSize =
       needsRequest(request, growth, wanted) ||
       isSmaller(former, wanted) ||
       isSmaller(wanted, former);
     // Without a restart, waiting again for the single PVC only makes sense to report its error.
     const finishes = !hasOtherWork && (ofMembers.has(name) || growth?.error !== undefined);
-    const mayRestart = ofMembers.has(name) && growth?.state !== 'damaged';
+    const mayRestart = ofMembers.has(name) && !isDamaged;
+    const canGrowFirst = claim.mountedBy.length > 0 && !isDamaged;
     // A disk that has grown offline gets its file system when this change starts a pod.
     const mounts = growth?.state === 'needs-restart' && claim.mountedBy.length === 0;
-    return setsSize || finishes || mounts ? [{ name, wanted, mayRestart }] : [];
+    return setsSize || finishes || mounts ? [{ name, wanted, mayRestart, canGrowFirst }] : [];
   });
 }
 

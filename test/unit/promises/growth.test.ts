@@ -75,6 +75,59 @@ describe.each(backends)('$name', ({ install, flag }) => {
     expect(text).toContain('Volumes grew to 20Gi.');
   });
 
+  const podsOf = ({ api }: Lab) => api.all('Pod').map(({ metadata }) => metadata.uid);
+  const withRestart = `upgrade ${flag} 20Gi --log-level debug --yes`;
+
+  test('a file system that fails to grow keeps its pod, also in a change that replaces pods', async () => {
+    const lab = await openDisks(install, () => 'damaged');
+    await lab.run('upgrade --set service.annotations.team=a --yes');
+    const pods = podsOf(lab);
+
+    const { code, text } = await lab.run(withRestart);
+    expect([code, podsOf(lab)], text).toEqual([4, pods]);
+    expect(text).toContain('Do not stop a pod');
+    expect((await lab.run('rollback --yes')).text).toMatch(
+      /Nothing (?:to roll back|was rolled back)/,
+    );
+    expect((await lab.run(withRestart)).text).toMatch(/XV-312.*--confirm/s);
+
+    const harmless = await lab.run('upgrade --set service.annotations.team=b --yes');
+    expect(harmless.code, harmless.text).toBe(0);
+    expect(harmless.text).toContain('no restarts');
+  });
+
+  test.for([
+    ['pending', 80, 0],
+    ['at-mount', 120, 0],
+    ['refused', 0, 4],
+  ] as const)('with %s, the pods stop after %i s', async ([state, seconds, wanted]) => {
+    const lab: Lab = await openDisks(install, () => {
+      if (podsOf(lab).some((uid) => !pods.includes(uid))) stoppedAt ??= lab.waited();
+      const hasGrown = state === 'pending' ? lab.waited() >= 80 : stoppedAt !== undefined;
+      return hasGrown && state !== 'refused' ? 'grown' : state;
+    });
+    const pods = podsOf(lab);
+    let stoppedAt: number | undefined;
+
+    const { code, text } = await lab.run(withRestart);
+    expect([code, stoppedAt], text).toEqual([wanted, seconds]);
+    expect(text.includes('Volumes grew to 20Gi.')).toBe(wanted === 0);
+  });
+
+  test('a cancelled job waits for the growth again, and no pod stops while the disk grows', async () => {
+    let cancels = true;
+    const lab: Lab = await openDisks(install, () => {
+      if (cancels && lab.waited() > 5) lab.pressCtrlC();
+      return 'resizing';
+    });
+    const pods = podsOf(lab);
+    expect((await lab.run(withRestart)).code).toBe(130);
+
+    cancels = false;
+    const { code, text } = await lab.run(withRestart);
+    expect([code, podsOf(lab)], text).toEqual([3, pods]);
+  });
+
   test('a refusal for good ends the wait at once, and a smaller size works', async () => {
     const lab = await openDisks(install, upTo64);
     const refused = await lab.run(`upgrade ${flag} 500Gi --yes`);
@@ -294,6 +347,16 @@ test('--timeout also ends the wait for a single PVC whose driver keeps failing',
   const lab = await openDisks(single.install, () => 'cooldown');
   const { code } = await lab.run('upgrade --persistence-size 20Gi --timeout 20s --yes');
   expect([code, lab.waited()]).toEqual([4, 20]);
+});
+
+test('a change that someone makes while the volume grows stops the upgrade', async () => {
+  const lab: Lab = await openDisks(single.install, () => (lab.waited() < 5 ? 'pending' : 'grown'));
+  lab.onPrint(() => {
+    if (lab.waited() >= 5) lab.api.patch('Deployment', 'xerv', { spec: { minReadySeconds: 77 } });
+  });
+  const { code, text } = await lab.run('upgrade --persistence-size 20Gi --log-level debug --yes');
+  expect(code, text).toBe(4);
+  expect(text).toContain('stopped after a wait');
 });
 
 test('the pipelines are back before the wait for the single PVC, which may fail', async () => {

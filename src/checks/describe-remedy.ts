@@ -1,7 +1,15 @@
+import { joinWithAnd } from '../base/text.ts';
 import { commandOf } from '../shell/command.ts';
 import { printPath } from '../values/path.ts';
 import { setFlag } from '../values/set-flag.ts';
-import { dropsByNull, type Finding, needsReuse, type Remedy, type ValueChange } from './types.ts';
+import {
+  dropsByNull,
+  type Finding,
+  idleFlags,
+  needsReuse,
+  type Remedy,
+  type ValueChange,
+} from './types.ts';
 
 /**
  * A fix as lines: what to do, and indented below it the commands and flags for it.
@@ -11,7 +19,15 @@ import { dropsByNull, type Finding, needsReuse, type Remedy, type ValueChange } 
  * sets a value also prints `--reuse-values`. A removal alone does not.
  */
 export function describeRemedy(
-  { text, command, flags, changes = [], [needsReuse]: reuses, [dropsByNull]: byNull }: Remedy,
+  {
+    text,
+    command,
+    flags,
+    changes = [],
+    [needsReuse]: reuses,
+    [dropsByNull]: byNull,
+    [idleFlags]: idle = [],
+  }: Remedy,
   emphasise = (line: string) => line,
 ): string[] {
   const sets = changes.map(({ path, value }) => {
@@ -24,6 +40,7 @@ export function describeRemedy(
     ? flags.includes('--set')
     : changes.some(({ value }) => value !== undefined);
   if (reuses && addsSet) below.push('--reuse-values');
+  if (!flags && idle.length > 0) below.push(`leave out ${joinWithAnd(idle)}`);
   return [...text.split('\n'), ...below.map((line) => `  ${emphasise(line)}`)];
 }
 

@@ -36,6 +36,7 @@ import { renderHooks, renderValues } from './render.ts';
 import type { Session } from './session.ts';
 import { isOwnerPaused } from './target/owned-release.ts';
 import { recordProblems } from './target/record-problems.ts';
+import { withIdleFlags } from './values/ignored-choices.ts';
 import { findInherited } from './values/inherited-values.ts';
 import { isOverriddenByFlag } from './values/manual-values.ts';
 import { liftXervValues, typedValuesFor, untypedValuesFor } from './values/values-in-effect.ts';
@@ -121,7 +122,9 @@ export async function checkDraft(
 
   const results = await runChecks(checks ?? checksFor(draft.chart), input, cluster);
   signal.throwIfAborted();
-  const findings = results.map((finding) => withInherited(finding, inherited, draft.values));
+  const findings = results
+    .map((finding) => withInherited(finding, inherited, draft.values))
+    .map((finding) => withIdleFlags(finding, draft));
   return {
     findings: live && isReuseImplied(context.invocation) ? findings.map(withReuse) : findings,
     input,

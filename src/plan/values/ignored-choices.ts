@@ -1,12 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
 import { environmentVariable } from '../../base/environment-variable.ts';
+import { questionFlag } from '../../base/question-id.ts';
 import { joinWithAnd } from '../../base/text.ts';
-import type { Finding } from '../../checks/types.ts';
+import { applyChanges } from '../../checks/fixes.ts';
+import { type Finding, idleFlags, type Remedy } from '../../checks/types.ts';
+import { advise, typedCommand } from '../../cli/own-command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { questions } from '../../questions/catalogue.ts';
 import { findIgnored, type Ignored, questionOf, turnsOff } from '../../questions/effect.ts';
-import type { Question } from '../../questions/question.ts';
+import { type Question, yesNo } from '../../questions/question.ts';
 import type { Chart } from '../../release/types.ts';
+import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { chartDefaults, typedValues } from '../../values/chart-values.ts';
 import { type Layer, type Layers, originOf, userValues } from '../../values/layers.ts';
 import { coalesce } from '../../values/merge.ts';
@@ -14,6 +18,8 @@ import { printPath, upToList } from '../../values/path.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import type { Values } from '../../values/schema/index.ts';
 import { getNode, leaves, type Tree } from '../../values/tree.ts';
+import type { Draft } from '../draft.ts';
+import type { Warning } from '../summary/notice.ts';
 
 // These warnings name flags and paths, but never a value, which could hold a password.
 
@@ -29,37 +35,118 @@ interface Chosen {
 interface IgnoredChoice extends Ignored {
   /** The choice as the user typed it, such as `--api-clients`. */
   readonly name: string;
+  readonly isTyped?: boolean;
 }
 
 const withDefaults = (layers: Layers): Tree => coalesce(chartDefaults, userValues(layers));
 
-/** Warns of the typed choices that have no effect, with one line for each reason. */
-export function describeIgnoredChoices(
-  { invocation }: Pick<CommandContext, 'invocation'>,
+/** The choices that have no effect for the same reason. */
+interface IgnoredGroup {
+  readonly text: string;
+  /** The questions among them whose flag is an argument. */
+  readonly typed: readonly Question[];
+  /** The finding that says the same. */
+  readonly finding?: Finding | undefined;
+}
+
+type Invoked = Pick<CommandContext, 'invocation'>;
+
+function findIgnoredGroups(
+  { invocation }: Invoked,
   { chart, layers, values: given, findings = [] }: Chosen,
-): readonly string[] {
+): IgnoredGroup[] {
   if (!chart.bundled) return [];
   const values = typedValues(coalesce(chartDefaults, given));
-  const nameOf = ({ flag }: Question) =>
-    invocation.fromEnvironment.has(flag)
-      ? `--${flag} (${environmentVariable({ name: flag })})`
-      : `--${flag}`;
   const ignored = layers.flatMap((layer) => findIgnoredSets(layer, values));
-  const overridden: string[] = [];
-  for (const { layer, question } of flagsThatAskForSomething(layers, values)) {
-    const { purpose } = question;
-    const name = nameOf(question);
-    const winner = findOverride(layer, layers);
-    if (winner) overridden.push(`No effect: ${winner} overrides ${name}. Leave out one of them.`);
-    else if (purpose?.holds(values) === false) ignored.push({ name, question, purpose });
+  const overridden: IgnoredGroup[] = [];
+  for (const { question, winner } of findIdleAnswers(layers, values)) {
+    const { flag, purpose } = question;
+    const isTyped = !invocation.fromEnvironment.has(flag);
+    const name = isTyped ? `--${flag}` : `--${flag} (${environmentVariable({ name: flag })})`;
+    const text = `No effect: ${winner} overrides ${name}.${isTyped ? '' : ' Leave out one of them.'}`;
+    if (winner) overridden.push({ text, typed: isTyped ? [question] : [] });
+    else if (purpose) ignored.push({ name, question, purpose, isTyped });
   }
-  const isReported = (id: string | undefined) =>
-    findings.some(({ check, status }) => check === id && (status === 'warn' || status === 'fail'));
-  const purposes = [...new Set(ignored.map(({ purpose }) => purpose))];
-  const lines = purposes
-    .filter(({ check }) => !isReported(check))
-    .map((purpose) => describeGroup(purpose, ignored, values));
-  return [...lines, ...overridden];
+
+  const groups = [...new Set(ignored.map(({ purpose }) => purpose))].map((purpose) => {
+    const choices = ignored.filter((choice) => choice.purpose === purpose);
+    return {
+      text: describeGroup(purpose, choices, values),
+      typed: choices.flatMap(({ question, isTyped }) => (isTyped ? question : [])),
+      finding: findings.find(
+        ({ check, status }) => check === purpose.check && (status === 'warn' || status === 'fail'),
+      ),
+    };
+  });
+  return [...groups, ...overridden];
+}
+
+/** Finds the answers without effect. The `winner` is the later flag that overrides one. */
+export function findIdleAnswers(layers: Layers, values: Values) {
+  return flagsThatAskForSomething(layers, values)
+    .map(({ layer, question }) => ({ question, winner: findOverride(layer, layers) }))
+    .filter(({ question, winner }) => winner || question.purpose?.holds(values) === false);
+}
+
+/** Warns of the given choices that have no effect, with one line for each reason. */
+export function describeIgnoredChoices(context: Invoked, chosen: Chosen): readonly string[] {
+  return findIgnoredGroups(context, chosen).flatMap(({ text, finding }) => (finding ? [] : text));
+}
+
+/**
+ * The same for a change, in which a typed flag without effect is a mistake. Variables and `--set` only get
+ * the warning, because they may serve several environments.
+ */
+export function reviewIgnoredChoices(
+  context: Invoked,
+  chosen: Chosen,
+  target: CommandTarget,
+): Warning[] {
+  // A failed check stops the change itself, and has its own fix.
+  const groups = findIgnoredGroups(context, chosen).filter(
+    ({ typed, finding }) => !finding || (typed.length > 0 && finding.status === 'warn'),
+  );
+  const mistakes = groups.filter(({ typed }) => typed.length > 0);
+  const values = typedValues(coalesce(chartDefaults, chosen.values));
+
+  const changes: Record<string, readonly string[]> = {};
+  for (const question of mistakes.flatMap(({ typed }) => typed)) {
+    const { flags } = context.invocation;
+    const other = question.choices === yesNo ? undefined : counterpartOf(question, values)?.id;
+    changes[question.flag] = [];
+    if (other && flags.text(other) === undefined) changes[other] = flags.list(question.flag);
+  }
+  const isSwap = Object.values(changes).some((given) => given.length > 0);
+  const step = isSwap ? 'Correct the command' : 'Leave out what has no effect';
+  const correction = advise(step, typedCommand(target, changes));
+
+  return groups.map((group) => ({
+    text: group === mistakes.at(-1) ? `${group.text}\n${correction}` : group.text,
+    kind: 'values',
+    isMistake: mistakes.includes(group),
+  }));
+}
+
+/** Lets each fix name the typed flags that it leaves without effect, or the fixed command would be refused. */
+export function withIdleFlags(
+  finding: Finding,
+  { chart, layers, values, session }: Draft,
+): Finding {
+  if (!finding.remedies || !chart.bundled) return finding;
+  const withFlags = (remedy: Remedy): Remedy => {
+    const { changes } = remedy;
+    if (!changes) return remedy;
+    const fix = {
+      origin: { kind: 'set', flag: '--set', expression: '' },
+      values: applyChanges({}, changes),
+    } as const;
+    const fixed = typedValues(coalesce(chartDefaults, applyChanges(values, changes)));
+    const idle = findIdleAnswers([...layers, fix], fixed)
+      .map(({ question }) => question.flag)
+      .filter((flag) => session.target.typed?.().flags.has(flag));
+    return { ...remedy, ...(idle[0] && { [idleFlags]: [...new Set(idle.map(questionFlag))] }) };
+  };
+  return { ...finding, remedies: finding.remedies.map(withFlags) };
 }
 
 /** Prints those warnings, for commands without a review. */
@@ -95,10 +182,15 @@ function findIgnoredSets({ origin, values: set }: Layer, values: Values): Ignore
 /** Names the later flag that leaves nothing of a layer. */
 function findOverride(layer: Layer, layers: Layers): string | undefined {
   const all = withDefaults(layers);
-  const lost = [...leaves(layer.values)].find(
-    ({ path, node }) => !turnsOff(node) && String(getNode(all, path)) !== String(node),
-  );
-  if (!lost || !isDeepStrictEqual(all, withDefaults(layers.filter((other) => other !== layer))))
+  const asked = [...leaves(layer.values)].filter(({ node }) => !turnsOff(node));
+  // A part that equals the chart's default may still replace a live value.
+  const keepsPart = asked.some(({ path, node }) => String(getNode(all, path)) === String(node));
+  const [lost] = asked;
+  if (
+    !lost ||
+    keepsPart ||
+    !isDeepStrictEqual(all, withDefaults(layers.filter((other) => other !== layer)))
+  )
     return undefined;
   const path = upToList(lost.path);
   const origin = originOf(layers.slice(layers.indexOf(layer) + 1), path);
@@ -106,17 +198,20 @@ function findOverride(layer: Layer, layers: Layers): string | undefined {
   return origin?.kind === 'flag' ? origin.flag : undefined;
 }
 
+/** Returns the question that sets the same, if that one has an effect. */
+function counterpartOf({ counterpart }: Question, values: Values): Question['counterpart'] {
+  const other = questions.find(({ id }) => id === counterpart?.id);
+  return other?.purpose?.holds(values) ? counterpart : undefined;
+}
+
 function describeGroup(
   purpose: Ignored['purpose'],
-  ignored: readonly IgnoredChoice[],
+  choices: readonly IgnoredChoice[],
   values: Values,
 ): string {
-  const choices = ignored.filter((choice) => choice.purpose === purpose);
   const names = new Set(choices.map(({ name }) => name));
   const [are, theyNeed] = names.size === 1 ? ['is', 'It needs'] : ['are', 'They need'];
-  const instead = choices
-    .flatMap(({ question }) => question.counterpart ?? [])
-    .filter(({ id }) => questions.find((other) => other.id === id)?.purpose?.holds(values));
+  const instead = choices.flatMap(({ question }) => counterpartOf(question, values) ?? []);
   const advice = instead[0]
     ? `For ${instead[0].name}, use ${joinWithAnd(new Set(instead.map(({ id }) => `--${id}`)))}`
     : `${theyNeed} ${purpose.needs(values).filter(Boolean).join(', and ')}`;

@@ -19,12 +19,7 @@ async function warningsFor(flags: string) {
   return describeIgnoredChoices(context, { chart, layers, values });
 }
 
-test('an install warns once of a flag without effect, and continues', async () => {
-  const { code, text } = await (await openLab()).run('install --yes --api-clients shop');
-  expect([code, warningsIn(text)]).toEqual([0, [forPolicy]]);
-});
-
-test.each(['render', 'plan', 'check -o json'])('%s warns on standard error', async (line) => {
+test.each(['render', 'check -o json'])('%s warns on standard error', async (line) => {
   const { code, stdout, stderr } = await (await openLab()).run(`${line} --api-clients shop`);
   expect([code, warningsIn(stdout), warningsIn(stderr)]).toEqual([0, [], [forPolicy]]);
 });
@@ -81,9 +76,9 @@ test('a check’s warning is not repeated', async () => {
 
 test('a value without effect is stored, and nothing calls it a change', async () => {
   const { run } = await openLab(withVolume);
-  const { text } = await run('upgrade --storage-size 30Gi --yes');
+  const { text } = await run('upgrade --set storage.size=30Gi --yes');
   expect(text).toContain(
-    "--storage-size is for Raft's volumes. For this one, use --persistence-size.",
+    "--set storage.size is for Raft's volumes. For this one, use --persistence-size.",
   );
   expect(text).toMatch(/storage.size: .*30Gi.* \(no effect\)/);
   expect(text).toContain('The values are stored, and XERV runs as before.');
@@ -139,6 +134,8 @@ test('the review does not mark the replicas that a new autoscaler starts with', 
   const { text } = await run(line);
   expect(text).toContain('at least 4');
   expect(text).not.toMatch(/no effect/i);
-  const overridden = await run(`${line} --min-replicas 2`);
+  const overridden = await run(
+    `${line.replace('--replicas ', '--set replicaCount=')} --min-replicas 2`,
+  );
   expect(overridden.text).toContain('replicaCount: 1 → 4 (no effect)');
 });

@@ -17,7 +17,7 @@ async function warningsAfter(history: readonly string[], flags: string): Promise
 }
 
 test.each([
-  ['--memory 2Gi', [`${halved} ${byAnswer}`]],
+  ['XERV_DEPLOY_MEMORY=2Gi', [`${halved} ${byAnswer}`]],
   ['--set resources.requests.memory=2Gi,resources.limits.memory=2Gi', [`${halved} ${byValue}`]],
   ['-f more.yaml', [`${halved} ${byValue}`]],
   ['--memory 2Gi:4096Mi', []],
@@ -31,7 +31,7 @@ test.each([
 
 test('a first limit counts as a lower one', async () => {
   expect(
-    await warningsAfter(['install --set resources.limits.memory=null'], '--memory 2Gi'),
+    await warningsAfter(['install --set resources.limits.memory=null'], 'XERV_DEPLOY_MEMORY=2Gi'),
   ).toEqual([
     'The memory request rises, but the pods also get a limit of 2Gi. To run them without one, set resources.limits.memory to null.',
   ]);
@@ -41,12 +41,12 @@ test.each([
   [
     '1Gi:4Gi',
     '8Gi',
-    '--memory 2Gi',
+    'XERV_DEPLOY_MEMORY=2Gi',
     [`${halved} ${byAnswer}`.replace('The', 'Compared with revision 1, the')],
   ],
-  ['512Mi:1Gi', '1Gi:4Gi', '--memory 2Gi', [`${halved} ${byAnswer}`]],
+  ['512Mi:1Gi', '1Gi:4Gi', 'XERV_DEPLOY_MEMORY=2Gi', [`${halved} ${byAnswer}`]],
   ['2Gi', '1Gi:4Gi', '--memory 2Gi', []],
-  ['1Gi:4Gi', '2Gi', '--log-level warn', []],
+  ['1Gi:4Gi', '2Gi:2Gi', '--log-level warn', []],
 ])('after %s ran and %s failed, %s is compared with both', async (ran, failed, flags, warns) => {
   const history = [`install --memory ${ran}`, `upgrade --memory ${failed} ${unpullable}`];
   expect(await warningsAfter(history, flags)).toEqual(warns);
@@ -62,7 +62,7 @@ test('a rollback shows the earlier limit, without a warning', async () => {
 test('the result and the history name each new limit, also beside other changes', async () => {
   const { run } = await openLab(install);
 
-  const { stdout } = await run('upgrade --cpu 2 --memory 2Gi --require-api-key --yes');
+  const { stdout } = await run('upgrade --cpu 2 --memory 2Gi:2Gi --require-api-key --yes');
 
   const amounts = 'CPU 2 (limit 2), memory 2Gi (limit 2Gi)';
   expect(stdout).toContain(`Resources: now ${amounts}.`);

@@ -53,7 +53,7 @@ const situations: readonly Situation[] = [
   {
     name: 'a memory limit that falls',
     open: () => openLab('install --memory 1Gi:4Gi'),
-    line: 'upgrade --memory 2Gi',
+    line: 'upgrade --memory 2Gi:2Gi',
     warns: 'the limit falls from 4Gi to 2Gi',
   },
   {

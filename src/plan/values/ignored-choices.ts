@@ -4,7 +4,7 @@ import { questionFlag } from '../../base/question-id.ts';
 import { joinWithAnd } from '../../base/text.ts';
 import { applyChanges } from '../../checks/fixes.ts';
 import { type Finding, idleFlags, type Remedy } from '../../checks/types.ts';
-import { advise, typedCommand } from '../../cli/own-command.ts';
+import { advise, suggestedCommand, typedCommand } from '../../cli/own-command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { questions } from '../../questions/catalogue.ts';
 import { findIgnored, type Ignored, questionOf, turnsOff } from '../../questions/effect.ts';
@@ -109,16 +109,19 @@ export function reviewIgnoredChoices(
   const mistakes = groups.filter(({ typed }) => typed.length > 0);
   const values = typedValues(coalesce(chartDefaults, chosen.values));
 
+  const idle = mistakes.flatMap(({ typed }) => typed);
   const changes: Record<string, readonly string[]> = {};
-  for (const question of mistakes.flatMap(({ typed }) => typed)) {
+  for (const question of idle) {
     const { flags } = context.invocation;
     const other = question.choices === yesNo ? undefined : counterpartOf(question, values)?.id;
     changes[question.flag] = [];
     if (other && flags.text(other) === undefined) changes[other] = flags.list(question.flag);
   }
-  const isSwap = Object.values(changes).some((given) => given.length > 0);
-  const step = isSwap ? 'Correct the command' : 'Leave out what has no effect';
-  const correction = advise(step, typedCommand(target, changes));
+  // Without its flag, a command no longer does what the user asked for, so it must ask again.
+  const swapsAll = idle.every(({ counterpart }) => counterpart && changes[counterpart.id]?.length);
+  const correction = swapsAll
+    ? advise('Correct the command', typedCommand(target, changes))
+    : advise('Keep only what takes effect', suggestedCommand(target, changes));
 
   return groups.map((group) => ({
     text: group === mistakes.at(-1) ? `${group.text}\n${correction}` : group.text,

@@ -70,7 +70,8 @@ describe('several replicas on one volume', () => {
       const { code, text } = await run(`upgrade ${flags} --yes`);
       expect(code, text).toBe(3);
 
-      const fixed = await run(`upgrade ${flags} ${flagsAfter('XV-303', text)} --yes`);
+      const kept = flags.replace(new RegExp(`${/leave out (\S+)/.exec(text)?.[1]} \\S+`), '');
+      const fixed = await run(`upgrade ${kept} ${flagsAfter('XV-303', text)} --yes`);
       expect(fixed.code, fixed.text).toBe(0);
       expect(JSON.stringify(podSpec().volumes), text + fixed.text).toContain('xerv-data');
     },

@@ -173,7 +173,7 @@ describe('a PVC that never got a volume', () => {
   test.each(changes)('can be replaced after an uninstall of Raft: %s', async (change) => {
     const { run } = await withRefused(withRaft);
     await run('uninstall --keep-data --yes');
-    const { text } = await run(`${withRaft} --set storage.${change} --dry-run`);
+    const { text } = await run(`${raft} --set storage.size=10Gi,storage.${change} --dry-run`);
     // A PVC that is larger than its template does no harm.
     expect(deletesIn(text), text).toEqual(change === 'size=5Gi' ? [] : [raftClaims]);
     expect(text).not.toContain('copy of the data');
@@ -203,7 +203,7 @@ describe('a PVC that never got a volume', () => {
     test.each(changes)('is not called empty by an install with %s', async (change) => {
       const { run } = await restoring(withRaft);
       await run('uninstall --keep-data --yes');
-      const { text } = await run(`${withRaft} --set storage.${change} --dry-run`);
+      const { text } = await run(`${raft} --set storage.size=10Gi,storage.${change} --dry-run`);
       expect(text).toContain('XERV install');
       expect(text).not.toMatch(callsEmpty);
     });

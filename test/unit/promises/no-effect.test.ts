@@ -18,7 +18,7 @@ async function correct(lab: Lab, line: string): Promise<string> {
   expect([code, writes], text).toEqual([2, []]);
   const [corrected = ''] = commandsIn(stderr);
   for (const _ of [1, 2]) {
-    const next = await lab.run(corrected);
+    const next = await lab.run(`${corrected} --yes`);
     expect(next.code, next.text).toBe(0);
     expect(next.text).not.toContain('No effect');
   }
@@ -35,19 +35,23 @@ test('the size of Raft’s volumes does not pass for the single PVC', async () =
 });
 
 test.for([
-  [autoscaled, '--replicas 3 --skip-check XV-410=later', '--min-replicas 3'],
+  [autoscaled, '--replicas 3 --skip-check XV-410=later', '--yes --min-replicas 3'],
   [autoscaled, '--replicas 50 --max-replicas 60 --skip-check XV-410=later', '--min-replicas 50'],
   [
     'install',
     '--api-clients shop --max-replicas 4 --log-level warn',
-    'upgrade --log-level warn --yes',
+    'upgrade --log-level warn --context',
   ],
   [
     'install',
     '--log-level warn --set monitoring.logging.level=debug',
-    'upgrade --set monitoring.logging.level=debug --yes',
+    'upgrade --set monitoring.logging.level=debug --context',
   ],
-  ['install --backend raft', '--persistence --log-level warn', 'upgrade --log-level warn --yes'],
+  [
+    'install --backend raft',
+    '--persistence --log-level warn',
+    'upgrade --log-level warn --context',
+  ],
 ] as const)('after %s, %s becomes %s', { tags: 'slow' }, async ([install, flags, corrected]) => {
   expect(await correct(await openLab(install), `upgrade ${flags}`)).toContain(corrected);
 });

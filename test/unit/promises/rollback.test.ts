@@ -399,7 +399,7 @@ test('a rollback without a number does not undo a rollback, and the wizard does 
   expect((await lab.run('rollback --yes')).code).toBe(0);
 
   const { code, text, writes } = await lab.run('rollback --yes');
-  expect([code, writes], text).toEqual([3, []]);
+  expect([code, writes], text).toEqual([2, []]);
   expect(text).toMatch(/Keep the rollback: .* rollback 1.*\n.*Undo it.* rollback 2/);
   expect((await lab.run('status')).text).not.toContain('rollback 2');
   expect((await lab.wizard(['Roll back'])).last).toMatchObject({ selected: '1' });

@@ -105,7 +105,7 @@ test('an install does not advertise an API address that others block', async () 
   expect(stdout).toMatch(/From outside +not yet: .*already serves/);
 
   api.put(policy('closed', { podSelector: {}, policyTypes: ['Ingress'] }));
-  expect((await run('install --log-level debug --confirm=xerv')).stdout).toContain(
+  expect((await run('install --log-level debug --reset-values --yes')).stdout).toContain(
     'In the cluster     not yet: NetworkPolicy closed blocks all traffic to the pods,',
   );
 });

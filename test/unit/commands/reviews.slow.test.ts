@@ -43,7 +43,7 @@ test('upgrade --reset-values removes the objects that it planned to remove', asy
 
 test('plan and check say whether they keep the live values', async () => {
   const { run } = await openLab(raft);
-  expect((await run('plan --replicas 5')).stdout).toMatch(
+  expect((await run('plan --replicas 5 --reset-values')).stdout).toMatch(
     /As install would: live values not given.*StatefulSet\/xerv \(removed\)/s,
   );
   expect((await run('plan --reuse-values --replicas 5')).stdout).toMatch(

@@ -180,7 +180,7 @@ test('the wizard’s uninstall names only the values that the files still lack',
   await save('podLabels: {removed: a}');
   for (const line of [
     'install -f prod.yaml',
-    'install --persistence --set podLabels.copied=a,podLabels.lacking=b',
+    'upgrade --set podLabels.removed=null,podLabels.copied=a,podLabels.lacking=b',
     'upgrade --set podLabels.undone=c',
     'rollback',
   ])

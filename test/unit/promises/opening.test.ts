@@ -185,7 +185,7 @@ test('a rollback that opens an address needs the typed name', async () => {
 
 test('a saved plan says what it opens, and needs the typed name', async () => {
   const lab = await labWith(nginx, traefik);
-  const { stdout } = await lab.run('plan -f after.yaml --out plan.json -o json');
+  const { stdout } = await lab.run('plan -f after.yaml --reset-values --out plan.json -o json');
   expect(JSON.parse(stdout).opens).toEqual([expect.stringContaining('Ingress xerv')]);
   await expectRefusal(lab, 'install --plan plan.json');
 });

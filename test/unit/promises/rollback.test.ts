@@ -242,7 +242,8 @@ describe('--rollback-on-failure', () => {
     },
     {
       when: 'the user presses Ctrl+C',
-      arrange: (lab) => lab.api.before(failure, lab.pressCtrlC),
+      // The first such request notes the revision's sources, and the second marks its failure.
+      arrange: ({ api, pressCtrlC }) => api.before(failure, () => api.before(failure, pressCtrlC)),
       result: 'skipped',
     },
     {

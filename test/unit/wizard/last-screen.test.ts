@@ -137,18 +137,14 @@ test('outside the folder of the files, an undone change needs no reminder', asyn
   expect(stdout).not.toContain('prod.yaml');
 });
 
-test('a forgotten file gets no edit, and the outcome’s command brings its settings back', async () => {
-  const { run, wizard, moveTo, directory, env } = await openWithFile();
-  const { text } = await run('upgrade xerv xerv/xerv --set image.tag=0.1.2 --yes');
+test('a file that a reset has left behind gets no edit', async () => {
+  const { run, wizard, moveTo, env } = await openWithFile();
+  const { text } = await run('upgrade xerv xerv/xerv --set image.tag=0.1.2 --reset-values --yes');
+  expect(text).toContain('XERV is running');
   expect(text).not.toMatch(/lacks this change|Remove podLabels/);
 
   moveTo(env.HOME ?? '');
   expect(JSON.stringify((await wizard([], here)).last?.panel?.notes)).not.toContain('podLabels');
-  moveTo(directory);
-
-  const [, command = ''] = /deploy again with prod.yaml:\s+\S+ (.*)/.exec(text) ?? [];
-  expect(command).toMatch(/image.tag=0.1.2.* prod.yaml/);
-  expect(await run(command)).toMatchObject({ code: 0, text: expect.stringContaining('shop') });
 });
 
 test.each([

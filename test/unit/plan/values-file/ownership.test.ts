@@ -57,7 +57,6 @@ const warnings: Record<string, RegExp> = {
   'goes to': /belongs to .* This release’s values go to (\S+)\./,
   'old header': /The header of \S+ still names/,
   'takes over': /takes it over/,
-  undoes: /undoes \d+ newer/,
   edit: /After an edit +\S+ install -f (?!\.\/xerv-values|dev\.yaml|xerv-values)(\S+)/,
 };
 
@@ -78,13 +77,13 @@ own      | usual   | nothing   | install         | usual, usual.1     |         
 own      | usual   | nothing   | install -f      |                    |                                | 0
 own      | usual   | other     | install         | usual              |                                | 0
 own      | usual   | other     | upgrade         | usual              |                                | 0
-own      | usual   | other     | install -f      | usual              | undoes                         | 0
+own      | usual   | other     | install -f      | usual              |                                | 0
 own      | usual   | other     | fix -f here     | usual, usual.1     |                                | 0
 own      | renamed | nothing   | install -f      | usual              |                                | 0
-own      | renamed | other     | install -f      | usual              | undoes                         | 0
+own      | renamed | other     | install -f      | usual              |                                | 0
 own      | renamed | other     | fix -f here     | renamed, renamed.1 |                                | 0
 own      | below   | nothing   | install -f      | usual              | edit below                     | 0
-own      | below   | other     | install -f      | usual              | undoes                         | 0
+own      | below   | other     | install -f      | usual              |                                | 0
 
 previous | usual   | nothing   | install         | usual, usual.1     | takes over                     | 0
 previous | usual   | nothing   | install -f      | usual              | takes over                     | 0

@@ -16,8 +16,8 @@ describe.each<[string, (text: string) => string]>([
   test.each([
     [`install -f ${file} --memory 3Gi --yes`],
     ['upgrade --memory 3Gi --yes', 'rollback --yes'],
-    ['install --log-level error --reset-values --yes'],
-    ['upgrade --reset-values --yes'],
+    ['install --log-level error --reset-values --confirm=xerv:data'],
+    ['upgrade --reset-values --confirm=xerv:data'],
     [`check -f ${file} --replicas 3 --fix`],
     [`render --log-level error --values-out ${file}`],
     ['uninstall --keep-data --yes', 'install --log-level error --yes'],

@@ -34,7 +34,9 @@ export function warnOfData(
   const mayHaveData = !working && mounted && mounted.volume.kind !== 'none';
   const warnings = warnOfLeftData(mayHaveData ? running : ran, wanted, action !== 'rollback');
 
-  const used = versionOnVolume({ ran, running, wanted }, compared);
+  // An image from kubectl may never have started, so it counts only through its ready pods.
+  const proven = live ? (working?.manifest.objects ?? []) : running;
+  const used = versionOnVolume({ ran: proven, running, wanted }, compared);
   if (isNewerXerv(used, older)) {
     const text = `${describe(used)}\nBack up the volumes first. ${backupGuide}`;
     return [...warnings, { text, danger: 'downgrade' }];

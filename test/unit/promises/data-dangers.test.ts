@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { jobManifest, withObjects } from '../../support/hooks.ts';
 import { expectDanger, expectNoDanger, fileWith } from '../../support/memory/dangers.ts';
 import { openLab, unpullable } from '../../support/memory/lab.ts';
+import { setImage } from '../../support/memory/others.ts';
 
 const single = 'install --persistence --xerv-version 0.1.1';
 
@@ -17,6 +18,12 @@ test('a version whose pods never started has used no volume', async () => {
   const lab = await openLab(single, `upgrade ${unpullable}.0.0`);
   const text = await expectNoDanger(lab, 'upgrade --image ghcr.io/ml-rust/xerv:0.1.1');
   expect(text).not.toContain('has written');
+});
+
+test('an image from kubectl that never started has used none, either', async () => {
+  const lab = await openLab('install --backend raft --replicas 1');
+  setImage(lab.api, 'registry.example/unpullable:1.0');
+  await expectNoDanger(lab, 'upgrade --manual-changes overwrite');
 });
 
 test('the kept volumes remember their version', async () => {

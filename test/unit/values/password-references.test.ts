@@ -5,7 +5,7 @@ import {
   findPasswordsInSets,
   mayHoldPassword,
 } from '../../../src/values/credentials.ts';
-import { maskExpression, maskNode, recognised } from '../../../src/values/mask.ts';
+import { maskExpression, maskNode } from '../../../src/values/mask.ts';
 import { maskManifest, maskValues } from '../../../src/values/masked-manifest.ts';
 import type { Tree } from '../../../src/values/tree.ts';
 import { openLab } from '../../support/memory/lab.ts';
@@ -20,13 +20,13 @@ const job = (value: string) => ({
 function expectNoPassword(values: Tree): void {
   expect(mayHoldPassword(values)).toBe(false);
   expect(maskValues(values)).toEqual(values);
-  expect(maskNode(values, undefined, recognised)).toEqual(values);
+  expect(maskNode(values)).toEqual(values);
 }
 
-/** A recognised password stays out of the values file, of a saved plan and of the review. */
+/** A password stays out of the values file, of a saved plan and of the review. */
 function expectPassword(values: Tree): void {
   expect(findCredentials(values)).toHaveLength(1);
-  expect(maskNode(values, undefined, recognised)).not.toEqual(values);
+  expect(maskNode(values)).not.toEqual(values);
   expect(JSON.stringify(maskValues(values))).not.toContain('hunter2');
 }
 

@@ -4,7 +4,7 @@ import { refusalOf } from '../../../src/cluster/failures/refusal.ts';
 import { refusedFields } from '../../../src/cluster/failures/refused-fields.ts';
 import { parseManifest } from '../../../src/cluster/objects/manifest.ts';
 import { oneLine } from '../../../src/release/rollout/causes/possible-cause.ts';
-import { maskNode, recognised } from '../../../src/values/mask.ts';
+import { maskNode } from '../../../src/values/mask.ts';
 import { forgetPasswords, notePasswords, redact } from '../../../src/values/redact.ts';
 import { diagnose } from '../../support/diagnose.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
@@ -74,10 +74,9 @@ test('learns the data of a Secret that a template has made', () => {
   expect(redact(password)).toBe('[secret]');
 });
 
-test('a number under the name of a password is only suspected', () => {
+test('a number under the name of a password is masked', () => {
   const env = { DB_PASSWORD: 83749261, PORT: 5432 };
   expect(maskNode(env)).toEqual({ ...env, DB_PASSWORD: '[secret]' });
-  expect(maskNode(env, undefined, recognised)).toEqual(env);
 });
 
 test('a refusal is classified before it is masked', () => {

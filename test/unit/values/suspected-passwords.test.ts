@@ -5,17 +5,16 @@ import { parse } from 'yaml';
 import { root } from '../../../scripts/setup.mjs';
 import { flagArguments } from '../../../src/cli/flag.ts';
 import { cmd, startedAs } from '../../../src/shell/command.ts';
-import {
-  findCredentials,
-  findPasswordsInArguments,
-  nameSuspected,
-} from '../../../src/values/credentials.ts';
-import { maskExpression, maskTyped, recognised } from '../../../src/values/mask.ts';
+import { findCredentials, findPasswordsInArguments } from '../../../src/values/credentials.ts';
+import { maskExpression, maskTyped } from '../../../src/values/mask.ts';
 import { maskValues } from '../../../src/values/masked-manifest.ts';
+import { printPath } from '../../../src/values/path.ts';
 import { redact } from '../../../src/values/redact.ts';
 import { maskSet } from '../../../src/values/set-literal.ts';
+import type { Tree } from '../../../src/values/tree.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 
+const pathsIn = (values: Tree) => findCredentials(values).map(({ path }) => printPath(path));
 const named = (names: string) => names.split(/\s+/).map((name) => ({ name, value: 'hunter2' }));
 const valued = (...values: string[]) => values.map((value) => ({ name: 'SETTING', value }));
 
@@ -57,14 +56,12 @@ test.each([
     '-----BEGIN RSA PRIVATE KEY-----\nhunter2\n',
     'env:\n- name: DB_PASS\n  value: hunter2',
   ),
-])('$name with $value is suspected, but not recognised', (variable) => {
+])('$name with $value holds a password', (variable) => {
   const values = { extraEnv: [variable] };
   const flags = flagsFor(variable);
   const message = variable.name === 'SETTING' ? variable.value : `${variable.name}=hunter2`;
-  expect(nameSuspected(values)).toEqual([`${variable.name} (extraEnv[0].value)`]);
+  expect(pathsIn(values)).toEqual(['extraEnv[0].value']);
   expectNoSecret([maskValues(values), flags.map(({ shown }) => shown), redact(message)], 'hunter2');
-  expect(maskValues(values, recognised)).toEqual(values);
-  expect(findCredentials(values)).toEqual([]);
   expect(findPasswordsInArguments(flags.map(({ typed }) => typed))).toEqual([]);
 });
 
@@ -89,20 +86,20 @@ test.each([
   ),
 ])('$name with $value is harmless', (variable) => {
   const values = { extraEnv: [variable] };
-  expect([nameSuspected(values), maskValues(values)]).toEqual([[], values]);
+  expect([pathsIn(values), maskValues(values)]).toEqual([[], values]);
   for (const { typed, shown } of flagsFor(variable)) expect(shown).toBe(typed);
 });
 
 test.each(['', 'true', '$(OTHER)', '/etc/tls/tls.key'])(
   'the value %j is not a password',
   (value) => {
-    expect(nameSuspected({ extraEnv: [{ name: 'TLS_KEY', value }] })).toEqual([]);
+    expect(pathsIn({ extraEnv: [{ name: 'TLS_KEY', value }] })).toEqual([]);
   },
 );
 
 test.each(['/Ab3+xY/Zq', '/hunter2', '/opt/Hunter2', 'opt/tls'])('%s is not a path', (value) => {
   const variable = { name: 'TLS_KEY', value };
-  expect(nameSuspected({ extraEnv: [variable] })).toHaveLength(1);
+  expect(pathsIn({ extraEnv: [variable] })).toHaveLength(1);
   for (const { shown } of flagsFor(variable)) expect(shown).not.toContain(value);
 });
 
@@ -111,12 +108,11 @@ test.each([
   ['--db.password', '-hunter2 x'],
   ['-token', ';hunter2'],
   ['--client-secret', 20242024],
-])('the item after %s is suspected, but not recognised', (flag, password) => {
+])('the item after %s is a password', (flag, password) => {
   const args = ['--verbose', flag, password, 'last'];
   const values = { sidecar: { args } };
-  expect(nameSuspected(values)).toEqual(['sidecar.args[2]']);
+  expect(pathsIn(values)).toEqual(['sidecar.args[2]']);
   expect(maskValues(values)).toEqual({ sidecar: { args: args.with(2, '[secret]') } });
-  expect(maskValues(values, recognised)).toEqual(values);
   const shown = [
     maskExpression(`args={${args}}`),
     maskExpression(`command=${JSON.stringify(args, null, 1)}`),
@@ -138,7 +134,7 @@ test.each([
   ['--ask-password', '--verbose'],
   ['password', 'reset'],
 ])('%s %s holds no password', (...args) => {
-  expect([nameSuspected({ args }), maskValues({ args })]).toEqual([[], { args }]);
+  expect([pathsIn({ args }), maskValues({ args })]).toEqual([[], { args }]);
   expect(maskExpression(`args={${args}}`)).toBe(`args={${args}}`);
 });
 
@@ -171,13 +167,10 @@ test('other arguments of a printed command are masked, apart from the path of --
 
 const presets = readdirSync(join(root, 'presets')).filter((name) => name.endsWith('.yaml'));
 test.each(['charts/xerv/values.yaml', ...presets.map((name) => `presets/${name}`)])(
-  'nothing in %s is suspected',
+  'nothing in %s counts as a password',
   (path) => {
     const values = parse(readFileSync(join(root, path), 'utf8'));
-    expect([nameSuspected(values), maskValues(values)]).toEqual([
-      [],
-      maskValues(values, recognised),
-    ]);
+    expect([pathsIn(values), maskValues(values)]).toEqual([[], values]);
   },
 );
 
@@ -199,7 +192,7 @@ test.each([
 ])('a large value of %j takes no quadratic time', (part) => {
   const value = part.repeat(200_000 / part.length);
   const start = process.cpuUsage();
-  nameSuspected({ name: value, value });
+  pathsIn({ name: value, value });
   maskExpression(`a=b,${value}`);
   expect(process.cpuUsage(start).user / 1_000).toBeLessThan(4_000);
 });

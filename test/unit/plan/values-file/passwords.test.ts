@@ -108,7 +108,9 @@ describe('a password that the values file lacks', () => {
   ])('keeps it from being written: %j', async (files, command) => {
     const { file, text, nextEdit } = await plan(files);
     expect(file).toBeUndefined();
-    expect(text).toContain('is not written, because the values hold a password: extraEnv[0].value');
+    expect(text).toContain(
+      'is not written, because the values may hold a password: extraEnv[0].value',
+    );
     expect(text).toContain(`create-xerv-deploy ${command} --context`);
     expect(printed(nextEdit)).toContain(command);
     expect(text).not.toContain('out of date');
@@ -121,9 +123,9 @@ describe('a password that the values file lacks', () => {
     expect(text).toContain('is now out of date. It differs in extraEnv, a.');
   });
 
-  it('goes to a file that --values-out names', async () => {
+  it('stays out of a file that --values-out names', async () => {
     const { file, text } = await plan({ 'b.yaml': password }, { args: ['--values-out', usual] });
-    expect([file?.text, text]).toEqual([expect.stringContaining('hunter2'), '']);
+    expect([file, text]).toEqual([undefined, expect.stringContaining('is not written')]);
   });
 
   it('does not spread to the kept values of an uninstall', async () => {

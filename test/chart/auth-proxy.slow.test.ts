@@ -5,6 +5,7 @@ import { get, type Server, type ServerResponse } from 'node:http';
 import { connect } from 'node:http2';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { findApiKeyFault, minApiKeyLength } from '../../src/values/api-key.ts';
 import { getNode } from '../../src/values/tree.ts';
@@ -15,6 +16,7 @@ import { expectNoSecret } from '../support/secrets.ts';
 import {
   type AuthProxy,
   close,
+  countStatuses,
   type Headers,
   hasHaproxy,
   listen,
@@ -169,6 +171,39 @@ describe.skipIf(!hasHaproxy)('HAProxy with the settings of the chart', () => {
     expect(String(await once(response, 'data'))).toBe('data: 2\n\n');
     response.destroy();
     await once(stream as ServerResponse, 'close');
+  });
+
+  test('accepts a cookie of 18 KB', async () => {
+    const cookie = `session=${'x'.repeat(18_000)}`;
+    expect(await statusOf('GET /api/v1/status', { ...withKey, cookie })).toBe(200);
+  });
+
+  test('lets callers wait while XERV is busy, but not the probe', async () => {
+    const held: ServerResponse[] = [];
+    let isBusy = true;
+    const busy = await listen(({ url }, response) => {
+      if (isBusy && url !== '/api/v1/health') held.push(response);
+      else response.end();
+    });
+    onTestFinished(() => close(busy));
+    const { port } = await ownProxy(KEY, portOf(busy));
+
+    const answers = Promise.all([
+      ...Array.from({ length: 250 }, () => send(port, 'GET /api/v1/status', withKey)),
+      ...Array.from({ length: 50 }, () => send(port, 'GET /api/v1/metrics')),
+    ]);
+    // If the test fails early, the requests end in errors that say nothing more.
+    answers.catch(() => {});
+    await expect.poll(() => held.length, { timeout: 20_000 }).toBeGreaterThanOrEqual(220);
+    expect((await send(port, 'GET /api/v1/health')).status).toBe(200);
+    expect(held.length).toBe(220);
+
+    isBusy = false;
+    for (const response of held) response.end();
+    expect(countStatuses(await answers)).toEqual({ 200: 300 });
+    // Idle connections take XERV's open files, too.
+    const countConnections = promisify(busy.getConnections.bind(busy));
+    await expect.poll(countConnections).toBeLessThanOrEqual(121);
   });
 
   test('logs nothing, so the key cannot leak', () => {

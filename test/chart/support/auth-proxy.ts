@@ -14,7 +14,7 @@ export const hasHaproxy =
 export const portOf = (server: Server): number => (server.address() as AddressInfo).port;
 
 export async function listen(handle?: RequestListener): Promise<Server> {
-  const server = createServer(handle).listen(0, '127.0.0.1');
+  const server = createServer({ maxHeaderSize: 65_536 }, handle).listen(0, '127.0.0.1');
   await once(server, 'listening');
   return server;
 }
@@ -22,6 +22,13 @@ export async function listen(handle?: RequestListener): Promise<Server> {
 export async function close(server: Server): Promise<void> {
   server.closeAllConnections();
   await new Promise((resolve) => server.close(resolve));
+}
+
+export async function findFreePort(): Promise<number> {
+  const free = await listen();
+  const port = portOf(free);
+  await close(free);
+  return port;
 }
 
 export interface AuthProxy {
@@ -40,9 +47,7 @@ export async function spawnProxy(
 ): Promise<AuthProxy> {
   const { podTemplate } = await render({ auth: { enabled: true } });
   const [shell = '', ...args] = podTemplate.spec.containers[1]?.command ?? [];
-  const free = await listen();
-  const port = portOf(free);
-  await close(free);
+  const port = await findFreePort();
   const addresses = { LISTEN_ADDRESS: `${host}:${port}`, XERV_ADDRESS: `127.0.0.1:${innerPort}` };
   const child = spawn(shell, args, { env: { PATH, API_KEY: key, ...addresses } });
   let output = '';
@@ -76,4 +81,11 @@ export async function send(
   let text = '';
   for await (const chunk of response) text += chunk;
   return { status: response.statusCode as number, headers: response.headers as Headers, text };
+}
+
+/** How many answers have each status. */
+export function countStatuses(answers: readonly { status: number }[]): Record<number, number> {
+  const counts: Record<number, number> = {};
+  for (const { status } of answers) counts[status] = (counts[status] ?? 0) + 1;
+  return counts;
 }

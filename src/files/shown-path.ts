@@ -1,4 +1,5 @@
-import { isAbsolute, relative, sep } from 'node:path';
+import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path';
+import { privateFolder } from './private-folder.ts';
 
 /**
  * Shortens a path for display: relative, such as `./xerv-values.yaml`, if it is below the working
@@ -17,5 +18,7 @@ export function shownBackup(
   { path, shown }: { readonly path: string; readonly shown: string },
   backup: string,
 ): string {
+  if (dirname(backup) === join(dirname(path), privateFolder))
+    return shown.slice(0, -basename(shown).length) + relative(dirname(path), backup);
   return backup.startsWith(`${path}.`) ? shown + backup.slice(path.length) : backup;
 }

@@ -130,11 +130,13 @@ describeCluster('pipelines', (cluster) => {
     ]);
     expect(fewer.stdout).toContain('No pod will be free for last@v1');
     expect(fewer.stdout).not.toContain('deploy last@v1');
-    expect(fewer.stdout).toMatch(/Not deployed again[\s\S]*--pipeline .\/xerv-2-last@v1.yaml/);
-    expect((await stat(join(directory, 'xerv-2-last@v1.yaml'))).mode & 0o777).toBe(0o600);
+    expect(fewer.stdout).toMatch(
+      /Not deployed again[\s\S]*--pipeline .\/xerv-private\/xerv-2-last@v1.yaml/,
+    );
 
-    const file = 'xerv-2-last@v1.yaml';
+    const file = 'xerv-private/xerv-2-last@v1.yaml';
+    expect((await stat(join(directory, file))).mode & 0o777).toBe(0o600);
     expect(await run(['upgrade', '--pipeline', file, '--yes'])).toMatchObject({ code: 0 });
-    expect(await readdir(directory)).toContain(file);
+    expect(await readFile(join(directory, file), 'utf8')).toContain('name: last');
   });
 });

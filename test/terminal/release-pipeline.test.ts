@@ -52,8 +52,10 @@ describeCluster('--pipeline', (cluster) => {
     expect(await loaded()).toEqual(['orders@v1']);
 
     const removed = await run(0, 'uninstall', '--yes');
-    expect(removed).toMatch(/ install -f \S+ --pipeline .\/xerv-orders-pipeline.yaml/);
-    expect(await read('xerv-orders-pipeline.yaml')).toBe(orders);
+    expect(removed).toMatch(
+      / install -f \S+ --pipeline .\/xerv-private\/xerv-orders-pipeline.yaml/,
+    );
+    expect(await read('xerv-private/xerv-orders-pipeline.yaml')).toBe(orders);
   });
 
   test('is installed by the wizard, also in a resumed session', async () => {

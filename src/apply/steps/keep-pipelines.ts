@@ -79,7 +79,7 @@ async function* savePipelines(
   if (isStashed) return undefined;
   const files = [...written.files.values()].join(', ');
   yield notice(
-    `Secret ${stashName(target)} could not be written, so the pipelines are in ${files}. They may hold passwords: delete them when XERV has them again.`,
+    `Secret ${stashName(target)} could not be written, so the pipelines are in ${files}. Delete them when XERV has them again.`,
     'warning',
   );
   return unfinished;

@@ -1,5 +1,6 @@
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import { requiresApiKey, xervContainer } from '../../cluster/objects/xerv-workloads.ts';
+import { privateFolder } from '../../files/private-folder.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { printCommands } from '../../shell/print.ts';
 import { ordinalOfPod } from '../pods/running-pods.ts';
@@ -9,7 +10,10 @@ import { type HeldPipeline, pipelinePath } from './held.ts';
 
 /** The usual file of a saved pipeline. */
 export const fileOf = ({ pod, pipeline }: { readonly pod: string; readonly pipeline: string }) =>
-  `./${`${pod}-${pipeline}.yaml`.replace(/[^\w@.-]/g, '-')}`;
+  `./${privateFolder}/${`${pod}-${pipeline}.yaml`.replace(/[^\w@.-]/g, '-')}`;
+
+/** Does in a shell what `makePrivateFolder` does. */
+const makeFolder = `mkdir -pm 700 ${privateFolder} && printf '\\n*\\n' >> ${privateFolder}/.gitignore`;
 
 /** How to save a pipeline and deploy it again. Only JSON has this, for scripts that make the change with another tool. */
 export function manualCommands(
@@ -43,7 +47,7 @@ export function manualCommands(
     ? raw('create', `${xervPath(target.namespace, address)}/pipelines`, '-f', file)
     : `${curl(stays ? name : service, '--data-binary', '@-', localUrl(next, '/pipelines'))} < ${file}`;
   // Pasted after the restart, a plain `>` would empty the only copy.
-  const save = `${read} > ${file}.new && mv ${file}.new ${file}`;
+  const save = `${makeFolder} && ${read} > ${file}.new && mv ${file}.new ${file}`;
 
   return {
     pod: name,

@@ -7,6 +7,7 @@ import { persistentVolumeClaim } from '../../cluster/objects/objects.ts';
 import { listWorkloads, releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
 import type { ApiResult, ObjectMetadata } from '../../cluster/types.ts';
 import { getNode } from '../../values/tree.ts';
+import { notedVersion } from '../preview.ts';
 import { isInstalled } from '../record/release-state.ts';
 import type { Target } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
@@ -17,7 +18,10 @@ export interface KeptData {
   readonly namespace: string;
   /** The name of that release. */
   readonly name: string;
-  readonly volumes: readonly Pick<ReleaseClaim, 'name' | 'size' | 'storageClass'>[];
+  readonly volumes: readonly Pick<
+    ReleaseClaim,
+    'name' | 'size' | 'storageClass' | typeof notedVersion
+  >[];
 }
 
 const parallelReads = 8;
@@ -52,7 +56,12 @@ export async function listKeptData(
         volumes: new Map(),
       })
         .filter(({ owner, volume }) => owner !== 'user' && volume.kind !== 'none')
-        .map(({ name, size, storageClass }) => ({ name, size, storageClass }));
+        .map(({ name, size, storageClass, [notedVersion]: version }) => ({
+          name,
+          size,
+          storageClass,
+          ...(version && { [notedVersion]: version }),
+        }));
       if (volumes.length === 0) return [];
 
       // A release can lack its workload, as in the middle of a change.

@@ -71,8 +71,10 @@ describe('--pipeline', () => {
     expect(files.sort()).toEqual(['orders.yaml', 'xerv-values.yaml']);
 
     await write(orders(2));
-    expect(await run('uninstall --yes')).toContain('--pipeline ./xerv-orders-pipeline.yaml');
-    expect(await read('xerv-orders-pipeline.yaml')).toBe(orders(1));
+    expect(await run('uninstall --yes')).toContain(
+      '--pipeline ./xerv-private/xerv-orders-pipeline.yaml',
+    );
+    expect(await read('xerv-private/xerv-orders-pipeline.yaml')).toBe(orders(1));
   });
 
   test('in a saved plan is applied only as it was planned', async () => {
@@ -113,7 +115,9 @@ test('posted pipelines go to files while their Secret cannot be read, and the Se
   const restarted = await outputOf(lab, 'restart --yes');
   expect(restarted).toContain(`Could not read Secret ${name}`);
   expect(restarted).toContain('Its pipelines: hello@v1');
-  expect(await readdir(lab.directory)).toContainEqual(expect.stringMatching(/hello@v1.yaml$/));
+  expect(await readdir(join(lab.directory, 'xerv-private'))).toContainEqual(
+    expect.stringMatching(/hello@v1.yaml$/),
+  );
   expect(atob(lab.api.find('Secret', name)?.data.pipelines)).toBe('damaged');
 });
 

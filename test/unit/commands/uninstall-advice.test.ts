@@ -87,13 +87,15 @@ describe('an uninstall after a failed upgrade', () => {
     expect(await filesOf(lab)).toHaveLength(2);
   });
 
-  test.each([1, 2])('saves no copy if revision %i holds a password', async (revision) => {
+  test.each([1, 2])('saves a private copy if revision %i holds a password', async (revision) => {
     const lab = await failed();
     addValues(lab, revision, { extraEnv });
     const { text } = await lab.run('uninstall --yes');
-    expect(text).toMatch(/Revision 2 failed.*hold a password/s);
+    expect(adviceIn(text)).toContain(join('xerv-private', copy));
+    expect(await read(lab, join('xerv-private', copy))).not.toContain('unpullable');
     expectNoSecret(text, 'hunter22');
-    expect(await filesOf(lab)).toEqual(['xerv-values.yaml']);
+    expectNoSecret(await read(lab, 'xerv-values.yaml'), 'hunter22');
+    expect(await filesOf(lab)).toEqual(['xerv-private', 'xerv-values.yaml']);
   });
 
   test.each([

@@ -103,12 +103,13 @@ describe('a rollback', () => {
     },
   );
 
-  test('warns of a password that stays only in the copy', async () => {
+  test('puts a copy with a password into the private folder', async () => {
     const { run } = await withAppliedEdit(
       'extraEnv: [{name: DB_PASSWORD, value: hunter2secret}]\n',
     );
     const { text } = await run('rollback --yes');
-    expect(text).toContain(`./${file}.1 will hold a password: extraEnv`);
+    for (const verb of ['backup', 'is kept'])
+      expect(text).toContain(`${verb} in ./xerv-private/${file}.1`);
     expect(text).not.toContain('hunter2secret');
   });
 

@@ -185,7 +185,7 @@ describe('if the data is kept', () => {
     });
     // This file does not hold the release's pipeline, so it cannot stand in for a copy.
     await uninstall({ stashed, ownPipelines }, { pipelineFile: join(folder, 'posted.yaml') });
-    expect(texts.sort()).toEqual(['a: 1', 'name: own', 'name: posted']);
+    expect(texts.sort()).toEqual(['*\n', 'a: 1', 'name: own', 'name: posted']);
   });
 
   test.each([

@@ -128,7 +128,7 @@ describe('a password that the values file lacks', () => {
     expect([file, text]).toEqual([undefined, expect.stringContaining('is not written')]);
   });
 
-  it('does not spread to the kept values of an uninstall', async () => {
+  it('sends the kept values of an uninstall to the private folder', async () => {
     write(usual, password);
     const claims = [{ name: 'data-xerv-0', owner: 'stateful-set', volume: { kind: 'known' } }];
     const release = { revision: 2, values: { ...base, ...password } };
@@ -138,7 +138,10 @@ describe('a password that the values file lacks', () => {
       claims,
       secrets: [],
     } as never);
-    expect(kept).toEqual({ unsaved: expect.stringContaining('hold a password') });
+    expect(kept.toWrite).toMatchObject({
+      isPrivate: true,
+      path: expect.stringContaining('xerv-private'),
+    });
   });
 });
 

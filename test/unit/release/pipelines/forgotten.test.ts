@@ -43,8 +43,9 @@ test('only the pods that stop lose their pipelines', async () => {
       {
         pod: 'xerv-1',
         deploy: expect.stringContaining(
-          '/pods/xerv-1:8080/proxy/api/v1/pipelines -f ./xerv-1-hello@v1.yaml',
+          '/pods/xerv-1:8080/proxy/api/v1/pipelines -f ./xerv-private/xerv-1-hello@v1.yaml',
         ),
+        save: expect.stringMatching(/^mkdir .* >> xerv-private\/\.gitignore && kubectl/),
       },
     ],
     isComplete: false,

@@ -62,8 +62,8 @@ export async function writeSource(directory: string, name: string): Promise<void
 /** The edition in each file that the program has saved, oldest first. */
 export async function readSavedFiles(world: World): Promise<Map<string, string>> {
   const found = [];
-  for (const folder of foldersOf(world))
-    for (const file of await readdir(folder, { withFileTypes: true })) {
+  for (const folder of foldersOf(world).map((one) => join(one, 'xerv-private')))
+    for (const file of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
       if (!file.isFile()) continue;
       const path = join(folder, file.name);
       const name = relative(world.directory, path);

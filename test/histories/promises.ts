@@ -182,7 +182,10 @@ const promises: Readonly<Record<number, Rule>> = {
         if (!hasSecret(world, text)) continue;
         const name = relative(world.directory, path);
         const isPipeline = text.startsWith('name: ') && editionsIn(text).length > 0;
-        if (!isPipeline) yield `It is in ${name}.`;
+        // The private folder may also hold values with the team's secrets.
+        const isPrivate =
+          name.includes('xerv-private') && (isPipeline || !hasPassword(world, text));
+        if (!isPrivate && !(isPipeline && name.includes('source'))) yield `It is in ${name}.`;
         else if ((await stat(path)).mode & 0o077) yield `Others can read it in ${name}.`;
       }
     },

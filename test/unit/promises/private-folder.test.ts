@@ -96,6 +96,15 @@ test('the private file stays up to date after the password has left the values',
   expectNoSecret(readFileSync(join(lab.directory, 'xerv-private', kept), 'utf8'), password);
 });
 
+test('the wizard saves a password that the team’s file lacks', async () => {
+  const lab = await openLab();
+  writeFileSync(join(lab.directory, 'prod.yaml'), 'persistence: {enabled: true}');
+  await lab.run('install -f prod.yaml --yes --values-out /dev/null');
+  await lab.run(`upgrade --set extraEnv[0].name=DB_PASS,extraEnv[0].value=${password} --yes`);
+  await lab.wizard(['Uninstall', 'Keep 1 volume', 'y'], '--context lab');
+  expect(readFileSync(join(lab.directory, 'xerv-private', kept), 'utf8')).toContain(password);
+});
+
 test('the numbered copy of an ignored file with a variable is ignored, too', async () => {
   const lab = await openLab();
   writeFileSync(join(lab.directory, '.gitignore'), 'secrets*.yaml\n');

@@ -138,7 +138,7 @@ export function maskUrl(text: string): string {
   return isJson(text) ? maskJson(text) : maskText(text);
 }
 
-function isJson(text: string): boolean {
+export function isJson(text: string): boolean {
   try {
     return /^\s*[{["]/.test(text) && JSON.parse(text) !== undefined;
   } catch {

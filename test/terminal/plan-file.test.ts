@@ -128,7 +128,7 @@ describeCluster('a saved plan', (cluster) => {
     const refused = await run(['plan', '-f', 'values.yaml', '--out', 'second.json']);
     expect(refused).toMatchObject({ code: 2 });
     expect(refused.stderr).toMatch(
-      /The values hold a secret at extraEnv.*, so the plan is not saved/,
+      /The plan is not saved, because the values may hold a password: extraEnv/,
     );
     expectNoSecret(refused.stderr, password);
   });

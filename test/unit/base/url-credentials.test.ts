@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { hasPassword, maskUrl } from '../../../src/base/url-credentials.ts';
 import { formatLog, formatRawLog } from '../../../src/plain/log-lines.ts';
 import { createPalette } from '../../../src/plain/palette.ts';
+import { redact } from '../../../src/values/redact.ts';
 
 const palette = createPalette({ colors: false, unicode: true });
 const line = (text: string) => ({ pod: 'xerv-0', time: '', text });
@@ -121,9 +122,9 @@ test('a masked JSON line is still JSON, with all its other fields', () => {
   fc.assert(
     fc.property(texts, texts, (first, second) => {
       expect(JSON.parse(piped(JSON.stringify({ first, id: 'orders@v1', second })))).toEqual({
-        first: maskUrl(first),
+        first: redact(first),
         id: 'orders@v1',
-        second: maskUrl(second),
+        second: redact(second),
       });
     }),
     { numRuns: 500 },

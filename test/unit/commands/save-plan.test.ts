@@ -45,7 +45,7 @@ test.each([
   {
     when: 'the values hold a password',
     flags: `--set extraEnv[0].name=DB_PASSWORD,extraEnv[0].value=${password} --out plan.json`,
-    says: 'The values hold a secret',
+    says: 'the values may hold a password',
     code: 2,
   },
 ])('a plan leaves no file if $when', async ({ flags, says, code }) => {

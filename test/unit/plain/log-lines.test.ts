@@ -25,8 +25,10 @@ test.each([
   expect(toTerminal(formatLog(line(text), palette))).toBe(`[xerv-0] ${shown}`);
 });
 
-test('a pipe gets valid JSON, and a URL’s password is always masked', () => {
-  const logged = line(event({ message: 'No answer', url: 'redis://:hunter2@redis:6379' }));
+test('a pipe gets valid JSON, and passwords are always masked', () => {
+  const logged = line(
+    event({ message: 'No answer', url: 'redis://:hunter2@redis:6379', token: 'hunter2' }),
+  );
   expectNoSecret(formatLog(logged, palette) + formatRawLog(logged), 'hunter2');
   expect(JSON.parse(formatRawLog(logged).replace('[xerv-0] ', ''))).toHaveProperty('url');
 });

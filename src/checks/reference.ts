@@ -51,7 +51,7 @@ export function referenceOf(check: Check) {
 /** The consent that this check's finding requires; undefined if `--yes` is enough. */
 function consentText({ danger }: Check): string | undefined {
   if (!danger) return undefined;
-  const when = danger.changing ? ` if one of these changes: ${danger.changing.join(', ')}` : '';
+  const when = danger.onlyIfOpens ? ' for a new or changed outside address' : '';
   return `To continue, type the release's name or pass --confirm=RELEASE:${danger.name}. --yes is not enough${when}.`;
 }
 

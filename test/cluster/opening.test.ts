@@ -8,12 +8,11 @@ import { openWorkplace } from '../support/on-cluster.ts';
 const [authUrl, allowList] = ['auth-url', 'whitelist-source-range'].map(
   (key) => `nginx.ingress.kubernetes.io/${key}`,
 ) as [string, string];
-const middlewares = 'traefik.ingress.kubernetes.io/router.middlewares';
 const controllers = { nginx: 'k8s.io/ingress-nginx', traefik: 'traefik.io/ingress-controller' };
 
 describeCluster('a move from ingress-nginx to Traefik', (cluster) => {
   test.each(['helm3', 'helm4'] as const)(
-    'needs the typed name, unless a login stays that was added by hand: %s',
+    'needs the typed name, but a rerun does not: %s',
     async (helm) => {
       const namespace = await makeNamespace(cluster);
       const { run, kubectl, directory } = await openWorkplace(cluster, namespace, { helm });
@@ -41,17 +40,15 @@ describeCluster('a move from ingress-nginx to Traefik', (cluster) => {
       const annotations = { [authUrl]: 'https://login.example', [allowList]: '192.0.2.0/24' };
       const className = `${namespace}-nginx`;
       const ingress = { enabled: true, className, hosts: [`${namespace}.example`], annotations };
-      await write('own.yaml', { ingress, minReadySeconds: 0 });
-      await change(0, 'install', '-f', 'own.yaml');
+      await write('own.yaml', { ingress, auth: { enabled: false }, minReadySeconds: 0 });
+      await change(0, 'install', '-f', 'own.yaml', '--confirm=xerv:access');
 
       const move = ['upgrade', '-f', 'own.yaml', `--set=ingress.className=${namespace}-traefik`];
-      expect(await change(2, ...move)).toMatch(
-        /This opens the API at Ingress xerv.*auth-url and .*whitelist-source-range.*--confirm=xerv:access/,
-      );
+      expect(await change(2, ...move)).toMatch(/This changes Ingress xerv.*--confirm=xerv:access/);
 
-      await kubectl('annotate', 'ingress/xerv', `${middlewares}=login@file`);
-      expect(await change(0, ...move)).toContain(`ignores ${authUrl} and ${allowList}.`);
-      expect((await kubectl('get', 'ingress/xerv', '-o', 'yaml')).stdout).toContain(middlewares);
+      await change(0, ...move, '--confirm=xerv:access');
+      await change(0, ...move);
+      await change(0, ...move, '--log-level=debug');
     },
   );
 });

@@ -115,10 +115,9 @@ describeCluster('the API key', (cluster) => {
     timeout: 400_000,
   }, async () => {
     const { run, end, storedKey, kubectl, directory } = await open();
-    // With known addresses, an API without a key needs no typed name.
     const service = { type: 'LoadBalancer', loadBalancerSourceRanges: ['10.0.0.0/8'] };
     await writeFile(join(directory, 'open.yaml'), JSON.stringify({ service }));
-    await end(0, 'install -f open.yaml --yes');
+    await end(0, 'install -f open.yaml --no-require-api-key --confirm=xerv:access');
     expect(await run(['api-key'])).toMatchObject({
       code: 3,
       stdout: '',

@@ -9,9 +9,9 @@ export interface Guard {
   readonly level: (typeof levels)[number];
   /** What the objects show, and what they do not. It follows the exposure's name and a colon. */
   readonly text: string;
-  /** Set if an unverified guard clearly asks for a protection. A middleware, say, may do anything. */
-  readonly asksFor?: 'login' | 'allow-list' | undefined;
-  /** The addresses that get in without a login. */
+  /** Set if an unverified guard clearly asks for a protection. An annotation, say, may do anything. */
+  readonly asksFor?: 'allow-list' | undefined;
+  /** The addresses that get in. */
   readonly ranges?: readonly string[];
   /** Set if callers may fake one of those addresses, so that the list alone would mislead. */
   readonly isForgeable?: true;

@@ -53,9 +53,9 @@ export async function findEarlierWarnings(
 }
 
 /** Returns false for a warning about the change itself, whatever the live release has. */
-export function mayBeEarlier(finding: Finding, { objects, steps }: Preview): boolean {
+export function mayBeEarlier(finding: Finding, { objects, steps, opens }: Preview): boolean {
   const { status, category, check } = finding;
-  if (status !== 'warn' || category === 'release' || dangerIn(finding, objects)) return false;
+  if (status !== 'warn' || category === 'release' || dangerIn(finding, opens)) return false;
   // This check compares with the running members, so it always describes the change.
   if (check === 'XV-209') return false;
   // Someone may have deleted the PVC long after the last change, so this warning is always news.

@@ -1,4 +1,5 @@
-import { declaresIstioPolicy, declaresLogin } from '../../facts/access/declared-protection.ts';
+import { listAt } from '../../cluster/objects/rendered.ts';
+import { restrictionsAmong } from '../../facts/access/protection.ts';
 import { isExposed, isInternal } from '../../questions/network.ts';
 import { splitList } from '../../questions/parse.ts';
 import { admitsEveryone } from '../../values/address-ranges.ts';
@@ -36,11 +37,21 @@ function callersIn(values: Values): Callers {
 
 function detectedLogin(values: Values): string | undefined {
   const { ingress, httpRoute, service } = values;
-  if (declaresIstioPolicy(values)) return 'Istio’s policy';
+  if (hasIstioLogin(values)) return 'Istio’s policy';
   const isOnlyExposure = ingress.enabled && !httpRoute.enabled && service.type === 'ClusterIP';
-  return isOnlyExposure && declaresLogin(ingress.annotations)
+  return isOnlyExposure && restrictionsAmong(ingress.annotations).length > 0
     ? 'the Ingress’s annotation'
     : undefined;
+}
+
+function hasIstioLogin({ serviceMesh }: Values): boolean {
+  const { enabled, action, rules } = serviceMesh.istio.authorizationPolicy;
+  if (!serviceMesh.enabled || serviceMesh.provider !== 'istio' || !enabled) return false;
+  // A rule without `from` and `when` matches every caller.
+  const namesCallers = (rule: object) =>
+    listAt(rule, 'from').length > 0 || listAt(rule, 'when').length > 0;
+  if (action === 'ALLOW') return rules.every(namesCallers);
+  return action === 'DENY' && rules.some(namesCallers);
 }
 
 /**

@@ -1,30 +1,31 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { createApi } from '../../../src/cluster/api/api.ts';
+import { idOf } from '../../../src/cluster/objects/identity.ts';
 import type { ManifestObject } from '../../../src/cluster/objects/manifest.ts';
 import { compareAccess } from '../../../src/plan/compare/access.ts';
 import type { Tree } from '../../../src/values/tree.ts';
-import { balancerFor, deploymentOf, podWithKey, podWithoutKey } from '../../support/api-key.ts';
+import { balancerFor, deploymentOf, podWithoutKey } from '../../support/api-key.ts';
 import { cacheLab } from '../../support/cached-lab.ts';
 import { type Lab, openLab } from '../../support/memory/lab.ts';
 import { object } from '../../support/network-situations.ts';
 
-// No change opens a protected outside address without the typed name, whatever settings remain.
+// Without the API key, every new or changed outside address needs the typed name.
 
 const office = '192.0.2.0/24';
-const [authUrl, allowList] = ['auth-url', 'whitelist-source-range'].map(
-  (key) => `nginx.ingress.kubernetes.io/${key}`,
-) as [string, string];
-const login = { [authUrl]: 'https://login.example' };
-const both = { ...login, [allowList]: office };
-const middleware = { 'traefik.ingress.kubernetes.io/router.middlewares': 'login@file' };
+const login = { 'nginx.ingress.kubernetes.io/auth-url': 'https://login.example' };
 
-const ingress = (className: string, annotations: Tree = both) => ({
+const noKey = { auth: { enabled: false } };
+const key = { auth: { enabled: true } };
+const ingress = (className: string, annotations: Tree = login) => ({
+  ...noKey,
   ingress: { enabled: true, className, hosts: ['a.example'], annotations },
 });
 const [nginx, traefik] = [ingress('nginx'), ingress('traefik')];
-const key = { auth: { enabled: true } };
+const balanced = (...loadBalancerSourceRanges: string[]) => ({
+  ...noKey,
+  service: { type: 'LoadBalancer', loadBalancerSourceRanges },
+});
 const upgrade = 'upgrade --reset-values -f after.yaml';
 
 const nginxClass = {
@@ -37,7 +38,7 @@ const openInstalled = cacheLab(async (values: Tree) => {
   const lab = await openLab();
   lab.api.put(nginxClass);
   await writeFile(join(lab.directory, 'before.yaml'), JSON.stringify(values));
-  const { code, text } = await lab.run('install -f before.yaml --confirm=xerv');
+  const { code, text } = await lab.run('install -f before.yaml --confirm=xerv:access');
   expect(code, text).toBe(0);
   return lab;
 });
@@ -55,130 +56,94 @@ async function expectRefusal({ run }: Lab, line: string): Promise<string> {
   const { code, writes, text } = await run(`${line} --yes`);
   expect({ code, writes }, text).toEqual({ code: 2, writes: [] });
   const flag = line.startsWith('rollback') ? '--confirm=xerv;' : '--confirm=xerv:access;';
-  expect(flat(text)).toContain('This opens the API at ');
+  expect(flat(text)).toMatch(/This (opens the API at|changes) (Ingress|Service) /);
   expect(text).toContain(flag);
   return flat(text);
 }
 
 describe('the comparison', () => {
-  type Objects = ManifestObject | ManifestObject[];
-
-  const via = (
-    ingressClassName: string,
-    annotations: Record<string, string> = both,
-    host = 'a.example',
-  ) => object('Ingress', { ingressClassName, rules: [{ host }] }, annotations);
-  const [guarded, open] = [via('nginx'), via('traefik')];
-  const withMiddleware = via('traefik', { ...both, ...middleware });
-  const balancer = balancerFor(office);
-  const external = (spec: Tree = {}) => object('Service', { externalIPs: ['192.0.2.10'], ...spec });
-  const metadata = { labels: { 'sidecar.istio.io/inject': 'true' } };
-  const routeFor = (source: Tree) => [
-    object('Deployment', { selector: {}, template: { metadata, spec: podWithoutKey } }),
+  const injected = { 'sidecar.istio.io/inject': 'true' };
+  const behindIstio = (
+    labels: Tree,
+    source: Tree = { requestPrincipals: ['https://a.example/*'] },
+  ) => [
+    object('Deployment', { selector: {}, template: { metadata: { labels }, spec: podWithoutKey } }),
     object('HTTPRoute', { parentRefs: [{ name: 'public', namespace: 'edge' }] }),
     {
       ...object('AuthorizationPolicy', { action: 'ALLOW', rules: [{ from: [{ source }] }] }),
       apiVersion: 'security.istio.io/v1',
     },
   ];
-  const forUsers = routeFor({ requestPrincipals: ['https://login.example/*'] });
+  const forUsers = behindIstio(injected);
+  const forShop = behindIstio(injected, { namespaces: ['shop'] });
+  const balancer = [deploymentOf(podWithoutKey), balancerFor(office)];
 
-  async function compare(before: Objects, after: Objects, refused?: RegExp) {
-    const { api } = await openLab();
-    api.put(nginxClass);
-    if (refused) api.refuse(refused);
-    const [recorded, wanted] = [[before].flat(), [after].flat()];
-    const change = { running: recorded, recorded };
-    const state = { objects: { wanted, recorded, dryRuns: [], live: new Map() }, workloads: [] };
-    return compareAccess(createApi(api, 1_000), change as never, state as never);
+  /** @param changed the kind of the object that changes, and the path of its field */
+  function compare(recorded: ManifestObject[], wanted: ManifestObject[], changed = '') {
+    const [kind, path] = changed.split(' ');
+    const planned = wanted
+      .filter((one) => one.kind === kind)
+      .map((one) => ({ id: idOf(one, 'xerv'), action: 'changed', changes: [{ path }] }));
+    const objects = { namespace: 'xerv', wanted, recorded, dryRuns: [], live: new Map() };
+    const state = { objects, workloads: [] };
+    return compareAccess(
+      { running: recorded, recorded } as never,
+      state as never,
+      planned as never,
+    );
   }
 
-  test.each<[string, Objects, Objects]>([
-    ['another controller', guarded, open],
-    ['half of a login', guarded, via('nginx', { [authUrl]: ' ' })],
-    ['a removed login', guarded, via('nginx', {})],
-    [
-      'a login that any address may skip',
-      guarded,
-      via('nginx', {
-        ...login,
-        [allowList]: '0.0.0.0/0',
-        'nginx.ingress.kubernetes.io/satisfy': 'any',
-      }),
-    ],
-    ['a removed middleware', withMiddleware, open],
-    [
-      'a policy that admits the gateway of an HTTPRoute',
-      forUsers,
-      routeFor({ namespaces: ['edge'] }),
-    ],
-    [
-      'external IPs beside source ranges',
-      balancer,
-      external({ type: 'LoadBalancer', loadBalancerSourceRanges: [office] }),
-    ],
-    ['an open Ingress instead of source ranges', balancer, [object('Service'), open]],
-    ['an open Ingress beside source ranges', balancer, [balancer, open]],
-    ['another controller beside an open address', [guarded, external()], [open, external()]],
-  ])('finds an opening in %s', async (_, before, after) => {
-    expect((await compare(before, after)).opens).toEqual([
-      expect.stringContaining('This opens the API at'),
-    ]);
+  const policy = 'AuthorizationPolicy spec.rules';
+
+  test.each<[string, ManifestObject[], ManifestObject[], string?]>([
+    ['pods that leave Istio', forUsers, behindIstio({})],
+    ['a removed policy', forUsers, forUsers.slice(0, 2)],
+    ['a policy that admits the gateway', forUsers, behindIstio(injected, { namespaces: ['edge'] })],
+    ['a change of an unverified policy', forShop, forShop, policy],
+    ['a first address behind Istio’s policy', [], forUsers],
+  ])('finds a danger in %s', (_, ...change) => {
+    expect(compare(...change).opens).toEqual([expect.stringContaining('HTTPRoute xerv')]);
   });
 
-  test.each<[string, Objects, Objects]>([
-    ['another host behind a login', guarded, via('nginx', both, 'b.example')],
-    ['an allow-list removed beside a login', guarded, via('nginx', login)],
-    ['a change to an Ingress that was open', open, via('traefik', { ...both, a: 'b' })],
-    ['a controller that reads the annotations', open, guarded],
-    [
-      'a policy for other users',
-      forUsers,
-      routeFor({ requestPrincipals: ['https://b.example/*'] }),
-    ],
-    ['a removed Ingress', guarded, []],
-    ['a release’s first address', object('Service'), [object('Service'), open]],
-    ['other source ranges', balancer, balancerFor('198.51.100.0/24')],
-  ])('says nothing of %s', async (_, before, after) => {
-    expect(await compare(before, after)).toEqual({ opens: [], notices: [] });
-  });
-
-  test.each([
-    { when: 'the API key protects the API', after: [open, deploymentOf(podWithKey)] },
-    { when: 'a middleware protects the API', after: withMiddleware },
-    {
-      when: 'the IngressClasses are unreadable',
-      after: open,
-      refused: /ingressclasses/,
-      says: 'is unknown, and may ignore',
-    },
-  ])('names the lost annotations once if $when', async ({ after, refused, says = 'ignores' }) => {
-    expect(await compare(guarded, after, refused)).toEqual({
-      opens: [],
-      notices: [`The new controller of Ingress xerv ${says} ${authUrl} and ${allowList}.`],
-    });
-    expect((await compare(after, after, refused)).notices).toEqual([]);
+  test.each<[string, ManifestObject[], ManifestObject[], string?]>([
+    ['a policy for other users', forUsers, forUsers, policy],
+    ['the labels of a new chart', balancer, balancer, 'Service metadata.labels.helm.sh/chart'],
+    ['the affinity for more pods', balancer, balancer, 'Service spec.sessionAffinity'],
+  ])('says nothing of %s', (_, ...change) => {
+    expect(compare(...change)).toEqual({ opens: [], notices: [] });
   });
 });
 
-test('an opening needs the typed name, and the refusal names every annotation that stops working', async () => {
-  const lab = await labWith(nginx, traefik);
-  const text = await expectRefusal(lab, upgrade);
-  expect(text.split('This opens').at(-1)).toContain(`ignores ${authUrl} and ${allowList}`);
-  expect(text).not.toContain('The new controller');
+test.each([
+  ['external IPs', noKey, { ...noKey, service: { externalIPs: ['192.0.2.10'] } }],
+  ['a load balancer for known addresses', noKey, balanced(office)],
+  ['an Ingress with a login', noKey, nginx],
+  ['another ingress class', nginx, traefik],
+  [
+    'another login',
+    nginx,
+    ingress('nginx', { 'nginx.ingress.kubernetes.io/auth-url': 'http://b' }),
+  ],
+])('the typed name is needed for %s', async (_, before, after) => {
+  const lab = await labWith(before, after);
+  await expectRefusal(lab, upgrade);
   expect(await lab.run(`${upgrade} --confirm=xerv:access`)).toMatchObject({ code: 0 });
 });
 
-test('with unreadable IngressClasses, another class only gets a warning', async () => {
-  const { api, run } = await labWith(nginx, traefik);
-  api.refuse(/ingressclasses/);
+test.each([
+  ['a rerun', {}],
+  ['a change of the pods', { podLabels: { a: 'b' } }],
+  ['the removal of the Ingress', { ingress: {} }],
+  ['the removal of the load balancer', { service: {} }],
+])('with two addresses, --yes is enough for %s', async (_, change) => {
+  const both = { ...nginx, ...balanced(office) };
+  const { run } = await labWith(both, { ...both, ...change });
   const { code, text } = await run(`${upgrade} --yes`);
   expect(code, text).toBe(0);
-  expect(flat(text)).toContain(`is unknown, and may ignore ${authUrl} and ${allowList}.`);
 });
 
-test('a rollback that opens an address needs the typed name', async () => {
-  const lab = await labWith(traefik, nginx);
+test('a rollback that brings an address back needs the typed name', async () => {
+  const lab = await labWith(nginx, noKey);
   expect(await lab.run(`${upgrade} --yes`)).toMatchObject({ code: 0 });
   await expectRefusal(lab, 'rollback');
 });
@@ -200,13 +165,14 @@ test.each([
     ({ verb }) => (verb || answers.length === 0 ? answers.pop() : 'enter'),
     'upgrade -f after.yaml --context lab',
   );
-  expect(screens.find(({ verb }) => verb)?.typed?.reasons.join()).toContain('This opens the API');
+  expect(screens.find(({ verb }) => verb)?.typed?.reasons.join()).toContain('This changes Ingress');
   expect(writes.length > 0).toBe(runs);
 });
 
 test('a login that was added by hand, and stays, needs no typed name', async () => {
-  const { api, run } = await labWith(traefik, ingress('traefik', { ...both, a: 'b' }));
-  api.patch('Ingress', 'xerv', { metadata: { annotations: middleware } });
+  const open = ingress('nginx', {});
+  const { api, run } = await labWith(open, { ...open, podLabels: { a: 'b' } });
+  api.patch('Ingress', 'xerv', { metadata: { annotations: login } });
   const { code, text } = await run(`${upgrade} --yes`);
   expect(code, text).toBe(0);
 });
@@ -218,7 +184,7 @@ test('overwriting a class that was corrected by hand needs the typed name', asyn
 });
 
 test('turning off the key behind someone else’s open route needs the typed name', async () => {
-  const lab = await labWith(key, {});
+  const lab = await labWith(key, noKey);
   const defaultBackend = { service: { name: 'xerv', port: { number: 8080 } } };
   const metadata = { name: 'mine', namespace: 'xerv' };
   lab.api.put({ kind: 'Ingress', metadata, spec: { defaultBackend } });

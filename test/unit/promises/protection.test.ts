@@ -4,8 +4,6 @@ import { expect, test } from 'vitest';
 import { catalogue } from '../../../src/checks/catalogue.ts';
 import { runChecks } from '../../../src/checks/run.ts';
 import type { ManifestObject } from '../../../src/cluster/objects/manifest.ts';
-import type { IngressClasses } from '../../../src/facts/reads/ingress-classes.ts';
-import { dangerIn } from '../../../src/plan/summary/typed-name.ts';
 import {
   callersOf,
   describeCallers,
@@ -27,56 +25,19 @@ interface Row {
   readonly policy?: Tree;
   /** The metadata of the pods. */
   readonly pods?: Tree;
-  /** Null if they cannot be read. */
-  readonly classes?: IngressClasses | null;
-  /** Whether the change needs the typed name. */
-  readonly typed?: true;
 }
 
-const installed = Object.entries({
-  nginx: 'k8s.io/ingress-nginx',
-  f5: 'nginx.org/ingress-controller',
-  traefik: 'traefik.io/ingress-controller',
-  kong: 'ingress-controllers.konghq.com/kong',
-  haproxy: 'haproxy.org/ingress-controller/haproxy',
-  community: 'haproxy-ingress.github.io/controller',
-  alb: 'ingress.k8s.aws/alb',
-  azure: 'azure/application-gateway',
-  openshift: 'openshift.io/ingress-to-route',
-  custom: 'example.com/own',
-}).map(([name, controller]) => ({ name, controller, isDefault: false }));
-const defaults = (...names: string[]) =>
-  installed.map((one) => ({ ...one, isDefault: names.includes(one.name) }));
-
-const ingressOf =
-  (ingressClassName: string, prefix: string) =>
-  (settings: Record<string, string>, spec: Tree = {}) =>
-    object(
-      'Ingress',
-      { ingressClassName, rules: [{ host: 'a.example' }], ...spec },
-      Object.fromEntries(Object.entries(settings).map(([key, text]) => [`${prefix}/${key}`, text])),
-    );
-const nginx = ingressOf('nginx', 'nginx.ingress.kubernetes.io');
-const f5 = ingressOf('f5', 'nginx.org');
-const traefik = ingressOf('traefik', 'traefik.ingress.kubernetes.io');
-const kong = ingressOf('kong', 'konghq.com');
-const haproxy = ingressOf('haproxy', 'haproxy.org');
-const community = ingressOf('community', 'haproxy-ingress.github.io');
-const alb = ingressOf('alb', 'alb.ingress.kubernetes.io');
-const openShift = ingressOf('openshift', 'haproxy.router.openshift.io');
+const ingressWith = (settings: Record<string, string>, prefix = 'nginx.ingress.kubernetes.io') =>
+  object(
+    'Ingress',
+    { rules: [{ host: 'a.example' }] },
+    Object.fromEntries(Object.entries(settings).map(([key, text]) => [`${prefix}/${key}`, text])),
+  );
 
 const office = '192.0.2.0/24';
 const [lower, upper] = ['0.0.0.0/1', '128.0.0.0/1'];
 const login = { 'auth-url': 'https://login.example' };
-const anyAddress = { 'whitelist-source-range': '0.0.0.0/0' };
-const loginOn = (ingressClassName: string) => nginx(login, { ingressClassName });
-const loginOr = (range: string) =>
-  nginx({ ...login, satisfy: 'any', 'whitelist-source-range': range });
-const mutualTls = (settings = {}) =>
-  nginx({ 'auth-tls-secret': 'xerv/ca', ...settings }, { tls: [{ hosts: ['a.example'] }] });
-const oidc = (settings = {}) => alb({ 'auth-type': 'oidc', 'certificate-arn': 'arn', ...settings });
-const bothPorts = { 'listen-ports': '[{"HTTP": 80}, {"HTTPS": 443}]' };
-const middleware = traefik({ 'router.middlewares': 'xerv-https@kubernetescrd' });
+const middleware = ingressWith({ 'router.middlewares': 'a@file' }, 'traefik.ingress.kubernetes.io');
 const balancer = balancerFor();
 const cloudBalancer = (key: string, value: string, ...loadBalancerSourceRanges: string[]) =>
   object(
@@ -113,33 +74,6 @@ const workloadOf = (metadata: Tree) =>
 /** These are unverified, but clearly ask for a protection. */
 const requested: Row[] = [
   { what: 'source ranges', via: balancerFor(office) },
-  { what: 'auth-url', via: nginx(login) },
-  { what: 'auth-url on the default class', via: loginOn(''), classes: defaults('nginx') },
-  { what: 'passthrough turned off', via: nginx({ ...login, 'ssl-passthrough': 'false' }) },
-  {
-    what: 'auth-type alone and the office',
-    via: nginx({ 'auth-type': 'basic', 'whitelist-source-range': office }),
-  },
-  { what: 'basic auth', via: nginx({ 'auth-type': 'basic', 'auth-secret': 'users' }) },
-  { what: 'client certificates', via: mutualTls() },
-  { what: 'a login or the office', via: loginOr(office) },
-  { what: 'an allow-list', via: nginx({ 'allowlist-source-range': office }), typed: true },
-  { what: 'F5’s basic auth', via: f5({ 'basic-auth-secret': 'users' }), typed: true },
-  { what: 'HAProxy’s login', via: haproxy({ 'auth-type': 'basic-auth', 'auth-secret': 'users' }) },
-  { what: 'haproxy-ingress’s login', via: community({ 'auth-secret': 'users' }) },
-  { what: 'OIDC on HTTPS', via: oidc() },
-  { what: 'OIDC with a redirect', via: oidc({ ...bothPorts, 'ssl-redirect': '443' }) },
-  { what: 'inbound-cidrs', via: alb({ 'inbound-cidrs': office }), typed: true },
-  { what: 'OpenShift’s allow-list', via: openShift({ ip_allowlist: office }), typed: true },
-  { what: 'a login beside source ranges', via: [nginx(login), balancerFor(office)] },
-  {
-    what: 'a login and any address',
-    via: nginx({ ...login, ...anyAddress }),
-  },
-  {
-    what: 'a login and one half',
-    via: [balancerFor(lower), nginx({ ...login, 'whitelist-source-range': upper })],
-  },
   {
     what: 'ALLOW for remote addresses on a Service',
     via: balancer,
@@ -172,48 +106,16 @@ const known: Row[] = [
 
 const unverified: Row[] = [
   { what: 'a Traefik middleware', via: middleware },
-  { what: 'a Kong plugin', via: kong({ plugins: 'rate-limit' }) },
-  { what: 'unreadable classes', via: nginx(login), classes: null },
-  { what: 'two default classes', via: loginOn(''), classes: defaults('nginx', 'traefik') },
-  { what: 'an unknown controller', via: loginOn('custom') },
-  { what: 'auth-url on GKE, which has no class', via: loginOn(''), classes: [] },
-  { what: 'auth-secret alone', via: nginx({ 'auth-secret': 'users' }) },
-  { what: 'auth-type alone', via: nginx({ 'auth-type': 'basic' }) },
-  { what: 'satisfy: any', via: nginx({ ...login, satisfy: 'any' }) },
-  { what: 'TLS passthrough', via: nginx({ ...login, 'ssl-passthrough': 'true' }) },
-  { what: 'certificates turned off', via: mutualTls({ 'auth-tls-verify-client': 'off' }) },
-  {
-    what: 'an overridden allow-list',
-    via: nginx({ 'allowlist-source-range': office, canary: 'true' }),
-    typed: true,
-  },
-  { what: 'a canary', via: nginx({ ...login, canary: 'true' }) },
-  { what: 'a snippet', via: nginx({ ...login, 'auth-snippet': 'return 200;' }) },
-  { what: 'optional certificates', via: mutualTls({ 'auth-tls-verify-client': 'optional' }) },
-  { what: 'certificates beside HTTP', via: mutualTls({ 'ssl-redirect': 'false' }) },
-  { what: 'certificates without TLS', via: nginx({ 'auth-tls-secret': 'xerv/ca' }) },
-  { what: 'a pattern file', via: haproxy({ 'allow-list': 'patterns/ips' }), typed: true },
-  { what: 'OIDC beside HTTP', via: oidc(bothPorts) },
-  { what: 'OIDC without HTTPS', via: alb({ 'auth-type': 'oidc' }) },
-  {
-    what: 'OIDC that the Service turns off',
-    via: [oidc(), object('Service', {}, { 'alb.ingress.kubernetes.io/auth-type': 'none' })],
-  },
-  {
-    what: 'an ALB’s security groups',
-    via: alb({ 'inbound-cidrs': office, 'security-groups': 'sg-1' }),
-    typed: true,
-  },
-  { what: 'commas on OpenShift', via: openShift({ ip_whitelist: `${office},::1` }), typed: true },
+  { what: 'a login annotation', via: ingressWith(login) },
+  { what: 'an allow-list annotation', via: ingressWith({ 'allowlist-source-range': office }) },
   { what: 'Azure’s tags', via: cloudBalancer('azure-allowed-service-tags', 'Internet', office) },
   {
     what: 'annotated ranges',
     via: cloudBalancer('load-balancer-source-ranges', office),
-    typed: true,
   },
-  { what: 'an extension filter', via: filtered('ExtensionRef'), typed: true },
+  { what: 'an extension filter', via: filtered('ExtensionRef') },
   { what: 'a middleware beside source ranges', via: [middleware, balancerFor(office)] },
-  { what: 'ALLOW for a namespace behind an Ingress', via: nginx({}), policy: allow(shop) },
+  { what: 'ALLOW for a namespace behind an Ingress', via: ingressWith({}), policy: allow(shop) },
   { what: 'ALLOW for a gateway’s address', via: route, policy: allow({ ipBlocks: [office] }) },
   { what: 'ALLOW for the nodes', via: balancer, policy: allow({ ipBlocks: ['10.1.0.0/16'] }) },
   { what: 'ALLOW for the mesh', via: balancer, policy: allow({ principals: ['cluster.local/*'] }) },
@@ -223,7 +125,7 @@ const unverified: Row[] = [
     via: route,
     policy: { rules: [{ when: [{ key: 'request.headers[version]', values: ['1'] }] }] },
   },
-  { what: 'ALLOW for a path', via: route, policy: { rules: [to({ paths: ['/a'] })] }, typed: true },
+  { what: 'ALLOW for a path', via: route, policy: { rules: [to({ paths: ['/a'] })] } },
   { what: 'DENY without a token', via: route, policy: deny({ notRequestPrincipals: ['*'] }) },
   { what: 'pods without a sidecar', via: route, policy: allow(users), pods: {} },
   { what: 'an excluded port', via: route, policy: {}, pods: bypass('excludeInboundPorts', '8080') },
@@ -231,45 +133,31 @@ const unverified: Row[] = [
 ];
 
 const open: Row[] = [
-  { what: 'auth-type alone and any address', via: nginx({ 'auth-type': 'basic', ...anyAddress }) },
-  {
-    what: 'an overridden login and any address',
-    via: nginx({ ...login, canary: 'true', ...anyAddress }),
-  },
   { what: 'external IPs', via: external() },
   {
     what: 'external IPs beside source ranges',
     via: external({ type: 'LoadBalancer', loadBalancerSourceRanges: [office] }),
   },
-  { what: 'external IPs on a node port', via: external({ type: 'NodePort' }), typed: true },
-  { what: 'external IPs beside an open route', via: [external(), route], typed: true },
-  { what: 'both halves of IPv4', via: balancerFor(lower, upper), typed: true },
-  { what: 'all of IPv6', via: balancerFor(office, '::/0'), typed: true },
-  { what: 'one half on each exposure', via: [balancerFor(lower), loginOr(upper)] },
-  { what: 'auth-url on Traefik', via: loginOn('traefik') },
-  { what: 'auth-url on F5', via: loginOn('f5') },
-  { what: 'auth-url on Azure', via: loginOn('azure') },
-  { what: 'auth-url on OpenShift', via: loginOn('openshift') },
-  { what: 'auth-url on another default class', via: loginOn(''), classes: defaults('kong') },
-  { what: 'an empty auth-url', via: nginx({ 'auth-url': '' }), typed: true },
-  { what: 'a blank auth-url', via: nginx({ 'auth-url': ' ' }) },
-  { what: 'a login or any address', via: loginOr(`${lower}, ${upper}`) },
-  { what: 'a deny-list', via: nginx({ 'denylist-source-range': office }), typed: true },
-  { what: 'a realm alone', via: haproxy({ 'auth-realm': 'XERV' }) },
-  { what: 'optional OIDC', via: oidc({ 'auth-on-unauthenticated-request': 'allow' }) },
-  { what: 'a header filter', via: filtered('RequestHeaderModifier'), typed: true },
-  { what: 'a login beside an open load balancer', via: [nginx(login), balancer], typed: true },
-  { what: 'a middleware beside an open route', via: [middleware, route], typed: true },
+  { what: 'external IPs on a node port', via: external({ type: 'NodePort' }) },
+  { what: 'external IPs beside an open route', via: [external(), route] },
+  { what: 'both halves of IPv4', via: balancerFor(lower, upper) },
+  { what: 'all of IPv6', via: balancerFor(office, '::/0') },
+  { what: 'one half on each exposure', via: [balancerFor(lower), balancerFor(upper)] },
+  { what: 'an empty auth-url', via: ingressWith({ 'auth-url': '' }) },
+  { what: 'a blank auth-url', via: ingressWith({ 'auth-url': ' ' }) },
+  { what: 'a deny-list', via: ingressWith({ 'denylist-source-range': office }) },
+  { what: 'a header filter', via: filtered('RequestHeaderModifier') },
+  { what: 'a login beside an open load balancer', via: [ingressWith(login), balancer] },
+  { what: 'a middleware beside an open route', via: [middleware, route] },
   { what: 'DENY for one address', via: balancer, policy: deny({ ipBlocks: [office] }) },
-  { what: 'DENY without rules', via: route, policy: { action: 'DENY' }, typed: true },
-  { what: 'AUDIT', via: route, policy: { ...allow(users), action: 'AUDIT' }, typed: true },
+  { what: 'DENY without rules', via: route, policy: { action: 'DENY' } },
+  { what: 'AUDIT', via: route, policy: { ...allow(users), action: 'AUDIT' } },
   { what: 'ALLOW for all but one', via: balancer, policy: allow({ notIpBlocks: [office] }) },
   { what: 'ALLOW with an empty source', via: balancer, policy: allow(shop, {}) },
   {
     what: 'ALLOW with an empty rule',
     via: route,
     policy: { rules: [from(users), {}] },
-    typed: true,
   },
   {
     what: 'ALLOW for both halves',
@@ -288,11 +176,10 @@ const open: Row[] = [
     policy: allow({ principals: ['cluster.local/ns/istio-system/sa/istio-ingressgateway'] }),
   },
   { what: 'a second ALLOW for all', via: [route, policyOf({ rules: [{}] })], policy: allow(users) },
-  { what: 'a dry run', via: [route, policyOf({}, { 'istio.io/dry-run': 'true' })], typed: true },
+  { what: 'a dry run', via: [route, policyOf({}, { 'istio.io/dry-run': 'true' })] },
   {
     what: 'a policy for other pods',
     via: [route, policyOf({ selector: { matchLabels: { app: 'shop' } } })],
-    typed: true,
   },
 ];
 
@@ -311,59 +198,44 @@ test.each(
     ([level, rows]) =>
       rows.map((row) => ({ level, isCalm: level === 'known' || requested.includes(row), ...row })),
   ),
-)(
-  '$what is $level',
-  async ({ level, isCalm, via, policy, pods = injected, classes = installed, typed = false }) => {
-    const objects = [workloadOf(pods), via, policy ? policyOf(policy) : []].flat();
-    const istio = { authorizationPolicy: { enabled: true, ...policy } };
-    const values = policy ? { serviceMesh: { enabled: true, provider: 'istio', istio } } : {};
-    const findings = await runChecks(
-      catalogue.filter(({ id }) => id === 'XV-701'),
-      checkInput({ values, objects }),
-      clusterOf(classes ? { facts: { ingressClasses: classes } } : { unknown: ['ingressClasses'] }),
-    );
-    const surroundings = { classes: classes ?? undefined };
-    const { protection, warning } = callersOf(objects, [], surroundings);
-    const changes = [{ object: 'Ingress/xerv', action: 'removed', changes: [] }] as const;
+)('$what is $level', async ({ level, isCalm, via, policy, pods = injected }) => {
+  const objects = [workloadOf(pods), via, policy ? policyOf(policy) : []].flat();
+  const istio = { authorizationPolicy: { enabled: true, ...policy } };
+  const values = policy ? { serviceMesh: { enabled: true, provider: 'istio', istio } } : {};
+  const findings = await runChecks(
+    catalogue.filter(({ id }) => id === 'XV-701'),
+    checkInput({ values, objects }),
+    clusterOf({}),
+  );
+  const { protection, warning } = callersOf(objects);
 
-    expect(findings).toMatchObject([{ status: level === 'known' && !typed ? 'pass' : 'warn' }]);
-    expect([protection !== undefined, warning === undefined]).toEqual([isCalm, isCalm]);
-    expect({
-      check: levelsIn(findings[0]?.message),
-      outcome: levelsIn(describeCallers(objects, [], surroundings).join(' ')),
-      status: levelsIn(`${protection} ${warning}`),
-      typed: findings.some((finding) => dangerIn(finding, changes)),
-    }).toEqual({ check: [level], outcome: [level], status: [level], typed });
-  },
-);
+  expect(findings).toMatchObject([{ status: level === 'known' ? 'pass' : 'warn' }]);
+  expect([protection !== undefined, warning === undefined]).toEqual([isCalm, isCalm]);
+  expect({
+    check: levelsIn(findings[0]?.message),
+    outcome: levelsIn(describeCallers(objects).join(' ')),
+    status: levelsIn(`${protection} ${warning}`),
+  }).toEqual({ check: [level], outcome: [level], status: [level] });
+});
 
 test.each([
-  { level: 'unverified', className: 'nginx', via: nginx(login), review: /asks\s+for\s+a\s+login/ },
-  {
-    level: 'unverified',
-    className: 'traefik',
-    via: middleware,
-    review: /status --probe.*--require-api-key/s,
-  },
-  { level: 'open', className: 'traefik', via: nginx(login), review: /ignores\s+nginx/ },
-])(
-  'the commands agree on $level, and --yes is enough',
-  { tags: 'slow' },
-  async ({ level, className, via, review }) => {
-    const { api, run, directory } = await openLab();
-    const spec = { controller: 'k8s.io/ingress-nginx' };
-    api.put({ kind: 'IngressClass', metadata: { name: 'nginx' }, spec });
-    const ingress = { enabled: true, className, annotations: via.metadata.annotations };
-    await writeFile(join(directory, 'own.yaml'), JSON.stringify({ ingress }));
+  { level: 'unverified', via: middleware, review: /status --probe.*--require-api-key/s },
+  { level: 'open', via: ingressWith({}), review: /full\s+access/ },
+])('the commands agree on $level', { tags: 'slow' }, async ({ level, via, review }) => {
+  const { run, directory } = await openLab();
+  const ingress = { enabled: true, annotations: via.metadata.annotations };
+  await writeFile(
+    join(directory, 'own.yaml'),
+    JSON.stringify({ ingress, auth: { enabled: false } }),
+  );
 
-    const plan = await run('plan -f own.yaml');
-    expect(levelsIn(plan.text)).toEqual([level]);
-    const { code, stdout, text } = await run('install -f own.yaml --yes');
-    expect(text.split('XERV is running')[0]).toMatch(review);
-    expect([code, levelsIn(stdout.split('XERV is running').at(-1))], text).toEqual([0, [level]]);
-    expect(levelsIn((await run('status')).text)).toEqual([level]);
-  },
-);
+  const plan = await run('plan -f own.yaml');
+  expect(levelsIn(plan.text)).toEqual([level]);
+  const { code, stdout, text } = await run('install -f own.yaml --confirm=xerv:access');
+  expect(text.split('XERV is running')[0]).toMatch(review);
+  expect([code, levelsIn(stdout.split('XERV is running').at(-1))], text).toEqual([0, [level]]);
+  expect(levelsIn((await run('status')).text)).toEqual([level]);
+});
 
 test.each([
   { state: 'unknown', level: 'known' },
@@ -378,18 +250,20 @@ test('only check and the review that sets an allow-list warn about it', {
 }, async () => {
   const { run } = await openLab();
   const warning = /protection is unverified.*outside the allow-list/;
-  const install = await run(`install --expose load-balancer --known-addresses ${office} --yes`);
+  const install = await run(
+    `install --expose load-balancer --known-addresses ${office} --no-require-api-key --confirm=xerv:access`,
+  );
   expect(install).toMatchObject({ code: 0, text: expect.stringMatching(warning) });
   expect(await run('check -f xerv-values.yaml')).toMatchObject({
     code: 0,
     text: expect.stringMatching(warning),
   });
 
-  expect((await run('upgrade --set service.annotations.a=b --yes')).text).not.toMatch(warning);
+  expect((await run('upgrade --log-level debug --yes')).text).not.toMatch(warning);
   const status = JSON.parse((await run('status -o json')).stdout);
   expect(status).toMatchObject({ callers: expect.stringContaining(office), notices: [] });
 
-  expect((await run('upgrade --known-addresses 198.51.100.0/24 --yes')).text).toMatch(warning);
+  expect((await run('upgrade --known-addresses 198.51.100.0/24 --dry-run')).text).toMatch(warning);
 });
 
 test('external IPs are an outside address', async () => {
@@ -431,14 +305,4 @@ test.each([
 test('without helm’s record, status does not rule out an Istio policy', () => {
   const { warning } = callersOf([workloadOf(injected), route], [], { lacksRecord: true });
   expect(levelsIn(warning)).toEqual(['unverified']);
-});
-
-test('an Ingress keeps its class when the default changes', () => {
-  const current = {
-    releaseNamespace: 'xerv',
-    running: [loginOn('traefik')],
-    recorded: [loginOn('')],
-  };
-  const { warning } = callersOf([loginOn('')], [], { current, classes: defaults('nginx') });
-  expect(levelsIn(warning)).toEqual(['open']);
 });

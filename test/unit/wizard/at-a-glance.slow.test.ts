@@ -102,8 +102,9 @@ test('the reason for a typed name stands once', async () => {
     verb ? undefined : (options.find(({ label }) => label === 'Anyone')?.label ?? 'enter');
   const { last } = await wizard(user, `${here} ${open}`);
   const { lines, aboveField } = placeReasons(last?.lines ?? [], last?.typed?.reasons ?? []);
-  expect(aboveField[0]?.text, last?.text).toContain('XV-701');
-  expect(aboveField.slice(1)).toMatchObject([{ text: 'Ingress xerv' }, { key: 'f' }]);
+  expect(aboveField[0]?.text, last?.text).toContain('This opens the API');
+  expect(aboveField[1]?.text, last?.text).toContain('XV-701');
+  expect(aboveField.slice(2)).toMatchObject([{ text: 'Ingress xerv' }, { key: 'f' }]);
   expect(JSON.stringify(lines)).not.toContain('XV-701');
 });
 

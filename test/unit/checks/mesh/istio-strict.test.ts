@@ -81,7 +81,7 @@ const table: readonly Row[] = [
       values: strict,
       objects: [{ ...service('ClusterIP'), spec: { externalIPs: ['192.0.2.10'] } }],
     },
-    ['warn'],
+    ['fail'],
   ],
   ['XV-505', 'the mesh is strict', openTo('STRICT'), ['fail']],
   ['XV-505', 'the mesh is permissive', openTo('PERMISSIVE'), ['pass']],

@@ -89,17 +89,24 @@ test.each([
 const office = balancerFor('192.0.2.0/24');
 
 test.each([
-  ['a new way', [plain], balancerFor(), podWithoutKey, 'warn'],
-  ['a new exposure after a failed rollout of the key', [keyed], ingress, podWithoutKey, 'warn'],
+  ['a new way', [plain], balancerFor(), podWithoutKey, 'fail'],
+  ['a new exposure after a failed rollout of the key', [keyed], ingress, podWithoutKey, 'fail'],
   ['a new exposure of pods that have the key', [keyed], ingress, podWithKey, 'pass'],
   [
     'an exposure that loses its known addresses',
     [plain, office],
     balancerFor(),
     podWithoutKey,
-    'warn',
+    'fail',
   ],
-  ['a new exposure to known addresses', [plain], office, podWithoutKey, 'warn'],
+  ['a new exposure to known addresses', [plain], office, podWithoutKey, 'fail'],
+  [
+    'another ingress class',
+    [plain, ingress],
+    object('Ingress', { ingressClassName: 'other' }),
+    podWithoutKey,
+    'fail',
+  ],
   ['known addresses that stay', [plain, office], office, podWithoutKey, undefined],
   ['an exposure that was already open', [plain, ingress], ingress, podWithoutKey, undefined],
 ])('XV-720 gives $4 with %s', async (_, objects, way, spec, status) => {
@@ -115,7 +122,31 @@ test.each([
   expect(found?.status).toBe(status);
 });
 
-test('XV-720 warns if the key replaces Istio’s policy in one change', async () => {
+test.each([
+  {
+    when: 'the pod is stopping',
+    metadata: { deletionTimestamp: '2027-01-01T00:00:00Z' },
+    says: /No pod/,
+  },
+  { when: 'only its template has the key', metadata: {}, says: /Replace those pods.*restart/ },
+])('XV-720 asks for no upgrade if $when', async ({ metadata, says }) => {
+  const current = { releaseNamespace: 'xerv', running: [keyed], recorded: [keyed] };
+  const items = [
+    {
+      metadata: { name: 'xerv-0', ...metadata },
+      spec: podWithoutKey,
+      status: { phase: 'Running' },
+    },
+  ];
+  const found = await runChecks(
+    callerChecks.filter(({ id }) => id === 'XV-720'),
+    { ...checkInput({ ...withKey(ingress), action: 'upgrade' }), current },
+    clusterOf({ answers: { pods: { metadata: {}, items } } }),
+  );
+  expect(JSON.stringify(found)).toMatch(says);
+});
+
+test('XV-720 fails if the key replaces Istio’s policy in one change', async () => {
   const policy = { ...object('AuthorizationPolicy'), apiVersion: 'security.istio.io/v1' };
   const current = { releaseNamespace: 'xerv', running: [plain, ingress, policy], recorded: [] };
   const input = { ...checkInput({ ...withKey(ingress), action: 'upgrade' }), current };
@@ -127,7 +158,7 @@ test('XV-720 warns if the key replaces Istio’s policy in one change', async ()
     input,
     clusterOf({ answers: { pods: { metadata: {}, items } } }),
   );
-  expect(found).toMatchObject([{ status: 'warn' }]);
+  expect(found).toMatchObject([{ status: 'fail' }]);
 });
 
 test('XV-705 does not rely on the sidecar behind the API key proxy', async () => {

@@ -14,7 +14,6 @@ const ingress = (annotations = {}, name = 'xerv') => {
 };
 const nginx = (key: string, value: string) =>
   ingress({
-    'kubernetes.io/ingress.class': 'nginx',
     [`nginx.ingress.kubernetes.io/${key}`]: value,
   });
 const balancer = (spec = {}) => ({
@@ -36,7 +35,6 @@ test.each([
     route: nginx('whitelist-source-range', '10.0.0.0/8, 192.0.2.1'),
     levels: ['unverified'],
   },
-  { what: 'all addresses', route: nginx('whitelist-source-range', '0.0.0.0/0'), levels: ['open'] },
   {
     what: 'a limited load balancer',
     route: balancer({ loadBalancerSourceRanges: ['10.0.0.0/8'] }),
@@ -54,7 +52,6 @@ test.each([
   const foreign = parseManifest(JSON.stringify({ apiVersion, ...route }));
   const protections = judgeProtection(objects, {
     current: { releaseNamespace: 'xerv', running: objects, recorded: objects, foreign },
-    classes: [{ name: 'nginx', controller: 'k8s.io/ingress-nginx', isDefault: false }],
   });
   expect(protections).toMatchObject(levels.map((level) => ({ level, isForeign: true })));
 });
@@ -73,11 +70,6 @@ test.each([
   'check and status judge the user’s own route: $what (warns: $warns)',
   async ({ route, install = 'install', warns }) => {
     const { api, run } = await openLab(install);
-    api.put({
-      kind: 'IngressClass',
-      metadata: { name: 'nginx' },
-      spec: { controller: 'k8s.io/ingress-nginx' },
-    });
     api.put(route);
     for (const line of ['check', 'status']) {
       const { code, text } = await run(line);

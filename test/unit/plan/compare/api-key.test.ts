@@ -159,7 +159,7 @@ test.each<[string, boolean, ReturnType<typeof change>]>([
   ['for another one', false, change(generated, 'mine', { type: 'NodePort' })],
 ])('removing a key %s needs the typed name: %s', (_, needsName, compared) => {
   const opensApi = compareApiKey(...compared).opensApi || undefined;
-  const typed = typedNameFor([], target, { data: [], objects: [], opensApi });
+  const typed = typedNameFor([], target, { data: [], opensApi });
   expect(typed?.yesIsEnough).toBe(needsName ? false : undefined);
 });
 

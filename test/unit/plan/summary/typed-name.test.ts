@@ -3,8 +3,11 @@ import { catalogue } from '../../../../src/checks/catalogue.ts';
 import { runChecks } from '../../../../src/checks/run.ts';
 import type { Check, CheckId, Finding, Status } from '../../../../src/checks/types.ts';
 import { ingressClasses } from '../../../../src/facts/reads/ingress-classes.ts';
-import { typedNameFor, uninstallEffects } from '../../../../src/plan/summary/typed-name.ts';
-import type { ObjectChange } from '../../../../src/release/preview.ts';
+import {
+  dangerIn,
+  typedNameFor,
+  uninstallEffects,
+} from '../../../../src/plan/summary/typed-name.ts';
 import type { Target } from '../../../../src/release/target.ts';
 import { checkInput, clusterOf } from '../../../support/check-input.ts';
 
@@ -24,13 +27,7 @@ const finding = (check: CheckId, status: Status): Finding => ({
   title: 'The title',
   message: `${check} says so.`,
 });
-const opening = {
-  data: [],
-  objects: [{ object: 'Ingress/xerv', action: 'created', changes: [] } satisfies ObjectChange],
-};
-function object(name: string, path: string): ObjectChange {
-  return { object: name, action: 'changed', changes: [{ kind: 'changed', path }] };
-}
+const opening = { data: [], opens: ['This opens it.'] };
 const change = finding('XV-206', 'warn');
 const open = finding('XV-701', 'warn');
 
@@ -54,11 +51,13 @@ test('a production-like cluster requires the context’s name', () => {
 
 test.each([
   ['another backend', [change], 'XV-206 says so.'],
-  ['an exposed API', [open], 'XV-701 says so.'],
+  ['an exposed API', [open], 'This opens it. XV-701 says so.'],
   ['an older chart', [finding('XV-904', 'warn')], 'XV-904 says so.'],
-  ['both', [change, open], 'XV-206 says so. XV-701 says so.'],
+  ['both', [change, open], 'This opens it. XV-206 says so. XV-701 says so.'],
 ])('%s requires the release’s name', (_, findings, why) => {
-  expect(typedNameFor(findings, target, opening)).toMatchObject({
+  expect(
+    typedNameFor(findings, target, findings.includes(open) ? opening : undefined),
+  ).toMatchObject({
     word: 'flows',
     what: "the release's name",
     why,
@@ -66,21 +65,13 @@ test.each([
   });
 });
 
-test.each<[string, ObjectChange, boolean]>([
-  ['is made', { object: 'Ingress/xerv', action: 'created', changes: [] }, true],
-  ['loses its guard', { object: 'AuthorizationPolicy/xerv', action: 'removed', changes: [] }, true],
-  ['changes', object('Service/xerv', 'spec.type'), true],
-  ['gets other labels', object('Ingress/xerv', 'metadata.labels.helm.sh/chart'), false],
-  ['stays', { object: 'Ingress/xerv', action: 'unchanged', changes: [] }, false],
-  ['is not among what changes', object('Deployment/xerv', 'spec.replicas'), false],
-])('an exposed API that %s: %o requires a name: %s', (_, planned, wants) => {
-  const consent = typedNameFor([open], target, { data: [], objects: [planned] });
-  expect(consent !== undefined).toBe(wants);
+test('an exposed API whose addresses stay requires no name', () => {
+  expect(typedNameFor([open], target)).toBe(undefined);
 });
 
 test('deleting data requires the release’s name', () => {
   const claim = { claim: 'data-xerv-0', size: '1Gi', message: 'goes' };
-  const going = (fate: 'kept' | 'deleted') => ({ data: [{ ...claim, fate }], objects: [] });
+  const going = (fate: 'kept' | 'deleted') => ({ data: [{ ...claim, fate }] });
   expect(typedNameFor([], target, going('kept'))).toBe(undefined);
   expect(typedNameFor([], target, going('deleted'))).toMatchObject({
     word: 'flows',
@@ -91,10 +82,10 @@ test('deleting data requires the release’s name', () => {
 
 test('one typed name covers all reasons', () => {
   expect(typedNameFor([open], production, opening)).toEqual({
-    reasons: ['This looks like production.', 'XV-701 says so.'],
+    reasons: ['This looks like production.', 'This opens it.', 'XV-701 says so.'],
     word: 'eu-prod',
     what: "the context's name",
-    why: 'This looks like production. XV-701 says so.',
+    why: 'This looks like production. This opens it. XV-701 says so.',
     yesIsEnough: false,
     dangerNames: ['access'],
   });
@@ -102,8 +93,8 @@ test('one typed name covers all reasons', () => {
 
 test('each check that requires a typed name has its danger', () => {
   const named = catalogue.flatMap(({ id }) => {
-    const typed = typedNameFor([finding(id, 'warn')], target, opening);
-    return typed ? `${id} ${typed.dangerNames}` : [];
+    const danger = dangerIn(finding(id, 'warn'), opening.opens);
+    return danger ? `${id} ${danger.name}` : [];
   });
   expect(named.sort()).toEqual([
     'XV-206 backend',
@@ -121,7 +112,7 @@ async function demandsOf(run: Check['run']) {
   const cluster = clusterOf({ unknown: ['ingressClasses'] });
   const findings = await runChecks(checks, checkInput({}), cluster);
   expect(new Set(findings.map(({ status }) => status))).toEqual(new Set(['unknown']));
-  return findings.flatMap((one) => typedNameFor([one], target, opening)?.why ?? []);
+  return findings.flatMap((one) => dangerIn(one, opening.opens)?.why ?? []);
 }
 
 test('a check that can demand the name demands it when it crashes', async () => {
@@ -155,44 +146,4 @@ test.each([
       uninstallEffects({ atRisk, release: undefined, claims: [], namespaceEnds: false }, false),
     )?.why,
   ).toEqual(why);
-});
-
-const { changes: ofLabels } = object('', 'metadata.labels.a');
-const route = object('Ingress/xerv', 'spec.rules');
-
-test.each<{ what: string; effects: object; needsName: boolean }>([
-  {
-    what: 'a take-over leaves a route',
-    effects: { action: 'install', staysBehind: ['Ingress/xerv'] },
-    needsName: true,
-  },
-  {
-    what: 'a route was left earlier',
-    effects: { action: 'upgrade', staysBehind: ['Ingress/xerv'] },
-    needsName: false,
-  },
-  {
-    what: 'an install creates a route',
-    effects: { ...opening, action: 'install' },
-    needsName: true,
-  },
-  {
-    what: 'helm keeps a route',
-    effects: { objects: [{ ...route, action: 'kept' }] },
-    needsName: false,
-  },
-  {
-    what: 'a route changes with its labels',
-    effects: { objects: [{ ...route, changes: [...ofLabels, ...route.changes] }] },
-    needsName: true,
-  },
-])('with an open API, needsName is $needsName if $what', ({ effects, needsName }) => {
-  for (const status of ['warn', 'fail'] as const) {
-    const typed = typedNameFor([finding('XV-701', status)], target, {
-      data: [],
-      objects: [],
-      ...effects,
-    });
-    expect(typed !== undefined).toBe(needsName);
-  }
 });

@@ -19,11 +19,7 @@ test.each([
   ['all addresses', [plain, balancerFor('0.0.0.0/0')], [open]],
   ['known addresses beside an Ingress', [plain, office, ingress], [open]],
   ['a second workload without the key', [keyed, plain, ingress], [open]],
-  [
-    'a login of an unknown controller',
-    [plain, login],
-    [expect.stringContaining('whether its controller obeys that is unknown')],
-  ],
+  ['a login annotation', [plain, login], [expect.stringContaining('protection is unverified')]],
 ])('the last screen names %s', (_, objects, said) => {
   expect(describeCallers(objects)).toEqual(said);
 });

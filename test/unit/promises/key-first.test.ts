@@ -1,0 +1,83 @@
+import { appendFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { type Lab, openLab } from '../../support/memory/lab.ts';
+import type { Seen } from '../../support/memory/user.ts';
+
+// On a running release, the key and the address take two upgrades, and both steps work.
+
+const address = 'ingress: {enabled: true, hosts: [a.example]}\n';
+
+/** Runs a refused command, then the step that it prints, and then the command again. */
+async function takeBothSteps({ api, run }: Lab, line: string, between?: () => Promise<void>) {
+  const refused = await run(line);
+  expect(refused, refused.text).toMatchObject({ code: 3, writes: [] });
+  const [, step = ''] = /deploy (upgrade --require-api-key.*)/.exec(refused.text) ?? [];
+
+  const first = await run(step);
+  expect([first.code, api.names('Ingress')], refused.text + first.text).toEqual([0, []]);
+  await between?.();
+  const second = await run(line);
+  expect([second.code, api.names('Ingress')], second.text).toEqual([0, ['xerv']]);
+  return step;
+}
+
+test('the printed step works for flags, and keeps the user’s own key', async () => {
+  const lab = await openLab('install --no-require-api-key');
+  const data = { token: btoa('a-key-of-enough-length') };
+  lab.api.put({ kind: 'Secret', metadata: { name: 'mine', namespace: 'xerv' }, data });
+  const line = 'upgrade --api-key-secret mine/token --ingress-host a.example --yes';
+  expect(await takeBothSteps(lab, line)).toContain('auth.existingSecret=mine');
+});
+
+test.each(['install', 'upgrade'])('the printed step works for %s -f in a job', async (command) => {
+  const lab = await openLab();
+  const file = join(lab.directory, 'prod.yaml');
+  await writeFile(file, 'auth: {enabled: false}\npodLabels: {a: b}\n');
+  expect(await lab.run('install -f prod.yaml --yes')).toMatchObject({ code: 0 });
+
+  await writeFile(file, `auth: {enabled: true}\npodLabels: {a: c}\n${address}`);
+  // Each run of a job starts from a fresh checkout.
+  const checkOut = () => rm(join(lab.directory, 'xerv-values.yaml'), { force: true });
+  await checkOut();
+  await takeBothSteps(lab, `${command} -f prod.yaml --yes`, checkOut);
+});
+
+test('the printed step keeps the address in the saved file', async () => {
+  const lab = await openLab();
+  await lab.run('install --no-require-api-key --yes');
+  await appendFile(join(lab.directory, 'xerv-values.yaml'), address);
+  await takeBothSteps(lab, 'install -f xerv-values.yaml --require-api-key --yes');
+});
+
+test('a dry run prints a step without consent', async () => {
+  const { run } = await openLab('install --no-require-api-key');
+  const { text } = await run('upgrade --require-api-key --ingress-host a.example --yes --dry-run');
+  expect(text).toMatch(/deploy upgrade --require-api-key(?!.*--yes)/);
+});
+
+test.each([
+  'upgrade --require-api-key --ingress-host a.example',
+  'upgrade -f prod.yaml',
+  'upgrade -f xerv-values.yaml --require-api-key',
+  '--ingress-host a.example',
+])('the wizard leads through both steps of %s', async (line) => {
+  const { api, run, wizard, directory } = await openLab();
+  await run('install --no-require-api-key --yes');
+  if (line.includes('xerv-values')) await appendFile(join(directory, 'xerv-values.yaml'), address);
+  await writeFile(join(directory, 'prod.yaml'), `auth: {enabled: true}\n${address}`);
+  const reviews: string[] = [];
+  const user = ({ verb, refusal }: Seen) => {
+    if (api.names('Ingress').length > 0 || reviews.length > 3) return undefined;
+    if (!verb) return 'enter';
+    reviews.push(refusal ?? 'ready');
+    return refusal ? 'f' : 'y';
+  };
+  const { last } = await wizard(user, `${line} --context lab`);
+  expect(reviews, last?.text).toEqual([
+    expect.stringContaining('f to add the key first'),
+    'ready',
+    'ready',
+  ]);
+  expect(api.names('Ingress')).toEqual(['xerv']);
+});

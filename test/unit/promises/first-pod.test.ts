@@ -27,7 +27,7 @@ describe('a field that the live workload lacks', () => {
     const lab = await openLab('install --set minReadySeconds=0');
     delete lab.api.find('Deployment', 'xerv')?.spec.minReadySeconds;
 
-    const { code, text } = await lab.run('install --yes');
+    const { code, text } = await lab.run('install --reset-values --yes');
 
     expect(code, text).toBe(0);
     expect(pauseOf(lab)).toBe(10);

@@ -80,7 +80,7 @@ describeCluster('objects that hold data', (cluster) => {
     expect(before).toHaveLength(6);
 
     for (const line of [
-      'install -f none.json --yes',
+      'install -f none.json --reset-values --yes',
       'rollback --yes',
       'uninstall --keep-data --yes',
       'install -f all.json --rollback-on-failure --yes',

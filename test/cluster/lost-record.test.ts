@@ -63,7 +63,7 @@ describeCluster('with and without helm’s record', (cluster) => {
       const planAll = () =>
         Promise.all(
           changes.map(async ({ flags }) =>
-            JSON.parse((await run(['plan', '-o=json', ...words(flags)])).stdout),
+            JSON.parse((await run(['plan', '-o=json', '--reset-values', ...words(flags)])).stdout),
           ),
         );
       expect(await run(['install', ...words(installed), '--yes'])).toMatchObject({ code: 0 });

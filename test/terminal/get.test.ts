@@ -42,7 +42,10 @@ describeCluster('get and --description', (cluster) => {
       /no new revision to store the description[\s\S]*Already up to date/,
     );
 
-    const planned = await succeed(['plan', '-f', '-', '-o', 'json'], withPasswords);
+    const planned = await succeed(
+      ['plan', '-f', '-', '--no-pipeline', '-o', 'json'],
+      withPasswords,
+    );
     expectNoSecret(planned.stdout, 'hunter2');
     await succeed(['upgrade', '-f', '-', '--no-pipeline', '--yes'], withPasswords);
     expect(await run(['get', 'pipeline'])).toMatchObject({ code: 3, stdout: '' });

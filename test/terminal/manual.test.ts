@@ -52,6 +52,8 @@ describeCluster('the manual', (cluster) => {
     ]) {
       const line = command
         .replace('-n xerv', `-n ${namespace}`)
+        // A reader types the name at a terminal.
+        .replace('--delete-data', '--delete-data --confirm=xerv')
         .replace('create-xerv-deploy', asDeployer);
       const { code, stdout, stderr } = await paste(`${variables}; ${line}`);
       expect(code, `${command}\n${stdout}${stderr}`).toBe(0);

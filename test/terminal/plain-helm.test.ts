@@ -118,7 +118,9 @@ describeCluster('a release of upstream 0.1.0', (cluster) => {
     await plainHelm(cluster, { namespace }, ['install', 'xerv', upstreamChart]);
     const before = await waitForClaims(cluster, namespace, 1);
 
-    const upgraded = await run(['upgrade', '--yes']);
+    // Unlike upstream's chart, ours has no volume by default.
+    expect(await run(['upgrade', '--yes'])).toMatchObject({ code: 2 });
+    const upgraded = await run(['upgrade', '--confirm=xerv:data']);
     expect(upgraded).toMatchObject({ code: 0, stderr: '' });
     expect(await readClaims(cluster, namespace)).toEqual(before);
     const live = await kubectlJson<Claims['items'][number]>(cluster, [

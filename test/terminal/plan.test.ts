@@ -83,7 +83,12 @@ describeCluster('plan', (cluster) => {
       'spec.volumeClaimTemplates[data].spec.storageClassName: fast-ssd',
     );
 
-    const { objects, data, disruption } = await planned(here, '--backend', 'memory');
+    const { objects, data, disruption } = await planned(
+      here,
+      '--backend',
+      'memory',
+      '--reset-values',
+    );
     expect(objects).toContainEqual(
       expect.objectContaining({ object: 'StatefulSet/xerv', action: 'removed' }),
     );

@@ -1,9 +1,10 @@
-import { copyFile, readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { isNewer } from '../../src/base/versions.ts';
 import type { HistoryEntry } from '../../src/release/record/history-entry.ts';
+import { withoutHeaders } from '../../src/values/file/header.ts';
 import { describeCluster, kubectl, kubectlJson, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace, outcomeOf, type Workplace } from '../support/on-cluster.ts';
 import {
@@ -150,10 +151,12 @@ describeCluster('a release that an earlier version installed', (cluster) => {
       ]);
 
       const file = 'written-values.yaml';
-      await copyFile(releasedFile(file, version), `${directory}/${file}`);
+      // The header names the release that was recorded, in another namespace.
+      const values = withoutHeaders(await readFile(releasedFile(file, version), 'utf8'));
+      await writeFile(`${directory}/${file}`, values);
       const plan = await run(['plan', '-f', file]);
       expect((plan.stdout + plan.stderr).replaceAll(/\s+/g, ' ')).toMatch(
-        /changed without written-values\.yaml\. This command undoes .*monitoring\.logging\.level/,
+        /takes back what a flag or the wizard has set: .*monitoring/,
       );
 
       // The last upgrade failed before it touched XERV, so there is nothing to undo.

@@ -16,6 +16,21 @@ const maxChecksums = 100;
 
 const checksumAt = (values: Tree, path: Path): string => checksumOf(getNode(values, path));
 
+/** Stands for a replaced value that nobody has noted. */
+const anyValue = '*';
+
+/** Returns a revision's note. Versions up to 0.24.0 noted which values had changed, but not from what. */
+export function valuesNoteOf({ valuesNote, filesNote, values }: Release): ValuesNote {
+  const entries = (filesNote?.changed ?? []).map((name) => [
+    name,
+    [anyValue, checksumAt(values, parsePath(name) ?? [])],
+  ]);
+  return valuesNote ?? { replaced: Object.fromEntries(entries) };
+}
+
+const replacedIn = (live: Release | undefined): Map<string, string[]> =>
+  new Map(Object.entries(live ? valuesNoteOf(live).replaced : {}));
+
 /** Returns a test of whether the command's files and presets decide a value, or leave it out. */
 function decidedByFiles(draft: Draft, startsFromLive: boolean): (path: Path) => boolean {
   const ofFiles = valuesOf(draft, ['file', 'preset']);
@@ -28,7 +43,7 @@ function decidedByFiles(draft: Draft, startsFromLive: boolean): (path: Path) => 
 /** Adds what this command replaces by flag, and forgets what its files decide. */
 export function noteReplaced(draft: Draft, startsFromLive: boolean): ValuesNote['replaced'] {
   const { live, values } = draft;
-  const replaced = new Map(Object.entries(live?.valuesNote?.replaced ?? {}));
+  const replaced = replacedIn(live);
 
   const below = startsFromLive ? (live?.values ?? {}) : valuesOf(draft, ['file', 'preset']);
   for (const { path } of compareValues(below, values)) {
@@ -51,12 +66,12 @@ export function findTakenBack(
   working: Release,
   startsFromLive: boolean,
 ): Difference[] {
-  const replaced = new Map(Object.entries(draft.live?.valuesNote?.replaced ?? {}));
+  const replaced = replacedIn(draft.live);
   const isOfFiles = decidedByFiles(draft, startsFromLive);
   return changesOf(draft, working.values).filter(({ path }) => {
     const checksums = replaced.get(printPath(path)) ?? [];
     const indexIn = (values: Tree) => checksums.indexOf(checksumAt(values, path));
-    const wanted = indexIn(draft.values);
+    const wanted = Math.max(indexIn(draft.values), checksums.indexOf(anyValue));
     return wanted !== -1 && wanted < indexIn(working.values) && isOfFiles(path);
   });
 }

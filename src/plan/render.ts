@@ -7,12 +7,15 @@ import { findProgram } from '../cluster/process/find-program.ts';
 import type { HelmReader, TemplateOptions } from '../cluster/types.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Chart } from '../release/types.ts';
+import { isApiKeyEnabled } from '../values/api-key.ts';
 import { notePasswords } from '../values/redact.ts';
 import type { Tree } from '../values/tree.ts';
 import { findMissingServer } from '../values/validate.ts';
 import { helmJson } from '../values/yaml.ts';
 
 export type RenderOptions = Omit<TemplateOptions, 'values' | 'chart'> & { readonly chart: Chart };
+
+const withoutKey = 'To run XERV without the API key, add --no-require-api-key.';
 
 /**
  * Renders the chart with `helm template`.
@@ -29,7 +32,10 @@ export async function renderValues(
   const rendered = await helm.template({ ...options, values: helmJson(values) });
   if (rendered.ok) return rendered.value;
   const { message, detail, next } = rendered.failure;
-  throw new DeployError(exitCodes.usage, { message, why: detail, next });
+  // The user may never have asked for the key that the chart's refusal is about.
+  const isAboutKey = isApiKeyEnabled(values) && /API key/.test(`${message} ${detail}`);
+  const advice = isAboutKey ? [next, withoutKey].filter(Boolean).join('\n') : next;
+  throw new DeployError(exitCodes.usage, { message, why: detail, next: advice });
 }
 
 /**

@@ -29,7 +29,7 @@ export function locateValue(path: Path, layers: Layers): NamedValue {
   const merged = userValues(layers);
   const printed = printPath(path.map(maskKey));
   const behind = layersBehind(path, layers, merged).filter(
-    ({ origin }) => origin.kind !== 'secret',
+    ({ origin }) => origin.kind !== 'secret' && origin.kind !== 'default',
   );
   if (behind.every(({ origin }) => origin.kind === 'live')) return { path: printed };
 

@@ -1,0 +1,35 @@
+import { stringify } from 'yaml';
+import type { CommandContext } from '../../command-context.ts';
+import type { PlannedFile } from '../../release/types.ts';
+import { apiKeyPath, isApiKeyEnabled } from '../../values/api-key.ts';
+import { userValues } from '../../values/layers.ts';
+import { getNode } from '../../values/tree.ts';
+import type { Draft } from '../draft.ts';
+import type { Note } from '../summary/notice.ts';
+import { isSilentOnApiKey } from '../values/default-api-key.ts';
+import { isWrittenName } from './files-note.ts';
+import { includesFile } from './given-files.ts';
+
+/**
+ * Gives the line for the user's own files if they are silent on the API key. Without it, helm
+ * would turn the key off, and an install elsewhere would turn it on.
+ * @param written the file that this change writes, which gets the line anyway
+ */
+export async function describeApiKeyLine(
+  context: CommandContext,
+  { layers, values, chartDefaults, overrides }: Draft,
+  written: PlannedFile | undefined,
+): Promise<Note[]> {
+  const files = layers.filter(({ origin }) => origin.kind === 'file');
+  const paths = files.flatMap(({ origin }) => (origin.kind === 'file' ? origin.path : []));
+  const enabled = getNode(values, apiKeyPath('enabled'));
+  if (typeof enabled !== 'boolean' || paths.every(isWrittenName)) return [];
+  if (!isSilentOnApiKey(userValues(files), chartDefaults)) return [];
+  if (written && (await includesFile(context, paths, written.path))) return [];
+
+  const auth = overrides.values.auth ?? { enabled };
+  const line = `auth: ${stringify(auth, { collectionStyle: 'flow', lineWidth: 0 }).trim()}`;
+  const file = paths.length === 1 && paths[0] !== '-' ? paths[0] : 'your values';
+  const purpose = isApiKeyEnabled(values) ? 'helm and render keep it' : 'a new install has none';
+  return [{ label: 'API key', text: `Add “${line}” to ${file}, so that ${purpose}, too.` }];
+}

@@ -1,0 +1,198 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { loseRecord, recordsOf } from '../../support/memory/helm.ts';
+import { type Lab, openLab, unpullable } from '../../support/memory/lab.ts';
+
+/** The history installs as 0.24.0 did: without a key, and with silent values. */
+async function openWithDefault(...history: readonly string[]): Promise<Lab> {
+  const lab = await openLab(...history);
+  lab.useDefaultApiKey();
+  return lab;
+}
+
+async function succeed(lab: Lab, line: string): Promise<string> {
+  const { code, text } = await lab.run(line);
+  expect(code, text).toBe(0);
+  return text;
+}
+
+const write = (lab: Lab, name: string, text: string) => writeFile(join(lab.directory, name), text);
+const readSaved = (lab: Lab) => readFile(join(lab.directory, 'xerv-values.yaml'), 'utf8');
+const savedAuth = async (lab: Lab) => parse(await readSaved(lab)).auth;
+const liveAuth = async (lab: Lab) => JSON.parse((await lab.run('get values -o json')).stdout).auth;
+const on = { enabled: true };
+const off = { enabled: false };
+
+describe('a new release', () => {
+  test.each([
+    ['install', on],
+    ['install --preset production-raft', on],
+    ['upgrade --install xerv xerv', on],
+    ['install --no-require-api-key', off],
+  ])('%s says whether it requires the key', async (line, auth) => {
+    const lab = await openWithDefault();
+    const text = await succeed(lab, `${line} --yes`);
+    expect(await liveAuth(lab)).toEqual(auth);
+    expect(lab.api.names('Secret').includes('xerv-api-key')).toBe(auth.enabled);
+    expect(text.includes('First request')).toBe(auth.enabled);
+    if (line.startsWith('install')) expect(await savedAuth(lab)).toEqual(auth);
+  });
+
+  test('prints the line for the user’s file, until the file has it', async () => {
+    const lab = await openWithDefault();
+    await write(lab, 'my.yaml', 'podLabels: {team: a}\n');
+    const line = 'auth: { enabled: true }';
+    expect(await succeed(lab, 'install -f my.yaml --yes')).toContain(`Add “${line}” to my.yaml`);
+    expect(await succeed(lab, 'install -f my.yaml --yes')).toContain('Already up to date');
+    expect(await succeed(lab, 'render -f my.yaml')).toContain('requires no API key');
+
+    await write(lab, 'my.yaml', `podLabels: {team: a}\n${line}\n`);
+    const text = await succeed(lab, 'install -f my.yaml --yes');
+    expect(text).toContain('Already up to date');
+    expect(text).not.toContain('Add “auth');
+    expect(await succeed(lab, 'render -f my.yaml')).not.toContain('requires no API key');
+  });
+
+  test('is refused with its own args, and learns the way out', async () => {
+    const lab = await openWithDefault();
+    const { code, text } = await lab.run('install --set args={serve} --yes');
+    expect(code, text).toBe(2);
+    expect(text).toContain('--no-require-api-key');
+  });
+
+  test('names both ways out if HAProxy cannot be pulled', async () => {
+    const lab = await openWithDefault();
+    const { code, text } = await lab.run(
+      'install --set auth.image=registry.example/unpullable:1 --yes',
+    );
+    expect(code, text).toBe(4);
+    expect(text).toMatch(/set auth\.image\..*--no-require-api-key/);
+  });
+
+  test.each([
+    ['', on],
+    ['--no-require-api-key', off],
+  ])('keeps its decision after “install %s” has failed', async (flag, auth) => {
+    const lab = await openWithDefault();
+    expect((await lab.run(`install ${flag} ${unpullable} --yes`)).code).toBe(4);
+    await succeed(lab, 'install --image registry.example/xerv:0.1.0 --yes');
+    expect(await liveAuth(lab)).toEqual(auth);
+  });
+
+  test('gets the key in the wizard, with no flag in the equivalent command', async () => {
+    const lab = await openWithDefault();
+    const { code, text, pages } = await lab.wizard(['Evaluation', 'y']);
+    expect(code, text).toBe(0);
+    expect(JSON.stringify(pages[0])).not.toContain('Anyone');
+    expect(text).not.toContain('--require-api-key');
+    expect(await savedAuth(lab)).toEqual(on);
+  });
+});
+
+describe('a running key', () => {
+  const ownSecret = { enabled: true, existingSecret: 'mine' };
+
+  test.each([
+    'install -f my.yaml',
+    'install --memory 64Mi:128Mi',
+    'upgrade --reset-values',
+    'upgrade --set auth=null',
+    'upgrade --set auth.enabled=null',
+  ])('stays, in its own Secret, after %s', async (line) => {
+    const lab = await openWithDefault();
+    const data = { 'api-key': btoa('a-key-that-is-long-enough') };
+    lab.api.put({ kind: 'Secret', metadata: { name: 'mine' }, data });
+    await succeed(lab, 'install --api-key-secret mine --yes');
+    await write(lab, 'my.yaml', 'podLabels: {team: a}\n');
+    await succeed(lab, `${line} --yes`);
+    expect(await liveAuth(lab)).toMatchObject(ownSecret);
+  });
+
+  test('goes if the user types that', async () => {
+    const lab = await openWithDefault('install --require-api-key');
+    await succeed(lab, 'upgrade --no-require-api-key --yes');
+    expect(await liveAuth(lab)).toEqual(off);
+  });
+
+  test('goes in a rollback only with the danger’s name', async () => {
+    const lab = await openWithDefault('install', 'upgrade --require-api-key');
+    const refused = await lab.run('rollback --yes');
+    expect(refused.text).toContain('--confirm=xerv:access');
+    expect(refused.writes).toEqual([]);
+    await succeed(lab, 'rollback --confirm=xerv:access');
+    expect(await liveAuth(lab)).toBeUndefined();
+  });
+
+  test('that has failed goes in the automatic rollback', async () => {
+    const lab = await openWithDefault('install --backend raft --replicas 3');
+    const failing = '--require-api-key --set auth.image=registry.example/unpullable:1';
+    const { code, text } = await lab.run(`upgrade ${failing} --rollback-on-failure --yes`);
+    expect(code, text).toBe(4);
+    expect(recordsOf(lab.api)).toHaveLength(3);
+    expect(await liveAuth(lab)).toBeUndefined();
+  });
+});
+
+describe('a release without a key, whose values are silent', () => {
+  async function installSilently(): Promise<Lab> {
+    const lab = await openLab();
+    await succeed(lab, 'install --set podLabels.team=a --yes');
+    lab.useDefaultApiKey();
+    return lab;
+  }
+
+  test('stays up to date, and says false with its next change', async () => {
+    const lab = await installSilently();
+    const before = await readSaved(lab);
+    for (const line of ['upgrade', 'install -f xerv-values.yaml'])
+      expect(await succeed(lab, `${line} --yes`)).toContain('Already up to date');
+    expect(await readSaved(lab)).toBe(before);
+
+    await succeed(lab, 'upgrade --log-level warn --yes');
+    expect([await liveAuth(lab), await savedAuth(lab)]).toEqual([off, off]);
+    expect(await succeed(lab, 'status')).not.toContain('edit');
+  });
+
+  test('stays so in a take-over', async () => {
+    const lab = await openWithDefault('install');
+    loseRecord(lab.api);
+    await succeed(lab, 'install --confirm=xerv:take-over');
+    expect(await liveAuth(lab)).toEqual(off);
+  });
+
+  test('returns as it was from its own file, which starts another release with a key', async () => {
+    const lab = await installSilently();
+    await succeed(lab, 'uninstall --yes');
+    await succeed(lab, 'install -f xerv-values.yaml --release two --yes');
+    await succeed(lab, 'install -f xerv-values.yaml --release xerv --yes');
+    expect(lab.api.names('Secret').filter((name) => name.endsWith('api-key'))).toEqual([
+      'two-api-key',
+    ]);
+  });
+});
+
+test('a release returns with its key, although the user has deleted the line', async () => {
+  const lab = await openWithDefault();
+  await succeed(lab, 'install --set podLabels.team=a --yes');
+  await succeed(lab, 'uninstall --yes');
+  const text = await readSaved(lab);
+  await write(lab, 'xerv-values.yaml', text.replace(/^auth:\n(?: .*\n)+/m, ''));
+  expect(await savedAuth(lab)).toBeUndefined();
+  await succeed(lab, 'install -f xerv-values.yaml --yes');
+  expect(await liveAuth(lab)).toEqual(on);
+});
+
+test.each([
+  { history: [], code: 2 },
+  { history: ['install'], code: 0 },
+])('check, its saved facts and plan agree after $history', async ({ history, code }) => {
+  const lab = await openWithDefault(...history);
+  await succeed(lab, 'check --facts-out facts.json');
+  // The chart refuses args exactly if the key is on.
+  for (const command of ['check', 'check --facts facts.json', 'plan']) {
+    const result = await lab.run(`${command} --set args={serve}`);
+    expect(result.code, result.text).toBe(code);
+  }
+});

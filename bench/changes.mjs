@@ -19,7 +19,8 @@ const helmInstall = [
   ...['upgrade', '--install', 'xerv', chart, '-f', join(root, 'presets/production-raft.yaml')],
   ...['--create-namespace', '--wait'],
 ];
-const ownInstall = ['install', '--preset', 'production-raft'];
+// helm installs no API key either, so both make the same objects.
+const ownInstall = ['install', '--preset', 'production-raft', '--no-require-api-key'];
 
 /** @param {Setting} setting @param {string} namespace @param {string[]} args */
 function runOwn({ program, directory, farEnv }, namespace, args, env = farEnv) {

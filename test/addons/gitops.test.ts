@@ -165,7 +165,7 @@ test('a Kustomization with a variable takes over Raft, the key and a pipeline', 
 test('hand-over waits for the first sync of Argo CD, here on the server side', async () => {
   const syncOptions = ['ServerSideApply=true'];
   const team = await open(argoCd, { spec: { syncPolicy: { automated: {}, syncOptions } } });
-  const values = await install(team, variable);
+  const values = await install(team, `--no-require-api-key ${variable}`);
   await team.follow(argoCd.name, /^kubectl .* patch/);
   await team.waitForStatus({ sync: { status: 'Synced' } });
 

@@ -26,7 +26,7 @@ const releases = [
     helm: 'helm4',
     installed: `--persistence --require-api-key ${route}`,
     changes: [
-      { flags: `--persistence ${route}`, needsName: true },
+      { flags: `--persistence --no-require-api-key ${route}`, needsName: true },
       { flags: `--require-api-key ${route}` },
       { flags: '--persistence --require-api-key', staysBehind: ['Ingress/xerv'] },
     ],

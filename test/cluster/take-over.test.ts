@@ -39,14 +39,14 @@ describeCluster('an install over a XERV without a record', (cluster) => {
       const same = await run(0, 'install', ...settings, '--dry-run');
       expect(same).toContain('API key: on (stays)');
       expect(same).not.toMatch(/--confirm|may stop/);
-      const refused = await run(2, 'install', '--yes');
+      const refused = await run(2, 'install', '--no-require-api-key', '--yes');
       expect(refused).toContain('version: 0.1.1 → 0.1.0 backend: memory (stays) API key: on → off');
       expect(refused).toContain('hello is removed');
       expect(refused).toContain(
         'lowers the version from 0.1.1 to 0.1.0, turns off the API key and drops the pipeline',
       );
 
-      await run(0, 'install', '--confirm=xerv:take-over');
+      await run(0, 'install', '--no-require-api-key', '--confirm=xerv:take-over');
       expect(await read('deployment/xerv', '.spec.template.spec.containers[*].name')).toBe('xerv');
       expect(await read('deployment/xerv', '.spec.template.spec')).not.toContain('pipeline');
       expect(await run(0, 'install', '--yes')).toContain('Already up to date');

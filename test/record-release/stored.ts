@@ -60,7 +60,15 @@ export async function recordStored(
 
 /** Lets an upgrade fail after it has stopped a pod, and returns the Secret with that pod's pipeline. */
 export async function recordSavedPipelines(place: Workplace, cluster: SharedCluster) {
-  await runExpecting(0, place, ['install', '--backend', 'raft', '--replicas', '3', '--yes']);
+  await runExpecting(0, place, [
+    'install',
+    '--no-require-api-key',
+    '--backend',
+    'raft',
+    '--replicas',
+    '3',
+    '--yes',
+  ]);
   await deployPipeline(cluster, place.namespace, 'pods/xerv-2:8080');
   await runExpecting(4, place, failingRollout);
   const { stdout } = await place.kubectl('get', 'secret/xerv-saved-pipelines', '--output=json');

@@ -148,7 +148,10 @@ describeCluster('the API key', (cluster) => {
     timeout: 300_000,
   }, async () => {
     const { end } = await open();
-    await end(0, 'install --backend=raft --set=updateStrategy.type=OnDelete --yes');
+    await end(
+      0,
+      'install --backend=raft --set=updateStrategy.type=OnDelete --no-require-api-key --yes',
+    );
     const said = await end(0, 'upgrade --require-api-key --yes');
     expect(said).not.toContain('Callers need the API key');
     expect(said).toContain('Old pods still answer without the API key');

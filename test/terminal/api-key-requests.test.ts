@@ -30,7 +30,7 @@ describeCluster('our own requests with an API key', (cluster) => {
     const readKey = async () => (await place.run(['api-key'])).stdout.trim();
     const kept = [{ answered: true, pipelines: ['hello@v1'] }];
     const silent = (why: string) => [{ answered: false, why: expect.stringContaining(why) }];
-    await change(['install']);
+    await change(['install', '--no-require-api-key']);
     await deployPipeline(cluster, namespace, 'services/xerv:http');
 
     const turnedOn = await change(['upgrade', '--require-api-key']);

@@ -42,14 +42,7 @@ describeCluster('what changes outside the release', (cluster) => {
       cluster,
       await makeNamespace(cluster),
     );
-    const install = await run([
-      'install',
-      '--preset',
-      'evaluation',
-      '--expose',
-      'load-balancer',
-      '--confirm=xerv:access',
-    ]);
+    const install = await run(['install', '--preset', 'evaluation', '--expose', 'load-balancer']);
     expect(install.code).toBe(0);
     expect(install.stdout).toMatch(
       /not yet: the load balancer .* has no address.*\n.*port-forward/,

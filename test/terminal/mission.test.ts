@@ -25,11 +25,9 @@ describeCluster('the mission', (cluster) => {
     const everything = 'sts,deploy,svc,pods,pvc,secrets';
     const neighbour = () => get('xerv-two', everything, 'metadata.resourceVersion');
     const uids = (kinds: string) => get('xerv', kinds, 'metadata.uid');
-    await run(
-      'install --release xerv-two --persistence --require-api-key --values-out /dev/null --yes',
-    );
+    await run('install --release xerv-two --persistence --values-out /dev/null --yes');
 
-    const install = runWizard(place, ['--release', 'xerv', '--require-api-key']);
+    const install = runWizard(place, ['--release', 'xerv']);
     await install.on(/How do you want to run XERV\?/, 'down', 'enter');
     await install.on(/5 +\(preset\)/, '3', 'tab');
     await install.on(/Install XERV on[\s\S]*\by install/);

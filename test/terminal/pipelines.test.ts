@@ -11,7 +11,15 @@ describeCluster('pipelines', (cluster) => {
   test('are listed before a restart that clears them, and not mentioned if there are none', async () => {
     const namespace = await makeNamespace(cluster);
     const { run, directory } = await openWorkplace(cluster, namespace);
-    const install = ['install', '--preset', 'evaluation', '--yes', '--output', 'json'];
+    const install = [
+      'install',
+      '--no-require-api-key',
+      '--preset',
+      'evaluation',
+      '--yes',
+      '--output',
+      'json',
+    ];
     const installed = outcomeOf(await run(install));
     expect(installed).toMatchObject({ xerv: [{ answered: true, pipelines: [] }] });
     const plan = async (...args: string[]) =>
@@ -35,7 +43,7 @@ describeCluster('pipelines', (cluster) => {
 
   async function installWith(name: string, ...flags: string[]) {
     const place = await openWorkplace(cluster, await makeNamespace(cluster));
-    await place.run(['install', ...flags, '--yes']);
+    await place.run(['install', '--no-require-api-key', ...flags, '--yes']);
     await deployPipeline(cluster, place.namespace, 'services/xerv:http', name);
     return place;
   }
@@ -99,7 +107,7 @@ describeCluster('pipelines', (cluster) => {
       await makeNamespace(cluster),
     );
     const { api } = await openDependencies(cluster);
-    await run(['install', '--backend', 'raft', '--replicas', '3', '--yes']);
+    await run(['install', '--no-require-api-key', '--backend', 'raft', '--replicas', '3', '--yes']);
     await deployPipeline(cluster, namespace, 'pods/xerv-0:8080', 'first');
     await deployPipeline(cluster, namespace, 'pods/xerv-2:8080', 'last');
     const uids = async () =>

@@ -34,7 +34,7 @@ describeCluster('--pipeline', (cluster) => {
 
   test('and a version that replaced it by hand both outlive an uninstall', async () => {
     const { place, run, read, loaded } = await open();
-    await run(0, 'install', ...flag, '--persistence', '--yes');
+    await run(0, 'install', ...flag, '--persistence', '--no-require-api-key', '--yes');
     const path = `/api/v1/namespaces/${place.namespace}/services/xerv:http/proxy/api/v1/pipelines`;
     const edit = orders.replace('db:', 'by_hand:');
     await writeFile(join(place.directory, 'edit.yaml'), edit);

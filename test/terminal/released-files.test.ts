@@ -15,19 +15,21 @@ describeCluster('a file that an earlier release wrote', (cluster) => {
   }
 
   test.each(releasesWith('written-values.yaml'))(
-    'values of %s: they are used unchanged, and written with their comments',
+    'values of %s: they only gain the API key, and are written with their comments',
     async (version) => {
       const { run, files } = await open(version);
       const written = await readFile(join(files, 'written-values.yaml'), 'utf8');
       const planned = await run(['plan', '-f', 'written-values.yaml', '-o', 'json']);
       expect(planned, planned.stderr).toMatchObject({ code: 0 });
-      expect(JSON.parse(planned.stdout).values).toEqual(parse(written));
+      // The file is another release's, so this one is new.
+      const values = { auth: { enabled: true }, ...parse(written) };
+      expect(JSON.parse(planned.stdout).values).toEqual(values);
       const installed = await run(['install', '-f', 'written-values.yaml', '--yes'], {
         XERV_DEPLOY_VALUES_OUT: 'new.yaml',
       });
       expect(installed, installed.stderr).toMatchObject({ code: 0 });
       const rewritten = await readFile(join(files, 'new.yaml'), 'utf8');
-      expect(parse(rewritten)).toEqual(parse(written));
+      expect(parse(rewritten)).toEqual(values);
       expect(rewritten).toContain('level: debug # while we look for the leak');
     },
   );

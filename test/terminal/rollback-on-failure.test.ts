@@ -47,7 +47,7 @@ describeCluster('--rollback-on-failure', (cluster) => {
     openWorkplace(cluster, await makeNamespace(cluster), helm && { helm });
   async function installed(args: readonly string[], helm?: HelmName) {
     const place = await open(helm);
-    const result = await place.run(['install', ...args, flag, '--yes']);
+    const result = await place.run(['install', '--no-require-api-key', ...args, flag, '--yes']);
     expect(result.code, result.stdout + result.stderr).toBe(0);
     return place;
   }

@@ -78,7 +78,10 @@ describeCluster('a password in the connection URL', (cluster) => {
     const { run, leaks, secrets, template, directory, kubectl } = await open();
     const env = { XERV_DEPLOY_REDIS_URL: withPassword(first) };
 
-    const installed = await run(['install', '--backend', 'redis', '--yes', '--debug'], { env });
+    const installed = await run(
+      ['install', '--no-require-api-key', '--backend', 'redis', '--yes', '--debug'],
+      { env },
+    );
     expectQuiet(installed, 0);
     expect(installed.stdout).not.toContain('debug ');
     for (const call of [
@@ -138,7 +141,14 @@ describeCluster('a password in the connection URL', (cluster) => {
       ['--set', `dispatch.redis.url=${withPassword(first)}`],
       ['--set-json', `dispatch={"redis":{"url":"${withPassword(first)}"}}`],
     ]) {
-      const refused = await run(['install', '--backend', 'redis', '--yes', ...args]);
+      const refused = await run([
+        'install',
+        '--no-require-api-key',
+        '--backend',
+        'redis',
+        '--yes',
+        ...args,
+      ]);
       expectQuiet(refused, 2);
       expect(refused.stderr).toContain(args[0]);
     }
@@ -181,7 +191,14 @@ describeCluster('a password in the connection URL', (cluster) => {
     onTestFinished(async () => {
       await kubectl('delete', 'service', 'cache-redis-master');
     });
-    const install = ['install', '--backend', 'redis', '--yes', '--redis-secret'];
+    const install = [
+      'install',
+      '--no-require-api-key',
+      '--backend',
+      'redis',
+      '--yes',
+      '--redis-secret',
+    ];
     const refusals = await Promise.all([
       run([...install, 'cache-redis']),
       run([...install, 'cache-redis/redis-password']),

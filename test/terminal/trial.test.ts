@@ -28,7 +28,9 @@ async function stateOf({ kubectl, directory }: Workplace) {
 describeCluster('the trial before an upgrade stops a pod', (cluster) => {
   async function install(flags: readonly string[], helm: HelmName = 'helm4') {
     const place = await openWorkplace(cluster, await makeNamespace(cluster), { helm });
-    expect(await place.run(['install', ...flags, '--yes'])).toMatchObject({ code: 0 });
+    expect(await place.run(['install', '--no-require-api-key', ...flags, '--yes'])).toMatchObject({
+      code: 0,
+    });
     return place;
   }
 

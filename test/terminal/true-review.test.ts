@@ -22,7 +22,7 @@ describeCluster('the review', (cluster) => {
   test('asks for consent even if only a step after helm is left', async () => {
     const place = await open();
     const { run, kubectl } = place;
-    await run(['install', ...raft]);
+    await run(['install', '--no-require-api-key', ...raft]);
     await kubectl('annotate', 'pvc', '--all', 'test.xerv.io/behaviour=grow-on-restart');
     await killWhen(place, ['upgrade', '--storage-size', '2Gi'], /have grown","state":"started"/);
 
@@ -38,7 +38,7 @@ describeCluster('the review', (cluster) => {
       tags: helm === 'helm3' ? 'extended' : [],
     }, async () => {
       const { run, kubectl, plan, namespace } = await open(helm);
-      await run(['install', ...raft]);
+      await run(['install', '--no-require-api-key', ...raft]);
       const larger = ['--storage-size', '2Gi'];
       const replace = ['--set', 'podManagementPolicy=OrderedReady'];
       expect(stopsOf(await plan(...replace))).toEqual([]);
@@ -58,7 +58,7 @@ describeCluster('the review', (cluster) => {
 
   test('lists what helm removes from the deployed revision, after a failed one that lacked it', async () => {
     const { run, kubectl, plan, namespace } = await open();
-    await run(['install', ...raft]);
+    await run(['install', '--no-require-api-key', ...raft]);
     await kubectl('create', 'quota', 'none', '--hard=count/deployments.apps=0');
     await kubectl('wait', 'quota/none', '--for=jsonpath={.status.used}');
     const toMemory = ['upgrade', 'xerv', bundledChart, '-n', namespace, '--reset-values'];
@@ -74,7 +74,7 @@ describeCluster('the review', (cluster) => {
 
   test('counts the pods that a removed StatefulSet has left, and its return restarts none', async () => {
     const { run, kubectl, plan } = await open();
-    await run(['install', ...raft]);
+    await run(['install', '--no-require-api-key', ...raft]);
     await kubectl('delete', 'statefulset/xerv', '--cascade=orphan');
 
     expect(stopsOf(await plan())).toEqual([]);
@@ -109,7 +109,7 @@ describeCluster('the review', (cluster) => {
 
   test('compares with the live objects for a user who may not dry-run, and takes zero replicas for a manual change', async () => {
     const { run, kubectl, plan } = await open();
-    await run(['install', '--yes']);
+    await run(['install', '--no-require-api-key', '--yes']);
     await kubectl('create', 'role', 'read', '--verb=get,list', '--resource=*.*');
     await kubectl('create', 'rolebinding', 'read', '--role=read', '--user=reader');
     const changed = async () =>
@@ -124,7 +124,7 @@ describeCluster('the review', (cluster) => {
 
   test('expires once somebody changes an object or deploys a pipeline', async () => {
     const place = await newPlace(cluster);
-    await place.run(['install', '--yes']);
+    await place.run(['install', '--no-require-api-key', '--yes']);
     for (const [meanwhile, said] of [
       [
         () => deployPipeline(cluster, place.namespace, 'services/xerv:http'),

@@ -10,7 +10,15 @@ describeCluster('the wizard on an installed release', (cluster) => {
     tags: 'strict',
   }, async () => {
     const place = await newPlace(cluster);
-    const raft = ['install', '--backend', 'raft', '--replicas', '3', '--yes'];
+    const raft = [
+      'install',
+      '--no-require-api-key',
+      '--backend',
+      'raft',
+      '--replicas',
+      '3',
+      '--yes',
+    ];
     expect((await place.run(raft)).code).toBe(0);
     // Only the highest pod restarts before the upgrade fails.
     for (const pod of ['xerv-0', 'xerv-2'])

@@ -11,6 +11,8 @@ import { liveValues, newPlace, runWizard } from '../support/wizard.ts';
 const preset = async (name: string) =>
   parse(await readFile(join(packageRoot, 'presets', `${name}.yaml`), 'utf8'));
 
+const auth = { enabled: true };
+
 describeCluster('the wizard installs', (cluster) => {
   it('the first preset with Enter and y alone', { tags: 'journey' }, async () => {
     const place = await newPlace(cluster);
@@ -29,7 +31,7 @@ describeCluster('the wizard installs', (cluster) => {
     // The outcome stays below the prompt.
     expect(wizard.screen()).toMatch(/XERV is running: 1 of 1 ready/);
     expect(wizard.modes()).toMatchObject({ cursor: true, alternate: false });
-    expect(await liveValues(place)).toEqual(await preset('evaluation'));
+    expect(await liveValues(place)).toEqual({ ...(await preset('evaluation')), auth });
     // Nothing is left to resume.
     expect(await readdir(wizard.sessions)).toEqual([]);
   });
@@ -55,7 +57,7 @@ describeCluster('the wizard installs', (cluster) => {
         'y',
       );
       expect(await wizard.exit).toMatchObject({ code: 0 });
-      const expected = { ...(await preset('production-raft')), replicaCount: 3 };
+      const expected = { ...(await preset('production-raft')), replicaCount: 3, auth };
       expect(await liveValues(place)).toEqual(expected);
     });
 

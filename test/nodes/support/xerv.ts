@@ -5,20 +5,28 @@ import { openWorkplace, type Workplace } from '../../support/on-cluster.ts';
 
 /**
  * The built program on a new namespace, whose pods end with the test. To save time, its `install`
- * turns off the pause after each new pod, unless the test asks for `pauses`.
+ * turns off the pause after each new pod, unless the test asks for `pauses`. It also does without the
+ * API key and HAProxy's image, until a command mentions the key, or if the test asks for `defaultKey`.
  */
 export async function openPlace(
   cluster: SharedCluster,
   { onTestFinished }: Pick<TestContext, 'onTestFinished'>,
-  { pauses = false } = {},
+  { pauses = false, defaultKey = false } = {},
 ): Promise<Workplace> {
   const namespace = `test-${randomBytes(4).toString('hex')}`;
   onTestFinished(async () => {
     await kubectl(cluster, ['delete', 'namespace', namespace, '--wait=false']);
   });
   const place = await openWorkplace(cluster, namespace, { onFinished: onTestFinished });
-  const flagsFor = ([command]: readonly string[]) =>
-    command === 'install' && !pauses ? ['--set=minReadySeconds=0'] : [];
+  let mayHaveKey = defaultKey;
+  const flagsFor = (args: readonly string[]) => {
+    mayHaveKey ||= args.some((arg) => /api-key|auth\./.test(arg));
+    if (args[0] !== 'install') return [];
+    return [
+      ...(pauses ? [] : ['--set=minReadySeconds=0']),
+      ...(mayHaveKey ? [] : ['--no-require-api-key']),
+    ];
+  };
   return { ...place, run: (args, options) => place.run([...args, ...flagsFor(args)], options) };
 }
 

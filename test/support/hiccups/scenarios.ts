@@ -16,7 +16,10 @@ export interface Scenario {
 
 const redis = 'install --backend redis --redis-bundled --replicas 2 --require-api-key';
 const raft = 'install --backend raft --replicas 3';
-const withPipeline = { before: ['install --persistence'], postsPipeline: true };
+const withPipeline = {
+  before: ['install --persistence --no-require-api-key'],
+  postsPipeline: true,
+};
 const added = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'added' } };
 const badChange = `upgrade --set extraEnv[0].name=BAD,extraEnv[0].value=bad --set-json extraObjects=${JSON.stringify([added])}`;
 

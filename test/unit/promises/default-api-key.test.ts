@@ -83,9 +83,10 @@ describe('a new release', () => {
 
   test('gets the key in the wizard, with no flag in the equivalent command', async () => {
     const lab = await openWithDefault();
-    const { code, text, pages } = await lab.wizard(['Evaluation', 'y']);
+    const { code, text, screens } = await lab.wizard(['Evaluation', 'y']);
     expect(code, text).toBe(0);
-    expect(JSON.stringify(pages[0])).not.toContain('Anyone');
+    expect(screens[1]?.text).toContain('API key required');
+    expect(screens[0]?.preview?.('evaluation').at(-1)?.answer).toContain('API key required');
     expect(text).not.toContain('--require-api-key');
     expect(await savedAuth(lab)).toEqual(on);
   });
@@ -116,17 +117,17 @@ describe('a running key', () => {
     expect(await liveAuth(lab)).toEqual(off);
   });
 
-  test('goes in a rollback only with the danger’s name', async () => {
+  test('goes in a rollback only with the release’s name', async () => {
     const lab = await openWithDefault('install', 'upgrade --require-api-key');
     const refused = await lab.run('rollback --yes');
-    expect(refused.text).toContain('--confirm=xerv:access');
+    expect(refused.text).toContain('needs --confirm=xerv');
     expect(refused.writes).toEqual([]);
-    await succeed(lab, 'rollback --confirm=xerv:access');
+    await succeed(lab, 'rollback --confirm=xerv');
     expect(await liveAuth(lab)).toBeUndefined();
   });
 
   test('that has failed goes in the automatic rollback', async () => {
-    const lab = await openWithDefault('install --backend raft --replicas 3');
+    const lab = await openWithDefault('install');
     const failing = '--require-api-key --set auth.image=registry.example/unpullable:1';
     const { code, text } = await lab.run(`upgrade ${failing} --rollback-on-failure --yes`);
     expect(code, text).toBe(4);

@@ -13,7 +13,11 @@ const redis = '--backend redis --redis-bundled --replicas 1';
 
 test.each([
   { loss: 'erases volumes', before: `${five} ${deletes}`, line: `${raft} ${deletes}` },
-  { loss: 'opens the API', before: `${keyed} --ingress-host a.example.com`, line: 'install' },
+  {
+    loss: 'opens the API',
+    before: `${keyed} --ingress-host a.example.com`,
+    line: 'install --no-require-api-key',
+  },
   { loss: 'lowers the chart', before: raft, line: raft, chart: 'xerv-9.0.0' },
 ])('a take-over that $loss needs the typed name', async ({ before, line, chart }) => {
   const { api, run } = await openLab(before);

@@ -31,7 +31,7 @@ const quote = (word: string) => `'${word.replaceAll("'", "'\\''")}'`;
 
 describeCluster('an API key with real containers', (cluster) => {
   it('blocks another pod on every route, accepts the key, and can be rotated', async () => {
-    const place = await openPlace(cluster, { onTestFinished });
+    const place = await openPlace(cluster, { onTestFinished }, { defaultKey: true });
     const { namespace, run, kubectl, env } = place;
     await kubectl('create', 'namespace', namespace);
     const image = `--image=${xervImages.crate[0]}`;
@@ -67,12 +67,7 @@ describeCluster('an API key with real containers', (cluster) => {
         { timeout: 30_000, interval: 1000 },
       );
 
-    const installed = await run([
-      'install',
-      '--require-api-key',
-      '--set=shutdownDelaySeconds=0',
-      '--yes',
-    ]);
+    const installed = await run(['install', '--set=shutdownDelaySeconds=0', '--yes']);
     expect(installed).toMatchObject({ code: 0, stderr: '' });
     expect(await pasteRequest(place, installed.stdout)).toContain('"status":"running"');
     const key = await readKey();

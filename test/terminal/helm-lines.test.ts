@@ -1,4 +1,4 @@
-import { writeFile } from 'node:fs/promises';
+import { appendFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { readUpstreamReadme, readValuesFile } from '../chart/support/upstream-readme.ts';
@@ -49,7 +49,6 @@ describeCluster("helm's lines", (shared) => {
     const { run, directory } = await open();
     for (const name of ['istio', 'linkerd', 'observability'].map((one) => `values-${one}.yaml`))
       await writeFile(join(directory, name), readValuesFile(readme, name));
-    await writeFile(join(directory, 'values.yaml'), 'podLabels: {team: shop}\n');
     const installs = readmeLines.filter((line) => line.startsWith('install'));
     const [upgrade, uninstall] = readmeLines.slice(installs.length);
     expect([installs.length, upgrade, uninstall]).toEqual([
@@ -59,7 +58,13 @@ describeCluster("helm's lines", (shared) => {
     ]);
     for (const install of installs) {
       expect((await run(`${install} --yes`)).stdout).toContain('XERV is running');
-      if (install === installs.at(-1)) await run(`${upgrade} --yes`);
+      if (install === installs.at(-1)) {
+        // The README's upgrade is for a user whose file has this name.
+        const values = join(directory, 'values.yaml');
+        await rename(join(directory, 'values-observability.yaml'), values);
+        await appendFile(values, '\npodLabels: {team: shop}\n');
+        await run(`${upgrade} --yes`);
+      }
       await run(`${uninstall} --yes`);
       await kubectl(addOns.cluster(), ['delete', 'pvc', '--all', '-n', 'xerv']);
     }

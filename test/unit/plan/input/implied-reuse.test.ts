@@ -17,7 +17,7 @@ import type { Tree } from '../../../../src/values/tree.ts';
 import { emptyApi } from '../../../support/empty-api.ts';
 import { printed } from '../../../support/printed.ts';
 
-const own = { podLabels: { team: 'shop' } };
+const own = { podLabels: { team: 'shop' }, auth: { enabled: false } };
 const target = { context: 'lab', namespace: 'xerv', release: 'shop' };
 const session = { target, helmVersion: { major: 4 } } as unknown as Session;
 
@@ -60,6 +60,11 @@ test.each([
   const fix = problem?.next?.split('Or run one replica.')[1]?.match(/--.*/g)?.join(' ');
   expect((await draftOf(`${line} ${fix}`, own)).draft.values).toEqual({ ...own, replicaCount: 1 });
   expect(fix).toBe(flags);
+});
+
+test('a release whose record shows no workload does not count as new', async () => {
+  const { draft } = await draftOf('upgrade shop --replicas 2', {});
+  expect(draft.values.auth).toEqual({ enabled: false });
 });
 
 test('the advice for an unknown live value keeps the other live values', async () => {

@@ -30,7 +30,10 @@ async function startWith(values: Tree, ui: Ui = followScript([]).ui) {
 
 const withLive = (state: WizardState, values: Tree): WizardState => ({
   ...withChoices(state, { intent: 'change' }),
-  cluster: { history: { newest: { revision: 1, status: 'deployed', values } } } as never,
+  cluster: {
+    session: {},
+    history: { newest: { revision: 1, status: 'deployed', values, manifest: { objects: [] } } },
+  } as never,
 });
 
 interface Row {

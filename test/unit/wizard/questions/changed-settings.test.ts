@@ -6,7 +6,7 @@ import { followScript } from '../../../support/scripted-ui.ts';
 import { stateWith } from '../../../support/wizard-state.ts';
 
 const values = { dispatch: { backend: 'raft' }, replicaCount: 3 };
-const history = { newest: { revision: 1, status: 'deployed', values } };
+const history = { newest: { revision: 1, status: 'deployed', values, manifest: { objects: [] } } };
 
 async function markedRows(choices: Partial<Choices>): Promise<readonly string[]> {
   let marked: string[] = [];

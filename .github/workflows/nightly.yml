@@ -50,6 +50,10 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+          # One test builds an earlier release from its commit.
+          fetch-depth: 0
+      # The container's user does not own the checkout, so Git would refuse to read it.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: ./.github/actions/setup
       - run: npm run setup:system
       - run: npm run test:extended

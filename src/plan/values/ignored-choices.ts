@@ -106,7 +106,11 @@ export function reviewIgnoredChoices(
   const groups = findIgnoredGroups(context, chosen).filter(
     ({ typed, finding }) => !finding || (typed.length > 0 && finding.status === 'warn'),
   );
-  const mistakes = groups.filter(({ typed }) => typed.length > 0);
+  // Such a fix may also give another flag its effect, as a new backend does for its URL.
+  const awaitsFix = chosen.findings?.some(
+    ({ status, remedies }) => status === 'fail' && remedies?.some(({ changes }) => changes),
+  );
+  const mistakes = groups.filter(({ typed }) => typed.length > 0 && !awaitsFix);
   const values = typedValues(coalesce(chartDefaults, chosen.values));
 
   const idle = mistakes.flatMap(({ typed }) => typed);

@@ -55,6 +55,7 @@ const harmless: Readonly<Record<string, RegExp>> = {
   'repairs the label of a namespace that asks for sidecars':
     /^kubectl label namespace \S+ istio-injection- istio.io\/rev=(default|\$\{usable\S+) --overwrite$/,
   'serves XERV alone': /^istioctl waypoint apply -n \S+ --name \S+$/,
+  'keeps an object of the release': /^kubectl -n \S+ annotate --overwrite \S+ \S+ \$\{keep\}$/,
   'only allows something':
     /^kubectl (uncordon |patch storageclass .*allowVolumeExpansion|taint nodes .*removals)/,
 };

@@ -147,7 +147,7 @@ describe('XV-801', () => {
   test('names none if the pods would not fit with them either', async () => {
     const lab = await openLab();
     cordon(lab.api, 2, 3, 4);
-    const { code, text } = await lab.run(`${apart} --set replicaCount=7 --yes`);
+    const { code, text } = await lab.run(`${apart.replace('--replicas 3', '--replicas 7')} --yes`);
     expect(code).toBe(3);
     expect(text).not.toContain('cordon');
   });
@@ -173,7 +173,7 @@ describe('XV-801', () => {
     ['', [4], 'Node node-4 is cordoned.'],
     ['--plain', [2, 3, 4], 'Nodes node-2, node-3 and node-4 are cordoned.'],
   ])('the wizard with the flags "%s" says of nodes %j: %s', async (flags, numbers, sentence) => {
-    const lab = await openLab(`${apart} --set replicaCount=5`);
+    const lab = await openLab(apart.replace('--replicas 3', '--replicas 5'));
     lab.streams.columns = 80;
     cordon(lab.api, ...numbers);
     const line = `--context lab --log-level warn ${flags}`;

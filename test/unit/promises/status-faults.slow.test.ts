@@ -10,7 +10,8 @@ import { rollOut } from '../../support/memory/workloads.ts';
 
 const five = 'install --backend raft --replicas 5';
 const two = 'install --backend redis --redis-bundled --replicas 2';
-const hpa = `${two} --set autoscaling.enabled=true,autoscaling.minReplicas=2 --skip-check XV-410=none`;
+const hpa =
+  'install --backend redis --redis-bundled --set replicaCount=2,autoscaling.enabled=true,autoscaling.minReplicas=2 --skip-check XV-410=none';
 
 type Change = (api: MemoryApi) => unknown;
 

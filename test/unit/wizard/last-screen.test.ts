@@ -41,7 +41,7 @@ test('a warning about files outlasts a later change', async () => {
   postPipeline(api);
   api.refuse(/^POST secrets\/.*pipelines/);
   const { screens, stdout } = await wizard(['Restart', 'y', 'Uninstall', 'enter', 'y'], here);
-  const warning = 'They may hold passwords';
+  const warning = 'Delete them when XERV has them again';
   expect(JSON.stringify(screens[2]?.panel?.notes)).toContain(warning);
   expect(stdout.split(warning), stdout).toHaveLength(2);
 });

@@ -83,5 +83,5 @@ test('after Ctrl+C, the saved pipelines are also in a file', async () => {
   api.before(/^PATCH statefulsets\//, pressCtrlC);
   await run('restart --yes');
   expect(api.names('Secret')).toContain(stash);
-  expect((await readdir(directory)).join()).toContain('hello');
+  expect((await readdir(`${directory}/xerv-private`)).join()).toContain('hello');
 });

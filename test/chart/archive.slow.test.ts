@@ -60,7 +60,7 @@ describe('the chart’s archive in the installed package', () => {
   test.each(helms)('is what the installed program renders (%s)', async (name) => {
     const preset = join(root, 'presets/observability.yaml');
     const program = join(installed, 'bin/create-xerv-deploy.js');
-    const { code, stdout, stderr } = await runProgram(['render', '--values', preset], {
+    const { code, stdout, stderr } = await runProgram(['render', '--values', preset, '--no-require-api-key'], {
       env: { XERV_DEPLOY_HELM: tools[name] },
       program,
     });

@@ -13,7 +13,7 @@ import { runCommand } from '../support/run-command.ts';
 const tools = await ensureTools();
 const facts = fileURLToPath(new URL('../fixtures/release-0.1.0/facts.json', import.meta.url));
 
-test.each([['render'], ['check', '--facts', facts]])(
+test.each([['render', '--require-api-key'], ['check', '--facts', facts]])(
   '%s explains what is unusual about a values file',
   async (...args) => {
     const { stderr } = await runProgram([...args, '-f', '-'], {

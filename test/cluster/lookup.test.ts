@@ -56,7 +56,7 @@ describeCluster('the revision, lookup and a pre-hook', (cluster) => {
     const args = ['upgrade', '--install', '-n', namespace, '-f', 'own.json', 'xerv'];
     const deploy = async () => {
       const { code, stdout, stderr } = await (isOurs
-        ? run([...args, 'xerv/xerv', '--yes', '--debug'])
+        ? run([...args, 'xerv/xerv', '--no-require-api-key', '--yes', '--debug'])
         : runCommand(cluster.tools[helm], [...args, join(root, 'charts/xerv')], {
             cwd: directory,
             env,

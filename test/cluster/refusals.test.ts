@@ -25,7 +25,7 @@ describeCluster('conditions that can stop helm', (cluster) => {
   test('a quota without room for helm’s next record is reported before the upgrade, with a way out', async () => {
     const namespace = await makeNamespace(cluster);
     const { run, kubectl } = await openWorkplace(cluster, namespace);
-    expect((await run(['install', '--yes'])).code).toBe(0);
+    expect((await run(['install', '--no-require-api-key', '--yes'])).code).toBe(0);
     await applyObjects(cluster, [
       {
         apiVersion: 'v1',

@@ -1,3 +1,4 @@
+import { performance } from 'node:perf_hooks';
 import { PassThrough } from 'node:stream';
 import { setTimeout } from 'node:timers/promises';
 import xterm from '@xterm/headless';
@@ -37,11 +38,13 @@ export function openScreens(folders = noFolders, { columns = 80, rows = 24, unic
 
   /** The screen once it has stopped changing, as a terminal shows it. */
   const settled = async (): Promise<string> => {
-    // On a busy machine, one pause can end before Ink has had its turn.
+    // On a busy machine, one pause can end before Ink has had its turn, or while React is still rendering.
     for (let quiet = 0; quiet < 3; ) {
       const before = drawn.length;
+      const start = performance.eventLoopUtilization();
       await setTimeout(40);
-      quiet = drawn.length === before ? quiet + 1 : 0;
+      const wasIdle = performance.eventLoopUtilization(start).utilization < 0.5;
+      quiet = wasIdle && drawn.length === before ? quiet + 1 : 0;
     }
     return emulate(drawn, stdout);
   };

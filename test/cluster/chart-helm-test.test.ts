@@ -52,7 +52,10 @@ describeCluster('helm test', (cluster) => {
       metadata: { name: 'tenant' },
       spec: { limits: [{ type: 'Container', ...bounds }] },
     });
-    const fitting = ['--set=resources.requests.memory=1Gi,resources.limits.memory=1Gi'];
+    const fitting = [
+      '--no-require-api-key',
+      '--set=resources.requests.memory=1Gi,resources.limits.memory=1Gi',
+    ];
     const install = ['install', '--yes', ...(code === 0 ? fitting : ['--require-api-key'])];
 
     const first = await run(install);

@@ -57,7 +57,7 @@ describeCluster('conditions that can stop helm', (cluster) => {
     expect(lost.length).toBeLessThan(2);
     for (const { stdout, stderr } of lost)
       expect((stdout + stderr).replace(/\s+/g, ' ')).toMatch(
-        /Another helm operation|is in progress|changed in the meantime|has not finished|another command replaced/,
+        /Another helm operation|is in progress|changed in the meantime|has not finished|another command replaced|Another command created Secret/,
       );
   });
 });

@@ -66,7 +66,8 @@ describeCluster('the manual', (cluster) => {
     const left = await kubectl('get', 'statefulsets,pvc,secrets', '-o', 'name');
     const names = left.stdout.trim().split('\n');
     expect(names).toEqual([
-      // The second release keeps both of its passwords and revisions.
+      // The second release keeps its API key, and both of its passwords and revisions.
+      'secret/jobs-api-key',
       expect.stringMatching(/^secret\/jobs-.*redis/),
       expect.stringMatching(/^secret\/jobs-.*redis/),
       'secret/registry',

@@ -59,7 +59,7 @@ describeCluster('printed commands', (cluster) => {
   test('at the end of an install lead to a pipeline and the logs in four steps', async () => {
     const { run, paste, directory } = await openSite(cluster);
     const raft = ['--preset', 'production-raft', '--replicas', '3'];
-    const printed = await run(['install', ...raft, '--yes'], 0);
+    const printed = await run(['install', ...raft, '--no-require-api-key', '--yes'], 0);
     const last = printed.slice(printed.findIndex((line) => line.includes(' port-forward ')));
     expect(last.map((line) => line.split(' ')[1])).toEqual([
       'port-forward',

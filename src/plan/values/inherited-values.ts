@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from 'node:util';
+import { apiKeyPath } from '../../values/api-key.ts';
 import { compareValues } from '../../values/file/drift.ts';
 import { originOf } from '../../values/layers.ts';
 import { isPipelineSecret } from '../../values/pipeline.ts';
@@ -10,7 +12,8 @@ const referenceKeys = ['existingSecret', 'existingSecretKey', 'secretKeys', 'url
 
 /**
  * Returns the paths of the values that a draft has only from the live release. It leaves out what
- * no file of the user would hold: references to our Secrets, and values taken from the live objects.
+ * no file of the user would hold: references to our Secrets, values taken from the live objects, and the
+ * switch of the API key, which stays as it is if the files are silent.
  */
 export function findInherited({ layers, values, overrides, manualValues }: Draft): Path[] {
   return compareValues({}, values)
@@ -21,6 +24,7 @@ export function findInherited({ layers, values, overrides, manualValues }: Draft
         getNode(values, path) !== null &&
         !hasNode(overrides.values, path) &&
         !hasNode(manualValues, path) &&
+        !isDeepStrictEqual(path, apiKeyPath('enabled')) &&
         !refersToOwnSecret(values, path),
     );
 }

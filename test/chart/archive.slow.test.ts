@@ -60,10 +60,13 @@ describe('the chart’s archive in the installed package', () => {
   test.each(helms)('is what the installed program renders (%s)', async (name) => {
     const preset = join(root, 'presets/observability.yaml');
     const program = join(installed, 'bin/create-xerv-deploy.js');
-    const { code, stdout, stderr } = await runProgram(['render', '--values', preset, '--no-require-api-key'], {
-      env: { XERV_DEPLOY_HELM: tools[name] },
-      program,
-    });
+    const { code, stdout, stderr } = await runProgram(
+      ['render', '--values', preset, '--no-require-api-key'],
+      {
+        env: { XERV_DEPLOY_HELM: tools[name] },
+        program,
+      },
+    );
     expect(stderr).toMatch(/^The manifest uses .*\n +Namespace xerv:\n.*\n$/);
     expect(code).toBe(0);
     const args = ['template', 'xerv', chart, '--no-hooks', '--namespace=xerv', '--values', preset];

@@ -13,19 +13,17 @@ import { runCommand } from '../support/run-command.ts';
 const tools = await ensureTools();
 const facts = fileURLToPath(new URL('../fixtures/release-0.1.0/facts.json', import.meta.url));
 
-test.each([['render', '--require-api-key'], ['check', '--facts', facts]])(
-  '%s explains what is unusual about a values file',
-  async (...args) => {
-    const { stderr } = await runProgram([...args, '-f', '-'], {
-      env: { HOME: testHome, XERV_DEPLOY_HELM: tools.helm4 },
-      input: 'USER-SUPPLIED VALUES:\nreplicaCount: 1\n',
-    });
-    const [warnings] = stderr.split('The manifest uses');
-    expect(warnings).toBe(
-      'Warning: The heading of helm get values in standard input is left out.\n',
-    );
-  },
-);
+test.each([
+  ['render', '--require-api-key'],
+  ['check', '--facts', facts],
+])('%s explains what is unusual about a values file', async (...args) => {
+  const { stderr } = await runProgram([...args, '-f', '-'], {
+    env: { HOME: testHome, XERV_DEPLOY_HELM: tools.helm4 },
+    input: 'USER-SUPPLIED VALUES:\nreplicaCount: 1\n',
+  });
+  const [warnings] = stderr.split('The manifest uses');
+  expect(warnings).toBe('Warning: The heading of helm get values in standard input is left out.\n');
+});
 
 test('the chart accepts the keys of a parent chart and of anchors', async () => {
   const values = { enabled: true, tags: { a: true }, 'x-a': 1, _b: 1, '.c': 1 };

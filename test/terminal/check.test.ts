@@ -16,7 +16,7 @@ describeCluster('check', (cluster) => {
     const presets = ['production-raft', 'istio', 'observability'];
     const args = ['check', '--verbose', ...presets.flatMap((name) => ['--preset', name])];
     const { stdout } = await run(args, { env: { LC_ALL: 'C' } });
-    expect(stdout).toContain('5 x 600m');
+    expect(stdout).toContain('5 x 625m');
     expect(stdout).toMatch(/^[\n -~]+$/);
   });
 

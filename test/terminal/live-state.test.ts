@@ -42,10 +42,11 @@ describeCluster('what changes outside the release', (cluster) => {
       cluster,
       await makeNamespace(cluster),
     );
-    const install = await run(['install', '--preset', 'evaluation', '--expose', 'load-balancer']);
+    const exposed = ['--preset', 'evaluation', '--expose', 'load-balancer'];
+    const install = await run(['install', ...exposed, '--yes']);
     expect(install.code).toBe(0);
     expect(install.stdout).toMatch(
-      /not yet: the load balancer .* has no address.*\n.*port-forward/,
+      /not yet: the load balancer .* has no address[\s\S]*port-forward/,
     );
 
     const { stdout: uid } = await kubectl(

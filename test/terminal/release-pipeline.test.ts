@@ -60,7 +60,7 @@ describeCluster('--pipeline', (cluster) => {
 
   test('is installed by the wizard, also in a resumed session', async () => {
     const { place, loaded } = await open();
-    const first = runWizard(place, flag);
+    const first = runWizard(place, [...flag, '--no-require-api-key']);
     await first.on(/How do you want to run XERV/, 'tab');
     await first.on(/Pipeline +every pod loads/, 'ctrl-c');
     await first.exit;

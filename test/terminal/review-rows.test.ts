@@ -19,7 +19,7 @@ describeCluster('the review of an install', (cluster) => {
     expect(labels).toEqual(expect.arrayContaining(['Backend', 'Replicas', 'Mesh', 'Autoscaling']));
     expect(stdout).toMatch(/^ {2}Observability +\S/m);
     expect(stdout).toMatch(
-      /3 pods, 1.5 CPU, 3Gi memory, 6Gi storage\n +available on the nodes: .*CPU/,
+      /3 pods, 1.58 CPU, 3.09Gi memory, 6Gi storage\n +available on the nodes: .*CPU/,
     );
     expect(stdout).not.toMatch(/^ {2}Observability .*metrics/m);
     expect(stdout).toMatch(/^ {2}Volumes +class standard \(default\), 2Gi each/m);

@@ -13,7 +13,7 @@ describeCluster('install on a terminal', (cluster) => {
     const { env, directory, kubectl } = await openWorkplace(cluster, namespace);
     // Wide enough for the question to fit on one line.
     const options = { env, cwd: directory, columns: 300 };
-    const open = ['install', '--set', 'ingress.enabled=true'];
+    const open = ['install', '--set', 'ingress.enabled=true', '--no-require-api-key'];
     const names = async () => (await kubectl('get', 'deployment,ingress', '-o', 'name')).stdout;
 
     const mistyped = runInTerminal(open, options);

@@ -8,8 +8,6 @@ const schema = z.array(
   z.strictObject({ name: z.string(), controller: z.string(), isDefault: z.boolean() }),
 );
 
-export type IngressClasses = z.infer<typeof schema>;
-
 const ingressClass = z.object({
   metadata: objectMetadata,
   spec: z._default(z.object({ controller: text }), { controller: '' }),

@@ -151,19 +151,21 @@ describe('the example that drops a value', () => {
     { flags: '', env: { XERV_DEPLOY_YES: 'true' } },
     { flags: '--yes', env: { XERV_DEPLOY_YES: 'true' } },
     { flags: '', env: { XERV_DEPLOY_CONFIRM: 'xerv' } },
-  ])('leaves the API key on after $flags $env', async ({ flags, env }) => {
-    const lab = await openLab('install --require-api-key');
+  ])('drops nothing when pasted after $flags $env', async ({ flags, env }) => {
+    const lab = await openLab('install --require-api-key --set podLabels.old=a');
+    const hasLabel = () => deployedValues(lab.api).podLabels.old === 'a';
     Object.assign(lab.env, env);
     await writeFile(join(lab.directory, 'patch.yaml'), 'podLabels: {team: flows}\n');
     await outputOf(lab, `upgrade -f patch.yaml ${flags}`);
     const again = await outputOf(lab, `upgrade -f patch.yaml ${flags}`);
 
-    const example = commandAfter('for example auth.enabled', again);
+    const example = commandAfter('for example podLabels.old', again);
+    expect(again).not.toContain('auth.enabled');
     expect((await lab.run(example)).writes).toEqual([]);
-    expect(hasKey(lab)).toBe(true);
+    expect(hasLabel()).toBe(true);
 
     await outputOf(lab, `${example.replace('--dry-run', '')} --yes`);
-    expect(hasKey(lab)).toBe(false);
+    expect(hasLabel()).toBe(false);
   });
 });
 

@@ -133,7 +133,7 @@ describeCluster('an install with real containers', (cluster) => {
     onTestFinished,
   }) => {
     const place = await openPlace(cluster, { onTestFinished });
-    const wizard = runWizard(place, [...oneMember, 'owned-by-root']);
+    const wizard = runWizard(place, [...oneMember, 'owned-by-root', '--no-require-api-key']);
 
     await wizard.on(/How large should each volume be/, 'tab');
     await wizard.on(/\by install/, 'y');

@@ -8,7 +8,7 @@ import {
   type UninstallPlan,
 } from '../apply/uninstall/uninstall-plan.ts';
 import { counted } from '../base/text.ts';
-import { isRetained } from '../checks/shared/terminating-claims.ts';
+import { isRetained } from '../checks/shared/describe-terminating.ts';
 import { inNamespace } from '../cluster/objects/identity.ts';
 import { workloadsOf } from '../cluster/objects/manifest.ts';
 import { apiKeySourceOf } from '../cluster/objects/xerv-workloads.ts';

@@ -1,5 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
-import { isRetained, terminatingProblems } from '../../checks/shared/terminating-claims.ts';
+import { isRetained, terminatingProblems } from '../../checks/shared/describe-terminating.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import { checkPermissions } from '../../cluster/api/permissions.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';

@@ -1,5 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
-import type { TerminatingClaim } from '../../checks/shared/terminating-claims.ts';
+import type { TerminatingClaim } from '../../checks/shared/describe-terminating.ts';
 import { nameInSentence } from '../../cluster/objects/identity.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';

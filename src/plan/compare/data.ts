@@ -1,4 +1,4 @@
-import { isRetained, type TerminatingClaim } from '../../checks/shared/terminating-claims.ts';
+import { isRetained, type TerminatingClaim } from '../../checks/shared/describe-terminating.ts';
 import type { Finding } from '../../checks/types.ts';
 import { allWorkloadsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { fixedSize, type PlannedData, staysSmall } from '../../release/preview.ts';

@@ -39,7 +39,7 @@ import type { Session } from '../session.ts';
 import { watchStep } from '../steps/choose-rollout-steps.ts';
 import { secretSteps } from '../steps/choose-steps.ts';
 import { findLostMajority } from '../steps/majority.ts';
-import { planTerminatingClaims } from '../steps/terminating-claims.ts';
+import { planTerminatingClaims } from '../steps/protect-volumes.ts';
 import type { Review } from '../summary/review.ts';
 import { describeRegenerated } from '../values/generated-secrets.ts';
 import { lookAtWorkloads, type RestartState } from './restart-state.ts';

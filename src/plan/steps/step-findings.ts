@@ -1,6 +1,6 @@
 // The steps are chosen after the checks. So the checks that must know which pods stop judge once more.
 import { judgeBlockedRecreate, makeWayCheck } from '../../checks/storage/make-way.ts';
-import { terminatingClaimsCheck } from '../../checks/storage/terminating-claims.ts';
+import { terminatingClaimsCheck } from '../../checks/storage/outlasting-volumes.ts';
 import type { Check, CheckResult, Finding } from '../../checks/types.ts';
 import { workloadId } from '../../cluster/objects/identity.ts';
 import type { RunningWorkload } from '../../release/rollout/snapshot.ts';

@@ -1,5 +1,5 @@
 import type { Problem } from '../../base/errors.ts';
-import { terminatingProblems } from '../../checks/shared/terminating-claims.ts';
+import { terminatingProblems } from '../../checks/shared/describe-terminating.ts';
 import type { TargetState } from '../record/target-state.ts';
 import type { Target } from '../target.ts';
 import { namespaceEndingProblem, type ReleaseClaim } from '../volumes/claims.ts';

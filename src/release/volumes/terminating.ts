@@ -1,4 +1,4 @@
-import type { TerminatingClaim } from '../../checks/shared/terminating-claims.ts';
+import type { TerminatingClaim } from '../../checks/shared/describe-terminating.ts';
 import type { ReleaseClaim } from './claims.ts';
 
 export const isTerminating = ({ phase }: Pick<ReleaseClaim, 'phase'>): boolean =>

@@ -8,8 +8,8 @@ import {
   awaitedInitContainer,
   containersOf,
   describePod,
-  findAwaitedClaims,
   findClosedGates,
+  findUnboundClaims,
 } from '../pod-state.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { findClaimCauses } from './claim.ts';
@@ -32,7 +32,7 @@ import { pullCause } from './pull.ts';
  */
 export function findUnreadyCauses(pod: Pod, context: CauseContext): PossibleCause[] {
   const { snapshot } = context;
-  const claims = findAwaitedClaims(pod, snapshot.claims);
+  const claims = findUnboundClaims(pod, snapshot.claims);
   if (claims.some((claim) => findClaimCauses(claim, context).length > 0)) return [];
   return [pullCause(pod, snapshot) ?? unreadyCause(pod, context)];
 }
@@ -138,7 +138,7 @@ function explainContainer(
 
 function explainWholePod(pod: Pod, { snapshot, target }: CauseContext): Explanation {
   const why = `is not ready: ${describePod(pod, true, 0, snapshot.claims).reason}`;
-  const claims = findAwaitedClaims(pod, snapshot.claims).map(({ metadata }) => metadata.name);
+  const claims = findUnboundClaims(pod, snapshot.claims).map(({ metadata }) => metadata.name);
   if (claims.length === 0) return { why, fields: [], next: '' };
 
   // The PVCs have no events that explain them, as when those have expired.

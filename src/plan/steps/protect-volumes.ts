@@ -7,13 +7,13 @@ import {
   isRetained,
   type TerminatingClaim,
   terminatingProblems,
-} from '../../checks/shared/terminating-claims.ts';
+} from '../../checks/shared/describe-terminating.ts';
 import {
   judgeTerminating,
   terminatingClaims,
   terminatingClaimsCheck,
   warnOfDamaged,
-} from '../../checks/storage/terminating-claims.ts';
+} from '../../checks/storage/outlasting-volumes.ts';
 import type { Finding } from '../../checks/types.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';

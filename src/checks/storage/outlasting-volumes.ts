@@ -10,7 +10,7 @@ import {
   nameTerminating,
   rescueRemedies,
   type TerminatingClaim,
-} from '../shared/terminating-claims.ts';
+} from '../shared/describe-terminating.ts';
 import { type Check, type CheckResult, withoutTypedName } from '../types.ts';
 import { newClaims } from './claims.ts';
 
@@ -24,7 +24,7 @@ export const terminatingClaims = defineRead({
 
 /**
  * Only the steps of a change say which pods stop, and they are chosen after the checks. So `run` only
- * warns, and a plan replaces its result: see `plan/steps/terminating-claims.ts`.
+ * warns, and a plan replaces its result: see `plan/steps/protect-volumes.ts`.
  */
 export const terminatingClaimsCheck: Check = {
   id: 'XV-312',

@@ -11,8 +11,8 @@ interface PollOptions {
 }
 
 /**
- * The one way in which a change waits for the cluster: `for await (const time of poll(…))`. There is always a
- * first round. The rounds end at the limit, with the signal, or when the wait for the API server has run out.
+ * Repeats a look at the cluster: `for await (const time of poll(…))`. There is always a first round.
+ * The rounds end at the limit, with the signal, or when the wait for the API server has run out.
  * @yields the time of {@link timeWithoutOutages}, so that neither an outage nor a sleeping laptop uses up a limit
  */
 export async function* poll(

@@ -1,3 +1,4 @@
+import { EventEmitter, on } from 'node:events';
 import { exitCodes } from '../base/exit-codes.ts';
 import { findSwap } from '../cluster/kubeconfig/changes.ts';
 import type { ReleaseEvent } from '../release/events.ts';
@@ -5,6 +6,7 @@ import { holdOutcome, notice, type Outcome, type OutcomeEvent } from '../release
 import type { ReleaseWriter } from '../release/types.ts';
 
 type Waiter = Pick<ReleaseWriter, 'patience'>;
+type Entry<T> = IteratorResult<ReleaseEvent, T> | { readonly notice: ReleaseEvent };
 
 const notices = {
   began: (seconds: number) =>
@@ -23,23 +25,23 @@ export async function* withOutageNotices<T>(
 ): AsyncGenerator<ReleaseEvent, T> {
   // An automatic rollback runs within a change that listens already.
   if (!patience || patience.onOutage) return yield* events;
-  const due: ReleaseEvent[] = [];
-  let wake = () => {};
-  patience.onOutage = (state) => {
-    due.push(notices[state](patience.seconds));
-    wake();
-  };
 
-  for (let next = events.next(); ; ) {
-    const woken = new Promise<undefined>((resolve) => {
-      wake = () => resolve(undefined);
-    });
-    const result = await Promise.race([next, woken]);
-    while (due.length > 0) yield* due.splice(0);
-    if (!result) continue;
-    if (result.done) return result.value;
-    yield result.value;
-    next = events.next();
+  // Notices and events wait in one queue, so a notice gets through while a step is still at work.
+  const queue = new EventEmitter();
+  const entries = on(queue, 'entry');
+  const add = (entry: Entry<T>) => queue.emit('entry', entry);
+  const askForEvent = () => events.next().then(add, (error) => queue.emit('error', error));
+  patience.onOutage = (state) => add({ notice: notices[state](patience.seconds) });
+
+  askForEvent();
+  for (;;) {
+    const [entry]: [Entry<T>] = (await entries.next()).value;
+    if ('notice' in entry) yield entry.notice;
+    else if (entry.done) return entry.value;
+    else {
+      yield entry.value;
+      askForEvent();
+    }
   }
 }
 

@@ -12,7 +12,7 @@ const namespaceValues = leavesOf(describeValues().flatMap(({ values }) => values
   .map(({ path }) => path)
   .filter((path) => path.endsWith('.namespace'));
 
-/** Turns everything on. Two backends and three meshes exclude each other. */
+/** Turns on all that fits together. Backends, meshes and autoscalers exclude each other, so `releases` adds them. */
 const everything = {
   networkPolicy: on,
   ingress: on,

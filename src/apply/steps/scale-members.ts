@@ -202,8 +202,7 @@ async function* awaitMembers(
     return stepFailed({ ...problem, next: `${problem.next}\n${retryAdvice}` });
   }
 
-  const ready = result.state.pods.filter(({ state }) => state === 'ready').map(({ name }) => name);
-  if (hasMajority(staying, ready)) return undefined;
+  if (hasMajority(staying, readyNames(result.state.pods))) return undefined;
 
   const [diagnosis] = result.diagnoses;
   // An earlier run may have left the revision that breaks the members. No retry gets past that.
@@ -216,20 +215,21 @@ async function* awaitMembers(
   });
 }
 
-/**
- * Whether members may leave: none is still stopping, and all that stay are ready. Members that are not
- * ready may always leave, since the majority does not depend on them.
- */
+/** Whether the next member may leave. */
 export function haveSettled(staying: readonly string[]) {
   return ({ pods }: Pick<RolloutState, 'pods'>): boolean => {
-    const ready = pods.filter(({ state }) => state === 'ready').map(({ name }) => name);
-    return (
-      pods.every(({ state }) => state !== 'terminating') &&
-      (staying.every((name) => ready.includes(name)) ||
-        (pods.length > staying.length && ready.every((name) => staying.includes(name))))
-    );
+    if (pods.some(({ state }) => state === 'terminating')) return false;
+    const ready = readyNames(pods);
+    if (staying.every((name) => ready.includes(name))) return true;
+
+    // The majority does not depend on members that are not ready, so those may always leave.
+    const leaving = pods.filter(({ name }) => !staying.includes(name));
+    return pods.length > staying.length && readyNames(leaving).length === 0;
   };
 }
+
+const readyNames = (pods: RolloutState['pods']): string[] =>
+  pods.filter(({ state }) => state === 'ready').map(({ name }) => name);
 
 const haveLeft =
   (staying: readonly string[]) =>

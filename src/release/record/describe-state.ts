@@ -1,8 +1,8 @@
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import type { Release, ReleaseHistory } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
+import { findOpenRollback } from './destination.ts';
 import { skippedRevisions, withSkipped } from './skipped-revisions.ts';
-import { unfinishedDestination } from './unfinished-rollback.ts';
 import { noWorkingRevision, type Revisions, ranBefore } from './working-revisions.ts';
 
 /** Whether helm's record is the same as when the plan was made. */
@@ -55,7 +55,7 @@ export function recoveryCommands(
   const { newest } = history;
   if (newest.status === 'uninstalling')
     return [advise('Finish the uninstall', ownCommand(target, 'uninstall'))];
-  const destination = unfinishedDestination(newest);
+  const destination = findOpenRollback(history)?.attempted;
   if (destination !== undefined) return [finishRollback(target, destination)];
   return [
     // The record has the values of the change, so nothing needs to be typed again.

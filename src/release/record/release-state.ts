@@ -6,10 +6,10 @@ import { describeHook } from '../../cluster/helm/describe-hook.ts';
 import type { Release, ReleaseHistory } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import type { Action } from '../events.ts';
+import { findOpenRollback } from './destination.ts';
 import type { OtherRelease } from './find-other-releases.ts';
 import { repairCommand } from './repair-command.ts';
 import { skippedRevisions, withSkipped } from './skipped-revisions.ts';
-import { unfinishedDestination } from './unfinished-rollback.ts';
 import { ranBefore } from './working-revisions.ts';
 
 /** helm refuses to change a release in these states (pkg/release, IsPending). */
@@ -77,7 +77,7 @@ export function warnOfRunningHooks({ hooks = [], namespace }: Release): string[]
 
 function pendingRelease(history: ReleaseHistory, { target, now }: ReleaseStateInput): Problem {
   const { newest } = history;
-  const destination = unfinishedDestination(newest);
+  const destination = findOpenRollback(history)?.attempted;
   const ran = destination === undefined ? ranBefore(history) : undefined;
   const skipped = skippedRevisions(history, ran);
   return {

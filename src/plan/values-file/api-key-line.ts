@@ -7,8 +7,8 @@ import { getNode } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import type { Note } from '../summary/notice.ts';
 import { isSilentOnApiKey } from '../values/default-api-key.ts';
-import { isWrittenName } from './files-note.ts';
 import { includesFile } from './given-files.ts';
+import { isWrittenName } from './values-path.ts';
 
 /**
  * Gives the line for the user's own files if they are silent on the API key. Without it, helm

@@ -23,7 +23,10 @@ RUN apt-get update \\
  && rm -rf /var/lib/apt/lists/* \\
  && useradd --uid 1000 --user-group --home-dir /data xerv \\
  && install -d -o xerv -g xerv /data /tmp/xerv
-COPY --from=build /out/bin/${name} /usr/local/bin/xerv
+COPY --from=build /out/bin/${name} /usr/local/libexec/xerv
+# XERV stops listening if it runs out of open files, and containerd 2 starts it with a limit of 1,024.
+RUN printf '%s\\n' '#!/bin/sh' 'ulimit -n "$(ulimit -Hn)"' 'exec /usr/local/libexec/xerv "$@"' > /usr/local/bin/xerv \\
+ && chmod 755 /usr/local/bin/xerv
 USER 1000:1000
 WORKDIR /data
 EXPOSE 8080

@@ -41,7 +41,7 @@ export const keyFirstCheck: Check = {
 };
 
 /** Lists the outside addresses that the change adds to a running release, changes or weakens. */
-function changedAddresses({ objects, current }: CheckInput): string[] {
+export function changedAddresses({ objects, current }: CheckInput): string[] {
   if (!current || workloadsOf(current.running).length === 0) return [];
   const { running, recorded, releaseNamespace: namespace } = current;
   const before = judgeProtection(running);

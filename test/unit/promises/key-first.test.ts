@@ -81,3 +81,22 @@ test.each([
   ]);
   expect(api.names('Ingress')).toEqual(['xerv']);
 });
+
+test.each([
+  { step: '--no-require-api-key --expose none', code: 2 },
+  { step: '--expose none', code: 0 },
+  { step: '--no-require-api-key --confirm=xerv:access', code: 0 },
+])('after $step, a rollback with only --yes exits with $code', async ({ step, code }) => {
+  const { api, run } = await openLab(
+    'install --require-api-key --ingress-host a.example',
+    `upgrade ${step}`,
+  );
+  const first = await run('rollback --yes');
+  expect(first.code, first.text).toBe(code);
+  if (code !== 0) {
+    expect(first.text).toContain('answer outside callers without the API key');
+    expect(api.names('Ingress')).toEqual([]);
+    expect(await run('rollback --confirm=xerv')).toMatchObject({ code: 0 });
+  }
+  expect(api.names('Ingress')).toEqual(['xerv']);
+});

@@ -6,11 +6,14 @@ import { DeployError } from '../../base/errors.ts';
 import { unique } from '../../base/text.ts';
 import { oldestKubernetes } from '../../base/versions.ts';
 import { mentionsLookup, mentionsRevision } from '../../cluster/helm/cluster-use.ts';
+import { writeChart } from '../../cluster/helm/write-chart.ts';
 import { describeName, findById } from '../../cluster/objects/identity.ts';
 import { type ManifestObject, parseManifest } from '../../cluster/objects/manifest.ts';
 import type { StoredRelease } from '../../cluster/types.ts';
+import type { CommandContext } from '../../command-context.ts';
 import type { PlannedObject } from '../../release/preview.ts';
 import { restoredRevision } from '../../release/record/description.ts';
+import type { Chart } from '../../release/types.ts';
 import { segmentsOf } from '../../values/field-segments.ts';
 import type { Tree } from '../../values/tree.ts';
 import { renderOptions } from '../cluster-render/cluster-render.ts';
@@ -38,26 +41,27 @@ type Objects = readonly ManifestObject[];
 
 /** Renders the live values again if another tool made the revision, and compares the result with helm's record. */
 export async function findLostPatches(
+  context: CommandContext,
   draft: Draft,
   wanted: Objects,
   planned: readonly PlannedObject[],
-  signal: AbortSignal,
 ): Promise<LostPatches> {
   const { live, session } = draft;
   const changing = planned.filter(({ action }) => action !== 'unchanged' && action !== 'kept');
-  if (!live || changing.length === 0 || !hasBundledVersion(draft, live) || isOurs(draft, live))
-    return { patches: [] };
+  if (!live || changing.length === 0 || isOurs(draft, live)) return { patches: [] };
 
   // No other object depends on `extraObjects`, so the rest can be compared without them.
   const { extraObjects: _, ...withoutExtras } = live.values;
-  if (variesByRender(withoutExtras)) return { patches: [], isIncomplete: true };
+  const chart = variesByRender(withoutExtras) ? undefined : await chartOf(context, draft, live);
+  if (!chart) return { patches: [], isIncomplete: true };
   const isIncomplete = variesByRender(live.values);
   const values = isIncomplete ? withoutExtras : live.values;
 
   const recorded = live.manifest.objects;
   const baselines: Objects[] = [];
   let patches: Patch[] = [];
-  for (const options of [renderOptions(draft, signal), earliestOptions(draft, recorded, signal)]) {
+  const today = { ...renderOptions(draft, context.signal), chart };
+  for (const options of [today, earliestOptions(today, recorded)]) {
     const baseline = await renderValues(session.helm, values, options).catch(ignoreRefusal);
     if (baseline === undefined) return { patches: [], isIncomplete: true };
     baselines.push(parseManifest(baseline));
@@ -74,8 +78,24 @@ export async function findLostPatches(
   return { patches, isIncomplete };
 }
 
-const hasBundledVersion = ({ chart, chartName, chartVersion }: Draft, live: StoredRelease) =>
-  chart.bundled && live.chartName === chartName && live.chartVersion === chartVersion;
+/**
+ * Returns the chart that should explain the revision, or undefined if it cannot give the same result again.
+ * The bundled chart stands for its own version, so that the edits of a fork count as patches.
+ */
+async function chartOf(
+  { signal, cleanup }: CommandContext,
+  { chart, chartName, chartVersion, session }: Draft,
+  live: StoredRelease,
+): Promise<Chart | undefined> {
+  if (chart.bundled && live.chartName === chartName && live.chartVersion === chartVersion)
+    return chart;
+
+  const read = live.hasSubcharts ? undefined : await session.releases.chart(live, signal);
+  if (!read?.ok) return undefined;
+  const templates = Object.entries(read.value).filter(([name]) => name.startsWith('templates/'));
+  if (templates.length === 0 || variesByRender(templates)) return undefined;
+  return { reference: await writeChart(read.value, cleanup), bundled: false };
+}
 
 /** This program marks the revisions that it rolls out. A rollback copies a manifest, which any tool may have made. */
 function isOurs({ state: { history } }: Draft, live: StoredRelease): boolean {
@@ -89,11 +109,12 @@ function isOurs({ state: { history } }: Draft, live: StoredRelease): boolean {
   ].some((marked) => marked?.includes(live.revision));
 }
 
+const templateComment = /\{\{-? ?\/\*.*?\*\//g;
 const randomOrTime = /\{\{[^}]*\b(?:rand[A-Z]\w*|gen[A-Z]\w*|uuidv4|htpasswd|bcrypt|now)\b/;
 
-/** Whether a template in the values may give another result each time. */
-function variesByRender(values: Tree): boolean {
-  const source = JSON.stringify(values);
+/** Whether one of these values or templates may give another result each time. */
+function variesByRender(sources: object): boolean {
+  const source = JSON.stringify(sources).replace(templateComment, '');
   return mentionsLookup(source) || mentionsRevision(source) || randomOrTime.test(source);
 }
 
@@ -101,9 +122,9 @@ function variesByRender(values: Tree): boolean {
  * helm does not record the cluster's version and APIs, which may have grown since. These options
  * render a first install on the least that the cluster may have had.
  */
-function earliestOptions(draft: Draft, recorded: Objects, signal: AbortSignal): RenderOptions {
+function earliestOptions(options: RenderOptions, recorded: Objects): RenderOptions {
   return {
-    ...renderOptions(draft, signal),
+    ...options,
     kubeVersion: `v${oldestKubernetes}.0`,
     apiVersions: unique(recorded.map(({ apiVersion }) => apiVersion)),
     isUpgrade: false,

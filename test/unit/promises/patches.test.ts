@@ -1,8 +1,9 @@
 // "Nothing else changes" never stands above the loss of a post-renderer's patch.
-import { cp, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { extname, join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { root } from '../../../scripts/setup.mjs';
+import { bundledChartVersion } from '../../../src/base/bundled-chart.ts';
 import { parseManifest } from '../../../src/cluster/objects/manifest.ts';
 import * as render from '../../../src/plan/render.ts';
 import type { Stored } from '../../support/memory/api.ts';
@@ -200,14 +201,44 @@ test('a container with the revision’s number gets no blame, and no promise', a
   expect(text).not.toContain(allClear);
 });
 
-test('the defaults of another chart get no blame', async () => {
-  const lab = await open(addAlias);
-  const fork = join(lab.directory, 'fork');
-  await cp(join(root, 'charts/xerv'), fork, { recursive: true });
-  expect(await review(lab, `${upgrade} --chart ${fork}`)).not.toContain(blame);
+/** Lets revision 2 come from an older chart with one more object, whose template is `source`. */
+async function openOlder(source: string, patch?: Patch): Promise<Lab> {
+  const lab = await open((objects) => {
+    objects.push(configMap('older', { word: 'default' }));
+    patch?.(objects);
+  });
+  const chart = join(root, 'charts/xerv');
+  const names = await readdir(chart, { recursive: true });
+  const readFolder = (folder: string) =>
+    Promise.all(
+      names
+        .filter((name) => name.startsWith(folder) && extname(name))
+        .map(async (name) => ({ name, data: await readFile(join(chart, name), 'base64') })),
+    );
+  const data = btoa(JSON.stringify(configMap('older', { word: source })));
+  const templates = [...(await readFolder('templates')), { name: 'templates/older.yaml', data }];
+  const files = await readFolder('files');
+  editRecord(lab.api, 2, (record) => {
+    Object.assign(record.chart, { templates, files });
+    Object.assign(record.chart.metadata, { apiVersion: 'v2', version: '0.19.0' });
+    record.manifest = record.manifest.replaceAll(`xerv-${bundledChartVersion}`, 'xerv-0.19.0');
+  });
+  return lab;
+}
 
-  editRecord(lab.api, 2, ({ chart }) => Object.assign(chart.metadata, { version: '0.19.0' }));
-  expect(await review(lab)).not.toContain(blame);
+test('an older chart gets no blame, and hides no patch', async () => {
+  expect(await review(await openOlder('default'))).toContain(allClear);
+
+  const lab = await openOlder('default', addAlias);
+  const named = `may have set them: ${lostAlias} To keep them`;
+  expect(await review(lab)).toContain(named);
+  expect(await review(lab, `${upgrade} --chart ${join(root, 'charts/xerv')}`)).toContain(named);
+});
+
+test('an older chart that renders differently each time gets no blame, and no promise', async () => {
+  const text = await review(await openOlder('{{ randAlpha 8 }}'));
+  expect(text).not.toContain(blame);
+  expect(text).not.toContain(allClear);
 });
 
 test('the other tool’s revision does not become ours if helm fails before it makes a new one', async () => {

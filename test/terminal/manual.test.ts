@@ -17,6 +17,7 @@ const recipes = pipelines + sharedValues;
 /** In this order, the examples of these pages lead one release from its install to its removal. */
 const topics = [
   'production',
+  'pipelines',
   'exposing-the-api',
   'images',
   'ci',

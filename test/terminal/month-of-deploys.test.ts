@@ -132,6 +132,11 @@ describeCluster('a month of deploys', (shared) => {
       await push('podLabels.team', team);
     await push('image.tag', '0.1.1');
 
+    // An edit of the pipeline alone reaches the pods.
+    await edit('orders.yaml', 'nodes.note.config.message', 'Edited in Git');
+    await ci.runs(deploy);
+    expect(await ci.runs('get pipeline')).toContain('Edited in Git');
+
     // A bad release fails, and its revert passes.
     await edit(file, 'image.tag', '0.1.2-crash-loop');
     await ci.runs(deploy, 4);
@@ -157,7 +162,7 @@ describeCluster('a month of deploys', (shared) => {
     // A saved plan, and a tag by flag.
     await edit(file, 'podLabels.team', 'planned');
     await ci.runs(
-      `plan -f ${file} --out plan.json && create-xerv-deploy install --plan plan.json --yes`,
+      `plan -f ${file} --pipeline orders.yaml --out plan.json && create-xerv-deploy install --plan plan.json --yes`,
     );
     for (const tag of ['0.1.2-9f3c', '0.1.2-1a7e'])
       await ci.runs(`${deploy} --set image.tag=${tag}`);

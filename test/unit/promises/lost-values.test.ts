@@ -268,3 +268,19 @@ test('a stale file brings back no rotated password', { tags: 'slow' }, async () 
     /takes back.*existingSecret/,
   );
 });
+
+test('a job deploys an edit of its pipeline, and the revert', { tags: 'slow' }, async () => {
+  const lab = await openLab();
+  const write = (version: string) =>
+    save(lab, 'orders.yaml', `name: orders\nversion: "${version}"\nnodes: {a: {type: std::log}}\n`);
+  await write('1.0');
+  await outputOf(lab, 'install --pipeline orders.yaml --yes');
+  const committed = await read(lab, 'xerv-values.yaml');
+
+  for (const version of ['1.1', '1.0']) {
+    await save(lab, 'xerv-values.yaml', committed);
+    await write(version);
+    await outputOf(lab, 'install -f xerv-values.yaml --pipeline orders.yaml --yes');
+    expect(await outputOf(lab, 'get pipeline')).toContain(`version: "${version}"`);
+  }
+});

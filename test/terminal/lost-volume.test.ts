@@ -4,7 +4,7 @@ import { applyObjects } from '../support/facts.ts';
 import { findingsOf, openWorkplace } from '../support/on-cluster.ts';
 import { runCommand } from '../support/run-command.ts';
 
-describeCluster('a member whose volume belongs to a zone without nodes', (cluster) => {
+describeCluster('a member whose volume was on a node that is gone', (cluster) => {
   it('gets a new volume by the printed command, and other changes stay possible', async () => {
     const namespace = await makeNamespace(cluster);
     const { run, kubectl, env } = await openWorkplace(cluster, namespace);
@@ -30,7 +30,7 @@ describeCluster('a member whose volume belongs to a zone without nodes', (cluste
               nodeSelectorTerms: [
                 {
                   matchExpressions: [
-                    { key: 'topology.kubernetes.io/zone', operator: 'In', values: ['zone-gone'] },
+                    { key: 'kubernetes.io/hostname', operator: 'In', values: ['gone'] },
                   ],
                 },
               ],
@@ -55,7 +55,7 @@ describeCluster('a member whose volume belongs to a zone without nodes', (cluste
       '--storage-class',
       'fast-ssd',
     ];
-    const lost = `volume of PVC ${claim} can only be used in zone zone-gone, where there is no node`;
+    const lost = `volume of PVC ${claim} can only be used on node gone, which is not in the cluster`;
 
     const refused = await run(['install', ...raft, '--yes']);
     expect(refused.code).toBe(3);

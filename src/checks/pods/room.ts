@@ -4,7 +4,6 @@ import { nodes } from '../../facts/reads/nodes.ts';
 import { storageClasses } from '../../facts/reads/storage-classes.ts';
 import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import {
-  canUse,
   type PlaceOptions,
   placePods,
   type Unplaced,
@@ -12,7 +11,7 @@ import {
 } from '../../facts/scheduling/place.ts';
 import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
 import { findCordoned } from '../shared/cordons.ts';
-import { type LostVolume, placesOf } from '../shared/lost-volumes.ts';
+import { findLostVolume, type LostVolume } from '../shared/lost-volumes.ts';
 import { newClaims } from '../storage/claims.ts';
 import { needsOneMore, type Rollouts, rolloutsOf } from './rollouts.ts';
 
@@ -57,12 +56,12 @@ export async function findRoom(input: CheckInput, cluster: ClusterReader): Promi
   return { nodes: clusterNodes, volumes, lost, unseen, rollouts };
 }
 
-/** Finds the volumes that no node can use. Finds none unless every node was read. */
+/** Finds the volumes whose node or zone is gone. Finds none unless every node was read. */
 function findLostVolumes({ seen, total }: Nodes, volumes: Room['volumes']): readonly LostVolume[] {
   if (total === 0 || seen.length < total) return [];
   return [...volumes]
-    .filter(([, volume]) => !seen.some((node) => canUse(node, volume)))
-    .map(([claim, volume]) => ({ claim, ...placesOf(volume) }));
+    .flatMap(([claim, volume]) => findLostVolume(claim, volume, seen))
+    .filter(({ deadNodes }) => !deadNodes);
 }
 
 /** Simulates scheduling. Returns the first workload that does not fit, if there is one. */

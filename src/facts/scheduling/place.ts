@@ -161,7 +161,7 @@ export const repellingPods = (
  * volume's driver, and they may differ: AKS without zones has `0` and an empty one.
  */
 export const canUse = (
-  { labels }: NodeFact,
+  { labels }: Pick<NodeFact, 'labels'>,
   { zones, hosts, labels: needed = {} }: VolumeTopology,
 ): boolean =>
   (zones.length === 0 ||

@@ -1,9 +1,11 @@
-import { isUnreachable } from '../../checks/shared/dead-nodes.ts';
-import { type LostVolume, placesOf } from '../../checks/shared/lost-volumes.ts';
+import { findLostVolume, type LostVolume, placesOf } from '../../checks/shared/lost-volumes.ts';
+import { optional } from '../../cluster/api/api-result.ts';
 import { byLabels, paths } from '../../cluster/api/paths.ts';
 import {
   conditionOf,
+  type Node,
   node,
+  type PersistentVolume,
   type Pod,
   persistentVolume,
   persistentVolumeClaim,
@@ -51,22 +53,38 @@ export async function readLostVolumes(
       );
       if (!volume.ok) return [];
 
-      const where = placesOf(volumeTopologies(volume.value));
-      const terms = termsOf(volume.value);
-      if (terms.length === 0 || where.places.length === 0) return [];
-
-      const pages = await Promise.all(
-        terms.map((matchExpressions) => {
-          const query = byLabels(selectorText({ matchLabels: {}, matchExpressions }));
-          return api.page(`${paths.nodes}${query}`, node, { limit: maxDeadNodes }, signal);
-        }),
-      );
-      if (pages.some((page) => !page.ok || page.value.next)) return [];
-      const nodes = pages.flatMap((page) => (page.ok ? page.value.items : []));
-      if (!nodes.every(({ spec }) => isUnreachable(spec.taints))) return [];
-      const deadNodes = [...new Set(nodes.map(({ metadata }) => metadata.name))];
-      return [{ claim: name, ...where, ...(deadNodes.length > 0 && { deadNodes }) }];
+      const nodes = await readNodesOf(api, volume.value, signal);
+      const known = nodes?.map(({ metadata, spec }) => ({ ...metadata, taints: spec.taints }));
+      return known ? findLostVolume(name, volumeTopologies(volume.value), known) : [];
     }),
   );
   return read.flat();
+}
+
+/**
+ * Reads the nodes that a volume asks for, by their labels and by their names.
+ * @returns undefined if the volume is tied to no place, or if some of them are unknown
+ */
+async function readNodesOf(
+  api: ReadApi,
+  volume: PersistentVolume,
+  signal: AbortSignal | undefined,
+): Promise<Node[] | undefined> {
+  const { boundTo, places } = placesOf(volumeTopologies(volume));
+  const terms = termsOf(volume);
+  if (terms.length === 0 || places.length === 0) return undefined;
+
+  const nodes: Node[] = [];
+  for (const matchExpressions of terms) {
+    const query = byLabels(selectorText({ matchLabels: {}, matchExpressions }));
+    const page = await api.page(`${paths.nodes}${query}`, node, { limit: maxDeadNodes }, signal);
+    if (!page.ok || page.value.next) return undefined;
+    nodes.push(...page.value.items);
+  }
+  for (const name of boundTo === 'node' ? places : []) {
+    const named = await optional(api.get(`${paths.nodes}/${name}`, node, signal));
+    if (!named.ok) return undefined;
+    if (named.value) nodes.push(named.value);
+  }
+  return nodes;
 }

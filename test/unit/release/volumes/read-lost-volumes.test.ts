@@ -21,9 +21,10 @@ function find(key: string, zone: string, labels: Readonly<Record<string, string>
       return {
         json: { metadata: {}, spec: { nodeAffinity: { required: { nodeSelectorTerms: terms } } } },
       };
+    if (path.includes('/nodes/')) return { status: 404, json: { kind: 'Status', code: 404 } };
     const selector = new URLSearchParams(path.split('?')[1]).get('labelSelector') ?? '';
     const [, wanted = '', value] = /^(\S+) in \((.*)\)$/.exec(selector) ?? [];
-    const items = labels[wanted] === value ? [{ metadata: { name: 'n1' } }] : [];
+    const items = labels[wanted] === value ? [{ metadata: { name: 'n1', labels } }] : [];
     return { json: { metadata: {}, items } };
   });
   return readLostVolumes(createApi(transport, 1_000), 'xerv', snapshot);

@@ -107,7 +107,7 @@ function checkPlacement(
         describeUnplaced(input, workloads, room, unplaced, ranges),
         room.nodes.seen,
         (seen) =>
-          tryPlacing({ ...room, nodes: { ...room.nodes, seen } }, workloads, {
+          tryPlacing({ ...room, nodes: { ...room.nodes, seen: [...seen] } }, workloads, {
             unseenNodes: 'empty',
           }),
       ),
@@ -158,7 +158,7 @@ function describeUnplaced(
       `${seen.length} of ${total} nodes were checked, and not every replica fits on them.`,
       { evidence },
     );
-  if (fits(workloads)) return unknown('Could not see what runs on the nodes.', { evidence });
+  if (fits(workloads)) return unknown('Could not see what runs on the nodes.');
 
   const { workload, placed } = unplaced;
   const fixes = capacityFixes(input, unplaced, seen, (change) => {

@@ -1,19 +1,13 @@
 import { countsNodes, type ShownTarget } from '../../base/short-names.ts';
 import { joinWithAnd } from '../../base/text.ts';
 import { type NodeFact, uncordoned } from '../../facts/scheduling/nodes.ts';
-import type { Unplaced } from '../../facts/scheduling/place.ts';
 import { cmd } from '../../shell/command.ts';
 import { withCause } from '../results.ts';
 import { type CheckResult, subjects } from '../types.ts';
+import { findHelpfulNodes, type Place } from './helpful-nodes.ts';
 
 /** The subject of a finding that cordoned nodes explain. */
 export const cordons = 'cordons';
-
-/** A drain can cordon hundreds of nodes, and the first few that help are enough. */
-const maxNodes = 10;
-
-/** Returns the first pod that does not fit on the given nodes. */
-type Place = (nodes: readonly NodeFact[]) => Unplaced | undefined;
 
 /** Names the cordoned nodes that have room for an unplaced pod, if all pods would fit with them. */
 export function findCordoned(nodes: readonly NodeFact[], place: Place): string[] {
@@ -22,25 +16,8 @@ export function findCordoned(nodes: readonly NodeFact[], place: Place): string[]
   const cordoned = nodes.filter(
     ({ unschedulable, free }) => unschedulable && (free || !isRoomKnown),
   );
-  if (cordoned.length === 0) return [];
-  const placeWith = (opened: readonly NodeFact[]) =>
-    place(nodes.map((node) => (opened.includes(node) ? uncordoned(node) : node)));
-
-  // Each pod may need other nodes, such as those in the zone of its volume.
-  const opened: NodeFact[] = [];
-  for (let stuck = place(nodes); stuck; stuck = placeWith(opened)) {
-    const helpful: NodeFact[] = [];
-    for (const node of cordoned.filter((one) => !opened.includes(one)))
-      if (helpful.length < maxNodes && getsFurther(placeWith([...opened, node]), stuck))
-        helpful.push(node);
-    if (helpful.length === 0) return [];
-    opened.push(...helpful);
-  }
-  return cordoned.filter((node) => opened.includes(node)).map(({ name }) => name);
+  return findHelpfulNodes(nodes, cordoned, uncordoned, place);
 }
-
-const getsFurther = (after: Unplaced | undefined, before: Unplaced): boolean =>
-  !after || after.workload.name !== before.workload.name || after.placed > before.placed;
 
 /** Such as `node a is cordoned`. A cloud's names would fill a screen, and the command has them anyway. */
 export function describeCordoned(names: readonly string[], target: ShownTarget): string {

@@ -378,22 +378,57 @@ describe('a volume whose zone or node is gone', () => {
     values: raft(3),
     claims: [{ name: 'data-xerv-2', zones: ['c'] }],
   };
-  const remedyOf = (result: Awaited<ReturnType<typeof judge>>) => result?.remedies?.at(-1);
 
   test('stops an install, but not an upgrade', async () => {
     const install = await judge(situation);
     expect(install).toMatchObject({
       status: 'fail',
       message: 'The volume of PVC data-xerv-2 can only be used in zone c, where there is no node.',
-      remedies: [{ text: 'Add a node in zone c.' }, {}],
+      remedies: [{ text: expect.stringContaining('Add a node in zone c.') }],
     });
     expect(await judge({ ...situation, live: {} })).toMatchObject({ status: 'warn' });
   });
 
-  test('loses its data, even if most members are left', async () => {
-    expect(remedyOf(await judge(situation))).toMatchObject({
+  test('loses its data with its node, even if most members are left', async () => {
+    const claims = [{ name: 'data-xerv-2', zones: [], hosts: ['old'] }];
+    expect((await judge({ ...situation, claims }))?.remedies?.at(-1)).toMatchObject({
       text: expect.stringContaining('its data is lost'),
       command: expect.stringContaining('delete pvc/data-xerv-2 pod/xerv-2'),
     });
+  });
+});
+
+describe('a dead node', () => {
+  const dead = (name: string, ...otherTaints: string[]) =>
+    makeNode(name, {
+      ready: false,
+      free: null,
+      taints: ['node.kubernetes.io/unreachable', ...otherTaints].map((key) => ({
+        key,
+        value: '',
+        effect: 'NoSchedule',
+      })),
+    });
+  const workload: WorkloadOptions = { kind: 'StatefulSet', replicas: 2, pod: keptApart };
+
+  test.each(['node.cloudprovider.kubernetes.io/shutdown', 'node.cilium.io/agent-not-ready'])(
+    'is named although it also has the taint %s',
+    async (key) => {
+      const result = await judge({ nodes: allNodes(makeNode('n0'), dead('n1', key)), workload });
+      expect(result?.message).toContain('Node n1 does not answer');
+    },
+  );
+
+  test('is not named if the pods could not use it anyway', async () => {
+    const nodes = allNodes(makeNode('n0'), dead('n1'), dead('gpu', 'dedicated'));
+    expect((await judge({ nodes, workload }))?.message).toContain('Node n1 does not answer');
+  });
+
+  test('is not blamed if the room on the other nodes is only unknown', async () => {
+    const unread = ['n0', 'n1'].map((name) => makeNode(name, { free: null }));
+    const nodes = { ...allNodes(...unread, dead('n2')), complete: false };
+    const result = await judge({ nodes, workload });
+    expect(result?.message).toBe('Could not see what runs on the nodes.');
+    expect(result?.evidence ?? []).toEqual([]);
   });
 });

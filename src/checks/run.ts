@@ -16,29 +16,32 @@ export async function runChecks(
 ): Promise<readonly Finding[]> {
   const applicable = checks.filter((check) => check.applies(input));
   const findings = await Promise.all(
-    applicable.map(async (check) => {
-      const { id, category, title } = check;
-      const results = await runCheck(check, input, cluster);
-      return results.map(hideLookedUp).map((result) => ({
-        check: id,
-        category,
-        title,
-        ...result,
-        ...(result.remedies && { remedies: result.remedies.map(withClusterFlags) }),
-      }));
-    }),
+    applicable.map(async (check) =>
+      toFindings(check, await runCheck(check, input, cluster), input),
+    ),
   );
   return findings.flat();
+}
 
-  /** Checks write plain `kubectl describe …`; this adds the flags that select the cluster. */
-  function withClusterFlags({ command, ...remedy }: Remedy): Remedy {
-    return command === undefined
+type Place = Pick<CheckInput, 'target' | 'namespaceState'>;
+
+/** Checks write plain `kubectl describe …`. Their findings also have the flags that select the cluster. */
+export function toFindings(
+  { id, category, title }: Check,
+  results: readonly CheckResult[],
+  place: Place,
+): Finding[] {
+  const withClusterFlags = ({ command, ...remedy }: Remedy): Remedy =>
+    command === undefined
       ? remedy
-      : {
-          ...remedy,
-          command: onCluster(input.target, withNamespace(command, input)),
-        };
-  }
+      : { ...remedy, command: onCluster(place.target, withNamespace(command, place)) };
+  return results.map(hideLookedUp).map((result) => ({
+    check: id,
+    category,
+    title,
+    ...result,
+    ...(result.remedies && { remedies: result.remedies.map(withClusterFlags) }),
+  }));
 }
 
 /** A fix that needs what `lookup` has read keeps only its text, because a masked value or command would do harm. */
@@ -54,7 +57,7 @@ function hideLookedUp(result: CheckResult): CheckResult {
 /** Before the first install, a command that writes to the namespace must create it. */
 function withNamespace(
   command: Command,
-  { target: { namespace }, namespaceState }: CheckInput,
+  { target: { namespace }, namespaceState }: Place,
 ): Command {
   const writes = [
     ['-n', namespace, 'create'],

@@ -213,7 +213,8 @@ function prepareDryRun(
   signal: AbortSignal,
 ) {
   const { session, api, live, current, secrets } = draft;
-  const { namespace } = session.target;
+  const { target } = session;
+  const { namespace } = target;
   const dryRunInput = dryRunInputOf(session.target, draft, objects, serverSide);
   let answers: Promise<readonly ObjectDryRun[]> | undefined;
   const send = () => {
@@ -223,7 +224,8 @@ function prepareDryRun(
   const compared = { namespace, wanted: objects, recorded: current.recorded, serverSide };
   const readers: FactReaders = {
     dryRun: async () => (await send()).map(({ entry }) => entry),
-    rollouts: () => findRollouts(api, { ...compared, secrets, dryRuns: send() }, signal),
+    rollouts: () =>
+      findRollouts(api, { ...compared, target, live, secrets, dryRuns: send() }, signal),
     manualChanges: async () => {
       const input = {
         ...compared,

@@ -69,5 +69,25 @@ describeCluster('a Deployment with a volume, whose old pod is on a dead node', (
     const gone = await kubectl('wait', `pod/${first?.metadata.name}`, '--for=delete');
     expect(gone).toMatchObject({ code: 0 });
     expect(await run(upgrade)).toMatchObject({ code: 0 });
+
+    // A kubelet that returns can leave the node controller's mark on a pod. A restart cures that.
+    const [last] = await listReadyPods();
+    const conditions = [
+      { type: 'Ready', status: 'False' },
+      { type: 'ContainersReady', status: 'True' },
+    ];
+    const mark = [
+      '--subresource=status',
+      '--type=merge',
+      '-p',
+      JSON.stringify({ status: { conditions } }),
+    ];
+    expect(await kubectl('patch', `pod/${last?.metadata.name}`, ...mark)).toMatchObject({
+      code: 0,
+    });
+    expect(await listReadyPods()).toEqual([]);
+    const restarted = await run(['restart', '--yes']);
+    expect(restarted.code, restarted.stdout + restarted.stderr).toBe(0);
+    expect(await listReadyPods()).toHaveLength(1);
   });
 });

@@ -11,7 +11,7 @@ import {
 import { type Pod, pod } from '../../cluster/objects/objects.ts';
 import type { ApiFailure, ApiResult, ReadApi } from '../../cluster/types.ts';
 import type { ReleaseEvent } from '../../release/events.ts';
-import { describeDeadNode, isOnDeadNode } from '../../release/pods/dead-node.ts';
+import { classifyNodes, describeDeadNode, isOnDeadNode } from '../../release/pods/dead-node.ts';
 import { isLeftover } from '../../release/pods/leftovers.ts';
 import { listPodsOf, uniquePods } from '../../release/pods/running-pods.ts';
 import { describePod } from '../../release/rollout/pod-state.ts';
@@ -101,7 +101,8 @@ async function listPods(
   ]);
   if (!labelled.ok) return labelled;
   if (!ofOthers.ok) return ofOthers;
-  return { ok: true, value: uniquePods([...labelled.value, ...ofOthers.value.own]) };
+  const classified = await classifyNodes(api, labelled.value, signal);
+  return { ok: true, value: uniquePods([...classified, ...ofOthers.value.own]) };
 }
 
 /** Explains which pods do not stop, and what to do. */

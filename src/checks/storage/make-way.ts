@@ -43,12 +43,15 @@ async function judgeRecreates(input: CheckInput, cluster: ClusterReader): Promis
   return changes.flatMap(({ blocked }) => (blocked ? judgeBlockedRecreate(blocked) : []));
 }
 
-export function judgeBlockedRecreate(blocked: BlockedRecreate): CheckResult {
-  const { workload, nodes, evidence, stops } = blocked;
+function judgeBlockedRecreate(blocked: BlockedRecreate): CheckResult {
+  const { workload, nodes, evidence, stops, isPresumed } = blocked;
   const start = `Deployment ${workload} cannot replace its pods while ${describeDeadNodes(nodes)}.`;
+  const doubt = isPresumed ? ' Could not read the Node. If it has returned, skip this check.' : '';
   const details = {
     evidence: [...evidence, 'strategy Recreate: no new pod starts until every old one has stopped'],
-    remedies: [{ text: `Wait until the node is back. ${adviseRemovingNode(joinWithAnd(nodes))}` }],
+    remedies: [
+      { text: `Wait until the node is back. ${adviseRemovingNode(joinWithAnd(nodes))}${doubt}` },
+    ],
   };
   // The Deployment already waits, so the change does no further harm.
   if (stops === 'nothing') return warn(start, details);

@@ -159,5 +159,16 @@ export const pod = z.looseObject({
   ),
 });
 
-export type Pod = z.infer<typeof pod>;
+export const nodeState = Symbol('nodeState');
+
+export type Pod = z.infer<typeof pod> & {
+  /**
+   * `classifyNodes` sets this if something is wrong with the pod's node.
+   * - `dead`: the node does not answer. The pod's containers may still run.
+   * - `presumed-dead`: the pod says so, but the Node cannot be read, so it may have returned.
+   * - `doubtful`: a taint has evicted a pod that was not ready. A dead node is one possible cause.
+   * - `deleted`: the Node is gone, and Kubernetes removes the pod in about a minute.
+   */
+  readonly [nodeState]?: 'dead' | 'presumed-dead' | 'doubtful' | 'deleted';
+};
 export type ContainerStatus = z.infer<typeof containerStatus>;

@@ -67,6 +67,8 @@ export const dryRun = defineRead({
 export interface BlockedRecreate {
   readonly workload: string;
   readonly nodes: readonly string[];
+  /** Whether the nodes may have returned, because only their pods could be read. */
+  readonly isPresumed?: boolean;
   /** A line for each pod that cannot stop. */
   readonly evidence: readonly string[];
   /** What the change would stop: a ready pod, or one that Kubernetes is about to start or replace. */

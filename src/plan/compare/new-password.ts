@@ -19,7 +19,9 @@ export interface PasswordRestarts {
   readonly notices: readonly string[];
 }
 
-type ComparedChange = Pick<Change, 'target' | 'manifest' | 'live' | 'secrets'>;
+export interface ComparedChange extends Pick<Change, 'target' | 'live' | 'secrets'> {
+  readonly manifest: Pick<Change['manifest'], 'objects'>;
+}
 
 /** A password or key that all pods must agree on. */
 interface SharedSecret {

@@ -1,3 +1,5 @@
+import { clock } from '../../base/clock.ts';
+import { type ObjectId, workloadId } from '../../cluster/objects/identity.ts';
 import { isWorkload, localObjects } from '../../cluster/objects/manifest.ts';
 import { type Pod, workload } from '../../cluster/objects/objects.ts';
 import { readFields } from '../../cluster/objects/read-fields.ts';
@@ -5,11 +7,12 @@ import type { ReadApi } from '../../cluster/types.ts';
 import type { rollouts } from '../../facts/reads/change.ts';
 import type { ValueOf } from '../../facts/reads.ts';
 import { schedulingSpec } from '../../facts/scheduling/pods.ts';
+import { cannotStop } from '../../release/pods/dead-node.ts';
 import { changesPods, type PlannedObject } from '../../release/preview.ts';
 import { isPodReady } from '../../release/rollout/snapshot.ts';
-import type { PlannedSecret } from '../../values/secrets.ts';
 import { findBlockedRecreate } from './blocked-recreate.ts';
 import { asWorkload } from './disruption.ts';
+import { type ComparedChange, findPasswordRestarts } from './new-password.ts';
 import { keepReplicas, type LiveObject, type ObjectsInput, planObjects } from './objects.ts';
 import { readLiveObjects } from './read-live.ts';
 import { findClearedPods, hasWantedPods, keepsReadyPods } from './ready-pods.ts';
@@ -17,9 +20,9 @@ import { readWorkloadChanges, type WorkloadChange } from './stopping-pods.ts';
 
 type Rollouts = ValueOf<typeof rollouts>;
 
-export interface RolloutsInput extends Pick<ObjectsInput, 'wanted' | 'recorded' | 'serverSide'> {
-  readonly namespace: string;
-  readonly secrets: readonly Pick<PlannedSecret, 'exists' | 'isReplaced'>[];
+export interface RolloutsInput
+  extends Pick<ObjectsInput, 'wanted' | 'recorded' | 'serverSide'>,
+    Omit<ComparedChange, 'manifest'> {
   /** The API server's dry-run results. */
   readonly dryRuns: Promise<ObjectsInput['dryRuns']>;
 }
@@ -30,9 +33,10 @@ export interface RolloutsInput extends Pick<ObjectsInput, 'wanted' | 'recorded' 
  */
 export async function findRollouts(
   api: ReadApi,
-  { namespace, serverSide, secrets, ...input }: RolloutsInput,
+  { target, live: release, serverSide, secrets, ...input }: RolloutsInput,
   signal?: AbortSignal,
 ): Promise<Rollouts> {
+  const { namespace } = target;
   const wanted = localObjects(input.wanted).filter(isWorkload);
   const recorded = localObjects(input.recorded).filter(isWorkload);
   const [live, dryRuns] = await Promise.all([
@@ -51,6 +55,16 @@ export async function findRollouts(
   const renewsSecret = secrets.some(({ exists, isReplaced }) => !exists || isReplaced);
   const changes = await readWorkloadChanges(api, namespace, objects, signal);
 
+  // Finding out for sure takes more reads, and only matters beside a pod that cannot stop.
+  const hasStuckPod = changes.some(({ pods = [], deleted = [] }) =>
+    [...pods, ...deleted].some((pod) => cannotStop(pod, clock.now())),
+  );
+  const change = { target, live: release, secrets, manifest: { objects: input.wanted } };
+  const { restarts = [] } = hasStuckPod
+    ? await findPasswordRestarts(api, change, changes, true, signal)
+    : {};
+  const restarted = restarts.map((one) => workloadId(one, namespace));
+
   return Object.fromEntries(
     planObjects({ ...objects, wanted, recorded })
       .filter(
@@ -58,15 +72,20 @@ export async function findRollouts(
       )
       .map((planned) => {
         const replicas = replicasOf(live.get(planned.id));
-        return [planned.object, { replicas, ...effectOnPods(planned, changes, renewsSecret) }];
+        return [
+          planned.object,
+          { replicas, ...effectOnPods(planned, changes, renewsSecret, restarted) },
+        ];
       }),
   );
 }
 
+/** @param restarted the workloads that restart for a new password or API key */
 function effectOnPods(
   planned: PlannedObject,
   changes: readonly WorkloadChange[],
   renewsSecret: boolean,
+  restarted: readonly ObjectId[],
 ): Omit<Rollouts[string], 'replicas'> {
   const changesTemplate = changesPods(planned);
   const change = changes.find(({ id }) => id === planned.id);
@@ -79,7 +98,8 @@ function effectOnPods(
   const { after, outdated, deleted = [], deletedOutdated = [] } = change;
   // Once Recreate has stopped a pod, its controller wakes up only when no pod at all is left (`deletePod`).
   const awaited = outdated.some(isPodReady) ? deleted : deletedOutdated;
-  const replaced = hasWantedPods(change) ? [] : [...outdated, ...awaited];
+  const rolled = hasWantedPods(change) ? [] : [...outdated, ...awaited];
+  const replaced = restarted.includes(change.id) ? [...change.pods, ...deleted] : rolled;
   const blocked = findBlockedRecreate(asWorkload(after), replaced);
   if (renewsSecret) {
     const isDown = changes.every((one) => one.pods?.some(isPodReady) === false);

@@ -4,7 +4,6 @@ import { brokenMembers, replaceBrokenPods } from '../../apply/steps/replace-brok
 import { rollsByItself } from '../../apply/steps/restart-pods.ts';
 import { type Step, shownSteps } from '../../apply/steps/step.ts';
 import { deleteEndedTrials } from '../../apply/trial/trial.ts';
-import { clock } from '../../base/clock.ts';
 import { findMeshCutOff, meshPortsCheck } from '../../checks/network/network-policy-mesh.ts';
 import { runChecks } from '../../checks/run.ts';
 import type { Finding } from '../../checks/types.ts';
@@ -19,7 +18,6 @@ import { describeUnreadableRecord } from '../../facts/unreadable.ts';
 import { apiPodsOf } from '../../release/pods/running-pods.ts';
 import { listEndedTrialPods } from '../../release/pods/trial-pods.ts';
 import type { Preview } from '../../release/preview.ts';
-import { warnOfDeadMembers } from '../../release/rollout/causes/dead-node.ts';
 import { expectedSeconds } from '../../release/rollout/expected-seconds.ts';
 import {
   isBelowPartition,
@@ -40,6 +38,7 @@ import { watchStep } from '../steps/choose-rollout-steps.ts';
 import { secretSteps } from '../steps/choose-steps.ts';
 import { findLostMajority } from '../steps/majority.ts';
 import { planTerminatingClaims } from '../steps/protect-volumes.ts';
+import { warnOfDeadMembers } from '../summary/dead-members.ts';
 import type { Review } from '../summary/review.ts';
 import { describeRegenerated } from '../values/generated-secrets.ts';
 import { lookAtWorkloads, type RestartState } from './restart-state.ts';
@@ -185,10 +184,7 @@ function writeRestartReview(
     notices: [
       ...fullNotices({ target, objects: manifest.objects }, volumeUse),
       ...secrets.map(describeRegenerated),
-      ...warnOfDeadMembers(
-        restarting.flatMap(({ pods }) => pods),
-        clock.now(),
-      ),
+      ...warnOfDeadMembers(restarting.flatMap(({ pods }) => pods)),
       ...restarting.flatMap(describeUnfinished),
       ...describeUnreadableRecord(manifest.objects),
       ...workloadsElsewhere(manifest.objects).map(

@@ -3,6 +3,7 @@
 
 import type { Step } from '../../apply/steps/step.ts';
 import { unanswered } from '../../checks/results.ts';
+import { toFindings } from '../../checks/run.ts';
 import {
   isRetained,
   type TerminatingClaim,
@@ -27,7 +28,6 @@ import { claimsInUse } from '../../release/volumes/claim-sizes.ts';
 import { type ReleaseClaim, readReleaseClaims } from '../../release/volumes/claims.ts';
 import { findTerminating } from '../../release/volumes/terminating.ts';
 import { withTerminating } from '../compare/data.ts';
-import { toFinding } from './step-findings.ts';
 
 interface TerminatingInput {
   readonly target: Target;
@@ -43,7 +43,7 @@ interface TerminatingInput {
 }
 
 interface TerminatingPlan {
-  /** The results of XV-312, for `withStepFindings`. */
+  /** The results of XV-312, for `withTerminatingFindings`. */
   readonly findings: readonly Finding[];
   readonly data: readonly PlannedData[];
   /** The same steps. They do not start if someone deletes a PVC after the review. */
@@ -58,7 +58,7 @@ export function planTerminatingClaims(input: TerminatingInput): TerminatingPlan 
   if (!claims.ok) {
     const results = unanswered(terminatingClaims.words, [claims]);
     return {
-      findings: results.map((result) => toFinding(terminatingClaimsCheck, result, target)),
+      findings: toFindings(terminatingClaimsCheck, results, { target }),
       data,
       steps,
     };
@@ -83,11 +83,17 @@ export function planTerminatingClaims(input: TerminatingInput): TerminatingPlan 
   const guarded = unmounted.filter((name) => !announced.includes(name));
   const claimsPrecondition = noneDeletedSince(input, guarded, stopping);
   return {
-    findings: results.map((result) => toFinding(terminatingClaimsCheck, result, target)),
+    findings: toFindings(terminatingClaimsCheck, results, { target }),
     data: planned,
     steps: guarded.length > 0 ? steps.map((step) => ({ ...step, claimsPrecondition })) : steps,
   };
 }
+
+/** Replaces the results that XV-312 gave before the steps were chosen. */
+export const withTerminatingFindings = (
+  findings: readonly Finding[],
+  judged: readonly Finding[],
+): Finding[] => [...findings.filter(({ check }) => check !== terminatingClaimsCheck.id), ...judged];
 
 /** @param reviewed the PVCs that the review has named, which stay harmless only while they are retained */
 function noneDeletedSince(

@@ -24,18 +24,22 @@ export const endReason = ({ status }: Pod): string =>
 /** A node under pressure can leave hundreds. */
 const maxNames = 3;
 
-/** One note for all leftover pods, with the command that deletes them; none if there are none. */
-export function describeLeftovers(pods: readonly Pod[], target: CommandTarget): string[] {
+/**
+ * One note for all leftover pods; none if there are none.
+ * @param target adds the command that deletes them. Give it only if no volume would go with them.
+ */
+export function describeLeftovers(pods: readonly Pod[], target?: CommandTarget): string[] {
   if (pods.length === 0) return [];
   const named = pods.slice(0, maxNames).map((pod) => `${pod.metadata.name} (${endReason(pod)})`);
   const more = pods.length > maxNames ? ` and ${pods.length - maxNames} more` : '';
   const [is, it] = pods.length === 1 ? ['is', 'it'] : ['are', 'them'];
   const said = pods.findLast(({ status }) => status.message)?.status.message;
+  const deletion = target && kubectlCommand(target, 'delete', 'pod', ...select(pods, target));
   return [
     [
       `${counted(pods.length, 'old pod')} ${is} still listed: ${named.join(', ')}${more}.`,
       ...(said ? [`Kubernetes says: ${redact(said).replace(/\s+/g, ' ').trim()}`] : []),
-      `Nothing runs in ${it}. To delete ${it}: ${kubectlCommand(target, 'delete', 'pod', ...select(pods, target))}`,
+      ...(deletion ? [`Nothing runs in ${it}. To delete ${it}: ${deletion}`] : []),
     ].join('\n'),
   ];
 }

@@ -4,6 +4,7 @@ import { type Pod, pod } from '../../cluster/objects/objects.ts';
 import { hasXervApi } from '../../cluster/objects/pick-xerv.ts';
 import type { ApiResult, ReadApi } from '../../cluster/types.ts';
 import { bundledServerOf } from '../../values/bundled-server.ts';
+import { classifyNodes } from './dead-node.ts';
 import { isLeftover } from './leftovers.ts';
 
 /** The pods that the selectors of some workloads match, each of them once. */
@@ -26,7 +27,7 @@ export const uniquePods = (pods: readonly Pod[]): Pod[] => [
   ...new Map(pods.map((one) => [one.metadata.name, one])).values(),
 ];
 
-/** Finds the pods of workloads. It needs only the right to list pods. */
+/** Finds the pods of workloads, each with its `nodeState`. It needs only the right to list pods. */
 export async function listPodsOf(
   api: ReadApi,
   namespace: string,
@@ -42,7 +43,8 @@ export async function listPodsOf(
   const failure = reads.find((read) => !read.ok);
   if (failure) return failure;
 
-  const all = uniquePods(reads.flatMap((read) => (read.ok ? read.value : [])));
+  const listed = uniquePods(reads.flatMap((read) => (read.ok ? read.value : [])));
+  const all = await classifyNodes(api, listed, signal);
   const own = all.filter((one) => workloads.some((workload) => isPodOf(one, workload)));
   return { ok: true, value: { own, foreign: all.filter((one) => !own.includes(one)) } };
 }

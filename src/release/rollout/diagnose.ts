@@ -1,11 +1,10 @@
 import type { Diagnosis } from '../events.ts';
-import { isOnDeadNode } from '../pods/dead-node.ts';
 import { hasEnded } from '../pods/leftovers.ts';
 import { waitingForController } from './causes/awaited.ts';
 import { findClaimCauses } from './causes/claim.ts';
 import { findContainerCauses } from './causes/container.ts';
 import { findControllerCauses } from './causes/controller.ts';
-import { findDeadNodes } from './causes/dead-node.ts';
+import { withDeadNodes } from './causes/dead-node.ts';
 import { endedCause, findForbiddenSysctl, findRepeatedEnds } from './causes/ended.ts';
 import { findImageCauses } from './causes/image.ts';
 import { withMeshCutOff } from './causes/mesh-cut-off.ts';
@@ -56,7 +55,6 @@ export const completeCause = (cause: PossibleCause, context: CauseContext): Poss
 export function findBareCauses(context: CauseContext): PossibleCause[] {
   const { snapshot } = context;
   const found = [
-    ...snapshot.workloads.flatMap((workload) => findDeadNodes(workload, context)),
     ...snapshot.workloads.flatMap((workload) => findControllerCauses(workload, context)),
     ...snapshot.claims.flatMap((claim) => findClaimCauses(claim, context)),
     ...snapshot.workloads.flatMap(
@@ -69,13 +67,13 @@ export function findBareCauses(context: CauseContext): PossibleCause[] {
     ...snapshot.workloads.flatMap((workload) => findBlockedUpdates(workload, context)),
     ...snapshot.workloads.flatMap((workload) => findStuckPods(workload, context)),
   ];
-  return found.sort((one, other) => rank(one) - rank(other));
+  return withDeadNodes(found, context).sort((one, other) => rank(one) - rank(other));
 }
 
 function podCauses(workload: WorkloadSnapshot, context: CauseContext): PossibleCause[] {
   return workload.pods
     .filter((pod) => isCurrentPod(workload, pod) || isBelowPartition(workload, pod))
-    .filter((pod) => !pod.metadata.deletionTimestamp && !isOnDeadNode(pod))
+    .filter((pod) => !pod.metadata.deletionTimestamp)
     .flatMap((pod) => {
       if (isPodReady(pod)) return findContainerCauses(pod, context);
       if (hasEnded(pod)) return [endedCause(pod, context)];

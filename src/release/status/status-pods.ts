@@ -5,7 +5,7 @@ import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import { describeLeftovers } from '../pods/leftovers.ts';
 import { apiPodsOf } from '../pods/running-pods.ts';
-import { describePod, type PodState } from '../rollout/pod-state.ts';
+import { describePod, holdsDeletedClaim, type PodState } from '../rollout/pod-state.ts';
 import { readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
 import { countPods, type RolloutState } from '../rollout/rollout-state.ts';
 import { type Snapshot, type WorkloadSnapshot, xervWorkloads } from '../rollout/snapshot.ts';
@@ -45,11 +45,11 @@ function describeWait({ waitingFor }: RolloutState, { waitedSeconds }: ReleaseHe
   return `waiting for ${waitingFor.join('; ')}${time ?? ''}`;
 }
 
-export const leftoverNotices = ({ workloads }: Snapshot, target: Target) =>
-  describeLeftovers(
-    workloads.flatMap(({ leftovers = [] }) => leftovers),
-    target,
-  );
+export function leftoverNotices({ workloads, claims }: Snapshot, target: Target): string[] {
+  const pods = workloads.flatMap(({ leftovers = [] }) => leftovers);
+  const holdsData = pods.some((pod) => holdsDeletedClaim(pod, claims));
+  return describeLeftovers(pods, holdsData ? undefined : target);
+}
 
 export const podsOf = (snapshot: Snapshot) => xervWorkloads(snapshot).flatMap(({ pods }) => pods);
 

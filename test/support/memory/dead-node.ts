@@ -38,6 +38,20 @@ export function killNode(api: MemoryApi, name: string, secondsAgo = 70): Stored 
   return pods[0] ?? {};
 }
 
+/** The node answers again, but its kubelet leaves the mark on the pods (Kubernetes issue 80968). */
+export function reviveNode(api: MemoryApi, name: string): void {
+  api.patch('Node', name, {
+    spec: { taints: [] },
+    status: { conditions: [{ type: 'Ready', status: 'True' }] },
+  });
+}
+
+/** Kubernetes removes the pods of a deleted Node only about a minute later. */
+export function deleteNode(api: MemoryApi, name: string): void {
+  const node = api.find('Node', name);
+  api.objects = api.objects.filter((one) => one !== node);
+}
+
 /** Evicts a pod that cannot stop. Returns its ready successor, which only a Deployment makes. */
 export function evict(api: MemoryApi, pod: Stored): Stored {
   const { uid: _, ...metadata } = structuredClone(pod.metadata);

@@ -1,7 +1,14 @@
 // A dead node is named as the cause, with what Kubernetes does next. No command makes it worse.
 import { describe, expect, test } from 'vitest';
 import type { Stored } from '../../support/memory/api.ts';
-import { evict, keepListed, killNode, leavePending } from '../../support/memory/dead-node.ts';
+import {
+  deleteNode,
+  evict,
+  keepListed,
+  killNode,
+  leavePending,
+  reviveNode,
+} from '../../support/memory/dead-node.ts';
 import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
 
 const installs = {
@@ -65,6 +72,25 @@ describe('status', () => {
     expect(findings.map(({ check }: Stored) => check)).toEqual(checks);
   });
 
+  test('offers no restart that would stop healthy replicas', async () => {
+    const lab = await openLab('install --backend redis --redis-bundled --replicas 3');
+    const [first] = lab.api.all('Pod').filter(({ workload }) => workload === 'Deployment/xerv');
+    for (const pod of lab.api.all('Pod')) pod.spec.nodeName = pod === first ? 'node-0' : 'node-1';
+    killNode(lab.api, 'node-0');
+    const { diagnoses } = await statusOf(lab);
+    expect(diagnoses[0].message).toMatch(names);
+    expect(diagnoses[0].next).not.toContain('restart');
+  });
+
+  test('offers no restart beside the advice against it', async () => {
+    const lab = await openLab('install --backend redis --redis-bundled --replicas 1');
+    for (const pod of lab.api.all('Pod')) pod.spec.nodeName = 'node-0';
+    killNode(lab.api, 'node-0');
+    const { text } = await lab.run('status');
+    expect(text).toContain('Do not upgrade or restart');
+    expect(text).not.toContain('To replace it now');
+  });
+
   test('does not fail for a removed member, and promises no successor', async () => {
     const lab = await openLab(`${raft} --replicas 5`);
     keepListed(lab.api, killNode(lab.api, lab.api.find('Pod', 'xerv-4')?.spec.nodeName));
@@ -93,6 +119,94 @@ describe('status', () => {
     expect(code).toBe(1);
     expect(diagnoses[0].next).not.toContain('Check the value');
     expect(notices).toEqual([expect.stringMatching(names)]);
+  });
+});
+
+describe('a mark that outlasts the outage', () => {
+  const ends = { returned: reviveNode, 'been deleted': deleteNode };
+
+  describe.each(Object.entries(ends))('of a node that has %s', (_, end) => {
+    test.each<[Moment, string]>([
+      ['before', 'restart'],
+      ['after', change],
+    ])('refuses no change %s the eviction: %s', async (moment, line) => {
+      const { lab, api } = await openOutage('a Deployment with a volume', moment);
+      end(api, 'node-0');
+      const { code, text } = await lab.run(`${line} --dry-run`);
+      expect(code, text).toBe(0);
+      expect(text).not.toContain('XV-304');
+      expect((await lab.run('status')).text).not.toMatch(/stopped answering|does not answer/);
+    });
+  });
+
+  test('lets a rollout wait until Kubernetes removes the pod of a deleted Node', async () => {
+    const { lab, api, dead } = await openOutage('a Deployment', 'after');
+    deleteNode(api, 'node-0');
+    const keep = api.onRequest;
+    api.onRequest = (request) => {
+      const isRemoved = lab.waited() > 80;
+      if (isRemoved) api.objects = api.objects.filter((one) => one !== dead);
+      else keep(request);
+      const availableReplicas = isRemoved ? 1 : 0;
+      Object.assign(api.find('Deployment', 'xerv')?.status, { availableReplicas });
+    };
+    const { code, text } = await lab.run(`${change} --yes`);
+    expect(code, text).toBe(0);
+  });
+
+  test('has a way out for users who may not read Nodes', async () => {
+    const { lab, api } = await openOutage('a Deployment with a volume', 'before');
+    expect((await lab.run('status')).text).not.toContain('If it has returned');
+    expect((await lab.run('restart --yes')).text).not.toContain('If it has returned');
+
+    reviveNode(api, 'node-0');
+    api.refuse(/^(?:GET|LIST) nodes/);
+    const restart = 'restart --skip-check XV-304=returned';
+    expect((await statusOf(lab)).diagnoses[0].next).toMatch(
+      new RegExp(`If it has returned, .* ${restart}`),
+    );
+    expect((await lab.run('restart --yes')).text).toContain('If it has returned, skip this check');
+    const { code, text } = await lab.run(`${restart} --dry-run`);
+    expect(code, text).toBe(0);
+  });
+});
+
+describe('a pending member whose volume no node can use', () => {
+  async function advise(key: string, value: string, prepare = (_: Lab) => {}) {
+    const lab = await openLab(raft);
+    const nodeSelectorTerms = [{ matchExpressions: [{ key, operator: 'In', values: [value] }] }];
+    lab.api.patch('PersistentVolume', 'pv-data-xerv-0', {
+      spec: { nodeAffinity: { required: { nodeSelectorTerms } } },
+    });
+    const message = "5 node(s) didn't match PersistentVolume's node affinity.";
+    leavePending(lab.api, lab.api.find('Pod', 'xerv-0') ?? {}, message);
+    prepare(lab);
+    return [(await lab.run('status')).text, (await lab.run('check')).text];
+  }
+  const driver = 'topology.topolvm.io/node';
+
+  test('is told to start empty if no Node has that name', async () => {
+    for (const text of await advise(driver, 'old')) {
+      expect(text).toContain('which is not in the cluster');
+      expect(text).toContain('delete pvc/data-xerv-0');
+    }
+  });
+
+  test('keeps its PVC while the Node only lacks the label of its driver', async () => {
+    for (const text of await advise(driver, 'node-0'))
+      expect(text).not.toMatch(/not in the cluster|delete pvc/);
+  });
+
+  test('keeps its PVC if that Node cannot be read', async () => {
+    const [status] = await advise(driver, 'node-0', ({ api }) => api.refuse(/^GET nodes\/node-0/));
+    expect(status).not.toMatch(/not in the cluster|delete pvc/);
+  });
+
+  test('keeps its PVC in a zone without nodes, because the disk outlasts them', async () => {
+    for (const text of await advise('topology.kubernetes.io/zone', 'c')) {
+      expect(text).toContain('Add a node in zone c');
+      expect(text).not.toMatch(/is lost|delete pvc/);
+    }
   });
 });
 
@@ -278,6 +392,14 @@ describe('a change', () => {
   test.each(commands)('of Raft warns that it cannot finish: %s', async (line) => {
     const { lab } = await openOutage('Raft', 'after');
     expect((await lab.run(`${line} --dry-run`)).text).toMatch(/Node node-0 .* cannot finish until/);
+  });
+
+  test('of Raft only names the node if nothing changes', async () => {
+    const { lab } = await openOutage('Raft', 'after');
+    const { text } = await lab.run('upgrade --dry-run');
+    expect(text).toMatch(names);
+    expect(text).toContain('Already up to date');
+    expect(text).not.toContain('cannot finish');
   });
 
   test('says why its automatic rollback has failed, too', async () => {

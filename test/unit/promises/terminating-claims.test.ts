@@ -63,6 +63,22 @@ test('an unreadable policy counts as Delete', async () => {
   expect(text).toContain('counts as Delete');
 });
 
+test.each([
+  { install: single, claim: 'xerv-data' },
+  { install: raft, claim: 'data-xerv-0' },
+])('no advice deletes the ended pod that still holds $claim', async ({ install, claim }) => {
+  const { api, run } = await openLab(install);
+  const [pod = {}] = api.all('Pod');
+  pod.status = { phase: 'Failed', reason: 'Evicted' };
+  const [kind, name] = pod.workload.split('/');
+  Object.assign(api.find(kind, name)?.status, { readyReplicas: 0, availableReplicas: 0 });
+  expect((await run('status')).text).toContain('delete pod');
+
+  deleteClaim(api, claim);
+  for (const command of ['status', 'logs'])
+    expect((await run(command)).text).not.toContain('delete pod');
+});
+
 test('a pod that is not ready counts, too', async () => {
   const { api, run } = await openDeleted();
   for (const pod of api.all('Pod')) pod.status.conditions = [{ type: 'Ready', status: 'False' }];

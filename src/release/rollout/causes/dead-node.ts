@@ -3,18 +3,33 @@
 import { describeLimit } from '../../../base/text.ts';
 import { adviseRemovingNode, unreachableTaint } from '../../../checks/shared/dead-nodes.ts';
 import { advise, ownCommand } from '../../../cli/own-command.ts';
-import type { Pod } from '../../../cluster/objects/objects.ts';
+import { nodeState, type Pod } from '../../../cluster/objects/objects.ts';
 import { tolerates } from '../../../facts/scheduling/nodes.ts';
 import { type Diagnosis, deadNode, isClusterFault, manualFix } from '../../events.ts';
 import { describeDeadNode, isOnDeadNode } from '../../pods/dead-node.ts';
 import { ordinalOfPod } from '../../pods/running-pods.ts';
 import { claimsOfPod } from '../pod-state.ts';
-import { isLeftBehind, type Snapshot, type WorkloadSnapshot } from '../snapshot.ts';
-import type { CauseContext, PossibleCause } from './possible-cause.ts';
+import { isLeftBehind, isPodReady, type Snapshot, type WorkloadSnapshot } from '../snapshot.ts';
+import { adviseDeletingPod, type CauseContext, type PossibleCause } from './possible-cause.ts';
+
+/** Adds the dead nodes to the other causes. Their pods report nothing new, so no other cause may name those. */
+export function withDeadNodes(
+  others: readonly PossibleCause[],
+  context: CauseContext,
+): PossibleCause[] {
+  const { workloads } = context.snapshot;
+  const dead = workloads.flatMap(deadPodsOf).map(({ metadata }) => `Pod ${metadata.name}`);
+  return [
+    ...workloads.flatMap((workload) => findDeadNodes(workload, context)),
+    ...others.filter(({ diagnosis }) => !dead.includes(diagnosis.object)),
+  ];
+}
+
+export const deadPodsOf = ({ pods }: WorkloadSnapshot): Pod[] => pods.filter(isOnDeadNode);
 
 /** Finds the pods that hold up a workload because their node does not answer. */
-export function findDeadNodes(workload: WorkloadSnapshot, context: CauseContext): PossibleCause[] {
-  const dead = workload.pods.filter((pod) => isOnDeadNode(pod) && !isLeftBehind(workload, pod));
+function findDeadNodes(workload: WorkloadSnapshot, context: CauseContext): PossibleCause[] {
+  const dead = deadPodsOf(workload).filter((pod) => !isLeftBehind(workload, pod));
   return dead.map((pod) => {
     const { name, uid } = pod.metadata;
     const { outlook, advice = [], helps = 'nothing', ...wait } = foretell(workload, pod, context);
@@ -27,7 +42,12 @@ export function findDeadNodes(workload: WorkloadSnapshot, context: CauseContext)
         object: `Pod ${name}`,
         message: describeDeadNode(pod, context.now),
         evidence: [],
-        next: [outlook, ...advice, adviseRemovingNode(pod.spec.nodeName ?? '')].join('\n'),
+        next: [
+          outlook,
+          ...advice,
+          adviseRemovingNode(pod.spec.nodeName ?? ''),
+          ...adviseOnReturn(workload, pod, context),
+        ].join('\n'),
         [manualFix]: outlook,
         [isClusterFault]: true,
         ...(!isRemovedMember(workload, pod) && { [deadNode]: helps }),
@@ -47,7 +67,11 @@ interface Outlook extends Pick<PossibleCause, 'settles' | 'isTrouble'> {
   readonly helps?: Diagnosis[typeof deadNode];
 }
 
-function foretell(workload: WorkloadSnapshot, pod: Pod, { target }: CauseContext): Outlook {
+function foretell(
+  workload: WorkloadSnapshot,
+  pod: Pod,
+  { snapshot, target }: CauseContext,
+): Outlook {
   const never = 'Kubernetes replaces the pod only once the node returns or is removed.';
   if (isRemovedMember(workload, pod)) {
     const outlook =
@@ -63,7 +87,7 @@ function foretell(workload: WorkloadSnapshot, pod: Pod, { target }: CauseContext
 
   const obstacles = findObstacles(workload, pod);
   const meanwhile: Pick<Outlook, 'advice' | 'helps'> =
-    obstacles.length > 0 || workload.server || workload.isExtra
+    workload.server || workload.isExtra || !isRestartHarmless(workload, snapshot)
       ? { advice: obstacles }
       : { advice: [advise('To replace it now', ownCommand(target, 'restart'))], helps: 'restart' };
   const seconds = secondsUntilEviction(pod);
@@ -76,39 +100,46 @@ function foretell(workload: WorkloadSnapshot, pod: Pod, { target }: CauseContext
   return { settles: 'never', isTrouble: true, outlook, ...meanwhile };
 }
 
+/** A restart replaces the healthy replicas, too, and any pod of the release may stand in its way. */
+const isRestartHarmless = ({ pods }: WorkloadSnapshot, { workloads }: Snapshot): boolean =>
+  !pods.some(isPodReady) &&
+  workloads.every((one) => deadPodsOf(one).every((pod) => findObstacles(one, pod).length === 0));
+
+/** The mark can outlast the outage. Unlike a deletion, a restart saves the pod's pipelines. */
+function adviseOnReturn(workload: WorkloadSnapshot, pod: Pod, context: CauseContext): string[] {
+  if (pod[nodeState] !== 'presumed-dead' || pod.metadata.deletionTimestamp) return [];
+  const text = 'Could not read the Node. If it has returned, replace the pod';
+  if (workload.server) return [adviseDeletingPod(text, pod, context)];
+  const skip = recreates(workload) ? ['--skip-check', 'XV-304=returned'] : [];
+  return [`${text}: ${ownCommand(context.target, 'restart', ...skip)}`];
+}
+
+const recreates = ({ live }: WorkloadSnapshot): boolean => live?.spec.strategy?.type === 'Recreate';
+
 /** Admission gives every pod 300 s, unless it has a toleration of its own. Undefined means never. */
 function secondsUntilEviction({ spec }: Pod): number | undefined {
   const toleration = spec.tolerations?.find((one) => tolerates(one, unreachableTaint));
   return toleration ? (toleration.tolerationSeconds ?? undefined) : 300;
 }
 
-function findObstacles({ live }: WorkloadSnapshot, pod: Pod): string[] {
+function findObstacles(workload: WorkloadSnapshot, pod: Pod): string[] {
   const volume =
     'The successor needs a node that can use its volume, which may stay attached for 6 more minutes.';
   const recreate =
     'Do not upgrade or restart meanwhile: no new pod would start until this one has stopped.';
   return [
     ...(claimsOfPod(pod).length > 0 ? [volume] : []),
-    ...(live?.spec.strategy?.type === 'Recreate' ? [recreate] : []),
+    ...(recreates(workload) ? [recreate] : []),
   ];
 }
 
 /** A note for each pod on a dead node that its Deployment does without. */
 export const describeLeftBehind = ({ workloads }: Snapshot, now: number): string[] =>
   workloads.flatMap((workload) =>
-    workload.pods
-      .filter((pod) => isOnDeadNode(pod) && isLeftBehind(workload, pod))
+    deadPodsOf(workload)
+      .filter((pod) => isLeftBehind(workload, pod))
       .map(
         (pod) =>
           `${describeDeadNode(pod, now)}.\nThe Deployment replaces that pod, but it stays listed until the node returns or is removed.`,
       ),
   );
-
-/** Warns a review that a StatefulSet cannot complete any rollout. */
-export const warnOfDeadMembers = (pods: readonly Pod[], now: number): string[] =>
-  pods
-    .filter((pod) => isOnDeadNode(pod) && 'controller-revision-hash' in pod.metadata.labels)
-    .map(
-      (pod) =>
-        `${describeDeadNode(pod, now)}. This change cannot finish until that node returns or is removed.`,
-    );

@@ -1,9 +1,13 @@
 import type { Pod } from '../../../cluster/objects/objects.ts';
-import { kubectlCommand } from '../../../shell/cluster-commands.ts';
 import { endReason, hasEnded } from '../../pods/leftovers.ts';
 import { containersOf, secondsSince } from '../pod-state.ts';
 import { isCurrentPod, readyNewPods, type WorkloadSnapshot } from '../snapshot.ts';
-import { type CauseContext, oneLine, type PossibleCause } from './possible-cause.ts';
+import {
+  adviseDeletingPod,
+  type CauseContext,
+  oneLine,
+  type PossibleCause,
+} from './possible-cause.ts';
 
 /** Describes a StatefulSet's pod that its node has ended. Its containers only say that they were killed. */
 export function endedCause(pod: Pod, context: CauseContext): PossibleCause {
@@ -17,7 +21,11 @@ export function endedCause(pod: Pod, context: CauseContext): PossibleCause {
       object: `Pod ${name}`,
       message: `${name} was stopped by its node (${endReason(pod)})`,
       evidence: evidenceOf(pod),
-      next: `If the StatefulSet does not replace it, delete it; it keeps its PVC: ${kubectlCommand(context.target, 'delete', 'pod', name)}`,
+      next: adviseDeletingPod(
+        'If the StatefulSet does not replace it, delete it; it keeps its PVC',
+        pod,
+        context,
+      ),
     },
   };
 }

@@ -9,7 +9,6 @@ import { conditionOf, type Event, type Pod } from '../../../cluster/objects/obje
 import { kubectlCommand, onCluster } from '../../../shell/cluster-commands.ts';
 import type { Path } from '../../../values/tree.ts';
 import { deadNode, isClusterFault, manualFix, uncordon } from '../../events.ts';
-import { isOnDeadNode } from '../../pods/dead-node.ts';
 import { lacksVolumeNode } from '../../volumes/read-lost-volumes.ts';
 import { templateOf } from '../pod-fields.ts';
 import { claimsOfPod } from '../pod-state.ts';
@@ -17,6 +16,7 @@ import { wereCordoned } from '../read-cordons.ts';
 import { hadTaints } from '../read-nodes.ts';
 import { isCurrentPod, readyXervPods, type WorkloadSnapshot } from '../snapshot.ts';
 import { sectionOfClaim } from './claim-values.ts';
+import { deadPodsOf } from './dead-node.ts';
 import {
   type CauseContext,
   eventsOf,
@@ -139,7 +139,7 @@ export function findSchedulingCauses(
 
 /** Whether the same pod did fit until its node died, so that no value is at fault. */
 const hasDeadTwin = (workload: WorkloadSnapshot): boolean =>
-  workload.pods.some((pod) => isOnDeadNode(pod) && isCurrentPod(workload, pod));
+  deadPodsOf(workload).some((pod) => isCurrentPod(workload, pod));
 
 function explainLostVolume(
   lost: LostVolume,
@@ -164,8 +164,8 @@ function explainVolumeConflict(pod: Pod, { target, snapshot }: CauseContext): Ob
     .flatMap(({ spec }) => spec.volumeName ?? []);
   const where = `This shows where it can be used: ${kubectlCommand({ ...target, namespace: '' }, 'describe', 'pv', ...volumes)}`;
   const dead = snapshot.workloads
-    .flatMap(({ pods }) => pods)
-    .find((one) => isOnDeadNode(one) && claimsOfPod(one).some((name) => claims.includes(name)));
+    .flatMap(deadPodsOf)
+    .find((one) => claimsOfPod(one).some((name) => claims.includes(name)));
   return dead
     ? {
         why: `its volume was on node ${dead.spec.nodeName}, which does not answer`,

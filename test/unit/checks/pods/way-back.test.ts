@@ -5,6 +5,8 @@ import type { CheckId } from '../../../../src/checks/types.ts';
 import { createApi } from '../../../../src/cluster/api/api.ts';
 import { findRollouts } from '../../../../src/plan/compare/rollouts.ts';
 import { checkNextPods } from '../../../../src/plan/findings/next-pod.ts';
+import type { Target } from '../../../../src/release/target.ts';
+import type { PlannedSecret } from '../../../../src/values/secrets.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { checkInput, clusterOf } from '../../../support/check-input.ts';
 import { identified } from '../../../support/identified.ts';
@@ -83,11 +85,12 @@ async function statusOf(id: CheckId, way: WayBack, isRollback: boolean): Promise
   putPods(api, before);
   if (way.hidesPods) api.refuse(/GET pods/);
   const rollouts = await findRollouts(createApi(api, 1_000), {
-    namespace: 'xerv',
+    target: { namespace: 'xerv', release: 'xerv' } as Target,
+    live: undefined,
     wanted: objects,
     recorded: [live],
     serverSide: true,
-    secrets: [{ exists: !way.renewsSecret }],
+    secrets: [{ exists: !way.renewsSecret } as PlannedSecret],
     dryRuns: Promise.resolve([]),
   });
 

@@ -2,6 +2,7 @@ import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
 import { createApi } from '../../../../src/cluster/api/api.ts';
 import type { Pod } from '../../../../src/cluster/objects/objects.ts';
+import { nodeState } from '../../../../src/cluster/objects/objects.ts';
 import { readCrashes } from '../../../../src/release/pods/crashes.ts';
 import type { ReleasePods } from '../../../../src/release/pods/find-pods.ts';
 import { readLogs, streamLogs } from '../../../../src/release/pods/logs.ts';
@@ -37,11 +38,8 @@ test('merges by time, and prints the other logs when one cannot be read', async 
 });
 
 test('names a dead node without asking it, and prints the other logs', async () => {
-  const conditions = [
-    { type: 'Ready', status: 'False' },
-    { type: 'ContainersReady', status: 'True' },
-  ];
-  const release = releaseOf([makePod('a'), makePod('b', { conditions })], {
+  const dead = { ...makePod('b'), [nodeState]: 'dead' as const };
+  const release = releaseOf([makePod('a'), dead], {
     a: () => [at(1, 'a1')],
   });
   expect(await readLogs(release, request, signal)).toMatchObject({

@@ -138,10 +138,11 @@ describe('a PVC that its provisioner refuses', () => {
     ['rpc error: code = InvalidArgument desc = unknown parameter "tier"', true],
     ['rpc error: code = OutOfRange desc = 20Ti exceeds the limit', true],
     [refusal, true],
-    ['with StorageClass "no-quota": rpc error: code = InvalidArgument desc = no such type', true],
+    ['with StorageClass "no-quota": rpc error: code = InvalidArgument desc = bad parameter', true],
     [quota, false],
+    ['rpc error: code = InvalidArgument desc = failed to fetch monitor list', false],
     ['rpc error: code = DeadlineExceeded desc = context deadline exceeded', false],
-    ['rpc error: code = InvalidArgument desc = Quota SSD_TOTAL_GB exceeded', false],
+    ['rpc error: code = InvalidArgument desc = Quota exceeded for parameter iops', false],
     ['rpc error: code = InvalidArgument desc = dial tcp: i/o timeout', false],
   ])('behind the routine event, "%s" is final: %s', (said, isFinal) => {
     expect(causeAfter(onClaim('ProvisioningFailed', said, 15), repeated)).toMatchObject({

@@ -33,6 +33,7 @@ export interface CheckSituation {
   readonly unknown?: readonly FactName[];
   readonly objects?: CheckInput['objects'];
   readonly live?: Tree;
+  readonly current?: CheckInput['current'];
   readonly action?: CheckInput['action'];
   readonly target?: Partial<CheckInput['target']>;
   readonly helm?: string;
@@ -60,6 +61,7 @@ export function checkInput({
   values = {},
   objects = [],
   live,
+  current,
   action = live ? 'upgrade' : 'install',
   target = {},
   helm = '4.1.4',
@@ -74,6 +76,7 @@ export function checkInput({
     live,
     helm,
     objects,
+    ...(current && { current }),
     ...(skipped && { skipped }),
   };
 }

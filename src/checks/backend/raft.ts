@@ -9,6 +9,8 @@ import { scheduledWorkloads } from '../../facts/scheduling/workloads.ts';
 import { cmd } from '../../shell/command.ts';
 import { fail, orElse, pass, unread, warn } from '../results.ts';
 import { podShortages } from '../shared/quotas.ts';
+import { deletesWhenScaled, scalingPolicyPath } from '../shared/scaling-down.ts';
+import { fewerReplicas } from '../shared/workloads.ts';
 import { newClaims } from '../storage/claims.ts';
 import { volumeShortages } from '../storage/volume-quota.ts';
 import type { Check, CheckResult, Remedy } from '../types.ts';
@@ -36,11 +38,13 @@ export const raftChecks: readonly Check[] = [
     fix: 'Change the number with upgrade --replicas, which adds or removes the members in steps. Delete the PVCs of removed members before you add members again.',
     reads: 'replicaCount; the live StatefulSet’s replicas, and existing PVCs',
     applies: (input) => isRaft(input) && input.live !== undefined,
-    run: async ({ values: { replicaCount: after }, live: recorded, target }, cluster) => {
+    run: async (input, cluster) => {
+      const { values, live: recorded, target } = input;
+      const after = values.replicaCount;
       const live = await cluster.read(currentWorkload, 'the live StatefulSet');
       if (live?.kind !== 'StatefulSet') return pass('There is no StatefulSet yet.');
       const change: MemberChange = { name: live.name, before: live.replicas, after };
-      const result = judgeChange(change, target);
+      const result = judgeChange(change, input);
       // Scaled to 0: the PVCs belong to the members that will come back.
       if (change.before === 0) return result;
       // Members that someone has scaled away still belong to the release, and so do their PVCs.
@@ -79,7 +83,12 @@ async function judgeMembers(input: CheckInput, cluster: ClusterReader): Promise<
   if (count > 0 && count % 2 === 0)
     return warn(`${count} raft replicas are an even number, which only adds cost.`, {
       evidence,
-      remedies: [await grow(count + 1, String(count + 1)), use(count - 1, `Or ${count - 1}.`)],
+      remedies: [
+        await grow(count + 1, String(count + 1)),
+        ...(fewerReplicas(input, count).includes(count - 1)
+          ? [use(count - 1, `Or ${count - 1}.`)]
+          : []),
+      ],
     });
   return pass(`There are ${count} raft replicas.`);
 }
@@ -117,12 +126,22 @@ interface MemberChange {
 
 function judgeChange(
   { name, before, after }: MemberChange,
-  target: CheckInput['target'],
+  { target, objects }: CheckInput,
 ): CheckResult {
   if (before === after) return pass('The number does not change.');
   // From 0, all members return at once, with their volumes.
   if (before === 0) return pass(`No member is running; ${after} will come back.`);
   const evidence = [`StatefulSet: ${before} replicas, ${after} requested`];
+  if (after < before && deletesWhenScaled(objects))
+    return warn(
+      `Raft goes from ${before} members to ${after}, and Kubernetes deletes the PVCs of those that stop.`,
+      {
+        evidence: [...evidence, `${scalingPolicyPath.join('.')}: Delete`],
+        remedies: [
+          { text: 'Keep their PVCs.', changes: [{ path: scalingPolicyPath, value: 'Retain' }] },
+        ],
+      },
+    );
   if (after === 0)
     return warn(`All ${before} members stop, and XERV with them; their PVCs are kept.`, {
       evidence,

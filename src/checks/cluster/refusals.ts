@@ -33,6 +33,7 @@ import {
   leaveReplicas,
   whyNotScalable,
 } from '../scaling/external-autoscalers.ts';
+import { deletesWhenScaled } from '../shared/scaling-down.ts';
 import { type CheckResult, type Remedy, subjects } from '../types.ts';
 import { adviseOnImmutable, findExtraObject } from './extra-objects.ts';
 
@@ -192,7 +193,7 @@ function autoscalerRemedies(scaler: Autoscaler, input: CheckInput): Remedy[] {
 /** Someone else scaled the workload. If both set the same number, there is no conflict. */
 function replicaRemedies(
   id: ObjectId,
-  { values, target }: CheckInput,
+  { values, target, current }: CheckInput,
   live: LiveWorkload,
 ): Remedy[] {
   if (!live || id !== workloadId(live, target.namespace)) return [];
@@ -204,6 +205,8 @@ function replicaRemedies(
   // XV-203 refuses more than one replica with the memory backend, and XV-205 two with raft.
   const { backend } = values.dispatch;
   const canKeep = backend === 'memory' ? replicas <= 1 : backend !== 'raft' || replicas !== 2;
+  // No review comes before kubectl.
+  if (values.replicaCount < replicas && deletesWhenScaled(current?.running ?? [])) return [keep];
   return [
     ...(canKeep ? [keep] : []),
     {

@@ -134,6 +134,9 @@ function describeKept(
   };
 }
 
+/** Deleting an object of these kinds may delete volumes, so no advice offers that. */
+const holdsData = /^(?:PersistentVolume(?:Claim)?|StatefulSet|Namespace|CustomResourceDefinition)$/;
+
 function describeForeign(
   { object: { kind, metadata }, existing }: ExistingObject,
   target: CommandTarget,
@@ -142,8 +145,9 @@ function describeForeign(
   const there = { ...target, namespace };
   const what = kind.toLowerCase();
   const isOfRelease = helmAnnotations.release in existing.annotations;
+  const deletion = kubectlCommand(there, 'delete', what, metadata.name);
   const claim = [
-    `Or, if it is not needed: ${kubectlCommand(there, 'delete', what, metadata.name)}`,
+    ...(holdsData.test(kind) ? [] : [`Or, if it is not needed: ${deletion}`]),
     'Or give it to this release:',
     `  ${kubectlCommand(there, 'label', what, metadata.name, 'app.kubernetes.io/managed-by=Helm', '--overwrite')}`,
     `  ${kubectlCommand(there, 'annotate', what, metadata.name, `${helmAnnotations.release}=${target.release}`, `${helmAnnotations.namespace}=${target.namespace}`, '--overwrite')}`,

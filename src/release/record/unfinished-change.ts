@@ -1,6 +1,6 @@
 import type { Problem } from '../../base/errors.ts';
 import { ownAnnotations } from '../../base/labels.ts';
-import { questionFlag } from '../../base/question-id.ts';
+import { scaleCommand } from '../../checks/shared/scaling-down.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { type ManifestWorkload, workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Workload } from '../../cluster/objects/objects.ts';
@@ -80,7 +80,7 @@ export function unfinishedProblems(
       : [
           {
             message: `The change to ${countReplicas(main, replicas)} ${state}${now === replicas ? '' : `: there are ${now}`}.`,
-            next: `${finish}\nOr return to ${countReplicas(main, before)}: ${ownCommand(target, 'upgrade', questionFlag('replicas'), String(before))}`,
+            next: `${finish}\nOr return to ${countReplicas(main, before)}: ${scaleCommand(target, manifest.objects, before, before < now ? 'Retain' : 'Delete')}`,
           },
         ]),
     ...(size === undefined

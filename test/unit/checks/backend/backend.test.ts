@@ -139,6 +139,12 @@ test('suggests odd numbers', async () => {
   });
 });
 
+test('suggests no number that removes a running member', async () => {
+  const four = backend('raft', { replicaCount: 4 });
+  const [result] = await runCheck('XV-205', { values: four, live: four });
+  expect(result?.remedies).toMatchObject([{ text: 'Run 5 replicas.' }]);
+});
+
 describe('XV-209: members of a live raft cluster', () => {
   const change = async (before: number, after: number, claims: readonly string[] = []) =>
     await runCheck('XV-209', {

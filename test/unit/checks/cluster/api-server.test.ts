@@ -63,6 +63,57 @@ test('XV-102 leaves refused pods to other checks', async () => {
   expect(await runCheck('XV-102', { facts: { dryRun } })).toMatchObject([{ status: 'pass' }]);
 });
 
+test.each([
+  ['Retain', true],
+  ['Delete', false],
+])(
+  'with whenScaled %s, XV-102 offers to scale down with kubectl: %s',
+  async (whenScaled, offers) => {
+    const message =
+      'conflict with "kubectl" with subresource "scale" using apps/v1: .spec.replicas';
+    const set = {
+      apiVersion: 'apps/v1',
+      kind: 'StatefulSet',
+      metadata: { name: 'xerv', labels: {}, annotations: {} },
+      spec: { replicas: 5, persistentVolumeClaimRetentionPolicy: { whenScaled } },
+    };
+    const counts = { replicas: 5, readyReplicas: 5 };
+    const [result] = await runCheck('XV-102', {
+      live: {},
+      current: { releaseNamespace: 'xerv', running: [set], recorded: [] },
+      values: { dispatch: { backend: 'raft' }, replicaCount: 3 },
+      facts: {
+        dryRun: [{ ...refused('StatefulSet/xerv', 'conflict'), message }],
+        workload: {
+          kind: set.kind,
+          name: 'xerv',
+          ...counts,
+          podManagementPolicy: '',
+          claimTemplates: [],
+        },
+      },
+    });
+    expect(result?.remedies?.[0]?.changes).toEqual([{ path: ['replicaCount'], value: 5 }]);
+    expect(JSON.stringify(result).includes('--replicas=3')).toBe(offers);
+  },
+);
+
+test.each([
+  ['Service', 'services', true],
+  ['PersistentVolumeClaim', 'persistentvolumeclaims', false],
+])(
+  'XV-902 offers to delete a foreign %s only if it holds no data',
+  async (kind, plural, offers) => {
+    const metadata = { name: 'mine', labels: {}, annotations: {} };
+    const said = await runCheck('XV-902', {
+      objects: [{ apiVersion: 'v1', kind, metadata }],
+      answers: { [`/${plural}/mine`]: { metadata } },
+    });
+    expect(said).toMatchObject([{ status: 'fail' }]);
+    expect(JSON.stringify(said).includes(' delete ')).toBe(offers);
+  },
+);
+
 test('XV-102 suggests keeping the live number of replicas', async () => {
   const conflict = {
     ...refused('Deployment/xerv', 'conflict'),

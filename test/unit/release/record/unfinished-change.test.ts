@@ -12,7 +12,7 @@ const manifest = new Manifest(
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
     metadata: { name: 'xerv' },
-    spec: { replicas: 3 },
+    spec: { replicas: 3, persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } },
   }),
 );
 
@@ -36,4 +36,9 @@ test('an unfinished change says how many members there are only while some are m
   expect(printed(describeChange(5)?.next)).toContain(
     'Or return to 3 raft members: create-xerv-deploy ',
   );
+});
+
+test('the way back keeps the PVCs of the members that have joined', () => {
+  expect(printed(describeChange(4)?.next)).toContain('whenScaled=Retain');
+  expect(printed(describeChange(3)?.next)).not.toContain('whenScaled=Retain');
 });

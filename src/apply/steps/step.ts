@@ -88,6 +88,8 @@ export interface Progress {
   hasSeenPodsFail?: boolean;
   /** What the wait for the volumes has seen last. It has no size once all have grown. */
   volumes?: { readonly ungrownSize: string | undefined };
+  /** Set if the pods are ready, and only the single PVC has failed to grow. */
+  failedOnlyToGrow?: true;
   /** The answer of XERV in each ready pod. */
   xervAnswers?: readonly XervAnswer[];
 }

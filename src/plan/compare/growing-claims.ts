@@ -3,7 +3,7 @@
 import type { AwaitedClaim } from '../../apply/steps/await-volumes.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import { needsRequest } from '../../cluster/objects/resizing.ts';
-import { fixedSize, openGrowth } from '../../release/preview.ts';
+import { fixedSize, openGrowth, type PlannedObject } from '../../release/preview.ts';
 import { claimsOfPod } from '../../release/rollout/pod-state.ts';
 import { dataSizes, templateClaims, wantedSizes } from '../../release/volumes/claim-sizes.ts';
 import type { ReleaseClaim } from '../../release/volumes/claims.ts';
@@ -14,6 +14,13 @@ import type { CompareInput } from './read-cluster.ts';
 
 type Change = CompareInput['change'];
 
+interface Work {
+  /** Whether the change does more than record the size of a volume. */
+  readonly hasOtherWork: boolean;
+  /** Whether it continues a change that has stopped halfway. */
+  readonly resumes: boolean;
+}
+
 /**
  * A change waits for the sizes that it sets. It waits for an earlier growth only if it has no other work,
  * because it then repeats the change that asked for that size.
@@ -21,7 +28,7 @@ type Change = CompareInput['change'];
 export function findAwaitedClaims(
   { manifest, live }: Change,
   claims: readonly ReleaseClaim[],
-  hasOtherWork: boolean,
+  { hasOtherWork, resumes }: Work,
 ): AwaitedClaim[] {
   const ofMembers = new Map(templateClaims(manifest.objects));
   const sizes = new Map([...dataSizes(manifest.objects), ...ofMembers]);
@@ -33,8 +40,8 @@ export function findAwaitedClaims(
     if (wanted === undefined || claim[fixedSize] || !isSmaller(size, wanted)) return [];
     const request = growth?.request ?? size;
     const isDamaged = growth?.state === 'damaged';
-    // The PVC may already ask for the size. If that growth has failed, the change only records it.
-    const hasFailed = ofMembers.has(name) ? isDamaged : growth?.error !== undefined;
+    // Someone else may have asked for the size. If that growth has failed, the change only records it.
+    const hasFailed = ofMembers.has(name) || resumes ? isDamaged : growth?.error !== undefined;
     const former = hasFailed ? request : (recorded.get(name) ?? wanted);
     const setsSize =
       needsRequest(request, growth, wanted) ||
@@ -48,6 +55,12 @@ export function findAwaitedClaims(
     const mounts = growth?.state === 'needs-restart' && claim.mountedBy.length === 0;
     return setsSize || finishes || mounts ? [{ name, wanted, mayRestart, canGrowFirst }] : [];
   });
+}
+
+/** Whether an object changes in more than the size of a PVC or a claim template. */
+export function changesMoreThanSize({ action, changes }: PlannedObject): boolean {
+  if (action === 'unchanged' || action === 'kept') return false;
+  return changes.length === 0 || changes.some(({ path }) => !path.endsWith('.requests.storage'));
 }
 
 interface VolumeEffects {

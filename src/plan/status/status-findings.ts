@@ -41,7 +41,8 @@ export function addWarningsToStatus(
           .map((remedy) => underTool(remedy, fitAdvice)),
       }),
     );
-  return { ...status, findings, unchecked: describeUnchecked(checks) };
+  const unchecked = [describeUnchecked(checks), status.unchecked].filter(Boolean).join(' ');
+  return { ...status, findings, unchecked: unchecked || undefined };
 }
 
 /** The pods run now, so the finding must say that it is about later ones. */

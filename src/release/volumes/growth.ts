@@ -1,6 +1,7 @@
 // The words for a volume that has not grown. A change's wait, its review and `status` share them.
 
 import { joinWithAnd } from '../../base/text.ts';
+import { scaleCommand } from '../../checks/shared/scaling-down.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Growth } from '../../cluster/objects/resizing.ts';
@@ -33,11 +34,18 @@ const patchSize = (target: CommandTarget, names: readonly string[], size: string
     `spec: {resources: {requests: {storage: ${size}}}}`,
   );
 
-/** The command that gives a PVC another size. */
-export function resizeCommand({ target, objects }: VolumeContext, name: string, size = 'SIZE') {
-  if (!dataSizes(objects).has(name)) return patchSize(target, [name], size);
+/** Says how to give a PVC another size. If the values set it, a patch would block later upgrades. */
+export function adviseSize(
+  { target, objects }: VolumeContext,
+  name: string,
+  step: string,
+  size = 'SIZE',
+): string {
+  if (!wantedSizes(objects).has(name)) return advise(step, patchSize(target, [name], size));
+  if (!dataSizes(objects).has(name))
+    return `${step}. Set the size in the values that create PVC ${name}, and upgrade.`;
   const flag = new Map(chartClaims(objects)).has(name) ? 'persistence-size' : 'storage-size';
-  return beyondSync(upgradeWithFlag({ target }, flag, size));
+  return advise(step, beyondSync(upgradeWithFlag({ target }, flag, size)));
 }
 
 /** Comes before all other words on a damaged file system. */
@@ -54,9 +62,10 @@ export function adviseOnGrowth(
   const describe = kubectlCommand(target, 'describe', 'pvc', name);
   switch (state) {
     case 'refused':
-      return advise(
+      return adviseSize(
+        context,
+        name,
         `The driver refuses that size for good. Choose a smaller one, above ${size}`,
-        resizeCommand(context, name),
       );
     case 'needs-offline':
       return isMounted
@@ -70,13 +79,15 @@ export function adviseOnGrowth(
           )
         : 'The disk has grown. Its file system follows when a pod starts.';
     case 'looping':
-      return advise(
+      return adviseSize(
+        context,
+        name,
         'The driver has probably rounded the disk up beyond that size, and Kubernetes then never finishes. Ask for more than the capacity of its PersistentVolume',
-        resizeCommand(context, name),
       );
     case 'damaged':
       return `A new pod may be unable to mount the volume. Back up the data, and ask a cluster admin to check the file system: ${describe}`;
     case 'failing':
+    case 'retrying':
       return `The driver keeps trying, and other changes still work. See its answers: ${describe}`;
     case 'growing':
       return `See the events of the PVC, and the log of its CSI driver: ${describe}`;
@@ -84,16 +95,15 @@ export function adviseOnGrowth(
 }
 
 function adviseGoingOffline({ target, objects }: VolumeContext): string {
-  const replicas = String(workloadsOf(objects)[0]?.object.spec.replicas ?? 1);
-  const scale = (count: string) => beyondSync(ownCommand(target, 'upgrade', '--replicas', count));
+  const replicas = workloadsOf(objects)[0]?.object.spec.replicas ?? 1;
   return [
     'The disk grows only while no pod uses it, so this takes an outage.',
-    advise('1. Stop XERV', scale('0')),
+    advise('1. Stop XERV', beyondSync(scaleCommand(target, objects, 0))),
     advise(
       '2. Stay down for up to five minutes, until no PVC reports that error',
       ownCommand(target, 'status'),
     ),
-    advise('3. Start XERV again', scale(replicas)),
+    advise('3. Start XERV again', beyondSync(scaleCommand(target, objects, replicas, 'Delete'))),
   ].join('\n');
 }
 

@@ -1,7 +1,13 @@
 // XERV stays ready on a full volume, so `status` and every review ask how full it is.
-import { expect, test } from 'vitest';
-import { usedPercentOf } from '../../../src/release/volumes/fullness.ts';
+import { expect, test, vi } from 'vitest';
+import * as z from 'zod/mini';
+import { parseManifest } from '../../../src/cluster/objects/manifest.ts';
+import { pod } from '../../../src/cluster/objects/objects.ts';
+import type { ReleaseClaim } from '../../../src/release/volumes/claims.ts';
+import { fullNotices, measureVolumes, parseUse } from '../../../src/release/volumes/fullness.ts';
+import { adviseOnGrowth } from '../../../src/release/volumes/growth.ts';
 import { openLab, raft } from '../../support/memory/lab.ts';
+import { printed } from '../../support/printed.ts';
 
 const gibibyte = 2 ** 20;
 const df = (used: number, free: number) =>
@@ -16,7 +22,7 @@ test.each<[string, string, number | undefined]>([
   ['an image without df', '', undefined],
   ['a file system without blocks', df(0, 0), undefined],
 ])('the use of 10Gi: %s', (_, output, percent) => {
-  expect(usedPercentOf(output, '10Gi')).toBe(percent);
+  expect(parseUse(output, '10Gi')?.percent).toBe(percent);
 });
 
 /** The volume of xerv-1 has this much of its 10Gi in use. */
@@ -71,7 +77,55 @@ test('says nothing without the right to run df', async () => {
   api.df = () => ({ ran: false, why: 'pods "xerv-1" is forbidden' });
   const { code, text } = await run('status');
   expect(code).toBe(0);
-  expect(text).not.toMatch(/%|forbidden/);
+  expect(text).not.toMatch(/%|forbidden|how full/);
+});
+
+test('names a volume whose pod does not answer in time', async () => {
+  const { run, api } = await openFilled(9);
+  const answer = api.df;
+  api.df = (pod) => (pod === 'xerv-1' ? { ran: false, why: '', stoppedBy: 'signal' } : answer(pod));
+  const { code, stdout } = await run('status -o json');
+  expect(code).toBe(0);
+  expect(JSON.parse(stdout).unchecked).toContain('how full PVC data-xerv-1 is.');
+});
+
+test('asks seven members at once, because all share one time limit', async () => {
+  const { api } = await openLab('install --backend raft --replicas 7');
+  const pods = api.all('Pod').map((one) => z.parse(pod, one));
+  const claims = api
+    .all('PersistentVolumeClaim')
+    .map(({ metadata }) => ({ name: metadata.name }) as ReleaseClaim);
+  const runInPod = vi.fn(() => new Promise<never>(() => {}));
+  void measureVolumes({ runInPod }, 'xerv', pods, claims);
+  await vi.waitFor(() => expect(runInPod).toHaveBeenCalledTimes(7));
+});
+
+test('does not advise growing a folder on a nearly full share', async () => {
+  const { run, api } = await openFilled(9);
+  api.df = () => ({ ran: true, exitCode: 0, stdout: df(999.5, 0.5) });
+  const { text } = await run('status');
+  expect(text).toMatch(/95% full.*Free some space/s);
+  expect(text).not.toContain('Grow it');
+});
+
+test.each([
+  ['the values create', true, 'in the values that create PVC models'],
+  ['the user has created', false, 'patch pvc models'],
+])('advises how to grow a PVC that %s', (_, isInValues, advice) => {
+  const spec = { resources: { requests: { storage: '1Gi' } } };
+  const object = {
+    apiVersion: 'v1',
+    kind: 'PersistentVolumeClaim',
+    metadata: { name: 'models' },
+    spec,
+  };
+  const objects = isInValues ? parseManifest(JSON.stringify(object)) : [];
+  const target = { context: 'lab', namespace: 'xerv', release: 'xerv', flags: undefined };
+  const context = { target, objects };
+  const claim = { name: 'models' } as ReleaseClaim;
+  const refused = { state: 'refused', size: '1Gi', request: '9Ti' } as const;
+  expect(printed(fullNotices(context, [{ claim, percent: 95 }])[0])).toContain(advice);
+  expect(printed(adviseOnGrowth(context, 'models', refused, true))).toContain(advice);
 });
 
 test('asks nothing of a release without a volume', async () => {

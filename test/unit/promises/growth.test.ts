@@ -29,6 +29,22 @@ test.each<[string, Growth['state'] | undefined, boolean]>([
   expect([growth?.state, growth?.error !== undefined]).toEqual([state, hasError]);
 });
 
+/** What drivers answer, by their source. The resizer records each like the answer in `cooldown`. */
+const answers = {
+  ebs: 'Internal desc = Could not resize volume: rpc error: code = InvalidArgument desc = Could not modify volume (invalid argument)',
+  azure: 'Internal desc = Cannot resize disk pvc-1 while it is attached to running VM aks-0',
+};
+
+function statusOf(name: string) {
+  if (name !== 'ebs' && name !== 'azure') return recordedClaim(name).status;
+  const message = `failed to expand pvc with rpc error: code = ${answers[name]}`;
+  const conditions = [
+    { type: 'Resizing', status: 'True' },
+    { type: 'ControllerResizeError', status: 'True', message },
+  ];
+  return { ...recordedClaim('cooldown').status, conditions };
+}
+
 const backends = [
   { name: 'Raft', install: `${raft} --storage-size 10Gi`, flag: '--storage-size' },
   {
@@ -59,10 +75,33 @@ async function openDisks(install: string, answer: (request: string) => string) {
       if (storage === claim.status.capacity.storage || name === 'silent') continue;
       const capacity = name === 'grown' ? { storage } : claim.status.capacity;
       const allocatedResources = name === 'tiers-loop' ? capacity : { storage };
-      claim.status = { ...recordedClaim(name).status, capacity, allocatedResources };
+      claim.status = { ...statusOf(name), capacity, allocatedResources };
     }
   };
   return { ...lab, requested };
+}
+
+/** Opens a release whose growth begins at 10:00, and whose PVCs each have an event with an error. */
+async function openWithEvent(install: string, code: string, time: string) {
+  const lab = await openDisks(install, () => 'resizing');
+  const { onRequest } = lab.api;
+  lab.api.onRequest = (request) => {
+    onRequest(request);
+    for (const { status } of lab.api.all('PersistentVolumeClaim'))
+      for (const condition of status.conditions ?? [])
+        condition.lastTransitionTime = '2026-01-01T10:00:00Z';
+    return undefined;
+  };
+  for (const { metadata } of lab.api.all('PersistentVolumeClaim'))
+    lab.api.put({
+      kind: 'Event',
+      metadata: { name: metadata.name },
+      involvedObject: { uid: metadata.uid },
+      reason: 'VolumeResizeFailed',
+      message: `resize volume "pvc-1" failed: rpc error: code = ${code} desc = Quota SSD_TOTAL_GB exceeded`,
+      lastTimestamp: `2026-01-01T${time}Z`,
+    });
+  return lab;
 }
 
 const upTo64 = (request: string) => (Number.parseInt(request, 10) > 64 ? 'refused' : 'grown');
@@ -128,24 +167,30 @@ describe.each(backends)('$name', ({ install, flag }) => {
     expect([code, podsOf(lab)], text).toEqual([3, pods]);
   });
 
-  test('a refusal for good ends the wait at once, and a smaller size works', async () => {
-    const lab = await openDisks(install, upTo64);
-    const refused = await lab.run(`upgrade ${flag} 500Gi --yes`);
-    expect([refused.code, lab.waited()], refused.text).toEqual([4, 0]);
-    expect(refused.text).toMatch(
-      new RegExp(`larger than the maximum.*above 10Gi.*${flag} SIZE`, 's'),
-    );
-    expect(refused.text).not.toMatch(/Finish it|Stop XERV/);
+  test.each(['refused', 'ebs'])(
+    '%s ends the wait at once, and a smaller size works',
+    async (no) => {
+      const lab = await openDisks(install, (request) => (request === '500Gi' ? no : 'grown'));
+      const refused = await lab.run(`upgrade ${flag} 500Gi --yes`);
+      expect([refused.code, lab.waited()], refused.text).toEqual([4, 0]);
+      const wayOut = new RegExp(`code = InvalidArgument.*above 10Gi.*${flag} SIZE`, 's');
+      expect(refused.text).toMatch(wayOut);
+      expect(refused.text).not.toMatch(/Finish it|Stop XERV/);
 
-    const shrunk = await lab.run(`upgrade ${flag} 5Gi --yes`);
-    expect(shrunk.code).toBe(3);
-    expect(shrunk.text).toMatch(/Choose (?:10Gi or more|more than 10Gi)/);
-    expect(shrunk.text).not.toContain('Leave it at 500Gi');
+      const retried = await lab.run(`upgrade ${flag} 500Gi --yes`);
+      expect(retried.code).toBe(3);
+      expect(retried.text).toMatch(wayOut);
 
-    const smaller = await lab.run(`upgrade ${flag} 20Gi --yes`);
-    expect([smaller.code, requests(lab)], smaller.text).toEqual([0, ['20Gi']]);
-    expect((await lab.run('status')).text).not.toContain('not grown');
-  });
+      const shrunk = await lab.run(`upgrade ${flag} 5Gi --yes`);
+      expect(shrunk.code).toBe(3);
+      expect(shrunk.text).toMatch(/Choose (?:10Gi or more|more than 10Gi)/);
+      expect(shrunk.text).not.toContain('Leave it at 500Gi');
+
+      const smaller = await lab.run(`upgrade ${flag} 20Gi --yes`);
+      expect([smaller.code, requests(lab)], smaller.text).toEqual([0, ['20Gi']]);
+      expect((await lab.run('status')).text).not.toContain('not grown');
+    },
+  );
 
   test('after a refusal, the wizard rules out only the sizes that Kubernetes does', async () => {
     const lab = await openDisks(install, upTo64);
@@ -161,11 +206,48 @@ describe.each(backends)('$name', ({ install, flag }) => {
     expect(await blockedSizes(lab)).toEqual(['10Gi: volumes cannot shrink']);
   });
 
-  test.each(['refused', 'cooldown', 'offline'])('%s fails no later change', async (state) => {
+  test('a job that was cancelled before the refusal still fails when it is retried', async () => {
+    let state = 'resizing';
+    const lab: Lab = await openDisks(install, () => {
+      if (state === 'resizing' && lab.waited() > 5) lab.pressCtrlC();
+      return state;
+    });
+    expect((await lab.run(withRestart)).code).toBe(130);
+
+    state = 'refused';
+    expect((await lab.run(withRestart)).code).toBe(4);
+    expect((await lab.run('upgrade --log-level warn --yes')).code).toBe(0);
+  });
+
+  test('a job that only sets the size fails again after its automatic rollback', async () => {
+    const lab = await openDisks(install, () => 'damaged');
+    const job = `upgrade ${flag} 20Gi --rollback-on-failure --yes`;
+    expect((await lab.run(job)).code).toBe(4);
+    expect([3, 4]).toContain((await lab.run(job)).code);
+  });
+
+  test('an error that is only an event fails the change and its retry, but no other', async () => {
+    const lab = await openWithEvent(install, 'ResourceExhausted', '10:00:01');
+    for (const [line, wanted] of [
+      [withRestart, 4],
+      [withRestart, 3],
+      ['status', 0],
+      ['upgrade --log-level warn --yes', 0],
+    ] as const) {
+      const { code, text } = await lab.run(line);
+      expect(code, text).toBe(wanted);
+      expect(text).toContain('Quota SSD_TOTAL_GB exceeded');
+      expect(text).not.toContain('SIZE');
+    }
+  });
+
+  const failures = ['refused', 'cooldown', 'offline', 'azure'];
+
+  test.each(failures)('%s fails no later change', async (state) => {
     const lab = await openDisks(install, () => state);
     const first = await lab.run(`upgrade ${flag} 20Gi --yes`);
     expect(first.code, first.text).toBe(4);
-    expect(first.text.includes('Stop XERV')).toBe(state === 'offline');
+    expect(first.text.includes('Stop XERV')).toBe(state === 'offline' || state === 'azure');
 
     const status = await lab.run('status');
     expect(status.code).toBe(0);
@@ -246,6 +328,22 @@ describe('Raft', () => {
     const lab = await openDisks(members.install, () => 'at-mount');
     await lab.run('upgrade --storage-size 20Gi --yes');
     expect(evictions(lab.requested)).toEqual(['POST pods/xerv-0']);
+  });
+
+  test('keeps its PVCs in the steps for an offline disk, even with the policy Delete', async () => {
+    const policy = '--set storage.retentionPolicy.whenScaled';
+    const lab = await openDisks(`${members.install} ${policy}=Delete`, () => 'offline');
+    const { text } = await lab.run('upgrade --storage-size 20Gi --yes');
+    expect(text).toContain(`upgrade --replicas 3 ${policy}=Delete`);
+
+    const [stop] = /(?<=Stop XERV: create-xerv-deploy ).*/.exec(text) ?? [];
+    const advised = await lab.run(`${stop} --dry-run`);
+    expect(advised.text).toContain('their PVCs are kept');
+    expect(advised.text).not.toMatch(/DELETED|deletes/);
+
+    const typed = await lab.run('upgrade --replicas 0 --dry-run');
+    expect(typed.text).toMatch(/Kubernetes deletes the PVCs.*whenScaled=Retain/s);
+    expect(typed.text).not.toContain('PVCs are kept');
   });
 
   test('still quotes a refused request after a rollback, and then lowers it', async () => {
@@ -333,6 +431,12 @@ describe('someone else has asked the single PVC to grow', () => {
     expect(text).toContain('not grown from 10Gi to 20Gi');
   });
 
+  test('a job that only sets that size fails while it is refused', async () => {
+    const lab = await openGrowing('refused');
+    const { code, text } = await lab.run('upgrade --persistence-size 20Gi --yes');
+    expect(code, text).toBe(4);
+  });
+
   test.each([
     ['pending', true],
     ['refused', false],
@@ -341,6 +445,24 @@ describe('someone else has asked the single PVC to grow', () => {
     expect(text).toContain('XV-903');
     expect(text.includes('persistence.size=20Gi'), text).toBe(isOffered);
   });
+});
+
+test.each([
+  ['an earlier growth', 'ResourceExhausted', '09:59:00'],
+  ['an earlier size', 'InvalidArgument', '10:00:01'],
+])('the event of %s fails no slow growth', async (_, answer, time) => {
+  const lab = await openWithEvent(single.install, answer, time);
+  const { code, text } = await lab.run('upgrade --persistence-size 20Gi --yes');
+  expect([code, text.includes('Quota')], text).toEqual([0, false]);
+});
+
+test('--rollback-on-failure does not stop the only pod again for a failed growth', async () => {
+  const lab = await openDisks(single.install, () => 'cooldown');
+  const flags = '--persistence-size 20Gi --log-level debug --rollback-on-failure';
+  const { code, text } = await lab.run(`upgrade ${flags} --yes`);
+  expect(code, text).toBe(4);
+  expect(text).toContain('No automatic rollback: XERV runs');
+  expect(JSON.stringify(lab.api.all('Pod'))).toContain('debug');
 });
 
 test('--timeout also ends the wait for a single PVC whose driver keeps failing', async () => {

@@ -53,7 +53,7 @@ async function wait(
       ok: true,
       value: path.includes('/pods/') ? podNow() : claimNow(),
     }),
-    list: async () => ({ ok: true, value: [podNow()] }),
+    list: async (path: string) => ({ ok: true, value: path.endsWith('/pods') ? [podNow()] : [] }),
     post: async (path: string) => {
       evicted.push(path);
       uid = 'new';

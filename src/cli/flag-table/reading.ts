@@ -65,7 +65,7 @@ export const readingFlags = [
     short: 'p',
     kind: 'boolean',
     group: 'logs',
-    help: "the lines from before each container's last restart",
+    help: 'the lines from before the last restart; without -c, of the container that crashed',
   },
   {
     name: 'container',

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { readYaml } from '../../../src/values/yaml.ts';
 import { expectMode } from '../../support/file-mode.ts';
 import { openLab } from '../../support/memory/lab.ts';
 
@@ -19,4 +20,14 @@ test('render does not overwrite the values file of another release', async () =>
   const theirs = read();
   const { stderr } = await run('render --release other --values-out theirs.yaml');
   expect([stderr, read()]).toEqual([expect.stringContaining('It stays as it is'), theirs]);
+});
+
+test('render escapes the marks that reverse the writing direction, and keeps the values', async () => {
+  const { run, pipe } = await openLab();
+  const data = { plain: 'a\u202eb', quoted: '*\u202e', block: 'one\u2066\ntwo\n', '\u202e': 'key' };
+  const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'marks' }, data };
+  pipe(JSON.stringify({ extraObjects: [object] }));
+  const { stdout } = await run('render -f -');
+  expect(stdout).not.toMatch(/[\u202e\u2066]/);
+  expect(readYaml(stdout)).toContainEqual(expect.objectContaining({ data }));
 });

@@ -2,7 +2,13 @@ import type { Problem } from '../base/errors.ts';
 import { asClause, capitalise } from '../base/text.ts';
 import type { ApiResult } from '../cluster/types.ts';
 import { ReadError, toReadError } from '../facts/reads.ts';
-import { type CheckResult, type Remedy, type Status, standaloneText } from './types.ts';
+import {
+  type CheckResult,
+  lacksPermission,
+  type Remedy,
+  type Status,
+  standaloneText,
+} from './types.ts';
 
 type Details = Omit<CheckResult, 'status' | 'message'>;
 
@@ -37,7 +43,10 @@ export const fixText = (followsAnother: boolean, text: string): Remedy =>
  */
 export function unread(error: unknown): CheckResult {
   if (!(error instanceof ReadError)) throw error;
-  return unknown(error.message, error.detail ? { evidence: [error.detail] } : {});
+  return unknown(error.message, {
+    ...(error.detail && { evidence: [error.detail] }),
+    ...(error.reason === 'forbidden' && { [lacksPermission]: true }),
+  });
 }
 
 /** An unknown for the first of these requests that failed, so that the check can report the others. */

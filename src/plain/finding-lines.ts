@@ -1,4 +1,5 @@
 import { byCause } from '../checks/causes.ts';
+import { sumUpDenied } from '../checks/denied.ts';
 import { describeRemedy } from '../checks/describe-remedy.ts';
 import { type Finding, type Status, statuses } from '../checks/types.ts';
 import { indented } from './indented.ts';
@@ -25,14 +26,17 @@ export function formatFindings(
 ): string[] {
   const causes = verbose ? findings : byCause(findings);
   const hidden = findings.length - causes.length;
+  const { denied, line } = sumUpDenied(verbose ? [] : causes);
   const shown = statuses
     .flatMap((status) => causes.filter((finding) => finding.status === status))
+    .filter((finding) => !denied.includes(finding))
     .filter(
       ({ status, skippedBecause }) =>
         verbose || skippedBecause !== undefined || (status !== 'pass' && status !== 'skip'),
     );
   return [
     ...groupAlike(shown).flatMap((alike) => [...formatFinding(alike, palette), '']),
+    ...(line ? [`${palette.careful('?')} ${line} See check --verbose.`, ''] : []),
     summary(findings, palette) +
       (hidden > 0 ? ` (${hidden} with a cause that is shown above)` : ''),
   ];

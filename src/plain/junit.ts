@@ -1,10 +1,11 @@
 import { describeRemedy } from '../checks/describe-remedy.ts';
-import { type Finding, statuses } from '../checks/types.ts';
+import { type Finding, lacksPermission, type Status, statuses } from '../checks/types.ts';
 import { printCommands } from '../shell/print.ts';
 
 /**
  * Findings as a JUnit report for CI systems: a suite for each category, a case for each finding. An
- * unknown result counts as an error; a warning appears in the output of its case.
+ * unknown result counts as an error, or as skipped if it lacks a permission. A warning appears in the
+ * output of its case.
  */
 export function formatJunit(
   findings: readonly Finding[],
@@ -28,15 +29,18 @@ export function formatJunit(
   ].join('\n');
 }
 
+const statusOf = (finding: Finding): Status => (finding[lacksPermission] ? 'skip' : finding.status);
+
 function counts(findings: readonly Finding[]): string {
   const count = Object.fromEntries(
-    statuses.map((status) => [status, findings.filter((one) => one.status === status).length]),
+    statuses.map((status) => [status, findings.filter((one) => statusOf(one) === status).length]),
   );
   return `tests="${findings.length}" failures="${count.fail}" errors="${count.unknown}" skipped="${count.skip}"`;
 }
 
 function formatCase(finding: Finding): string[] {
-  const { status, check, title, category, message, evidence = [], remedies = [] } = finding;
+  const status = statusOf(finding);
+  const { check, title, category, message, evidence = [], remedies = [] } = finding;
   const details = [...evidence, ...remedies.flatMap((one) => describeRemedy(one))].join('\n');
   const open = `    <testcase classname="${toXml(category)}" name="${toXml(`${check} ${title}`)}"`;
   const element = { fail: 'failure', unknown: 'error', skip: 'skipped' }[status as string];

@@ -1,5 +1,6 @@
 import { counted, cut } from '../base/text.ts';
 import { byCause, isLimit } from '../checks/causes.ts';
+import { sumUpDenied } from '../checks/denied.ts';
 import { describeRemedy } from '../checks/describe-remedy.ts';
 import { type Finding, type Remedy, suggestsBackend } from '../checks/types.ts';
 import type { Line } from '../plain/line.ts';
@@ -65,12 +66,16 @@ export function shownWarnings({ findings, review = {} }: Warned): Finding[] {
 export type FindingLayout = (finding: Finding) => readonly Line[];
 
 /**
- * Lists the checks that warn with their fixes, then the skipped checks.
+ * Lists the checks that warn with their fixes, then those that lack a permission or are skipped.
  * @param linesOf lays out one warning
  */
 export function checkLines(plan: Warned, linesOf: FindingLayout = findingLines): readonly Line[] {
+  const { denied, line } = sumUpDenied(plan.findings);
   return [
-    ...shownWarnings(plan).flatMap((finding) => linesOf(finding)),
+    ...shownWarnings(plan)
+      .filter((finding) => !denied.includes(finding))
+      .flatMap((finding) => linesOf(finding)),
+    ...(line ? [{ text: line, sign: 'warning' } as const] : []),
     ...plan.findings.flatMap(({ check, skippedBecause }): Line[] =>
       skippedBecause === undefined
         ? []

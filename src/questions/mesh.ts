@@ -11,7 +11,7 @@ import {
   type QuestionOption,
 } from './question.ts';
 
-const isIstio = ({ serviceMesh }: Values) =>
+export const isIstio = ({ serviceMesh }: Values) =>
   serviceMesh.enabled && serviceMesh.provider === 'istio';
 
 const istioMesh: Purpose = { name: 'Istio', holds: isIstio, needs: () => ['--mesh istio'] };

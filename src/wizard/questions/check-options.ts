@@ -1,7 +1,7 @@
 import { DeployError } from '../../base/errors.ts';
 import { byCause } from '../../checks/causes.ts';
 import { checksFor } from '../../checks/for-chart.ts';
-import type { Category, Finding } from '../../checks/types.ts';
+import type { Category, Finding, Status } from '../../checks/types.ts';
 import { endingWith } from '../../facts/reads.ts';
 import { checkDraft } from '../../plan/check-draft.ts';
 import { makeDraft } from '../../plan/draft.ts';
@@ -23,6 +23,7 @@ type FindFailures = (withOption: WizardState, signal: AbortSignal) => Promise<re
 export function checkOptions(
   { context, cluster, choices }: WizardState,
   categories: readonly Category[],
+  statuses: readonly Status[] = ['fail'],
 ): FindFailures {
   if (!cluster) return async () => [];
   // A request outlives the option that started it, because the next option needs the same response.
@@ -41,7 +42,7 @@ export function checkOptions(
         dryRun: false,
         checks,
       });
-      return byCause(findings).filter(({ status }) => status === 'fail');
+      return byCause(findings).filter(({ status }) => statuses.includes(status));
     } catch (error) {
       // The review reports problems of the values as a whole.
       if (error instanceof DeployError) return [];

@@ -2,6 +2,7 @@ import { isScalar, LineCounter, parseAllDocuments } from 'yaml';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
 import { xervFeatures } from '../base/xerv-features.ts';
+import { aliasesTooLarge, expandsTooFar } from './aliases.ts';
 import type { Pipeline } from './pipeline.ts';
 import { SecretMaterial } from './secret-material.ts';
 
@@ -49,6 +50,8 @@ export function parsePipeline(text: string, file: string): Pipeline {
       why: xervFeatures.severalPipelines.missing,
       next: 'Keep one, and install a release for each other pipeline.',
     });
+
+  if (expandsTooFar(text, documents)) throw refusal(aliasesTooLarge);
 
   const node = documents[0]?.get('name', true);
   const name = isScalar(node) ? String(node.value ?? '').trim() : '';

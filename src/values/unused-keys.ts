@@ -30,7 +30,7 @@ export function findUnusedKeys(
   name: string,
 ): { readonly paths: readonly Path[]; readonly notices: readonly Problem[] } {
   const unknownKeys = Object.keys(values).filter((key) => !Object.hasOwn(chartDefaults, key));
-  const aliased = unknownKeys.length > 0 ? findAliasedKeys(text) : [];
+  const aliased = unknownKeys.length > 0 && text.includes('&') ? findAliasedKeys(text) : [];
   // A template in extraObjects may read any value.
   const isRead = (key: string) =>
     text.includes(`.Values.${key}`) || text.includes(`.Values "${key}"`);
@@ -82,7 +82,8 @@ function isIdle(values: Tree, path: Path): boolean {
  * `xerv`.
  */
 function findAliasedKeys(text: string): readonly string[] {
-  return [...parseAllDocuments(text, { ...helmYaml, logLevel: 'silent' })].flatMap(({ contents }) =>
+  const options = { ...helmYaml, uniqueKeys: false, logLevel: 'silent' } as const;
+  return [...parseAllDocuments(text, options)].flatMap(({ contents }) =>
     [contents, isMap(contents) && contents.get('xerv')].flatMap(aliasedKeysOf),
   );
 }

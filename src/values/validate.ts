@@ -2,6 +2,7 @@ import * as z from 'zod/mini';
 import { serverNames, serverOf, servers } from '../base/backends.ts';
 import type { Problem } from '../base/errors.ts';
 import { suggest } from '../base/suggest.ts';
+import { counted } from '../base/text.ts';
 import { type Command, startedAs } from '../shell/command.ts';
 import { addressPaths, isBundled } from './bundled-server.ts';
 import { chartDefaults } from './chart-values.ts';
@@ -38,11 +39,27 @@ export const listOfValues = (program?: Command): string =>
  */
 export function validateValues(values: Tree, program?: Command): Problem[] {
   const given = withoutNulls(values);
+  let unknownKeys = 0;
+  const problems = findIssues(given).flatMap((issue) => {
+    if (issue.code !== 'unrecognized_keys') return describeIssue(issue, given, program);
+    const keys = issue.keys.slice(0, Math.max(0, maxUnknownKeys - unknownKeys));
+    unknownKeys += issue.keys.length;
+    return describeIssue({ ...issue, keys }, given, program);
+  });
   return [
-    ...findIssues(given).flatMap((issue) => describeIssue(issue, given, program)),
+    ...problems,
+    ...(unknownKeys > maxUnknownKeys ? [countUnlisted(unknownKeys - maxUnknownKeys)] : []),
     ...(given.enabled === false ? [switchedOff] : []),
   ];
 }
+
+/** The values of another chart have hundreds of unknown keys, and each suggestion takes time. */
+const maxUnknownKeys = 10;
+
+const countUnlisted = (count: number): Problem => ({
+  message: `The values have ${counted(count, 'more unknown key')}.`,
+  next: 'Check that they are meant for this chart.',
+});
 
 /**
  * The chart does not read `enabled`, so it would install XERV although the values switch it off.
@@ -87,7 +104,7 @@ export function removeRefusedNulls(given: Layers): { layers: Layers; warnings: P
     layers: layers.map((layer) => ({ ...layer, values: paths.reduce(deleteNode, layer.values) })),
     warnings: [
       ...blanks,
-      ...paths.flatMap((path) => {
+      ...paths.slice(0, maxUnknownKeys).flatMap((path) => {
         const meant = suggestPath(path.slice(0, -1), String(path.at(-1)));
         const message = `The chart has no default ${printPath(path)} for null to remove.`;
         return meant ? { message: `${message} Did you mean ${printPath(meant)}?` } : [];
@@ -122,10 +139,11 @@ export function validateLayers(layers: Layers, program?: Command, needsReuse = f
   const reuse = needsReuse ? ' --reuse-values' : '';
   const values = userValues(layers);
   const problems = validateValues(values, program);
-  const unknownPaths = problems.length > 0 ? findUnknownPaths(values) : [];
+  const unknownPaths = problems.length > 0 ? findUnknownPaths(values).slice(0, maxUnknownKeys) : [];
   return problems.map((problem) => {
+    if (problem.where === undefined) return problem;
     const unknown = unknownPaths.find((path) => printUnknownPath(path) === problem.where);
-    const path = unknown ?? parsePath(problem.where ?? '');
+    const path = unknown ?? parsePath(problem.where);
     const origin = path && originOf(layers, path);
     if (!origin) return problem;
     // For --set, name only the flag: its expression may contain a password under any key.

@@ -43,7 +43,7 @@ export const helmYaml: DocumentOptions & SchemaOptions = {
   customTags: (tags) => [...tags, ambiguousText].flatMap(fitToHelm),
 };
 
-/** The limit for aliases. Only nested aliases exceed it, as in a "billion laughs" attack. */
+/** The limit for the aliases of one anchor. The parser takes quadratic time for them, however small they are. */
 export const maxAliasCount = 10_000;
 
 /** Parses machine-written YAML, such as manifests, leniently. By default, aliases have no limit. */

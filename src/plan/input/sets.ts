@@ -57,10 +57,10 @@ export function withCorrectedSets(
 ): readonly Problem[] {
   const lastProblem = problems.at(-1);
   // A corrected command does not help if an environment variable holds the expression.
-  if (!lastProblem || setKinds.some((kind) => invocation.fromEnvironment.has(kind)))
-    return problems;
+  const isInVariable = setKinds.some((kind) => invocation.fromEnvironment.has(kind));
+  if (!lastProblem || !chosen.sets?.length || isInVariable) return problems;
   const below = userValues(layers.filter(({ origin }) => origin.kind !== 'set'));
-  const sets = correctSets(below, chosen.sets ?? []);
+  const sets = correctSets(below, chosen.sets);
   if (!sets) {
     const { where = '' } = lastProblem;
     const lacksList = editedLists(layers).some(

@@ -13,7 +13,7 @@ export function findLine(text: string, values: Tree, path: Path): number | undef
   const written = existingStart(values, path);
   const lineCounter = new LineCounter();
   try {
-    const options = { ...helmYaml, lineCounter, logLevel: 'silent' } as const;
+    const options = { ...helmYaml, lineCounter, uniqueKeys: false, logLevel: 'silent' } as const;
     for (const document of parseAllDocuments(text, options).toReversed()) {
       const tree: unknown = document.toJS({ maxAliasCount });
       // The values of a parent chart hold this chart's under its name.

@@ -1,6 +1,7 @@
 import type { Problem } from '../../base/errors.ts';
 import { counted } from '../../base/text.ts';
 import { type Command, cmd, mapCalls } from '../../shell/command.ts';
+import { aliasesTooLarge, expandsTooFar } from '../aliases.ts';
 import { chartDefaults } from '../chart-values.ts';
 import { mergeTrees } from '../merge.ts';
 import {
@@ -11,9 +12,10 @@ import {
 } from '../other-file.ts';
 import { findReferences } from '../references.ts';
 import { describeTemplate, findPlaceholders, withoutPlaceholders } from '../template-file.ts';
-import { getNode, isTree, type Path, setNode, type Tree } from '../tree.ts';
+import { getNode, hasNode, isTree, type Path, setNode, type Tree } from '../tree.ts';
 import { findUnusedKeys } from '../unused-keys.ts';
 import { ValuesDocument } from './document.ts';
+import { findMergeConflict } from './merge-conflict.ts';
 import { type ParsedDocument, parseDocument } from './parse-document.ts';
 
 /** The heading in the default output of `helm get values`, with any warnings or pasted command above it. */
@@ -59,6 +61,9 @@ export function parseValuesFile(
   // Remove Markdown fences from pasted text, but keep the line numbers.
   const unfenced = /^```/.test(text) ? text.replace(/^```.*$/gm, '') : text;
   const content = unfenced.replace(helmHeading, (heading) => heading.replace(/[^\r\n]/g, ''));
+  const unreadable = findUnreadable(content, name);
+  if (unreadable) return { ok: false, problems: [unreadable] };
+
   const refuse = (otherFile: OtherFile, problems: readonly Problem[] = []): ParsedDocument => ({
     ok: false,
     problems: [describeOtherFile(name, otherFile, through), ...firstErrors(problems, name)],
@@ -77,7 +82,7 @@ export function parseValuesFile(
 
   const { document, warnings } = parsed;
   const values = document.toTree();
-  if (isTree(values.sops) && 'mac' in values.sops)
+  if (hasNode(values, ['sops', 'mac']))
     return refuse({ what: 'is encrypted with sops.', print: cmd`sops -d ${file}` });
   const hasChartSection = bundled && isTree(values[chartKey]);
   if (hasChartSection && !isForParent(values))
@@ -118,6 +123,11 @@ export function parseValuesFile(
     });
   return { ok: true, document: used, warnings: notices };
 }
+
+/** These problems concern all documents together, and come first, because the next steps expand the aliases. */
+const findUnreadable = (content: string, name: string): Problem | undefined =>
+  findMergeConflict(content, name) ??
+  (expandsTooFar(content) ? { ...aliasesTooLarge, where: name } : undefined);
 
 /** A file that is not YAML can have several errors in each line, and they would push the first off the screen. */
 const maxErrors = 10;

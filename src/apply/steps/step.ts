@@ -12,6 +12,7 @@ import type { AnnouncedWaits } from '../../release/rollout/pauses.ts';
 import type { RolloutState } from '../../release/rollout/rollout-state.ts';
 import type {
   InstallChange,
+  LostRace,
   ReleaseWriter,
   RestartChange,
   RollbackChange,
@@ -35,7 +36,8 @@ export interface Progress {
   readonly earlierPods?: readonly Pod[];
   /** The steps after the one that runs. */
   laterSteps?: readonly Step[];
-  wroteValuesFile: boolean;
+  /** The texts of the values file before and after this change wrote it. */
+  wroteValuesFile?: Omit<LostRace, 'winner'> | undefined;
   createdNamespace: boolean;
   /** The names of the Secrets that this change has created. */
   createdSecrets: readonly string[];
@@ -95,7 +97,6 @@ export interface Progress {
 }
 
 export const newProgress = (): Progress => ({
-  wroteValuesFile: false,
   createdNamespace: false,
   createdSecrets: [],
   reservedSecrets: new Set(),

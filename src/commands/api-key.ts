@@ -11,7 +11,7 @@ import { type ApiKeySource, apiKeySourceOf } from '../cluster/objects/xerv-workl
 import type { InputDigests } from '../cluster/types.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import { toJson } from '../plain/json.ts';
-import { openSession, type Session } from '../plan/session.ts';
+import type { Session } from '../plan/session.ts';
 import { notFoundError, readError } from '../release/pods/read-errors.ts';
 import { adviceFor } from '../release/record/advice-under-tool.ts';
 import { type LocatedRelease, locateRelease } from '../release/record/context-namespace.ts';
@@ -19,6 +19,7 @@ import { isInstalled } from '../release/record/release-state.ts';
 import { readSnapshot } from '../release/rollout/read-snapshot.ts';
 import { compareInputs } from '../release/start-inputs/compare.ts';
 import { apiKeySecretName, trimApiKey } from '../values/api-key.ts';
+import { withSession } from './with-session.ts';
 
 interface Reader extends Pick<Session, 'api' | 'access' | 'target'> {
   /** The objects in helm's record, or else the live workloads. */
@@ -30,8 +31,7 @@ interface Reader extends Pick<Session, 'api' | 'access' | 'target'> {
 /** `api-key`: prints the key, and nothing else on standard output. */
 export async function apiKey(context: CommandContext): Promise<ExitCode> {
   const { signal } = context;
-  const session = await openSession(context, context.invocation.problems);
-  try {
+  return withSession(context, context.invocation.problems, async (session) => {
     const reader = await findRelease(context, session);
     const { source, pods } = await findSource(reader, signal);
     const [key, warnings] = await Promise.all([
@@ -42,9 +42,7 @@ export async function apiKey(context: CommandContext): Promise<ExitCode> {
     for (const text of warnings) context.showOnStderr(`Warning: ${text}\n`);
     context.print(wantsJson(context) ? toJson({ apiKey: key }) : `${key}\n`);
     return exitCodes.done;
-  } finally {
-    await session.close();
-  }
+  });
 }
 
 async function findRelease(

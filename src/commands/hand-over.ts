@@ -3,23 +3,21 @@ import { reportOutages } from '../apply/report-outages.ts';
 import type { ExitCode } from '../base/exit-codes.ts';
 import type { CommandContext } from '../command-context.ts';
 import { planHandOver } from '../plan/hand-over/hand-over.ts';
-import { openSession, type Session } from '../plan/session.ts';
+import type { Session } from '../plan/session.ts';
 import { refuseGuess } from '../plan/target/refuse-guess.ts';
 import { concludeDone } from '../release/outcome.ts';
 import { askToChange, declined, misnamedConsent } from '../review/consent.ts';
 import { showHandOver } from '../review/hand-over.ts';
 import { createReporter, reportAll } from '../review/report.ts';
+import { withSession } from './with-session.ts';
 
 /** `hand-over`: makes helm let go of a release that Flux or Argo CD has applied. */
 export async function handOver(context: CommandContext): Promise<ExitCode> {
   const problems = [...context.invocation.problems, ...misnamedConsent(context)];
-  const session = await openSession(context, problems);
-  try {
+  return withSession(context, problems, async (session) => {
     await refuseGuess(context, session);
-    return await reviewAndApply(context, session);
-  } finally {
-    await session.close();
-  }
+    return reviewAndApply(context, session);
+  });
 }
 
 async function reviewAndApply(context: CommandContext, session: Session): Promise<ExitCode> {

@@ -25,7 +25,6 @@ import {
 import { wholeFolderDigest } from '../plan/plan-file/fingerprint.ts';
 import type { PlanBinding, PlanFile } from '../plan/plan-file/schema.ts';
 import { readPlanFile } from '../plan/plan-file/store.ts';
-import { openSession } from '../plan/session.ts';
 import type { Chart } from '../release/types.ts';
 import { confirmAndApply, withoutSecondReminder } from '../review/confirm-and-apply.ts';
 import { misnamedConsent } from '../review/consent.ts';
@@ -34,6 +33,7 @@ import type { Tree } from '../values/tree.ts';
 import { plannedPipeline } from './plan-pipeline.ts';
 import { plannedSecrets, reuseLeftSecrets } from './plan-secrets.ts';
 import { bindPlan } from './save-plan.ts';
+import { withSession } from './with-session.ts';
 
 /**
  * `install --plan FILE`: applies exactly what was planned, or refuses and names what has changed since.
@@ -54,8 +54,7 @@ export async function installSavedPlan(context: CommandContext, path: string): P
   // They are read after the connection, and may come from a program that asks for a passphrase.
   const { live } = context;
   const withoutLine = { ...planContext, ...(live && { live: { ...live, begin: () => {} } }) };
-  const session = await openSession(withoutLine, misnamedConsent(planContext));
-  try {
+  return withSession(withoutLine, misnamedConsent(planContext), async (session) => {
     refuseStalePlan(otherTarget(saved, session.target));
     const chart = chartOfPlan(planContext, saved);
     const input = await inputOfPlan(planContext, saved, path);
@@ -94,10 +93,8 @@ export async function installSavedPlan(context: CommandContext, path: string): P
     ]);
 
     warnOfIgnoredKeep(context, findings);
-    return await confirmAndApply(planContext, withoutSecondReminder(plan));
-  } finally {
-    await session.close();
-  }
+    return confirmAndApply(planContext, withoutSecondReminder(plan));
+  });
 }
 
 /** Keeps an older plan valid, whose digest covers every file in the chart's folder. */

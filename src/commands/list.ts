@@ -6,17 +6,16 @@ import type { ListedRelease } from '../cluster/helm/list-releases.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
 import { toJson } from '../plain/json.ts';
 import { formatTable } from '../plain/table.ts';
-import { openSession } from '../plan/session.ts';
 import { findReleases } from '../plan/target/find-releases.ts';
 import type { Target } from '../release/target.ts';
 import { describeVolumes, type KeptData } from '../release/volumes/kept-data.ts';
 import { imageVersion } from '../values/image-name.ts';
+import { withSession } from './with-session.ts';
 
 /** `list`: the XERV releases that the user may see, and the data that uninstalled ones have left. */
 export async function list(context: CommandContext): Promise<ExitCode> {
   const { flags, print, showOnStderr } = context;
-  const session = await openSession(context, context.invocation.problems);
-  try {
+  return withSession(context, context.invocation.problems, async (session) => {
     const { target } = session;
     const namespace = flags.isOn('all-namespaces') ? undefined : flags.text('namespace');
     const { notices, ...found } = await findReleases(session, namespace, context.signal);
@@ -41,9 +40,7 @@ export async function list(context: CommandContext): Promise<ExitCode> {
     for (const kept of keptData) showOnStderr(describeKept(kept, target));
     for (const notice of notices) showOnStderr(`${notice}\n`);
     return exitCodes.done;
-  } finally {
-    await session.close();
-  }
+  });
 }
 
 function describeKept(kept: KeptData, target: Target): string {

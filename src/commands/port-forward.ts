@@ -3,17 +3,16 @@ import { type ExitCode, exitCodes } from '../base/exit-codes.ts';
 import { createStreamKubectl } from '../cluster/process/stream-kubectl.ts';
 import type { CommandContext } from '../command-context.ts';
 import { describeTarget } from '../plain/event-lines.ts';
-import { openSession } from '../plan/session.ts';
 import { findPods } from '../release/pods/find-pods.ts';
 import { cannotListen, forwardApi, type OpenPort } from '../release/pods/forward-api.ts';
+import { withSession } from './with-session.ts';
 
 /** `port-forward [PORT]`: the API on a local port, until Ctrl+C. */
 export async function portForward(context: CommandContext): Promise<ExitCode> {
   const { invocation, palette, show, signal } = context;
   const [port] = invocation.operands;
-  const session = await openSession(context, [...invocation.problems, ...checkPort(port)]);
-  const notify = (notice: string) => context.showOnStderr(`${notice}\n`);
-  try {
+  return withSession(context, [...invocation.problems, ...checkPort(port)], async (session) => {
+    const notify = (notice: string) => context.showOnStderr(`${notice}\n`);
     const release = await findPods(session, notify, signal, { withoutExtraObjects: true });
     const kubectl = createStreamKubectl(context, session.access, (line) => {
       if (!cannotListen.test(line)) notify(line);
@@ -38,9 +37,7 @@ export async function portForward(context: CommandContext): Promise<ExitCode> {
       signal,
     );
     return exitCodes.done;
-  } finally {
-    await session.close();
-  }
+  });
 }
 
 function checkPort(port: string | undefined): Problem[] {

@@ -8,24 +8,21 @@ import { findingProblems, shownFindings } from '../plan/findings/finding-problem
 import { readSkips } from '../plan/input/skips.ts';
 import type { Plan } from '../plan/plan.ts';
 import { makeRestartPlan } from '../plan/restart/restart.ts';
-import { openSession } from '../plan/session.ts';
 import { refuseGuess } from '../plan/target/refuse-guess.ts';
 import { confirmAndApply } from '../review/confirm-and-apply.ts';
 import { misnamedConsent } from '../review/consent.ts';
+import { withSession } from './with-session.ts';
 
 /** `restart`: replaces the pods, so that they read their Secrets again. */
 export async function restart(context: CommandContext): Promise<ExitCode> {
   const problems: Problem[] = [...context.invocation.problems, ...misnamedConsent(context)];
   const skips = readSkips(context, problems);
-  const session = await openSession(context, problems);
-  try {
+  return withSession(context, problems, async (session) => {
     await refuseGuess(context, session);
     const plan = await makeRestartPlan(context, session, skips);
     throwIfProblems(exitCodes.notReady, refusalsOf(context, plan));
-    return await confirmAndApply(context, plan);
-  } finally {
-    await session.close();
-  }
+    return confirmAndApply(context, plan);
+  });
 }
 
 /** Ends the failures with the command that skips them all, also those that another one explains. */

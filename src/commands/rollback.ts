@@ -6,13 +6,13 @@ import { readSkips } from '../plan/input/skips.ts';
 import { makeRollbackPlan } from '../plan/rollback/rollback.ts';
 import { readSettled } from '../plan/rollback/rollback-draft.ts';
 import { findUntouchedRevision } from '../plan/rollback/untouched.ts';
-import { openSession } from '../plan/session.ts';
 import type { LiveState } from '../plan/target/live-state.ts';
 import { refuseGuess } from '../plan/target/refuse-guess.ts';
 import { confirmAndApply } from '../review/confirm-and-apply.ts';
 import { misnamedConsent } from '../review/consent.ts';
 import { planWithPrompts } from '../review/plan-with-prompts.ts';
 import { createReporter, reportAll } from '../review/report.ts';
+import { withSession } from './with-session.ts';
 
 /** `rollback [REVISION]`: returns to an earlier revision, by default to the previous one that ran. */
 export async function rollback(context: CommandContext): Promise<ExitCode> {
@@ -22,8 +22,7 @@ export async function rollback(context: CommandContext): Promise<ExitCode> {
   const skips = readSkips(context, problems);
   const description = readDescription(context.flags);
 
-  const session = await openSession(context, problems);
-  try {
+  return withSession(context, problems, async (session) => {
     await refuseGuess(context, session);
     const onWait = (message: string) => context.showOnStderr(`${message}\n`);
     let liveState: LiveState | undefined = await readSettled(session, context.signal, onWait);
@@ -31,7 +30,7 @@ export async function rollback(context: CommandContext): Promise<ExitCode> {
     if (nothingToDo) {
       const reporter = createReporter(context);
       reporter.event({ type: 'target', target: session.target, action: 'rollback' });
-      return await reportAll(context, reporter, nothingToDo);
+      return reportAll(context, reporter, nothingToDo);
     }
 
     const plan = await planWithPrompts(context, (manualChanges) => {
@@ -40,10 +39,8 @@ export async function rollback(context: CommandContext): Promise<ExitCode> {
       liveState = undefined;
       return makeRollbackPlan(context, session, request);
     });
-    return await confirmAndApply(context, plan);
-  } finally {
-    await session.close();
-  }
+    return confirmAndApply(context, plan);
+  });
 }
 
 function readRevision(text: string | undefined, problems: Problem[]): number | undefined {

@@ -1,8 +1,9 @@
 import { managedByUs } from '../base/labels.ts';
 import { isSameText } from '../base/line-ends.ts';
 import { labelQuery, paths } from '../cluster/api/paths.ts';
+import { readSecret, secretText } from '../cluster/api/read-secret.ts';
 import { isBusy, retry } from '../cluster/api/retry.ts';
-import { anyObject, secret } from '../cluster/objects/objects.ts';
+import { anyObject } from '../cluster/objects/objects.ts';
 import type { ApiResult, ObjectMetadata, ReadApi } from '../cluster/types.ts';
 import { fileAnnotations } from '../release/pipelines/own.ts';
 import type { ReleaseName } from '../release/target.ts';
@@ -65,9 +66,9 @@ export async function hasSameContent(
   { key, material }: PendingSecret,
   signal: AbortSignal | undefined,
 ): Promise<boolean> {
-  const found = await api.get(`${paths.secrets(namespace)}/${name}`, secret, signal);
+  const found = await readSecret(api, namespace, name, signal);
   if (!found.ok || !isOurs(found.value.metadata, release)) return false;
-  const stored = Buffer.from(found.value.data[key] ?? '', 'base64').toString();
+  const stored = secretText(found.value.data[key]);
   return isSameText(stored, material.reveal());
 }
 

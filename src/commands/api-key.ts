@@ -4,9 +4,9 @@ import { questionFlag } from '../base/question-id.ts';
 import { throwIfProblems } from '../base/refuse.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import { optional } from '../cluster/api/api-result.ts';
-import { paths } from '../cluster/api/paths.ts';
+import { readSecret, secretText } from '../cluster/api/read-secret.ts';
 import { type ManifestObject, workloadsOf } from '../cluster/objects/manifest.ts';
-import { type Pod, secret } from '../cluster/objects/objects.ts';
+import type { Pod } from '../cluster/objects/objects.ts';
 import { type ApiKeySource, apiKeySourceOf } from '../cluster/objects/xerv-workloads.ts';
 import type { InputDigests } from '../cluster/types.ts';
 import { type CommandContext, wantsJson } from '../command-context.ts';
@@ -89,10 +89,9 @@ async function findSource(reader: Reader, signal: AbortSignal) {
 
 async function readKey(reader: Reader, { name, key }: ApiKeySource, signal: AbortSignal) {
   const { api, target } = reader;
-  const path = `${paths.secrets(target.namespace)}/${name}`;
-  const read = await optional(api.get(path, secret, signal));
+  const read = await optional(readSecret(api, target.namespace, name, signal));
   if (!read.ok) throw readError(reader, `read Secret ${name}`, read.failure);
-  const text = trimApiKey(Buffer.from(read.value?.data[key] ?? '', 'base64').toString());
+  const text = trimApiKey(secretText(read.value?.data[key]));
   if (text !== '') return text;
   const isGenerated =
     !read.value && !reader.found.state.unrecorded && name === apiKeySecretName(target.release);

@@ -1,5 +1,4 @@
-import { paths } from '../../cluster/api/paths.ts';
-import { secret } from '../../cluster/objects/objects.ts';
+import { readSecret, secretText } from '../../cluster/api/read-secret.ts';
 import { isInRelease } from '../../facts/own-objects.ts';
 import { unwrapOptional } from '../../facts/reads.ts';
 import { commandOf } from '../../shell/command.ts';
@@ -28,13 +27,13 @@ export const apiKeySecretCheck: Check = {
       return skip(`The release creates Secret ${name}. Its key was not checked.`);
 
     const found = await cluster.ask(`Secret ${name}`, async (api) =>
-      unwrapOptional(await api.get(`${paths.secrets(target.namespace)}/${name}`, secret)),
+      unwrapOptional(await readSecret(api, target.namespace, name)),
     );
     const stored = found?.data[key];
     // XV-202 reports that.
     if (stored === undefined) return skip(`There is no ${name}/${key} to check.`);
 
-    const fault = findApiKeyFault(Buffer.from(stored, 'base64').toString());
+    const fault = findApiKeyFault(secretText(stored));
     if (!fault) return pass(`Secret ${name} has one.`);
     return fail(`The API key in Secret ${name} ${fault}, so the pods would not start.`, {
       evidence: [`Secret ${name}, key ${key}`],

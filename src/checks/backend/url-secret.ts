@@ -3,7 +3,8 @@ import type { Problem } from '../../base/errors.ts';
 import type { QuestionId } from '../../base/question-id.ts';
 import { typedCommand } from '../../cli/own-command.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
-import { secret, service } from '../../cluster/objects/objects.ts';
+import { readSecret, secretText } from '../../cluster/api/read-secret.ts';
+import { service } from '../../cluster/objects/objects.ts';
 import { createFromPipe, secretCommand } from '../../cluster/secret-command.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { toKnownService } from '../../facts/reads/known-services.ts';
@@ -25,10 +26,10 @@ export async function adviseUrlSecret(
   server: ServerName,
   { name: source, key }: { readonly name: string; readonly key: string },
 ): Promise<Partial<Problem>> {
-  const found = await api.get(`${paths.secrets(target.namespace)}/${source}`, secret);
+  const found = await readSecret(api, target.namespace, source);
   if (!found.ok) return {};
   const { metadata, data } = found.value;
-  const read = (name: string) => Buffer.from(data[name] ?? '', 'base64').toString();
+  const read = (name: string) => secretText(data[name]);
   const holder = Object.keys(data).find((name) => urlProblem(server, read(name)) === undefined);
   const using = (secretName: string) =>
     typedCommand(target, { [`${server}-secret` satisfies QuestionId]: [secretName] });

@@ -1,8 +1,7 @@
 import { type ServerName, serverOf, servers, urlKey } from '../../base/backends.ts';
 import { findLogins } from '../../base/url-credentials.ts';
-import { paths } from '../../cluster/api/paths.ts';
+import { readSecret, secretText } from '../../cluster/api/read-secret.ts';
 import { backendOf } from '../../cluster/objects/manifest.ts';
-import { secret } from '../../cluster/objects/objects.ts';
 import type { ReadApi, Release } from '../../cluster/types.ts';
 import { isBundled } from '../../values/bundled-server.ts';
 import { connectionPaths } from '../../values/secrets.ts';
@@ -64,11 +63,7 @@ async function readLogin(
 ): Promise<string | undefined> {
   const loginOf = (text: string) => [...new Set(findLogins(text))].join('\n');
   if (!name) return loginOf(url);
-  const read = await api.get(
-    `${paths.secrets(namespace)}/${encodeURIComponent(name)}`,
-    secret,
-    signal,
-  );
+  const read = await readSecret(api, namespace, name, signal);
   const encoded = read.ok ? read.value.data[key] : undefined;
-  return encoded === undefined ? undefined : loginOf(Buffer.from(encoded, 'base64').toString());
+  return encoded === undefined ? undefined : loginOf(secretText(encoded));
 }

@@ -1,7 +1,6 @@
 import { type ServerName, serverOf, servers } from '../../base/backends.ts';
 import { describeMissing, hasFeature, unknownVersion } from '../../base/xerv-features.ts';
-import { paths } from '../../cluster/api/paths.ts';
-import { secret } from '../../cluster/objects/objects.ts';
+import { readSecret, secretText } from '../../cluster/api/read-secret.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { connectionQuestions } from '../../questions/connection.ts';
 import type { Settings } from '../../questions/describe.ts';
@@ -45,12 +44,8 @@ async function readUrl(name: string, key: string, source: QueueSource): Promise<
   const { api, namespace, planned = [], signal } = source;
   const pending = planned.find((plannedSecret) => plannedSecret.name === name)?.pending;
   if (pending) return pending.material.reveal();
-  const found = await api.get(
-    `${paths.secrets(namespace)}/${encodeURIComponent(name)}`,
-    secret,
-    signal,
-  );
-  return found.ok ? Buffer.from(found.value.data[key] ?? '', 'base64').toString() : '';
+  const found = await readSecret(api, namespace, name, signal);
+  return found.ok ? secretText(found.value.data[key]) : '';
 }
 
 /** Names the server instead of the backend, and omits the connection settings. */

@@ -5,8 +5,7 @@ import { DeployError, type Problem } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
 import type { QuestionId } from '../../base/question-id.ts';
 import { ownCommand, suggestedCommand } from '../../cli/own-command.ts';
-import { paths } from '../../cluster/api/paths.ts';
-import { secret } from '../../cluster/objects/objects.ts';
+import { readSecret } from '../../cluster/api/read-secret.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { apiKeySecretIn } from '../../values/api-key.ts';
@@ -33,7 +32,7 @@ export async function planGeneratedSecrets(
   if (newApiKey) refuseWithoutGeneratedKey(target, values);
   const planned = generatedSecrets(values, target.release).map(async (generated) => {
     const { name } = generated;
-    const found = await api.get(`${paths.secrets(target.namespace)}/${name}`, secret, signal);
+    const found = await readSecret(api, target.namespace, name, signal);
     if (!found.ok && found.failure.kind === 'not-found') return [generate(generated)];
     // XV-202 reports a Secret that cannot be read.
     if (!newApiKey || generated.backend !== 'api-key') return [];

@@ -1,6 +1,5 @@
 import { type ServerName, serverOf, urlKey } from '../../base/backends.ts';
-import { paths } from '../../cluster/api/paths.ts';
-import { secret } from '../../cluster/objects/objects.ts';
+import { readSecret, secretText } from '../../cluster/api/read-secret.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { ReleaseName } from '../../release/target.ts';
 import { isBundled } from '../../values/bundled-server.ts';
@@ -63,15 +62,13 @@ export async function giveKedaAccess(
   if (typeof urlSecret !== 'string' || urlSecret === '' || isSetByUser) return drafted;
 
   const dataOf = async (name: string) => {
-    const found = await api.get(`${paths.secrets(target.namespace)}/${name}`, secret, signal);
+    const found = await readSecret(api, target.namespace, name, signal);
     return found.ok ? found.value.data : {};
   };
   const planned = drafted.secrets.find(({ name, exists }) => name === urlSecret && !exists);
   const key = String(read('dispatch', server, 'existingSecretKey') || urlKey);
   const urlSecretData = planned ? {} : await dataOf(urlSecret);
-  const url =
-    planned?.pending.material.reveal() ??
-    Buffer.from(urlSecretData[key] ?? '', 'base64').toString();
+  const url = planned?.pending.material.reveal() ?? secretText(urlSecretData[key]);
   // XV-202 reports a missing or unreadable Secret.
   if (url === '') return drafted;
 

@@ -1,11 +1,12 @@
 import * as z from 'zod/mini';
 import { isIstioController } from '../../checks/shared/strict-mtls.ts';
 import { paths } from '../../cluster/api/paths.ts';
+import { readSecret } from '../../cluster/api/read-secret.ts';
 import { idOf, namespaceOf, type ObjectId } from '../../cluster/objects/identity.ts';
 import { findClass, ingressClassOf } from '../../cluster/objects/ingress-class.ts';
 import { isServedByAlb } from '../../cluster/objects/ingress-tls.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import { event, type Metadata, node, secret, service } from '../../cluster/objects/objects.ts';
+import { event, type Metadata, node, service } from '../../cluster/objects/objects.ts';
 import { listOf, objectMetadata, text } from '../../cluster/objects/parts.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import {
@@ -174,11 +175,7 @@ async function judgeCertificate(
 }
 
 async function readCertificate({ api, namespace, signal }: Reader, name: string): Promise<Address> {
-  const read = await api.get(
-    `${paths.secrets(namespace)}/${encodeURIComponent(name)}`,
-    secret,
-    signal,
-  );
+  const read = await readSecret(api, namespace, name, signal);
   if (!read.ok) return unread(`Secret ${name} with the certificate`, read.failure);
   const { data } = read.value;
   return data['tls.crt'] && data['tls.key']

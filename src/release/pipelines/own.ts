@@ -6,9 +6,9 @@ import { Readable } from 'node:stream';
 import { ownAnnotations } from '../../base/labels.ts';
 import { isSameText } from '../../base/line-ends.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
-import { paths } from '../../cluster/api/paths.ts';
+import { readSecret, secretText } from '../../cluster/api/read-secret.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
-import { type Pod, secret } from '../../cluster/objects/objects.ts';
+import type { Pod } from '../../cluster/objects/objects.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import { readTextFile } from '../../files/read-text.ts';
 import { portablePath } from '../../files/stored-path.ts';
@@ -61,11 +61,11 @@ export async function readOwnPipeline(
   });
   const given = planned.find(({ name }) => name === source.secret);
   if (given) return describe(given.pending.material.reveal());
-  const read = await api.get(`${paths.secrets(namespace)}/${source.secret}`, secret, signal);
+  const read = await readSecret(api, namespace, source.secret, signal);
   if (!read.ok) return describe(undefined);
   const encoded = read.value.data[source.key];
   return describe(
-    encoded && Buffer.from(encoded, 'base64').toString(),
+    encoded && secretText(encoded),
     read.value.metadata.annotations[ownAnnotations.pipelineFile],
   );
 }

@@ -131,18 +131,11 @@ export interface ReadApi {
    * @returns the failure, if lines are missing
    */
   lines(path: string, signal: AbortSignal): AsyncGenerator<string, ApiFailure | undefined>;
-  /** Asks for the user's permissions. */
-  review<T>(
-    kind: ReviewKind,
-    spec: object,
-    schema: z.ZodMiniType<T>,
-    signal?: AbortSignal,
-  ): Promise<ApiResult<T>>;
+  /** Asks whether the user may do what these attributes of an access review describe. */
+  isAllowed(resourceAttributes: object, signal?: AbortSignal): Promise<ApiResult<boolean>>;
   /** Runs admission, validation and strict field checks, but stores nothing. */
   dryRun(request: DryRunRequest, signal?: AbortSignal): Promise<DryRunAnswer>;
 }
-
-type ReviewKind = 'SelfSubjectAccessReview' | 'SelfSubjectRulesReview';
 
 /** The full API, including writes. */
 export interface Api extends ReadApi {

@@ -166,7 +166,7 @@ export function endingWith(signal: AbortSignal, api: ReadApi): ReadApi {
     listMetadata: (path) => api.listMetadata(path, signal),
     text: (path) => api.text(path, signal),
     lines: (path) => api.lines(path, signal),
-    review: (kind, spec, schema) => api.review(kind, spec, schema, signal),
+    isAllowed: (attributes) => api.isAllowed(attributes, signal),
     dryRun: (request) => api.dryRun(request, signal),
   };
 }

@@ -34,13 +34,12 @@ export async function locateObjects<T extends ObjectReference>(
   api: ReadApi,
   releaseNamespace: string,
   objects: readonly T[],
-  signal?: AbortSignal,
 ): Promise<{ readonly located: LocatedObject<T>[]; readonly failed: ApiResult<never>[] }> {
   const lookups = shareReads(api);
   const all = await Promise.all(
     objects.map(async (object) => ({
       object,
-      ...(await findAddress(lookups, releaseNamespace, object, signal)),
+      ...(await findAddress(lookups, releaseNamespace, object)),
     })),
   );
   return {

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import * as z from 'zod/mini';
 import { helmJson } from '../../values/yaml.ts';
-import { objectMetadata } from '../objects/parts.ts';
+import { objectMetadata, selfSubjectAccessReview } from '../objects/objects.ts';
 import type { Api, ApiResult, DryRunRequest, Page, PageOptions } from '../types.ts';
 import { parseAnswer, parseValue } from './api-answer.ts';
 import { reviews } from './permissions.ts';
@@ -122,10 +122,11 @@ export function createApi(
         anyJson,
       ),
 
-    review: (kind, spec, schema, signal) => {
-      const review = { apiVersion: 'authorization.k8s.io/v1', kind, spec };
-      const path = `${reviews}/${kind.toLowerCase()}s`;
-      return sendJson({ method: 'POST', path, body: JSON.stringify(review), signal }, schema);
+    isAllowed: async (resourceAttributes, signal) => {
+      const body = JSON.stringify({ ...accessReview, spec: { resourceAttributes } });
+      const path = `${reviews}/selfsubjectaccessreviews`;
+      const read = await sendJson({ method: 'POST', path, body, signal }, selfSubjectAccessReview);
+      return read.ok ? { ok: true, value: read.value.status.allowed } : read;
     },
     dryRun: async ({ method, path, object, fieldManager, force }, signal) => {
       const query = new URLSearchParams({ dryRun: 'All', fieldManager, fieldValidation: 'Strict' });
@@ -181,6 +182,7 @@ async function readAllPages<T>(
   }
 }
 
+const accessReview = { apiVersion: 'authorization.k8s.io/v1', kind: 'SelfSubjectAccessReview' };
 const deleteOptions = { apiVersion: 'v1', kind: 'DeleteOptions' };
 
 function dryRunRequest(

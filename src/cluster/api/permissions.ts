@@ -1,4 +1,3 @@
-import { selfSubjectAccessReview } from '../objects/objects.ts';
 import type { ApiResult, ReadApi } from '../types.ts';
 
 export interface Permission {
@@ -33,15 +32,7 @@ export async function checkPermissions(
   signal?: AbortSignal,
 ): Promise<ApiResult<boolean>[]> {
   return Promise.all(
-    permissions.map(async (permission) => {
-      const review = await api.review(
-        'SelfSubjectAccessReview',
-        { resourceAttributes: resourceAttributes(permission) },
-        selfSubjectAccessReview,
-        signal,
-      );
-      return review.ok ? { ok: true, value: review.value.status.allowed } : review;
-    }),
+    permissions.map((permission) => api.isAllowed(resourceAttributes(permission), signal)),
   );
 }
 

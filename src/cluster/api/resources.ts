@@ -61,18 +61,8 @@ export interface KindReference {
 
 /**
  * Finds the API resource of each kind.
- * @returns resources by {@link kindKey}, without kinds that are not served or could not be looked
- *   up
+ * @returns resources by {@link kindKey}, without kinds that are not served, and the requests that failed
  */
-export async function findResources(
-  api: ReadApi,
-  kinds: readonly KindReference[],
-  signal?: AbortSignal,
-): Promise<Map<string, Resource>> {
-  return (await discoverResources(api, kinds, signal)).found;
-}
-
-/** Like {@link findResources}, with the requests that failed. */
 export async function discoverResources(
   api: ReadApi,
   kinds: readonly KindReference[],

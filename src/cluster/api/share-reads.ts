@@ -38,12 +38,8 @@ export function shareReads(api: ReadApi): ReadApi {
       return items.ok ? { ok: true, value: { ...answer.value, items: items.value } } : items;
     },
 
-    review: async (kind, spec, schema, signal) => {
-      const key = `${kind} ${JSON.stringify(spec)}`;
-      const answer = await once(key, () => api.review(kind, spec, z.unknown(), signal));
-      return answer.ok ? parseValue(answer.value, schema, `the answer to a ${kind}`) : answer;
-    },
-
+    isAllowed: (attributes, signal) =>
+      once(`review ${JSON.stringify(attributes)}`, () => api.isAllowed(attributes, signal)),
     listMetadata: (path, signal) => once(`metadata ${path}`, () => api.listMetadata(path, signal)),
   };
 }

@@ -1,10 +1,10 @@
 import { isInRange, oldestHelm } from '../../base/versions.ts';
-import { redact } from '../../values/redact.ts';
 import { childEnvironment, type Environment } from '../process/child-environment.ts';
 import type {
   ChartSource,
   ClusterAccess,
   Exec,
+  ExecResult,
   Helm,
   HelmCallOptions,
   HelmFailure,
@@ -54,7 +54,6 @@ interface Command extends HelmContext {
   readonly limit: number;
   readonly input?: string;
   readonly killAfterMilliseconds?: number;
-  readonly onStderrLine?: (line: string) => void;
 }
 
 /**
@@ -153,7 +152,6 @@ async function run(
   command: Command,
   options: HelmCallOptions = {},
 ): Promise<HelmResult<string>> {
-  const { onStderrLine } = command;
   const timeoutMilliseconds = options.timeoutMilliseconds ?? command.limit;
   const result = await exec(path, command.args, {
     env: childEnvironment(env, access, command.lifetime),
@@ -163,7 +161,6 @@ async function run(
     ...(command.killAfterMilliseconds && {
       killAfterMilliseconds: command.killAfterMilliseconds,
     }),
-    ...(onStderrLine && { onStderrLine: (line: string) => onStderrLine(redact(line)) }),
   });
   if (result.exitCode === 0) return { ok: true, value: result.stdout.replace(downloadLines, '') };
 
@@ -175,27 +172,35 @@ async function run(
       'Check that it is built for this machine and that you may run it.',
     );
   const failure = classifyHelmError(result.stderr, { ...command, server: access.server });
+  const stopped = whyStopped(result, timeoutMilliseconds);
+  return { ok: false, failure: stopped ? { ...stopped, detail: failure.detail } : failure };
+}
+
+/** Explains a run that helm has not ended by itself. */
+function whyStopped(
+  result: ExecResult,
+  timeoutMilliseconds: number,
+): Omit<HelmFailure, 'detail'> | undefined {
   if (result.cancelled)
-    return failed(
-      'helm was cancelled.',
-      failure.detail,
-      'Run this again when you are ready.',
-      'cancelled',
-    );
+    return {
+      kind: 'cancelled',
+      message: 'helm was cancelled.',
+      next: 'Run this again when you are ready.',
+    };
   if (result.timedOut)
-    return killed(
-      `helm took longer than ${timeoutMilliseconds / 1000} s.`,
-      failure.detail,
-      'Check what the cluster is doing, then run this again.',
-      'timeout',
-    );
-  if (result.exitCode === undefined && !result.outputTooLong)
-    return killed(
-      'helm was killed by another process.',
-      failure.detail,
-      'Check whether this machine ran out of memory, then run this again.',
-    );
-  return { ok: false, failure };
+    return {
+      kind: 'timeout',
+      wasKilled: true,
+      message: `helm took longer than ${timeoutMilliseconds / 1000} s.`,
+      next: 'Check what the cluster is doing, then run this again.',
+    };
+  if (result.exitCode !== undefined || result.outputTooLong) return undefined;
+  return {
+    kind: 'other',
+    wasKilled: true,
+    message: 'helm was killed by another process.',
+    next: 'Check whether this machine ran out of memory, then run this again.',
+  };
 }
 
 /** Reads a chart's Chart.yaml or values.yaml. A chart in a directory needs no helm for that. */
@@ -234,14 +239,13 @@ async function runChange(
   options: UninstallOptions & Pick<RollbackOptions, 'keptRevisions'>,
   more: Pick<Command, 'input' | 'chart'> = {},
 ): Promise<HelmResult<string>> {
-  const { release, namespace, onStderrLine, signal, keptRevisions = 0 } = options;
+  const { release, namespace, signal, keptRevisions = 0 } = options;
   const command: Omit<Command, 'args'> = {
     lifetime: 'long',
     limit: timeoutsPerChange * hookSeconds(options) * 1000,
     killAfterMilliseconds: timeToMarkFailed,
     release,
     namespace,
-    ...(onStderrLine && { onStderrLine }),
     ...more,
   };
 
@@ -275,22 +279,8 @@ function stopSignal(cancel: AbortSignal): AbortSignal {
  */
 const downloadLines = /^(?:(?:Pulled|Digest): .*\n)+(?:.* contains an underscore\.\n(?:.*\n){5})?/;
 
-function failed(
-  message: string,
-  detail: string,
-  next: string,
-  kind: HelmFailure['kind'] = 'other',
-): HelmResult<never> {
-  return { ok: false, failure: { kind, message, detail, next } };
-}
-
-function killed(
-  message: string,
-  detail: string,
-  next: string,
-  kind: HelmFailure['kind'] = 'other',
-): HelmResult<never> {
-  return { ok: false, failure: { kind, message, detail, next, wasKilled: true } };
+function failed(message: string, detail: string, next: string): HelmResult<never> {
+  return { ok: false, failure: { kind: 'other', message, detail, next } };
 }
 
 /**

@@ -136,14 +136,11 @@ export interface UpgradeInstallOptions extends ChangeOptions, ApplyOptions {
   readonly values: string;
   /** helm stores it with the revision. */
   readonly description?: string;
-  /** Gets helm's messages while it works. */
-  readonly onStderrLine?: (line: string) => void;
 }
 
 export interface UninstallOptions extends ChangeOptions {
   readonly release: string;
   readonly namespace: string;
-  readonly onStderrLine?: (line: string) => void;
 }
 
 export interface RollbackOptions extends UninstallOptions, ApplyOptions {

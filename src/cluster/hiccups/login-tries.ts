@@ -105,8 +105,7 @@ export function withLoginTries(
         request(signal, () => api.page(path, item, options, signal)),
       listMetadata: (path, signal) => request(signal, () => api.listMetadata(path, signal)),
       text: (path, signal, headers) => request(signal, () => api.text(path, signal, headers)),
-      review: (kind, spec, schema, signal) =>
-        request(signal, () => api.review(kind, spec, schema, signal)),
+      isAllowed: (attributes, signal) => request(signal, () => api.isAllowed(attributes, signal)),
       dryRun: (dryRun, signal) =>
         call({
           send: () => api.dryRun(dryRun, signal),

@@ -55,8 +55,7 @@ export function patientApi(api: Api, patience: Patience): Api {
       wait(signal, (limit) => api.page(path, item, options, limit)),
     listMetadata: (path, signal) => wait(signal, (limit) => api.listMetadata(path, limit)),
     text: (path, signal, headers) => wait(signal, (limit) => api.text(path, limit, headers)),
-    review: (kind, spec, schema, signal) =>
-      wait(signal, (limit) => api.review(kind, spec, schema, limit)),
+    isAllowed: (attributes, signal) => wait(signal, (limit) => api.isAllowed(attributes, limit)),
     dryRun: (request, signal) =>
       patience.outlast({
         send: (limit) => api.dryRun(request, limit),

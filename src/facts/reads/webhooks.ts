@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { findResources, groupOf, kindKey } from '../../cluster/api/resources.ts';
+import { discoverResources, groupOf, kindKey } from '../../cluster/api/resources.ts';
 import { gitOwnerOf } from '../../cluster/objects/object-owner.ts';
 import { listOf, objectMetadata, optionalText, text } from '../../cluster/objects/parts.ts';
 import type { ReadApi } from '../../cluster/types.ts';
@@ -124,7 +124,7 @@ export const webhooks = defineRead({
 type OurResources = ReadonlyMap<string, boolean>;
 
 async function ourResources({ api, subject }: ReadContext): Promise<OurResources> {
-  const found = await findResources(api, subject.kinds);
+  const { found } = await discoverResources(api, subject.kinds);
   const rendered = subject.kinds.flatMap((kind) => {
     const resource = found.get(kindKey(kind));
     const group = groupOf(kind.apiVersion);

@@ -31,7 +31,6 @@ function helmThat(result: Partial<ExecResult>) {
   const calls: { args: readonly string[]; options: ExecOptions }[] = [];
   const exec: Exec = async (_, args, options) => {
     calls.push({ args, options });
-    for (const line of (result.stderr ?? '').split('\n')) options.onStderrLine?.(line);
     return { exitCode: 0, stdout: '', stderr: '', timedOut: false, cancelled: false, ...result };
   };
   const env = { PATH: '/bin', HELM_NAMESPACE: 'other' };
@@ -294,13 +293,9 @@ describe('a failure', () => {
     notePasswords({ password: 'hunter2' });
     const stderr = 'Error: execution error at (x.yaml:1:1): bad login hunter2';
     const { helm } = helmThat({ exitCode: 1, stderr });
-    const lines: string[] = [];
-    const result = await helm.upgradeInstall({
-      ...change,
-      onStderrLine: (line) => lines.push(line),
-    });
-    expectNoSecret([result, lines], 'hunter2');
-    expect(lines).toHaveLength(1);
+    const result = await helm.upgradeInstall(change);
+    expect(result.ok).toBe(false);
+    expectNoSecret([result], 'hunter2');
   });
 
   test.each([

@@ -1,3 +1,4 @@
+import type { Preset } from '../values/presets.ts';
 import type { Palette } from './palette.ts';
 
 /** A check as `explain` shows it. */
@@ -10,15 +11,6 @@ export interface CheckReference {
   readonly reads: string;
   /** The consent that it needs; undefined if `--yes` is enough. */
   readonly consent?: string;
-}
-
-/** A preset as `presets` shows it. */
-export interface PresetReference {
-  readonly name: string;
-  readonly title: string;
-  readonly summary: string;
-  readonly needs: readonly string[];
-  readonly warnings: readonly string[];
 }
 
 /** `explain` and `explain ID` as text. */
@@ -37,7 +29,7 @@ export function formatCheck(
 const nameWidth = 18;
 
 /** `presets` as text. */
-export function formatPresets(presets: readonly PresetReference[], { strong }: Palette): string {
+export function formatPresets(presets: readonly Preset[], { strong }: Palette): string {
   return presets
     .map(({ name, title, summary }) => `${strong(name.padEnd(nameWidth))}${title}. ${summary}\n`)
     .join('');

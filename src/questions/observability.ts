@@ -1,3 +1,4 @@
+import { labelPairs } from '../cluster/api/paths.ts';
 import { scalerOf } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
 import type { Tree } from '../values/tree.ts';
@@ -233,10 +234,7 @@ function featuresNeedingMetrics(values: Values): string {
   return scalerOf(values) === 'keda' ? 'alerts and scaling by workflow runs need' : 'alerts need';
 }
 
-const labelText = (labels: Readonly<Record<string, unknown>>) =>
-  Object.entries(labels)
-    .map(([key, value]) => `${key}=${value}`)
-    .join(',');
+const labelText = (labels: Readonly<Record<string, unknown>>) => labelPairs(labels).join(',');
 
 function readLabels({ metrics, monitoring: { alerts } }: Values): string | undefined {
   const ofMonitor = labelText(metrics.serviceMonitor.labels);

@@ -12,11 +12,11 @@ const rangePaths = {
   hpa: { minimum: ['autoscaling', 'minReplicas'], maximum: ['autoscaling', 'maxReplicas'] },
 } as const;
 
-const pathsOf = (values: Values) => rangePaths[scalerOf(values) ?? 'hpa'];
+export const rangePathsOf = (values: Values) => rangePaths[scalerOf(values) ?? 'hpa'];
 
 /** A new autoscaler keeps the chosen replicas, unless the user has set its minimum. */
 export function startingMinimum(values: Values, given: Tree): string | undefined {
-  const { minimum, maximum } = pathsOf(values);
+  const { minimum, maximum } = rangePathsOf(values);
   const { min, max } = replicaRange(values);
   const count = Math.min(values.replicaCount, isGiven(given, ...maximum) ? max : Infinity);
   return count > min && !isGiven(given, ...minimum) ? String(count) : undefined;
@@ -25,7 +25,9 @@ export function startingMinimum(values: Values, given: Tree): string | undefined
 /** Leaves room to grow where the minimum has reached the default maximum. */
 export function startingMaximum(values: Values, given: Tree): string | undefined {
   const { min, max } = replicaRange(values);
-  return min >= max && !isGiven(given, ...pathsOf(values).maximum) ? String(2 * min) : undefined;
+  return min >= max && !isGiven(given, ...rangePathsOf(values).maximum)
+    ? String(2 * min)
+    : undefined;
 }
 
 /** Returns a maximum with room to grow, if the minimum has passed this one. */
@@ -61,5 +63,5 @@ function withBound(layers: Layers, bound: 'minimum' | 'maximum'): Layers {
   const count = scalerOf(values) && find(values, given);
   if (count === undefined) return layers;
   const origin = { kind: 'flag', flag: questionFlag('replicas') } as const;
-  return [...layers, { origin, values: setNode({}, pathsOf(values)[bound], Number(count)) }];
+  return [...layers, { origin, values: setNode({}, rangePathsOf(values)[bound], Number(count)) }];
 }

@@ -1,5 +1,7 @@
 import type { ReleaseEvent } from '../../release/events.ts';
+import { notice } from '../../release/outcome.ts';
 import { describeRollback } from '../../release/record/description.ts';
+import { helmNameOf } from '../../release/target.ts';
 import { type Attempt, type StepResult, unfinished } from './step.ts';
 
 /** Adds the description to helm's record, because `helm rollback` takes none. A failure only warns. */
@@ -9,15 +11,10 @@ export async function* recordDescription(
 ): AsyncGenerator<ReleaseEvent, StepResult> {
   if (!progress.createdRevision) return unfinished;
   const changed = await deps.releases.change(
-    {
-      namespace: target.namespace,
-      name: target.release,
-      revision: progress.createdRevision.revision,
-    },
+    { ...helmNameOf(target), revision: progress.createdRevision.revision },
     { description: describeRollback(text) },
   );
   if (changed.ok) return undefined;
-  const message = `The description was not recorded: ${changed.failure.message}`;
-  yield { type: 'notice', level: 'warning', message };
+  yield notice(`The description was not recorded: ${changed.failure.message}`, 'warning');
   return unfinished;
 }

@@ -3,7 +3,7 @@ import { type ByQuestion, type QuestionId, questionFlag } from '../../base/quest
 import { suggestedCommand, typedCommand } from '../../cli/own-command.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { addressPaths, isBundled } from '../../values/bundled-server.ts';
-import { originOf } from '../../values/layers.ts';
+import { originOf, presetNamesOf } from '../../values/layers.ts';
 import type { Path } from '../../values/tree.ts';
 import { type Remedy, suggestsBackend } from '../types.ts';
 
@@ -30,7 +30,7 @@ export function offerAnotherBackend(
   const { command, flags } = target.typed?.() ?? {};
   const typed = (name: string) => flags?.get(name) ?? [];
   const chosenBy = kindOf(['dispatch', 'backend']) ?? 'nobody';
-  const presets = layers.flatMap(({ origin }) => (origin.kind === 'preset' ? origin.name : []));
+  const presets = presetNamesOf(layers);
   const set = [...typed('set'), `dispatch.backend=${server}`];
   const byFlag =
     chosenBy === 'set' ? { set } : ({ backend: [server] } satisfies ByQuestion<unknown>);

@@ -4,6 +4,7 @@ import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import { xervScaledObject } from '../../cluster/objects/xerv-objects.ts';
 import { findXervExposures } from '../../facts/access/exposures.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
+import { rangePathsOf } from '../../questions/starting-range.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
 import { fail, orElse, pass, warn } from '../results.ts';
@@ -51,7 +52,7 @@ export const scalingChecks: readonly Check[] = [
     applies: isScaled,
     run: ({ values, given }) => {
       const { min, max } = replicaRange(values);
-      const [minimum, maximum] = rangePaths(values);
+      const { minimum, maximum } = rangePathsOf(values);
       const evidence = [`${minimum.join('.')}: ${min}; ${maximum.join('.')}: ${max}`];
       if (min > max)
         return fail(`The minimum of ${min} replicas is above the maximum of ${max}.`, {
@@ -185,16 +186,4 @@ function judgeUnsupportedFallback(given: Tree): CheckResult {
       },
     ],
   });
-}
-
-function rangePaths(values: CheckInput['values']) {
-  return scalerOf(values) === 'keda'
-    ? ([
-        ['keda', 'minReplicaCount'],
-        ['keda', 'maxReplicaCount'],
-      ] as const)
-    : ([
-        ['autoscaling', 'minReplicas'],
-        ['autoscaling', 'maxReplicas'],
-      ] as const);
 }

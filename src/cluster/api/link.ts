@@ -110,11 +110,5 @@ function describeResult(result: TransportResult): string {
 }
 
 /** The path in the server's address, without a trailing slash. */
-function serverPath(server: string | undefined): string {
-  if (!server) return '';
-  try {
-    return new URL(server).pathname.replace(/\/+$/, '');
-  } catch {
-    return '';
-  }
-}
+const serverPath = (server = ''): string =>
+  URL.canParse(server) ? new URL(server).pathname.replace(/\/+$/, '') : '';

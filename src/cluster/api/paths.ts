@@ -43,9 +43,11 @@ export const byLabels = (selector: string) => `?labelSelector=${encodeURICompone
 export const labelQuery = (labels: Readonly<Record<string, string>>) =>
   byLabels(labelPairs(labels).join(','));
 
+/** Query parameter `?fieldSelector=…`. */
+export const byFields = (selector: string) => `?fieldSelector=${encodeURIComponent(selector)}`;
+
 /** Query parameter that finds a name in all namespaces. */
-export const byName = (name: string) =>
-  `?fieldSelector=${encodeURIComponent(`metadata.name=${name}`)}`;
+export const byName = (name: string) => byFields(`metadata.name=${name}`);
 
 export function collectionOf(kind: WorkloadKind, namespace: string): string {
   return kind === 'StatefulSet' ? paths.statefulSets(namespace) : paths.deployments(namespace);

@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import * as z from 'zod/mini';
 import type { Problem } from '../../base/errors.ts';
+import { parseJson } from '../../base/parse-json.ts';
 import { describeDuration } from '../../base/text.ts';
 import { cmd } from '../../shell/command.ts';
 import { type ChosenEntries, readChosenEntries } from '../kubeconfig/chosen-entries.ts';
@@ -91,16 +92,10 @@ const claims = z.object({ exp: z.optional(z.number()), nbf: z.optional(z.number(
 /** Source: RFC 7519, sections 3 and 4.1. Only a JWT carries its validity. */
 function tokenValidity(token: string): Validity {
   const parts = token.trim().split('.');
-  const none = { from: undefined, until: undefined };
-  if (parts.length !== 3) return none;
-  try {
-    const payload: unknown = JSON.parse(Buffer.from(parts[1] ?? '', 'base64url').toString());
-    const { exp, nbf } = z.parse(claims, payload);
-    const seconds = (value: number | undefined) => dateOf((value ?? Number.NaN) * 1000);
-    return { from: seconds(nbf), until: seconds(exp) };
-  } catch {
-    return none;
-  }
+  const payload = parts.length === 3 ? parts[1] : undefined;
+  const { exp, nbf } = parseJson(Buffer.from(payload ?? '', 'base64url').toString(), claims) ?? {};
+  const seconds = (value: number | undefined) => dateOf((value ?? Number.NaN) * 1000);
+  return { from: seconds(nbf), until: seconds(exp) };
 }
 
 function dateOf(milliseconds: number): Date | undefined {

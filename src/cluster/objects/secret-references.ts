@@ -1,5 +1,6 @@
 import * as z from 'zod/mini';
 import { keyOf, type ManifestObject } from './manifest.ts';
+import { optionalText } from './parts.ts';
 
 /** How an object reads a Secret: as values, as mounted files, as a certificate or as a registry's login. */
 export type SecretUse = 'values' | 'files' | 'tls' | 'registry';
@@ -16,8 +17,6 @@ export interface UsedSecret {
   /** Whether every user starts without it. */
   readonly isOptional: boolean;
 }
-
-const optionalText = z.nullish(z.string());
 
 /** The fields that references to Secrets have, in Kubernetes and in the add-ons. */
 const reference = z.object({

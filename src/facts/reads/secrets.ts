@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import * as z from 'zod/mini';
+import { parseJson } from '../../base/parse-json.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { text } from '../../cluster/objects/parts.ts';
 import { awaitAll, defineRead, unwrapOptional } from '../reads.ts';
@@ -50,16 +51,13 @@ const dockerConfig = z.object({
  */
 function lacksLogin(base64: unknown): boolean {
   if (typeof base64 !== 'string') return false;
-  try {
-    const config = JSON.parse(Buffer.from(base64, 'base64').toString());
-    const { auths, credsStore, credHelpers } = z.parse(dockerConfig, config);
-    const isEmpty = !credsStore && Object.keys({ ...auths, ...credHelpers }).length === 0;
-    // The kubelet ignores an identity token, beside which Docker stores no password.
-    const logins = Object.values(auths ?? {}).filter(({ identitytoken }) => !identitytoken);
-    return !isEmpty && !logins.some((login) => Object.values(login).some(Boolean));
-  } catch {
-    return false;
-  }
+  const config = parseJson(Buffer.from(base64, 'base64').toString(), dockerConfig);
+  if (!config) return false;
+  const { auths, credsStore, credHelpers } = config;
+  const isEmpty = !credsStore && Object.keys({ ...auths, ...credHelpers }).length === 0;
+  // The kubelet ignores an identity token, beside which Docker stores no password.
+  const logins = Object.values(auths ?? {}).filter(({ identitytoken }) => !identitytoken);
+  return !isEmpty && !logins.some((login) => Object.values(login).some(Boolean));
 }
 
 /** Reads the first certificate of a chain, which is the server's own. */

@@ -1,6 +1,7 @@
 import * as z from 'zod/mini';
 import { DeployError } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
+import { parseJson } from '../../base/parse-json.ts';
 import { type ReadOptions, readTextFile } from '../../files/read-text.ts';
 import { parseVersionedJson } from '../../files/versioned-json.ts';
 import { type PlanFile, planFile } from './schema.ts';
@@ -27,13 +28,8 @@ export function parsePlanFile(text: string, path: string): PlanFile {
 }
 
 /** Whether any version of this program has saved the text as a plan. */
-export function isPlanFile(text: string): boolean {
-  try {
-    return z.object({ format: planFile.shape.format }).safeParse(JSON.parse(text)).success;
-  } catch {
-    return false;
-  }
-}
+export const isPlanFile = (text: string): boolean =>
+  parseJson(text, z.object({ format: planFile.shape.format })) !== undefined;
 
 function notAPlan(path: string, why: string): DeployError {
   return new DeployError(exitCodes.usage, {

@@ -2,7 +2,7 @@ import { stringify } from 'yaml';
 import type { CommandContext } from '../../command-context.ts';
 import type { PlannedFile } from '../../release/types.ts';
 import { apiKeyPath, isApiKeyEnabled } from '../../values/api-key.ts';
-import { userValues } from '../../values/layers.ts';
+import { filePathsOf, isFileLayer, userValues } from '../../values/layers.ts';
 import { getNode } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import type { Note } from '../summary/notice.ts';
@@ -20,8 +20,8 @@ export async function describeApiKeyLine(
   { layers, values, chartDefaults, overrides }: Draft,
   written: PlannedFile | undefined,
 ): Promise<Note[]> {
-  const files = layers.filter(({ origin }) => origin.kind === 'file');
-  const paths = files.flatMap(({ origin }) => (origin.kind === 'file' ? origin.path : []));
+  const files = layers.filter(isFileLayer);
+  const paths = filePathsOf(files);
   const enabled = getNode(values, apiKeyPath('enabled'));
   if (typeof enabled !== 'boolean' || paths.every(isWrittenName)) return [];
   if (!isSilentOnApiKey(userValues(files), chartDefaults)) return [];

@@ -1,5 +1,8 @@
+import { byFields, paths } from '../../cluster/api/paths.ts';
+import { event } from '../../cluster/objects/objects.ts';
 import type { ApiFailure, ReadApi } from '../../cluster/types.ts';
 import type { ApiService } from '../../facts/access/exposures.ts';
+import { eventTime } from '../rollout/causes/possible-cause.ts';
 import { joinUrls, type Urls } from './served-urls.ts';
 
 interface MeshState {
@@ -18,10 +21,13 @@ export type Address = Urls &
     | { readonly state: 'missing' | 'unknown'; readonly why: string }
   );
 
-export interface Reader {
+export interface NamespaceReader {
   readonly api: ReadApi;
   readonly namespace: string;
   readonly signal: AbortSignal | undefined;
+}
+
+export interface Reader extends NamespaceReader {
   readonly apiService: ApiService | undefined;
 }
 
@@ -48,3 +54,9 @@ export const pathOf = (
   name: string,
 ): string =>
   `/apis/${apiVersion}/namespaces/${encodeURIComponent(namespace)}/${plural}/${encodeURIComponent(name)}`;
+
+/** Reads the newest event that has these fields. */
+export async function readNewestEvent({ api, namespace, signal }: NamespaceReader, fields: string) {
+  const read = await api.list(`${paths.events(namespace)}${byFields(fields)}`, event, signal);
+  return read.ok ? read.value.toSorted((a, b) => eventTime(b) - eventTime(a))[0] : undefined;
+}

@@ -1,18 +1,11 @@
 import * as z from 'zod/mini';
-import { paths } from '../../cluster/api/paths.ts';
 import { tlsEntriesOf } from '../../cluster/objects/ingress-tls.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import { conditionOf, event } from '../../cluster/objects/objects.ts';
+import { conditionOf } from '../../cluster/objects/objects.ts';
 import { condition, listOf, objectMetadata, optionalText } from '../../cluster/objects/parts.ts';
-import type { ReadApi } from '../../cluster/types.ts';
 import { issuerAnnotation } from '../../facts/own-objects.ts';
-import { eventTime, oneLine } from '../rollout/causes/possible-cause.ts';
-
-interface Reader {
-  readonly api: ReadApi;
-  readonly namespace: string;
-  readonly signal: AbortSignal | undefined;
-}
+import { oneLine } from '../rollout/causes/possible-cause.ts';
+import { type NamespaceReader, readNewestEvent } from './address.ts';
 
 /** The fields that we read of any kind of cert-manager. Source: https://cert-manager.io/docs/troubleshooting */
 const resource = z.looseObject({
@@ -41,7 +34,7 @@ const pathOf = (group: string, namespace: string, plural: string) =>
  * @returns undefined if nobody asked cert-manager for it, or if its objects do not tell
  */
 export async function explainMissingCertificate(
-  reader: Reader,
+  reader: NamespaceReader,
   ingress: ManifestObject,
   secretName: string,
 ): Promise<string | undefined> {
@@ -69,18 +62,16 @@ export async function explainMissingCertificate(
 
 /** Only an event says that cert-manager rejects an Ingress, as it does if two TLS entries share a Secret. */
 async function explainRejection(
-  { api, namespace, signal }: Reader,
+  reader: NamespaceReader,
   { metadata }: ManifestObject,
 ): Promise<string | undefined> {
   const selector = `involvedObject.kind=Ingress,involvedObject.name=${metadata.name},reason=BadConfig`;
-  const query = `?fieldSelector=${encodeURIComponent(selector)}`;
-  const read = await api.list(`${paths.events(namespace)}${query}`, event, signal);
-  const [newest] = read.ok ? read.value.toSorted((a, b) => eventTime(b) - eventTime(a)) : [];
+  const newest = await readNewestEvent(reader, selector);
   return quote('cert-manager reports BadConfig for the Ingress', newest?.message);
 }
 
 async function explainIssuer(
-  { api, namespace, signal }: Reader,
+  { api, namespace, signal }: NamespaceReader,
   { spec }: Resource,
 ): Promise<string | undefined> {
   // An issuer of another group belongs to another controller.
@@ -101,7 +92,7 @@ async function explainIssuer(
 
 /** Each object owns the next one, and the last one that reports anything is closest to the cause. */
 async function explainIssuance(
-  { api, namespace, signal }: Reader,
+  { api, namespace, signal }: NamespaceReader,
   certificate: Resource,
 ): Promise<string | undefined> {
   const list = async (group: string, plural: string) => {

@@ -6,7 +6,7 @@ import { idOf, namespaceOf, type ObjectId } from '../../cluster/objects/identity
 import { findClass, ingressClassOf } from '../../cluster/objects/ingress-class.ts';
 import { isServedByAlb } from '../../cluster/objects/ingress-tls.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import { event, type Metadata, node, service } from '../../cluster/objects/objects.ts';
+import { type Metadata, node, service } from '../../cluster/objects/objects.ts';
 import { listOf, objectMetadata, text } from '../../cluster/objects/parts.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import {
@@ -18,8 +18,17 @@ import {
 import { mountsOf } from '../../facts/access/mounts.ts';
 import { listIngressClasses } from '../../facts/reads/ingress-classes.ts';
 import { readNodeDistribution } from '../../facts/reads/server.ts';
-import { eventTime, quoteEvent } from '../rollout/causes/possible-cause.ts';
-import { type Address, bestOf, exists, missing, pathOf, type Reader, unread } from './address.ts';
+import { quoteEvent } from '../rollout/causes/possible-cause.ts';
+import {
+  type Address,
+  bestOf,
+  exists,
+  missing,
+  pathOf,
+  type Reader,
+  readNewestEvent,
+  unread,
+} from './address.ts';
 import { explainMissingCertificate } from './cert-manager.ts';
 import { requiresMtls, underStrictMtls } from './mesh-refusals.ts';
 import { readRoute, readVirtualService } from './read-routes.ts';
@@ -63,14 +72,12 @@ function serviceAt(host?: string | null, port?: number | null, isTls = false): A
 
 /** Only an event says why a controller gives an object no address. */
 async function lacksAddress(
-  { api, namespace, signal }: Reader,
+  reader: Reader,
   what: string,
   { uid }: Metadata,
   advice?: string,
 ): Promise<Address> {
-  const query = `?fieldSelector=${encodeURIComponent(`involvedObject.uid=${uid},type=Warning`)}`;
-  const read = await api.list(`${paths.events(namespace)}${query}`, event, signal);
-  const [newest] = read.ok ? read.value.toSorted((a, b) => eventTime(b) - eventTime(a)) : [];
+  const newest = await readNewestEvent(reader, `involvedObject.uid=${uid},type=Warning`);
   const reason = newest && quoteEvent(newest);
   return missing([`${what} has no address.`, advice, reason].filter(Boolean).join(' '));
 }

@@ -28,8 +28,6 @@ import { hookSeconds } from './hooks.ts';
 import { repeatChange } from './repeat-change.ts';
 import { parseRelease } from './storage/record.ts';
 
-export type { Helm } from '../types.ts';
-
 export interface HelmDependencies {
   /** Path of helm. */
   readonly path: string;

@@ -44,8 +44,6 @@ type DryRunEntry = ValueOf<typeof dryRun>[number];
 /** The API server's answer for one object. */
 export interface ObjectDryRun {
   readonly entry: DryRunEntry;
-  /** The rendered object; undefined for the Namespace and for pods that we build from templates. */
-  readonly source: ManifestObject | undefined;
   /** The object as the server would store it; only if accepted in its own namespace. */
   readonly stored?: Readonly<Record<string, unknown>>;
   /** The extra step that makes the change possible, if the server refuses helm's own change. */
@@ -109,18 +107,10 @@ export async function dryRunObjects(
   ]);
   return [
     ...results.filter((result) => result !== undefined),
-    ...growth.map(({ claim, ...answer }) => ({
-      ...toResult(
-        identify(
-          { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: claim } },
-          input.namespace,
-        ),
-        undefined,
-        answer,
-        false,
-      ),
-      needs: 'growth' as const,
-    })),
+    ...growth.map(({ claim, ...answer }): ObjectDryRun => {
+      const object = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: claim } };
+      return { ...toResult(identify(object, input.namespace), answer, false), needs: 'growth' };
+    }),
   ];
 }
 
@@ -134,7 +124,7 @@ async function dryRunNamespace(
     { method: 'create', path: '/api/v1/namespaces', object, fieldManager: helmManager },
     signal,
   );
-  return toResult(identify(object, namespace), undefined, answer, false);
+  return toResult(identify(object, namespace), answer, false);
 }
 
 async function dryRunObject(
@@ -146,14 +136,13 @@ async function dryRunObject(
 ): Promise<ObjectDryRun> {
   const kind = await readKind(lookups, object, signal);
   const name = identify(object, input.namespace);
-  if (kind.state === 'unknown')
-    return notSent(name, object, 'unknown', 'failed', kind.failure.message);
+  if (kind.state === 'unknown') return notSent(name, 'unknown', 'failed', kind.failure.message);
   if (kind.state === 'not-served')
-    return notSent(name, object, 'refused', 'not-served', describeUnserved(object));
+    return notSent(name, 'refused', 'not-served', describeUnserved(object));
   if (kind.state === 'moved') {
     const message = `The cluster does not serve ${object.kind} of ${object.apiVersion}.`;
-    const { entry } = notSent(name, object, 'refused', 'not-served', message);
-    return { source: object, entry: { ...entry, servedAs: kind.apiVersion } };
+    const { entry } = notSent(name, 'refused', 'not-served', message);
+    return { entry: { ...entry, servedAs: kind.apiVersion } };
   }
 
   const { resource } = kind;
@@ -182,10 +171,16 @@ async function dryRunObject(
     input,
     signal,
   );
-  const toDryRun = (final: DryRunAnswer): ObjectDryRun => ({
-    ...toResult(name, object, withOwnName(final, metadata.name, object.metadata.name), moved),
-    ...(isContested && { isContested }),
-  });
+  const toDryRun = (final: DryRunAnswer): ObjectDryRun => {
+    const dryRun = toResult(name, withOwnName(final, metadata.name, object.metadata.name), moved);
+    const { entry, stored } = dryRun;
+    const isNew = stored && isNewObject(stored);
+    return {
+      ...dryRun,
+      entry: { ...entry, ...(isNew && { isNew }) },
+      ...(isContested && { isContested }),
+    };
+  };
 
   const isReplaceable = object.kind === 'StatefulSet' && !otherNamespaceOf(object, input.namespace);
   if (isReplaceable && isRefusedFor(answer, 'immutable')) {
@@ -357,12 +352,7 @@ export async function dryRunPod(
   const answer = await admitPod(pod, (object) =>
     api.dryRun({ method: 'create', path, object, fieldManager: helmManager }, signal),
   );
-  const dryRun = toResult(
-    identify(templatePodOf(source.metadata), input.namespace),
-    undefined,
-    answer,
-    moved,
-  );
+  const dryRun = toResult(identify(templatePodOf(source.metadata), input.namespace), answer, moved);
   const { outcome, message } = dryRun.entry;
   const admitted = z.safeParse(schedulingSpec, dryRun.stored?.spec).data;
   if (dryRun.stored && admitted) return { ...dryRun, entry: { ...dryRun.entry, admitted } };
@@ -383,17 +373,15 @@ const identify = (object: ObjectReference, namespace: string): EntryName => ({
 
 function notSent(
   name: EntryName,
-  source: ManifestObject,
   outcome: 'refused' | 'unknown',
   reason: string,
   message: string,
 ): ObjectDryRun {
-  return { source, entry: { ...name, outcome, reason, message, warnings: [], elsewhere: false } };
+  return { entry: { ...name, outcome, reason, message, warnings: [], elsewhere: false } };
 }
 
 function toResult(
   name: EntryName,
-  source: ManifestObject | undefined,
   { result, warnings }: DryRunAnswer,
   moved: boolean,
 ): ObjectDryRun {
@@ -404,14 +392,7 @@ function toResult(
   const entry = { ...name, warnings: relevant, elsewhere: moved };
   if (result.ok)
     return {
-      source,
-      entry: {
-        ...entry,
-        outcome: 'accepted',
-        reason: '',
-        message: '',
-        ...(!moved && source && isNewObject(result.value) ? { isNew: true } : {}),
-      },
+      entry: { ...entry, outcome: 'accepted', reason: '', message: '' },
       ...(moved ? {} : { stored: result.value }),
     };
 
@@ -428,7 +409,7 @@ function toResult(
     ...(original && { original }),
     ...(causes?.length ? { causes } : {}),
   };
-  return { source, entry: { ...entry, outcome: skipped ? 'skipped' : outcome, ...answer } };
+  return { entry: { ...entry, outcome: skipped ? 'skipped' : outcome, ...answer } };
 }
 
 /** Whether the object is new: only stored objects have a resourceVersion. */

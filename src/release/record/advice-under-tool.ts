@@ -2,6 +2,7 @@
 // the change in the tool's source instead.
 
 import { questionFlag } from '../../base/question-id.ts';
+import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Owner } from '../../cluster/objects/object-owner.ts';
 import { passwordCommand } from '../../cluster/secret-command.ts';
 import { pack, replaceCommands, startedAs, unpack } from '../../shell/command.ts';
@@ -25,6 +26,10 @@ export function adviceFor({ target, state }: LocatedRelease): (text: string) => 
   const { owner, unrecorded } = state;
   if (!owner && !unrecorded) return (text) => text;
   const [start] = unpack(startedAs(target.program)).calls;
+  // Unlike our uninstall, a tool obeys this policy.
+  const deletesClaims = workloadsOf(state.workloads.ok ? state.workloads.value : []).some(
+    ({ object }) => object.spec.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Delete',
+  );
   return (text) =>
     replaceCommands(text, (calls) => {
       const [call] = calls;
@@ -32,6 +37,8 @@ export function adviceFor({ target, state }: LocatedRelease): (text: string) => 
       const words = call?.args.slice(start?.args.length) ?? [];
       const inSource = call?.program === start?.program && describeInSource(words, owner);
       if (!inSource) return pack(calls);
+      if (deletesClaims && words.includes('--keep-data'))
+        return `set storage.retentionPolicy.whenDeleted=Retain, apply that, and only then ${inSource}`;
       const key = apiKeySecretIn(
         { auth: { enabled: words.includes(questionFlag('require-api-key')) } },
         target.release,

@@ -71,13 +71,12 @@ const foreignNames: Readonly<Record<string, readonly string[]>> = {
   'monitoring.logging.level': ['logLevel', 'image.debug'],
   'monitoring.alerts': ['prometheusRule', 'metrics.prometheusRule'],
 };
+const namePairs = Object.entries(foreignNames);
 
 /** Our name for a value of other charts. */
 export function ourNameFor(path: Path): Path | undefined {
   const name = printPath(path);
-  return Object.entries(foreignNames)
-    .find(([, names]) => names.includes(name))?.[0]
-    .split('.');
+  return namePairs.find(([, names]) => names.includes(name))?.[0].split('.');
 }
 
 const probes = ['livenessProbe', 'readinessProbe', 'startupProbe'];

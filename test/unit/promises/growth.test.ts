@@ -139,11 +139,12 @@ describe.each(backends)('$name', ({ install, flag }) => {
     ['pending', 80, 0],
     ['at-mount', 120, 0],
     ['refused', 0, 4],
+    ['cooldown', 15, 4],
   ] as const)('with %s, the pods stop after %i s', async ([state, seconds, wanted]) => {
     const lab: Lab = await openDisks(install, () => {
       if (podsOf(lab).some((uid) => !pods.includes(uid))) stoppedAt ??= lab.waited();
       const hasGrown = state === 'pending' ? lab.waited() >= 80 : stoppedAt !== undefined;
-      return hasGrown && state !== 'refused' ? 'grown' : state;
+      return hasGrown && wanted === 0 ? 'grown' : state;
     });
     const pods = podsOf(lab);
     let stoppedAt: number | undefined;
@@ -157,14 +158,25 @@ describe.each(backends)('$name', ({ install, flag }) => {
     let cancels = true;
     const lab: Lab = await openDisks(install, () => {
       if (cancels && lab.waited() > 5) lab.pressCtrlC();
-      return 'resizing';
+      if (lab.waited() < 170) expect(podsOf(lab)).toEqual(pods);
+      return lab.waited() < 170 ? 'resizing' : 'grown';
     });
     const pods = podsOf(lab);
     expect((await lab.run(withRestart)).code).toBe(130);
 
     cancels = false;
     const { code, text } = await lab.run(withRestart);
-    expect([code, podsOf(lab)], text).toEqual([3, pods]);
+    expect(code, text).toBe(0);
+    expect(text).toContain('Volumes grew to 20Gi.');
+  });
+
+  test('a disk that hangs holds back neither the rest of the change nor a later one', async () => {
+    const lab = await openDisks(install, () => 'resizing');
+    const { code, text } = await lab.run(withRestart);
+    expect(code, text).toBe(install === members.install ? 4 : 0);
+    expect(text).toContain('has not grown from 10Gi to 20Gi');
+    expect(JSON.stringify(lab.api.all('Pod'))).toContain('debug');
+    expect([(await lab.run('upgrade --log-level warn --yes')).code, lab.waited()]).toEqual([0, 0]);
   });
 
   test.each(['refused', 'ebs'])(
@@ -463,6 +475,28 @@ test('--rollback-on-failure does not stop the only pod again for a failed growth
   expect(code, text).toBe(4);
   expect(text).toContain('No automatic rollback: XERV runs');
   expect(JSON.stringify(lab.api.all('Pod'))).toContain('debug');
+});
+
+test('the single PVC grows with helm if only this change makes room for it', async () => {
+  const lab = await openDisks(single.install, () => 'grown');
+  const { onRequest } = lab.api;
+  let lacksRoom = false;
+  lab.onPrint((text) => {
+    lacksRoom ||= text.includes('grow PVC');
+  });
+  lab.api.onRequest = (request) =>
+    lacksRoom && request.startsWith('PATCH persistentvolumeclaims') ? 403 : onRequest(request);
+  const { code, text } = await lab.run('upgrade --persistence-size 20Gi --log-level debug --yes');
+  expect([code, requests(lab)], text).toEqual([0, ['20Gi']]);
+});
+
+test('--timeout shortens the wait for a file system that grows only under a new pod', async () => {
+  const hasNewPod = () => JSON.stringify(lab.api.all('Pod')).includes('debug');
+  const lab: Lab = await openDisks(single.install, () => (hasNewPod() ? 'grown' : 'at-mount'));
+  const { code } = await lab.run(
+    'upgrade --persistence-size 20Gi --log-level debug --timeout 30s --yes',
+  );
+  expect([code, lab.waited()]).toEqual([0, 30]);
 });
 
 test('--timeout also ends the wait for a single PVC whose driver keeps failing', async () => {

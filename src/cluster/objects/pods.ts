@@ -168,7 +168,8 @@ export type Pod = z.infer<typeof pod> & {
    * - `presumed-dead`: the pod says so, but the Node cannot be read, so it may have returned.
    * - `doubtful`: a taint has evicted a pod that was not ready. A dead node is one possible cause.
    * - `deleted`: the Node is gone, and Kubernetes removes the pod in about a minute.
+   * - `returned`: the node answers again, but the pod is still marked as unready.
    */
-  readonly [nodeState]?: 'dead' | 'presumed-dead' | 'doubtful' | 'deleted';
+  readonly [nodeState]?: 'dead' | 'presumed-dead' | 'doubtful' | 'deleted' | 'returned';
 };
 export type ContainerStatus = z.infer<typeof containerStatus>;

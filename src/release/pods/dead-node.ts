@@ -47,7 +47,8 @@ const isEvicted = ({ status }: Pod): boolean =>
 function judgeNode(pod: Pod, read: ApiResult<Node>): Pod[typeof nodeState] {
   if (!read.ok && read.failure.kind === 'not-found') return 'deleted';
   // A kubelet that returns can leave the mark on a pod (Kubernetes issues 80968 and 120256).
-  if (read.ok && conditionOf(read.value.status, 'Ready', 'True')) return undefined;
+  if (read.ok && conditionOf(read.value.status, 'Ready', 'True'))
+    return isMarked(pod) && !pod.metadata.deletionTimestamp ? 'returned' : undefined;
   if (!isMarked(pod)) return 'doubtful';
   return read.ok ? 'dead' : 'presumed-dead';
 }

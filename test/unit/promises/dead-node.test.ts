@@ -125,7 +125,16 @@ describe('status', () => {
 describe('a mark that outlasts the outage', () => {
   const ends = { returned: reviveNode, 'been deleted': deleteNode };
 
-  describe.each(Object.entries(ends))('of a node that has %s', (_, end) => {
+  describe.each(Object.entries(ends))('of a node that has %s', (how, end) => {
+    test('still fails status, which names the node', async () => {
+      const { lab, api } = await openOutage('a Deployment with a volume', 'before');
+      end(api, 'node-0');
+      const { code, diagnoses } = await statusOf(lab);
+      expect([code, diagnoses.length]).toEqual([1, 1]);
+      expect(diagnoses[0].message).toMatch(/^Node node-0 .* (?:has returned|was deleted)/);
+      expect(/ restart --context/.test(diagnoses[0].next)).toBe(how === 'returned');
+    });
+
     test.each<[Moment, string]>([
       ['before', 'restart'],
       ['after', change],

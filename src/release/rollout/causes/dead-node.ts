@@ -18,10 +18,15 @@ export function withDeadNodes(
   context: CauseContext,
 ): PossibleCause[] {
   const { workloads } = context.snapshot;
-  const dead = workloads.flatMap(deadPodsOf).map(({ metadata }) => `Pod ${metadata.name}`);
+  const past = workloads.flatMap((workload) => findPastOutages(workload, context));
+  const explained = [
+    ...workloads.flatMap(deadPodsOf).map(({ metadata }) => `Pod ${metadata.name}`),
+    ...past.map(({ diagnosis }) => diagnosis.object),
+  ];
   return [
     ...workloads.flatMap((workload) => findDeadNodes(workload, context)),
-    ...others.filter(({ diagnosis }) => !dead.includes(diagnosis.object)),
+    ...past,
+    ...others.filter(({ diagnosis }) => !explained.includes(diagnosis.object)),
   ];
 }
 
@@ -51,6 +56,35 @@ function findDeadNodes(workload: WorkloadSnapshot, context: CauseContext): Possi
         [manualFix]: outlook,
         [isClusterFault]: true,
         ...(!isRemovedMember(workload, pod) && { [deadNode]: helps }),
+      },
+    };
+  });
+}
+
+/** Finds the pods that do not serve yet, although their node has returned or was deleted. */
+function findPastOutages(workload: WorkloadSnapshot, context: CauseContext): PossibleCause[] {
+  return workload.pods.flatMap((pod) => {
+    const { name, uid, deletionTimestamp } = pod.metadata;
+    const isDeleted = pod[nodeState] === 'deleted';
+    if (deletionTimestamp || !(isDeleted || pod[nodeState] === 'returned')) return [];
+
+    const next = isDeleted
+      ? 'Kubernetes replaces the pod in about a minute.'
+      : adviseReplacing('If it stays so for a minute, replace the pod', workload, pod, context);
+    const end = isDeleted ? 'was deleted' : 'has returned, but the pod is not ready';
+    return {
+      key: `${uid}/node`,
+      group: `node ${pod.spec.nodeName} ${workload.name}`,
+      settles: 'never',
+      diagnosis: {
+        cause: 'not-ready',
+        object: `Pod ${name}`,
+        message: `Node ${pod.spec.nodeName} of pod ${name} ${end}`,
+        evidence: [],
+        next,
+        [manualFix]: next,
+        [isClusterFault]: true,
+        [deadNode]: isDeleted || workload.server ? 'nothing' : 'restart',
       },
     };
   });
@@ -105,13 +139,23 @@ const isRestartHarmless = ({ pods }: WorkloadSnapshot, { workloads }: Snapshot):
   !pods.some(isPodReady) &&
   workloads.every((one) => deadPodsOf(one).every((pod) => findObstacles(one, pod).length === 0));
 
-/** The mark can outlast the outage. Unlike a deletion, a restart saves the pod's pipelines. */
+/** The mark can outlast the outage. */
 function adviseOnReturn(workload: WorkloadSnapshot, pod: Pod, context: CauseContext): string[] {
   if (pod[nodeState] !== 'presumed-dead' || pod.metadata.deletionTimestamp) return [];
   const text = 'Could not read the Node. If it has returned, replace the pod';
-  if (workload.server) return [adviseDeletingPod(text, pod, context)];
-  const skip = recreates(workload) ? ['--skip-check', 'XV-304=returned'] : [];
-  return [`${text}: ${ownCommand(context.target, 'restart', ...skip)}`];
+  return [adviseReplacing(text, workload, pod, context)];
+}
+
+/** Unlike a deletion, a restart saves the pod's pipelines. */
+function adviseReplacing(
+  text: string,
+  workload: WorkloadSnapshot,
+  pod: Pod,
+  context: CauseContext,
+): string {
+  if (workload.server) return adviseDeletingPod(text, pod, context);
+  const skip = isOnDeadNode(pod) && recreates(workload) ? ['--skip-check', 'XV-304=returned'] : [];
+  return `${text}: ${ownCommand(context.target, 'restart', ...skip)}`;
 }
 
 const recreates = ({ live }: WorkloadSnapshot): boolean => live?.spec.strategy?.type === 'Recreate';

@@ -53,7 +53,7 @@ export async function* endEarly(attempt: Attempt, end: EarlyEnd): Ending {
 function hasLostRace({ progress }: Attempt, end: EarlyEnd): boolean {
   if (progress.createdRevision) return false;
   if (end.kind === 'conflict-after-wait') return !end.conflict.isUnknown;
-  return end.kind === 'helm-failed' && progress.foundConflict === true;
+  return ['helm-failed', 'step-failed'].includes(end.kind) && progress.foundConflict === true;
 }
 
 /** A change without a helm step, such as a restart, counts as deployed once its pods are ready. */

@@ -117,6 +117,7 @@ export async function createSecrets(
     if (created.ok) continue;
     if (created.failure.reason !== 'AlreadyExists')
       return stepFailure(attempt, created.failure, 'create the Secret that the pods need');
+    progress.foundConflict = true;
     return stepFailed({
       message: `Another command created Secret ${secret.name} after you reviewed this.`,
       next: 'Wait until that command has ended, then run this one again.',

@@ -181,10 +181,9 @@ export class MemoryApi implements Transport {
     if (!found && method !== 'POST' && !isApply) return failure(404, 'not found');
     if (found && method === 'GET') return [200, found];
     const expected = Object.entries(body.preconditions ?? {});
-    if (
-      (found && method === 'POST') ||
-      expected.some(([key, value]) => found?.metadata[key] !== value)
-    )
+    if (found && method === 'POST')
+      return [409, { kind: 'Status', code: 409, message: 'conflict', reason: 'AlreadyExists' }];
+    if (expected.some(([key, value]) => found?.metadata[key] !== value))
       return failure(409, 'conflict');
     // A PVC keeps the fields that its binding has set.
     const changed =

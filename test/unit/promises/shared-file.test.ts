@@ -48,6 +48,14 @@ describe('a command that loses a race', () => {
     expect(existsSync(join(lab.directory, 'xerv-values.yaml'))).toBe(false);
   });
 
+  test('also does so if the winner of two first installs has created the API key', async () => {
+    const { api, run, directory } = await openLab();
+    const metadata = { name: 'xerv-api-key', namespace: 'xerv' };
+    api.before(/^POST secrets/, () => api.put({ kind: 'Secret', metadata }));
+    expect((await run('install --require-api-key --yes')).text).toContain('Another command');
+    expect(existsSync(join(directory, 'xerv-values.yaml'))).toBe(false);
+  });
+
   test.each([
     { wrote: 'another value', to: 'a: mine\n  b: theirs', theirs: { b: 'theirs' } },
     { wrote: 'over it', to: 'a: theirs', theirs: { a: 'theirs' } },

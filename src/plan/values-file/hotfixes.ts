@@ -4,6 +4,7 @@
 
 import type { ValuesNote } from '../../cluster/helm/storage/values-note.ts';
 import type { Release } from '../../cluster/types.ts';
+import { readRevision } from '../../release/record/working-revisions.ts';
 import type { Difference } from '../../values/diff.ts';
 import { checksumOf, compareValues } from '../../values/file/drift.ts';
 import { parsePath, printPath } from '../../values/path.ts';
@@ -16,7 +17,7 @@ const maxChecksums = 100;
 
 const checksumAt = (values: Tree, path: Path): string => checksumOf(getNode(values, path));
 
-/** Stands for a replaced value that nobody has noted. */
+/** Stands for a replaced value that nobody has noted, so that only an earlier revision shows it. */
 const anyValue = '*';
 
 /** Returns a revision's note. Versions up to 0.24.0 noted which values had changed, but not from what. */
@@ -61,17 +62,36 @@ export function noteReplaced(draft: Draft, startsFromLive: boolean): ValuesNote[
  * Returns the changes with which the files restore a value that a hotfix has replaced.
  * @param working the revision that ran, because a hotfix that has failed is no loss
  */
-export function findTakenBack(
+export async function findTakenBack(
   draft: Draft,
   working: Release,
   startsFromLive: boolean,
-): Difference[] {
+  signal: AbortSignal,
+): Promise<Difference[]> {
   const replaced = replacedIn(draft.live);
   const isOfFiles = decidedByFiles(draft, startsFromLive);
-  return changesOf(draft, working.values).filter(({ path }) => {
-    const checksums = replaced.get(printPath(path)) ?? [];
-    const indexIn = (values: Tree) => checksums.indexOf(checksumAt(values, path));
-    const wanted = Math.max(indexIn(draft.values), checksums.indexOf(anyValue));
-    return wanted !== -1 && wanted < indexIn(working.values) && isOfFiles(path);
+  const notedAt = (path: Path) => replaced.get(printPath(path)) ?? [];
+  const changes = changesOf(draft, working.values).filter(({ path }) => isOfFiles(path));
+  const needsHistory = changes.some(({ path }) => notedAt(path).includes(anyValue));
+  const earlier = needsHistory ? await readEarlierValues(draft, working, signal) : [];
+
+  return changes.filter(({ path }) => {
+    const checksums = notedAt(path).flatMap((one) =>
+      one === anyValue ? earlier.map((values) => checksumAt(values, path)) : one,
+    );
+    const wanted = checksums.indexOf(checksumAt(draft.values, path));
+    return wanted !== -1 && wanted < checksums.lastIndexOf(checksumAt(working.values, path));
   });
+}
+
+/** Reads as many revisions as helm keeps by default. */
+async function readEarlierValues(
+  { session }: Draft,
+  working: Release,
+  signal: AbortSignal,
+): Promise<Tree[]> {
+  const count = Math.min(working.revision - 1, 10);
+  const numbers = Array.from({ length: count }, (_, index) => working.revision - count + index);
+  const read = await Promise.all(numbers.map((one) => readRevision(session, working, one, signal)));
+  return read.filter((revision) => revision !== undefined).map(({ values }) => values);
 }

@@ -107,6 +107,55 @@ describe('a release from the user’s files', () => {
     );
   });
 
+  test('takes a file for each version, unless that leaves the version to another file', async () => {
+    const lab = await installed();
+    await save(lab, 'v1.yaml', 'image: {tag: 0.1.1}');
+    await save(lab, 'v2.yaml', 'image: {tag: 0.1.2}');
+    await save(lab, 'note.yaml', 'podLabels: {tier: prod}');
+    await outputOf(lab, `install ${both} -f v1.yaml --yes`);
+    await outputOf(lab, `install ${both} -f note.yaml --yes`, 2);
+    await outputOf(lab, `install ${both} -f v2.yaml --yes`);
+    expect(deployedValues(lab.api).image).toEqual({ tag: '0.1.2' });
+  });
+
+  test.each([
+    { extra: 'image: {tag: 0.1.0, pullPolicy: Never}', undo: 'status' },
+    { extra: 'podAnnotations: {a: b}', undo: 'rollback --yes' },
+  ])('needs no file that is no longer in effect: $extra', async ({ extra, undo }) => {
+    const lab = await installed();
+    await save(lab, 'extra.yaml', extra);
+    await lab.run(`install ${both} -f extra.yaml --yes`);
+    await lab.run(undo);
+    await save(lab, 'prod.yaml', 'podLabels: {tier: prod}\nimage: {tag: 0.1.1}');
+    await outputOf(lab, `install ${both} --yes`);
+  });
+
+  test('takes the saved file in their place, also beside another file', async () => {
+    const lab = await installed();
+    lab.env.XERV_DEPLOY_VALUES_OUT = 'xerv-values.yaml';
+    await save(lab, 'extra.yaml', 'podAnnotations: {build: one}');
+    await outputOf(lab, `install ${both} -f extra.yaml --yes`);
+    await save(lab, 'extra.yaml', 'podAnnotations: {build: two}');
+    await save(
+      lab,
+      'xerv-values.yaml',
+      (await read(lab, 'xerv-values.yaml')).replace('shop', 'web'),
+    );
+    await outputOf(lab, 'install -f xerv-values.yaml -f extra.yaml --yes');
+    expect(labelsOf(lab)).toEqual({ team: 'web', tier: 'prod' });
+  });
+
+  test('knows a hotfix of 0.24.0 from helm’s history, and takes a newer value', async () => {
+    const lab = await installed();
+    await outputOf(lab, 'upgrade --set podLabels.tier=hot --yes');
+    for (const { metadata } of lab.api.objects)
+      delete metadata.annotations?.['create-xerv-deploy.values'];
+    expect(await outputOf(lab, `install ${both} --yes`, 2)).toContain('xerv:hotfix');
+
+    await save(lab, 'prod.yaml', 'podLabels: {tier: newer}');
+    await outputOf(lab, `install ${both} --yes`);
+  });
+
   test('needs a file that this checkout lacks, if values would go', { tags: 'slow' }, async () => {
     const lab = await installed();
     await rm(join(lab.directory, 'base.yaml'));

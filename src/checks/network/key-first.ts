@@ -52,7 +52,12 @@ export function changedAddresses({ objects, current }: CheckInput): string[] {
       if (!former || isWeaker(now, former)) return true;
       // The live object has defaults and other tools' annotations, so only the record compares.
       const inRecord = findById(recorded, idOf(object, namespace), namespace) ?? object;
-      return !isDeepStrictEqual(addressOf(object), addressOf(inRecord));
+      // No annotation can make an address more open than one without any protection.
+      const fieldsOf = (one: ManifestObject) => [
+        former.level === 'open' || one.metadata.annotations,
+        ...addressOf(one),
+      ];
+      return !isDeepStrictEqual(fieldsOf(object), fieldsOf(inRecord));
     })
     .map(({ exposure }) => exposure.text);
 }
@@ -64,7 +69,6 @@ const addressFields = [
 
 /** The fields that decide who reaches an object. A new chart may change others in the first step. */
 const addressOf = (object: ManifestObject): unknown[] => [
-  object.metadata.annotations,
   ...addressFields.map((field) => getNode(object, ['spec', field])),
   ...listAt(object, 'spec', 'rules').flatMap((rule) => textAt(rule, 'host') || []),
 ];

@@ -87,8 +87,10 @@ async function findRivals(
         ? !hasOwnFile || file === defaultName
         : !hasOwnFile && wasApplied),
   );
+  // For helm, too, the variable outranks the context.
+  const namespaces = context.env.HELM_NAMESPACE === target.namespace ? [] : otherNamespaces;
   return [
-    ...otherNamespaces.map(({ namespace, source }) => ({
+    ...namespaces.map(({ namespace, source }) => ({
       place: { context: target.context, namespace, release: target.release },
       sign: `The namespace of ${source} is ${namespace}.`,
     })),

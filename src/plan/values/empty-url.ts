@@ -4,13 +4,14 @@ import { advise, typedCommand } from '../../cli/own-command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { withVariables } from '../../shell/command.ts';
 import { bundledServerIn } from '../../values/bundled-server.ts';
+import { backendOfSecret, connectionPaths } from '../../values/secrets.ts';
 import { getNode } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import type { Warning } from '../summary/notice.ts';
 
 /**
  * A CI job gets an empty variable for a secret that it lacks, and would then rotate no password. One job may serve
- * several environments, so this counts only if the release needs that URL, and no flag says where it is.
+ * several environments, so this counts only if the release needs that URL, and neither a flag nor the user's own Secret gives it.
  */
 export function findEmptyUrl(
   { env, flags }: CommandContext,
@@ -21,6 +22,8 @@ export function findEmptyUrl(
   const variable = environmentVariable({ name: `${server}-url` });
   if (env[variable] !== '' || flags.text(`${server}-url`) || flags.text(`${server}-secret`))
     return [];
+  const secret = getNode(effective, connectionPaths(server).existingSecret);
+  if (secret && !backendOfSecret(String(secret))) return [];
 
   const command = withVariables({ [variable]: '...' }, typedCommand(session.target));
   const text = [

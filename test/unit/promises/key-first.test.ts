@@ -100,3 +100,17 @@ test.each([
   }
   expect(api.names('Ingress')).toEqual(['xerv']);
 });
+
+test.each([
+  { annotation: 'team=a', code: 0 },
+  { annotation: 'nginx\\.ingress\\.kubernetes\\.io/auth-url=http://login', code: 3 },
+])(
+  'beside $annotation, the key and a new annotation exit with $code',
+  async ({ annotation, code }) => {
+    const { run } = await openLab(
+      `install --no-require-api-key --ingress-host a.example --set ingress.annotations.${annotation} --confirm=xerv:access`,
+    );
+    const result = await run('upgrade --require-api-key --set commonAnnotations.commit=b --yes');
+    expect(result.code, result.text).toBe(code);
+  },
+);

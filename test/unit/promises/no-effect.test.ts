@@ -91,6 +91,7 @@ test.each([
 test.each([
   [redis, 'REDIS', '', 2],
   [redis, 'REDIS', '--redis-url redis://other.test:6379', 0],
+  [redis, 'REDIS', '--set dispatch.redis.existingSecret=mine --skip-check XV-202=later', 0],
   [redis, 'NATS', '', 0],
   ['install --backend redis --redis-bundled', 'REDIS', '', 0],
 ])('after %s, an empty URL of %s with "%s" exits with %i', async (install, name, flags, wanted) => {

@@ -103,6 +103,14 @@ describe('without -n, a change does not guess', () => {
     expect(await refuse(lab, line)).toContain('The namespace of your context is staging.');
   });
 
+  test('but helm’s variable may overrule the context', async () => {
+    const lab = await openBoth();
+    await useStaging(lab);
+
+    lab.env.HELM_NAMESPACE = 'xerv';
+    await succeed(lab, 'upgrade --memory 3Gi --yes');
+  });
+
   test('and the wizard asks', async () => {
     const lab = await openBoth();
     await useStaging(lab);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { bundledChartVersion } from '../../../../src/base/bundled-chart.ts';
-import { isNewer } from '../../../../src/base/versions.ts';
+import { isNewer, isNewerXerv } from '../../../../src/base/versions.ts';
 import { runCheck, statusesOf } from '../../../support/check-input.ts';
 
 const madeWith = (chartVersion: string) => ({
@@ -37,4 +37,13 @@ test.each([
   ['1.0.0-rc.10', '1.0.0-rc.9', true],
 ])('%s is newer than %s: %s', (one, other, expected) => {
   expect(isNewer(one, other)).toBe(expected);
+});
+
+test.each([
+  ['0.1.9', '0.1.1', true],
+  ['0.1.9-9f3a1c2', '0.1.1-1b2c3d4', true],
+  ['0.1.9f3a1c2', '0.1.1b2c3d4', false],
+  ['20270105.9f3a1c2', '20270105.1b2c3d4', false],
+])('XERV %s is known to be newer than %s: %s', (one, other, expected) => {
+  expect(isNewerXerv(one, other)).toBe(expected);
 });

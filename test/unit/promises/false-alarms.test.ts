@@ -32,3 +32,22 @@ test('a volume that becomes the existingClaim stays in use, also on the way back
     expect(text).not.toMatch(/no longer used|used again|already there|(?:removed|added): 10Gi/);
   }
 });
+
+test.each([
+  { field: 'encryptedData', annotation: 'checksum/api-key', isWritten: true },
+  { field: 'settings', annotation: 'checksum/api-key', isWritten: false },
+  { field: 'encryptedData', annotation: 'example.com/api-key', isWritten: false },
+])('$field and $annotation are written: $isWritten', async ({ field, annotation, isWritten }) => {
+  const { run, directory } = await openLab();
+  const sealed = {
+    apiVersion: 'bitnami.com/v1alpha1',
+    kind: 'SealedSecret',
+    metadata: { name: 'db' },
+    spec: { [field]: { password: 'AgBy3i4OJSWK' } },
+  };
+  const values = { podAnnotations: { [annotation]: '0a1b2c' }, extraObjects: [sealed] };
+  await writeFile(join(directory, 'team.yaml'), JSON.stringify(values));
+
+  const { text } = await run('render -f team.yaml --values-out out.yaml');
+  expect(text.includes('is not written'), text).toBe(!isWritten);
+});

@@ -116,7 +116,7 @@ test('a password is never quoted', async () => {
   const values = { extraEnv: [{ name: 'API_TOKEN', value: 'canary' }] };
   const [result] = await runCheck('XV-207', { values });
   expectNoSecret(result, 'canary');
-  expect(result?.evidence).toEqual(['extraEnv[0].value']);
+  expect(result?.evidence).toEqual(['extraEnv[0].value (API_TOKEN)']);
 });
 
 test.each([3, 5])(

@@ -33,7 +33,8 @@ export async function renderValues(
   if (rendered.ok) return rendered.value;
   const { message, detail, next } = rendered.failure;
   // The user may never have asked for the key that the chart's refusal is about.
-  const isAboutKey = isApiKeyEnabled(values) && /API key/.test(`${message} ${detail}`);
+  const isAboutKey =
+    isApiKeyEnabled(values) && /API key|container auth\b/.test(`${message} ${detail}`);
   const advice = isAboutKey ? [next, withoutKey].filter(Boolean).join('\n') : next;
   throw new DeployError(exitCodes.usage, { message, why: detail, next: advice });
 }

@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 import type { CommandContext } from '../../command-context.ts';
 import type { PlannedFile } from '../../release/types.ts';
-import { apiKeyPath, isApiKeyEnabled } from '../../values/api-key.ts';
+import { apiKeyPath } from '../../values/api-key.ts';
 import { filePathsOf, isFileLayer, userValues } from '../../values/layers.ts';
 import { getNode } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
@@ -27,9 +27,14 @@ export async function describeApiKeyLine(
   if (!isSilentOnApiKey(userValues(files), chartDefaults)) return [];
   if (written && (await includesFile(context, paths, written.path))) return [];
 
-  const auth = overrides.values.auth ?? { enabled };
-  const line = `auth: ${stringify(auth, { collectionStyle: 'flow', lineWidth: 0 }).trim()}`;
   const file = paths.length === 1 && paths[0] !== '-' ? paths[0] : 'your values';
-  const purpose = isApiKeyEnabled(values) ? 'helm and render keep it' : 'a new install has none';
-  return [{ label: 'API key', text: `Add “${line}” to ${file}, so that ${purpose}, too.` }];
+  const auth = stringify(overrides.values.auth ?? { enabled }, {
+    collectionStyle: 'flow',
+    lineWidth: 0,
+  });
+  // Advice to write `false` could end up in a shared file, and turn another release's key off.
+  const text = enabled
+    ? `Add “auth: ${auth.trim()}” to ${file}, so that helm and render keep it, too.`
+    : `This release has none, but a new install from ${file} would. To require it here, set auth.enabled to true.`;
+  return [{ label: 'API key', text }];
 }

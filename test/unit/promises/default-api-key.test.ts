@@ -55,11 +55,32 @@ describe('a new release', () => {
     expect(await succeed(lab, 'render -f my.yaml')).not.toContain('requires no API key');
   });
 
+  test('never advises a line that would turn another release’s key off', async () => {
+    const lab = await openWithDefault();
+    await write(lab, 'my.yaml', 'podLabels: {team: a}\n');
+    await succeed(lab, 'install -f my.yaml --no-require-api-key --yes');
+    await write(lab, 'my.yaml', 'podLabels: {team: b}\n');
+    const text = await succeed(lab, 'install -f my.yaml --yes');
+    expect(text).toContain('set auth.enabled to true');
+    expect(text).not.toContain('enabled: false');
+  });
+
   test('is refused with its own args, and learns the way out', async () => {
     const lab = await openWithDefault();
     const { code, text } = await lab.run('install --set args={serve} --yes');
     expect(code, text).toBe(2);
     expect(text).toContain('--no-require-api-key');
+  });
+
+  test('learns of the key if its container or its Secret is in the way', async () => {
+    const lab = await openWithDefault();
+    const sidecar = '--set extraContainers[0].name=auth,extraContainers[0].image=login:1';
+    expect((await lab.run(`install ${sidecar} --yes`)).text).toContain('--no-require-api-key');
+
+    const metadata = { name: 'xerv-api-key', namespace: 'xerv' };
+    lab.api.put({ kind: 'Secret', metadata, data: { token: btoa('a-key-of-enough-length') } });
+    expect((await lab.run('install --yes')).text).toMatch(/XV-202.*--no-require-api-key/s);
+    await succeed(lab, 'install --no-require-api-key --yes');
   });
 
   test('names both ways out if HAProxy cannot be pulled', async () => {

@@ -113,3 +113,17 @@ test('the numbered copy of an ignored file with a variable is ignored, too', asy
   expect(readdirSync(join(lab.directory, 'xerv-private'))).toContain('secrets.yaml.1');
   expectNoSecret(staged(lab), password);
 });
+
+test('an uninstall saves the values under the longest names, too', async () => {
+  const lab = await openLab();
+  const context = `arn:aws:eks:eu-central-1:123456789012:cluster/${'c'.repeat(190)}`;
+  const path = lab.env.KUBECONFIG ?? '';
+  writeFileSync(path, readFileSync(path, 'utf8').replaceAll(/\blab\b/g, context));
+  writeFileSync(join(lab.directory, 'secrets.yaml'), variable('DB_PASS'));
+  const target = `--context ${context}`;
+  await lab.run(`install -f secrets.yaml --persistence ${target} --yes`);
+
+  const { text } = await lab.run(`uninstall ${target} --yes`);
+  expect(adviceIn(text), text).toMatch(/-f \S*xerv-private/);
+  expect(text).not.toContain('not saved');
+});

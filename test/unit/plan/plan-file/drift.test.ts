@@ -133,6 +133,11 @@ test('says who changed the replica count, for which the server records no time',
   expect(reported(changed('2026-01-01T00:01:00Z'))).toBe(
     'ConfigMap/xerv was changed since: by helm at 2026-01-01T00:01:00Z.',
   );
+
+  const managedFields = [{ manager: 'helm', time: '2025-12-31T23:59:00Z' }];
+  expect(reported({ metadata: { uid: 'u', resourceVersion: '8', managedFields } })).toBe(
+    'ConfigMap/xerv was changed since.',
+  );
 });
 
 const elsewhere = { identity: 'other', server: 'https://t' };

@@ -141,6 +141,7 @@ describe('a PVC that its provisioner refuses', () => {
     ['with StorageClass "no-quota": rpc error: code = InvalidArgument desc = bad parameter', true],
     [quota, false],
     ['rpc error: code = InvalidArgument desc = failed to fetch monitor list', false],
+    ['rpc error: code = InvalidArgument desc = unsupported fsType zfs', true],
     ['rpc error: code = DeadlineExceeded desc = context deadline exceeded', false],
     ['rpc error: code = InvalidArgument desc = Quota exceeded for parameter iops', false],
     ['rpc error: code = InvalidArgument desc = dial tcp: i/o timeout', false],

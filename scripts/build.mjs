@@ -42,6 +42,8 @@ const { metafile, outputFiles } = await build({
   },
   // LICENCES.txt contains them.
   legalComments: 'none',
+  // This saves 30 KB of the package, and keeps the names and lines that a stack trace needs.
+  minifySyntax: true,
   // The maps point into the clone, so package.json keeps them out of the package.
   sourcemap: true,
   sourcesContent: false,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { spyOnFlush } from '../../support/flush.ts';
-import { editRecord } from '../../support/memory/helm.ts';
+import { addRevision, editRecord, recordsOf } from '../../support/memory/helm.ts';
 import { openLab } from '../../support/memory/lab.ts';
 import { upgradeAsColleague } from '../../support/memory/others.ts';
 
@@ -48,13 +48,28 @@ describe('a command that loses a race', () => {
     expect(existsSync(join(lab.directory, 'xerv-values.yaml'))).toBe(false);
   });
 
-  test('also does so if the winner of two first installs has created the API key', async () => {
-    const { api, run, directory } = await openLab();
-    const metadata = { name: 'xerv-api-key', namespace: 'xerv' };
-    api.before(/^POST secrets/, () => api.put({ kind: 'Secret', metadata }));
-    expect((await run('install --require-api-key --yes')).text).toContain('Another command');
-    expect(existsSync(join(directory, 'xerv-values.yaml'))).toBe(false);
-  });
+  test.each([
+    { recordAfter: 3, labels: { shared: 'yes' } },
+    { recordAfter: Infinity, labels: { shared: 'yes', own: 'yes' } },
+  ])(
+    'of first installs keeps $labels if the winner’s record takes $recordAfter s',
+    async ({ recordAfter, labels }) => {
+      const { api, run, directory, waited } = await openLab();
+      const config = { auth: { enabled: true }, podLabels: { shared: 'yes' } };
+      api.onRequest = (request) => {
+        if (request.startsWith('POST secrets'))
+          api.put({ kind: 'Secret', metadata: { name: 'xerv-api-key', namespace: 'xerv' } });
+        if (waited() >= recordAfter && recordsOf(api, 'xerv').length === 0)
+          addRevision(api, { name: 'xerv', namespace: 'xerv', manifest: '', config });
+      };
+      const { text } = await run(
+        'install --require-api-key --set podLabels.shared=yes,podLabels.own=yes --yes',
+      );
+      expect(text).toContain('Another command');
+      const saved = parse(readFileSync(join(directory, 'xerv-values.yaml'), 'utf8'));
+      expect(saved.podLabels).toEqual(labels);
+    },
+  );
 
   test.each([
     { wrote: 'another value', to: 'a: mine\n  b: theirs', theirs: { b: 'theirs' } },

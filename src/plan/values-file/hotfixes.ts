@@ -2,11 +2,12 @@
 // cannot reveal it, because a CI job deploys each edit from a fresh checkout, whose header never changes.
 // So helm's record notes which values were replaced in that way.
 
+import { isNewerXerv } from '../../base/versions.ts';
 import type { ValuesNote } from '../../cluster/helm/storage/values-note.ts';
 import type { Release } from '../../cluster/types.ts';
 import { readRevision } from '../../release/record/working-revisions.ts';
 import type { Difference } from '../../values/diff.ts';
-import { checksumOf, compareValues } from '../../values/file/drift.ts';
+import { checksumOf, compareValues, valueAfter, valueBefore } from '../../values/file/drift.ts';
 import { parsePath, printPath } from '../../values/path.ts';
 import { getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
@@ -75,14 +76,20 @@ export async function findTakenBack(
   const needsHistory = changes.some(({ path }) => notedAt(path).includes(anyValue));
   const earlier = needsHistory ? await readEarlierValues(draft, working, signal) : [];
 
-  return changes.filter(({ path }) => {
+  return changes.filter((change) => {
+    const { path } = change;
+    const unnoted = goesBack(change) ? [draft.values] : earlier;
     const checksums = notedAt(path).flatMap((one) =>
-      one === anyValue ? earlier.map((values) => checksumAt(values, path)) : one,
+      one === anyValue ? unnoted.map((values) => checksumAt(values, path)) : one,
     );
     const wanted = checksums.indexOf(checksumAt(draft.values, path));
     return wanted !== -1 && wanted < checksums.lastIndexOf(checksumAt(working.values, path));
   });
 }
+
+/** Whether a change is a step back in itself: the value goes, or its version gets older. */
+const goesBack = (change: Difference): boolean =>
+  change.kind === 'removed' || isNewerXerv(String(valueBefore(change)), String(valueAfter(change)));
 
 /** Reads as many revisions as helm keeps by default. */
 async function readEarlierValues(

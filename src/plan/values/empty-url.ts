@@ -15,15 +15,17 @@ import type { Warning } from '../summary/notice.ts';
  */
 export function findEmptyUrl(
   { env, flags }: CommandContext,
-  { effective, session }: Pick<Draft, 'effective' | 'session'>,
+  { effective, session, live }: Pick<Draft, 'effective' | 'session' | 'live'>,
 ): Warning[] {
   const server = serverNames.find((name) => name === getNode(effective, ['dispatch', 'backend']));
   if (!server || bundledServerIn(effective)) return [];
   const variable = environmentVariable({ name: `${server}-url` });
   if (env[variable] !== '' || flags.text(`${server}-url`) || flags.text(`${server}-secret`))
     return [];
-  const secret = getNode(effective, connectionPaths(server).existingSecret);
-  if (secret && !backendOfSecret(String(secret))) return [];
+  const [wanted, running] = [effective, live?.values].map((values) =>
+    String(getNode(values, connectionPaths(server).existingSecret) ?? ''),
+  );
+  if (wanted && !backendOfSecret(wanted) && !backendOfSecret(running ?? '')) return [];
 
   const command = withVariables({ [variable]: '...' }, typedCommand(session.target));
   const text = [

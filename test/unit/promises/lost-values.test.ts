@@ -12,6 +12,14 @@ const save = ({ directory }: Lab, name: string, text: string) =>
 const read = ({ directory }: Lab, name: string) => readFile(join(directory, name), 'utf8');
 const labelsOf = ({ api }: Lab) => deployedValues(api).podLabels;
 
+/** Leaves helm's records as 0.24.0 wrote them. */
+function dropValuesNotes({ api }: Lab): void {
+  const key = 'create-xerv-deploy.values';
+  const noted = api.objects.filter(({ data }) => data?.[key]);
+  expect(noted).not.toEqual([]);
+  for (const { data } of noted) delete data[key];
+}
+
 /** Expects a refusal that writes nothing, and returns the command that it prints after these words. */
 async function correctionOf(lab: Lab, line: string, words: string): Promise<string> {
   const { code, text, writes } = await lab.run(line);
@@ -114,20 +122,30 @@ describe('a release from the user’s files', () => {
     await save(lab, 'note.yaml', 'podLabels: {tier: prod}');
     await outputOf(lab, `install ${both} -f v1.yaml --yes`);
     await outputOf(lab, `install ${both} -f note.yaml --yes`, 2);
+    await save(lab, 'debug.yaml', 'image: {tag: 0.1.2}\npodAnnotations: {debug: all}');
+    await outputOf(lab, `install ${both} -f debug.yaml --yes`, 2);
     await outputOf(lab, `install ${both} -f v2.yaml --yes`);
     expect(deployedValues(lab.api).image).toEqual({ tag: '0.1.2' });
   });
 
-  test.each([
-    { extra: 'image: {tag: 0.1.0, pullPolicy: Never}', undo: 'status' },
-    { extra: 'podAnnotations: {a: b}', undo: 'rollback --yes' },
-  ])('needs no file that is no longer in effect: $extra', async ({ extra, undo }) => {
+  test('needs no file that is rolled back, or merged into another', async () => {
     const lab = await installed();
-    await save(lab, 'extra.yaml', extra);
-    await lab.run(`install ${both} -f extra.yaml --yes`);
-    await lab.run(undo);
-    await save(lab, 'prod.yaml', 'podLabels: {tier: prod}\nimage: {tag: 0.1.1}');
+    await save(lab, 'extra.yaml', 'podAnnotations: {a: b}');
+    await outputOf(lab, `install ${both} -f extra.yaml --yes`);
+    await save(lab, 'prod.yaml', 'podLabels: {tier: next}\npodAnnotations: {a: b}');
+    await outputOf(lab, `install ${both} --dry-run`);
+
+    await outputOf(lab, 'rollback --yes');
+    await save(lab, 'prod.yaml', 'podLabels: {tier: next}');
     await outputOf(lab, `install ${both} --yes`);
+  });
+
+  test('needs every file after a failed deploy, too, but does not repeat that unseen', async () => {
+    const lab = await installed();
+    await save(lab, 'prod.yaml', 'podLabels: {tier: next}\nimage: {pullPolicy: Never}');
+    await outputOf(lab, `install ${both} --yes`, 4);
+    const corrected = await correctionOf(lab, 'install -f base.yaml --yes', 'Give everything');
+    expect(corrected).not.toContain('--yes');
   });
 
   test('takes the saved file in their place, also beside another file', async () => {
@@ -148,13 +166,22 @@ describe('a release from the user’s files', () => {
   test('knows a hotfix of 0.24.0 from helm’s history, and takes a newer value', async () => {
     const lab = await installed();
     await outputOf(lab, 'upgrade --set podLabels.tier=hot --yes');
-    for (const { metadata } of lab.api.objects)
-      delete metadata.annotations?.['create-xerv-deploy.values'];
+    dropValuesNotes(lab);
     expect(await outputOf(lab, `install ${both} --yes`, 2)).toContain('xerv:hotfix');
 
     await save(lab, 'prod.yaml', 'podLabels: {tier: newer}');
     await outputOf(lab, `install ${both} --yes`);
   });
+
+  test.each(['--set podLabels.extra=flag', '--xerv-version 0.1.2'])(
+    'keeps %s, which a job of 0.24.0 has always passed',
+    async (flag) => {
+      const lab = await installed(flag);
+      await save(lab, 'prod.yaml', 'podLabels: {tier: prod}\nimage: {tag: 0.1.1}');
+      dropValuesNotes(lab);
+      expect(await outputOf(lab, `install ${both} --yes`, 2)).toContain('xerv:hotfix');
+    },
+  );
 
   test('needs a file that this checkout lacks, if values would go', { tags: 'slow' }, async () => {
     const lab = await installed();

@@ -92,6 +92,12 @@ test.each([
   [redis, 'REDIS', '', 2],
   [redis, 'REDIS', '--redis-url redis://other.test:6379', 0],
   [redis, 'REDIS', '--set dispatch.redis.existingSecret=mine --skip-check XV-202=later', 0],
+  [
+    `XERV_DEPLOY_REDIS_URL=redis://:hunter22@redis.test install --backend redis --replicas 1`,
+    'REDIS',
+    '--set dispatch.redis.existingSecret=mine --skip-check XV-202=later',
+    2,
+  ],
   [redis, 'NATS', '', 0],
   ['install --backend redis --redis-bundled', 'REDIS', '', 0],
 ])('after %s, an empty URL of %s with "%s" exits with %i', async (install, name, flags, wanted) => {

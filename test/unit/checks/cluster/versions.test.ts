@@ -43,6 +43,7 @@ test.each([
   ['0.1.9', '0.1.1', true],
   ['0.1.9-9f3a1c2', '0.1.1-1b2c3d4', true],
   ['0.1.9f3a1c2', '0.1.1b2c3d4', false],
+  ['2.0.9f3a1c2', '1.0.0', true],
   ['20270105.9f3a1c2', '20270105.1b2c3d4', false],
 ])('XERV %s is known to be newer than %s: %s', (one, other, expected) => {
   expect(isNewerXerv(one, other)).toBe(expected);

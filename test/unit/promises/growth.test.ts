@@ -488,6 +488,7 @@ test('the single PVC grows with helm if only this change makes room for it', asy
     lacksRoom && request.startsWith('PATCH persistentvolumeclaims') ? 403 : onRequest(request);
   const { code, text } = await lab.run('upgrade --persistence-size 20Gi --log-level debug --yes');
   expect([code, requests(lab)], text).toEqual([0, ['20Gi']]);
+  expect(text).toContain('could not grow first');
 });
 
 test('--timeout shortens the wait for a file system that grows only under a new pod', async () => {

@@ -63,7 +63,7 @@ test.each<[string, PodOptions, boolean]>([
 test.each([
   ['does not answer', nodeWith('Unknown'), 'dead', 'doubtful'],
   ['cannot be read', refusal(403), 'presumed-dead', 'doubtful'],
-  ['is ready', nodeWith('True'), undefined, undefined],
+  ['is ready', nodeWith('True'), 'returned', undefined],
   ['is gone', refusal(404), 'deleted', 'deleted'],
 ])('the Node has the last word if it %s', async (_, answer, ofMarked, ofEvicted) => {
   expect((await classify({ conditions: marked }, answer))[nodeState]).toBe(ofMarked);

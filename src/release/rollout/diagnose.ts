@@ -4,7 +4,7 @@ import { waitingForController } from './causes/awaited.ts';
 import { findClaimCauses } from './causes/claim.ts';
 import { findContainerCauses } from './causes/container.ts';
 import { findControllerCauses } from './causes/controller.ts';
-import { withDeadNodes } from './causes/dead-node.ts';
+import { withNodeOutages } from './causes/dead-node.ts';
 import { endedCause, findForbiddenSysctl, findRepeatedEnds } from './causes/ended.ts';
 import { findImageCauses } from './causes/image.ts';
 import { withMeshCutOff } from './causes/mesh-cut-off.ts';
@@ -67,7 +67,7 @@ export function findBareCauses(context: CauseContext): PossibleCause[] {
     ...snapshot.workloads.flatMap((workload) => findBlockedUpdates(workload, context)),
     ...snapshot.workloads.flatMap((workload) => findStuckPods(workload, context)),
   ];
-  return withDeadNodes(found, context).sort((one, other) => rank(one) - rank(other));
+  return withNodeOutages(found, context).sort((one, other) => rank(one) - rank(other));
 }
 
 function podCauses(workload: WorkloadSnapshot, context: CauseContext): PossibleCause[] {

@@ -194,7 +194,7 @@ describe('a pending member whose volume no node can use', () => {
   }
   const driver = 'topology.topolvm.io/node';
 
-  test('is told to start empty if no Node has that name', async () => {
+  test('gets the advice to start empty if no Node has that name', async () => {
     for (const text of await advise(driver, 'old')) {
       expect(text).toContain('which is not in the cluster');
       expect(text).toContain('delete pvc/data-xerv-0');

@@ -12,8 +12,8 @@ import { claimsOfPod } from '../pod-state.ts';
 import { isLeftBehind, isPodReady, type Snapshot, type WorkloadSnapshot } from '../snapshot.ts';
 import { adviseDeletingPod, type CauseContext, type PossibleCause } from './possible-cause.ts';
 
-/** Adds the dead nodes to the other causes. Their pods report nothing new, so no other cause may name those. */
-export function withDeadNodes(
+/** Adds the nodes that are or were dead to the other causes. Their pods report nothing new, so no other cause may name those. */
+export function withNodeOutages(
   others: readonly PossibleCause[],
   context: CauseContext,
 ): PossibleCause[] {

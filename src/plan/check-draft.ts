@@ -26,6 +26,7 @@ import type { ReleaseName } from '../release/target.ts';
 import type { Change } from '../release/types.ts';
 import { readReleaseClaims } from '../release/volumes/claims.ts';
 import { findTerminating } from '../release/volumes/terminating.ts';
+import { isFileLayer } from '../values/layers.ts';
 import { coalesce } from '../values/merge.ts';
 import { renderOnCluster, renderOptions } from './cluster-render/cluster-render.ts';
 import { findManualChanges } from './compare/find-manual-changes.ts';
@@ -97,7 +98,7 @@ export async function checkDraft(
 
   // Nothing is read or sent yet: each check asks the reader for the facts that it needs.
   const serverSide = usesServerSideApply(session.helmVersion, revision ?? live);
-  const hasFiles = draft.layers.some(({ origin }) => origin.kind === 'file');
+  const hasFiles = draft.layers.some(isFileLayer);
   const inherited = hasFiles && !revision ? findInherited(draft) : [];
   const input = {
     ...toCheckInput(draft, objects, action),

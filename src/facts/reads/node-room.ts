@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { byFields } from '../../cluster/api/paths.ts';
 import { conditionOf, type Node as NodeObject } from '../../cluster/objects/objects.ts';
 import { objectMetadata } from '../../cluster/objects/parts.ts';
 import type { ReadApi } from '../../cluster/types.ts';
@@ -45,7 +46,7 @@ export async function withRoom(
 ): Promise<NodeFact> {
   const fields = `spec.nodeName=${node.name},${notEnded}`;
   // With resourceVersion=0 the API server answers from its cache.
-  const query = `?fieldSelector=${encodeURIComponent(fields)}&resourceVersion=0`;
+  const query = `${byFields(fields)}&resourceVersion=0`;
   const found = await api.list(`/api/v1/pods${query}`, podObject);
   if (!found.ok) return node;
 

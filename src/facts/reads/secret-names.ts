@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { managedByUs } from '../../base/labels.ts';
-import { paths } from '../../cluster/api/paths.ts';
+import { byFields, paths } from '../../cluster/api/paths.ts';
 import { managedMetadata } from '../../cluster/objects/parts.ts';
 import type { ObjectMetadata, ReadApi } from '../../cluster/types.ts';
 import { awaitAll, defineRead, unwrap } from '../reads.ts';
@@ -58,7 +58,7 @@ export const secretNames = defineRead({
 });
 
 async function metadataOf(api: ReadApi, namespace: string, type: string) {
-  const query = `?fieldSelector=${encodeURIComponent(`type=${type}`)}`;
+  const query = byFields(`type=${type}`);
   return unwrap(await api.listMetadata(`${paths.secrets(namespace)}${query}`));
 }
 

@@ -3,7 +3,7 @@
 import * as z from 'zod/mini';
 import { joinWithAnd } from '../../base/text.ts';
 import { optional } from '../../cluster/api/api-result.ts';
-import { labelQuery, paths } from '../../cluster/api/paths.ts';
+import { byFields, labelQuery, paths } from '../../cluster/api/paths.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import {
   type ContainerStatus,
@@ -184,8 +184,8 @@ async function findStartFailure(
   if (fault) return fault.message || fault.reason;
 
   const { uid } = (pods[0] ?? live).metadata;
-  const fields = encodeURIComponent(`involvedObject.uid=${uid}`);
-  const read = await api.list(`${paths.events(namespace)}?fieldSelector=${fields}`, event);
+  const query = byFields(`involvedObject.uid=${uid}`);
+  const read = await api.list(`${paths.events(namespace)}${query}`, event);
   const events = read.ok ? read.value : [];
   const latest = (wanted: string) => events.findLast(({ reason }) => reason === wanted);
   // A refusal no longer counts once the next try has succeeded.

@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { optional } from '../../cluster/api/api-result.ts';
-import { paths } from '../../cluster/api/paths.ts';
+import { byFields, paths } from '../../cluster/api/paths.ts';
 import { isBuiltIn, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { event } from '../../cluster/objects/objects.ts';
 import { condition, listOf } from '../../cluster/objects/parts.ts';
@@ -59,8 +59,8 @@ const failureReason =
 
 /** A TTL removes a failed Job, too. Its events stay for a while. */
 async function readExpired(api: ReadApi, namespace: string, name: string): Promise<JobResult> {
-  const fields = encodeURIComponent(`involvedObject.kind=Job,involvedObject.name=${name}`);
-  const read = await api.list(`${paths.events(namespace)}?fieldSelector=${fields}`, event);
+  const query = byFields(`involvedObject.kind=Job,involvedObject.name=${name}`);
+  const read = await api.list(`${paths.events(namespace)}${query}`, event);
   const newestFirst = (read.ok ? read.value : []).toSorted((one, other) =>
     (other.lastTimestamp ?? '').localeCompare(one.lastTimestamp ?? ''),
   );

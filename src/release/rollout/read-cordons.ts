@@ -1,7 +1,7 @@
 import pMap from 'p-map';
 import * as z from 'zod/mini';
 import { findCordoned } from '../../checks/shared/cordons.ts';
-import { paths } from '../../cluster/api/paths.ts';
+import { byFields, paths } from '../../cluster/api/paths.ts';
 import { shareReads } from '../../cluster/api/share-reads.ts';
 import {
   conditionOf,
@@ -42,7 +42,7 @@ export async function readCordons(
 ): Promise<Map<string, readonly string[]>> {
   const found = new Map<string, readonly string[]>();
   if (!workloads.some(({ pods }) => pods.some(meetsCordon))) return found;
-  const path = `${paths.nodes}?fieldSelector=${encodeURIComponent('spec.unschedulable=true')}`;
+  const path = `${paths.nodes}${byFields('spec.unschedulable=true')}`;
   const page = await api.page(path, node, { limit: maxNodes }, signal);
   if (!page.ok) return found;
 

@@ -1,4 +1,4 @@
-import { paths } from '../../cluster/api/paths.ts';
+import { byFields, paths } from '../../cluster/api/paths.ts';
 import { conditionOf, event, type PersistentVolumeClaim } from '../../cluster/objects/objects.ts';
 import { type Growth, growthOf } from '../../cluster/objects/resizing.ts';
 import type { ReadApi } from '../../cluster/types.ts';
@@ -18,8 +18,8 @@ export async function readGrowth(
   const resizing = conditionOf(claim.status, 'Resizing', 'True');
   if (growth?.state !== 'growing' || !resizing) return growth;
 
-  const fields = encodeURIComponent(`involvedObject.uid=${claim.metadata.uid}`);
-  const read = await api.list(`${paths.events(namespace)}?fieldSelector=${fields}`, event, signal);
+  const query = byFields(`involvedObject.uid=${claim.metadata.uid}`);
+  const read = await api.list(`${paths.events(namespace)}${query}`, event, signal);
   const events = read.ok ? read.value : [];
   const newest = eventsOf({ events }, claim.metadata, /^VolumeResizeFailed$/).at(-1);
   // The events of an earlier growth stay for an hour.

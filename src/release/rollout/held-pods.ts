@@ -9,6 +9,7 @@ import { beyondSync } from '../../shell/command.ts';
 import { ordinalOfPod } from '../pods/running-pods.ts';
 import type { Target } from '../target.ts';
 import { versionInPod } from '../xerv-version.ts';
+import { adviseKeepingPod, holdsDeletedClaim } from './pod-state.ts';
 import {
   isBelowPartition,
   isCurrentPod,
@@ -21,6 +22,8 @@ export interface HeldPods {
   readonly reason: 'OnDelete' | 'partition';
   /** The pods that keep an older template, highest first. There is at least one. */
   readonly old: readonly Pod[];
+  /** An old pod whose replacement would lose its data. */
+  readonly withDeletedClaim: Pod | undefined;
   /** How many pods have the newest template. */
   readonly updated: number;
   /** The version of XERV in the newest template. */
@@ -41,7 +44,8 @@ export function findHeldPods(snapshot: Snapshot): HeldPods | undefined {
     if (workload.kind !== 'StatefulSet' || old.length === 0) continue;
 
     const version = versionInPod(live.spec.template?.spec);
-    return { reason, old, updated: pods.length - outdated.length, version };
+    const withDeletedClaim = old.find((pod) => holdsDeletedClaim(pod, snapshot.claims));
+    return { reason, old, withDeletedClaim, updated: pods.length - outdated.length, version };
   }
   return undefined;
 }
@@ -64,7 +68,8 @@ function countVersions({ old, updated, version }: HeldPods): string {
   return `${groups.join(', ')}, and ${run(updated, version)}${settings}.`;
 }
 
-function adviseFinish({ reason, old }: HeldPods, target: Target): string {
+function adviseFinish({ reason, old, withDeletedClaim }: HeldPods, target: Target): string {
+  if (withDeletedClaim) return adviseKeepingPod(withDeletedClaim);
   // A restart would not help here: a pod below the partition comes back with its old template.
   if (reason === 'partition') {
     const lift = ownCommand(target, 'upgrade', '--set', 'updateStrategy.rollingUpdate.partition=0');

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { MemoryApi, Stored } from '../../support/memory/api.ts';
+import { loseRecord } from '../../support/memory/helm.ts';
 import { openLab, raft } from '../../support/memory/lab.ts';
 import { bindClaim, statusOfPod } from '../../support/memory/workloads.ts';
 
@@ -233,6 +234,25 @@ test.each([
     expect(text).not.toMatch(/until it is gone/i);
   }
 });
+
+test.each([
+  ['OnDelete', 'type=OnDelete', 'delete pod xerv-2'],
+  ['a partition', 'rollingUpdate.partition=3', 'Finish the rollout'],
+])(
+  'where a tool syncs the release, no advice replaces a pod that %s has kept',
+  async (_, strategy, advice) => {
+    const install = `${raft} --set updateStrategy.${strategy}`;
+    const { api, run } = await openLab(install, 'upgrade --set image.tag=0.1.1');
+    loseRecord(api);
+    expect((await run('status')).text).toContain(advice);
+
+    deleteClaim(api, 'data-xerv-2');
+
+    const { text } = await run('status');
+    expect(text).not.toContain(advice);
+    expect(text).toContain('Keep xerv-2 until its data is safe');
+  },
+);
 
 describe('uninstall --keep-data', () => {
   test('lists the volume as deleted, needs the name, and claims no kept data', async () => {

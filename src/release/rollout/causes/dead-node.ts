@@ -36,35 +36,25 @@ export const deadPodsOf = ({ pods }: WorkloadSnapshot): Pod[] => pods.filter(isO
 function findDeadNodes(workload: WorkloadSnapshot, context: CauseContext): PossibleCause[] {
   const dead = deadPodsOf(workload).filter((pod) => !isLeftBehind(workload, pod));
   return dead.map((pod) => {
-    const { name, uid } = pod.metadata;
     const { outlook, advice = [], helps = 'nothing', ...wait } = foretell(workload, pod, context);
-    return {
-      key: `${uid}/node`,
-      group: `node ${pod.spec.nodeName} ${workload.name}`,
-      ...wait,
-      diagnosis: {
-        cause: 'not-ready',
-        object: `Pod ${name}`,
-        message: describeDeadNode(pod, context.now),
-        evidence: [],
-        next: [
-          outlook,
-          ...advice,
-          adviseRemovingNode(pod.spec.nodeName ?? ''),
-          ...adviseOnReturn(workload, pod, context),
-        ].join('\n'),
-        [manualFix]: outlook,
-        [isClusterFault]: true,
-        ...(!isRemovedMember(workload, pod) && { [deadNode]: helps }),
-      },
-    };
+    return outageOf(workload, pod, wait, {
+      message: describeDeadNode(pod, context.now),
+      next: [
+        outlook,
+        ...advice,
+        adviseRemovingNode(pod.spec.nodeName ?? ''),
+        ...adviseOnReturn(workload, pod, context),
+      ].join('\n'),
+      [manualFix]: outlook,
+      ...(!isRemovedMember(workload, pod) && { [deadNode]: helps }),
+    });
   });
 }
 
 /** Finds the pods that do not serve yet, although their node has returned or was deleted. */
 function findPastOutages(workload: WorkloadSnapshot, context: CauseContext): PossibleCause[] {
   return workload.pods.flatMap((pod) => {
-    const { name, uid, deletionTimestamp } = pod.metadata;
+    const { name, deletionTimestamp } = pod.metadata;
     const isDeleted = pod[nodeState] === 'deleted';
     if (deletionTimestamp || !(isDeleted || pod[nodeState] === 'returned')) return [];
 
@@ -72,29 +62,39 @@ function findPastOutages(workload: WorkloadSnapshot, context: CauseContext): Pos
       ? 'Kubernetes replaces the pod in about a minute.'
       : adviseReplacing('If it stays so for a minute, replace the pod', workload, pod, context);
     const end = isDeleted ? 'was deleted' : 'has returned, but the pod is not ready';
-    return {
-      key: `${uid}/node`,
-      group: `node ${pod.spec.nodeName} ${workload.name}`,
-      settles: 'never',
-      diagnosis: {
-        cause: 'not-ready',
-        object: `Pod ${name}`,
-        message: `Node ${pod.spec.nodeName} of pod ${name} ${end}`,
-        evidence: [],
-        next,
-        [manualFix]: next,
-        [isClusterFault]: true,
-        [deadNode]: isDeleted || workload.server ? 'nothing' : 'restart',
-      },
-    };
+    const wait = { settles: 'never' } as const;
+    return outageOf(workload, pod, wait, {
+      message: `Node ${pod.spec.nodeName} of pod ${name} ${end}`,
+      next,
+      [manualFix]: next,
+      [deadNode]: isDeleted || workload.server ? 'nothing' : 'restart',
+    });
   });
+}
+
+type Wait = Pick<PossibleCause, 'settles' | 'isTrouble'>;
+
+/** The key stays the same when the node returns, because it is still the same outage. */
+function outageOf(
+  workload: WorkloadSnapshot,
+  { metadata, spec }: Pod,
+  wait: Wait,
+  words: Pick<Diagnosis, 'message' | 'next' | typeof manualFix | typeof deadNode>,
+): PossibleCause {
+  const object = `Pod ${metadata.name}`;
+  return {
+    key: `${metadata.uid}/node`,
+    group: `node ${spec.nodeName} ${workload.name}`,
+    ...wait,
+    diagnosis: { cause: 'not-ready', object, evidence: [], [isClusterFault]: true, ...words },
+  };
 }
 
 /** Such a pod holds up a change, but the release does not lack it. */
 const isRemovedMember = ({ kind, replicas }: WorkloadSnapshot, pod: Pod): boolean =>
   kind === 'StatefulSet' && ordinalOfPod(pod) >= replicas;
 
-interface Outlook extends Pick<PossibleCause, 'settles' | 'isTrouble'> {
+interface Outlook extends Wait {
   /** What Kubernetes does next. */
   readonly outlook: string;
   readonly advice?: readonly string[];

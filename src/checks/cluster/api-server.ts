@@ -66,6 +66,7 @@ export const apiServerChecks: readonly Check[] = [
       'the API server’s answer to each rendered object and to a pod of each template, sent as a dry run; in a restart, only to the pods',
     anyChart: true,
     stopsHelm: true,
+    mayRefuseKey: true,
     nextPod: {},
     applies: () => true,
     run: async (input, cluster) =>
@@ -83,6 +84,7 @@ export const apiServerChecks: readonly Check[] = [
       'the API server’s answer to each rendered object and to a pod of each template; object count quotas, against everything to be created',
     anyChart: true,
     stopsHelm: true,
+    mayRefuseKey: true,
     applies: () => true,
     run: async (input, cluster) => {
       const [results, room = []] = await awaitAll([

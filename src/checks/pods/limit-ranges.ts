@@ -42,6 +42,7 @@ export const limitRangeChecks: readonly Check[] = [
     fix: 'Keep --cpu, --memory and the volumes’ size within the LimitRange, or ask the namespace’s owner to change it.',
     reads:
       'the namespace’s limit ranges; the rendered pods and PVCs, with mesh sidecars; the resources of `helm test`',
+    mayRefuseKey: true,
     applies: ({ objects }) => hasPods(objects),
     run: async (input, cluster) => {
       const [ranges, workloads] = await awaitAll([

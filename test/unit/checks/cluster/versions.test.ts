@@ -43,6 +43,9 @@ test.each([
   ['0.1.9', '0.1.1', true],
   ['0.1.9-9f3a1c2', '0.1.1-1b2c3d4', true],
   ['0.1.9f3a1c2', '0.1.1b2c3d4', false],
+  ['0.1.9f3a1c2-amd64', '0.1.2b3c4d5-amd64', false],
+  ['0.1.9f3a1c', '0.1.2b3c4d', false],
+  ['0.1.9beta', '0.1.2beta', true],
   ['2.0.9f3a1c2', '1.0.0', true],
   ['20270105.9f3a1c2', '20270105.1b2c3d4', false],
 ])('XERV %s is known to be newer than %s: %s', (one, other, expected) => {

@@ -128,6 +128,19 @@ describe('a release from the user’s files', () => {
     expect(deployedValues(lab.api).image).toEqual({ tag: '0.1.2' });
   });
 
+  test.each([
+    ['release-0.1.1.yaml', 'release-0.1.2.yaml', 0],
+    ['prod-0.1.1.yaml', 'staging-0.1.2.yaml', 2],
+    ['us-east-1.yaml', 'us-east-2.yaml', 2],
+    ['10.0.0.1.yaml', '10.0.0.2.yaml', 2],
+  ])('after %s, %s with other settings exits with %i', async (last, next, code) => {
+    const lab = await openLab();
+    await save(lab, last, 'image: {tag: 0.1.1}\npodLabels: {build: one}');
+    await save(lab, next, 'image: {tag: 0.1.2}\npodLabels: {build: two}');
+    await outputOf(lab, `install -f ${last} --yes`);
+    await outputOf(lab, `install -f ${next} --dry-run`, code);
+  });
+
   test('needs no file that is rolled back, or merged into another', async () => {
     const lab = await installed();
     await save(lab, 'extra.yaml', 'podAnnotations: {a: b}');

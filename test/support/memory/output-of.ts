@@ -7,3 +7,12 @@ export async function outputOf({ run }: Lab, line: string, exitCode = 0): Promis
   expect(code, `${line}\n${text}`).toBe(exitCode);
   return text;
 }
+
+/** Expects a refusal that writes nothing, and returns the command that it prints after these words. */
+export async function correctionOf(lab: Lab, line: string, words: string): Promise<string> {
+  const { code, text, writes } = await lab.run(line);
+  expect({ code, writes }, text).toEqual({ code: 2, writes: [] });
+  const [, command = ''] = new RegExp(`${words}.*: create-xerv-deploy (.*)`).exec(text) ?? [];
+  expect(command, text).not.toBe('');
+  return command;
+}

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { deployedValues } from '../../support/memory/helm.ts';
 import { type Lab, openLab, unpullable } from '../../support/memory/lab.ts';
-import { outputOf } from '../../support/memory/output-of.ts';
+import { correctionOf, outputOf } from '../../support/memory/output-of.ts';
 
 const save = ({ directory }: Lab, name: string, text: string) =>
   writeFile(join(directory, name), text);
@@ -18,15 +18,6 @@ function dropValuesNotes({ api }: Lab): void {
   const noted = api.objects.filter(({ data }) => data?.[key]);
   expect(noted).not.toEqual([]);
   for (const { data } of noted) delete data[key];
-}
-
-/** Expects a refusal that writes nothing, and returns the command that it prints after these words. */
-async function correctionOf(lab: Lab, line: string, words: string): Promise<string> {
-  const { code, text, writes } = await lab.run(line);
-  expect({ code, writes }, text).toEqual({ code: 2, writes: [] });
-  const [, command = ''] = new RegExp(`${words}.*: create-xerv-deploy (.*)`).exec(text) ?? [];
-  expect(command, text).not.toBe('');
-  return command;
 }
 
 describe('a release from flags', () => {

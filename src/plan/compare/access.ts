@@ -34,7 +34,7 @@ export interface AccessChange {
  * dry runs, because a protection that someone added by hand may stay or go.
  */
 export function compareAccess(
-  change: CompareInput['change'],
+  { change, isAutomatic }: CompareInput,
   { objects, workloads }: ClusterState,
   planned: readonly PlannedObject[],
 ): AccessChange {
@@ -54,7 +54,7 @@ export function compareAccess(
   // A route that an uninstall has left leads nowhere, so an install opens it again.
   const earlier =
     workloadsOf(before).length > 0 ? judgeProtection(before, { current: change }) : [];
-  const changed = new Set(planned.filter(isCreatedOrChanged).map(({ id }) => id));
+  const changed = new Map(planned.filter(isCreatedOrChanged).map((one) => [one.id, one]));
   const changesPolicy = after.some(
     (object) => isPolicyFor(object, after) && changed.has(idOf(object, namespace)),
   );
@@ -64,9 +64,14 @@ export function compareAccess(
     const former = earlier.find(({ exposure }) => idOf(exposure.object, namespace) === id);
     // A change of the pods alone can take them out of Istio's policy.
     const isOpened = former ? isWeaker(now, former) : !now.isForeign;
+    // An automatic rollback may end an outage, and restores what has just run. Only a sure opening stops it.
+    if (isAutomatic && !((isOpened || hadKey) && now.level === 'open')) return [];
     if (isOpened || hadKey) return describeOpening(now);
+
     // Nobody can tell what a change does to an unverified protection.
-    if (changed.has(id)) return `This changes ${now.exposure.text}, and the API asks for no key.`;
+    const [field] = changed.get(id)?.changes.filter(mayMatter) ?? [];
+    if (changed.has(id))
+      return `This changes ${now.exposure.text}${field ? ` (${field.path})` : ''}, and the API asks for no key.`;
     return changesPolicy && now.level === 'unverified'
       ? `This changes Istio’s policy for ${now.exposure.text}, and the API asks for no key.`
       : [];
@@ -74,12 +79,17 @@ export function compareAccess(
   return { opens, notices };
 }
 
-/** Labels change with every chart version, and the session affinity with the number of pods. */
-const harmlessFields = /^(metadata\.labels|spec\.sessionAffinity)/;
+/**
+ * Labels change with every chart version, and the session affinity with the number of pods.
+ * Kubernetes reserves annotations without a prefix for users, so no controller acts on them.
+ */
+const harmlessFields = /^(metadata\.labels|metadata\.annotations[^/]+$|spec\.sessionAffinity)/;
+
+const mayMatter = ({ path }: { readonly path: string }): boolean => !harmlessFields.test(path);
 
 function isCreatedOrChanged({ action, changes }: PlannedObject): boolean {
   if (action === 'unchanged' || action === 'kept' || action === 'removed') return false;
-  return action !== 'changed' || changes.some(({ path }) => !harmlessFields.test(path));
+  return action !== 'changed' || changes.some(mayMatter);
 }
 
 /** Overlays an object of a manifest with the fields that it has, or will have, in the cluster. */

@@ -23,6 +23,8 @@ export interface CompareInput {
   /** Whether a hook changes, which no object of the manifest shows. */
   readonly changesHooks?: boolean;
   readonly isRetry?: boolean | undefined;
+  /** Whether this is the rollback of `--rollback-on-failure`. */
+  readonly isAutomatic?: boolean;
 }
 
 /** What the cluster has of a release, beside the objects that the change wants. */

@@ -7,7 +7,7 @@ import { compareAccess } from '../../../src/plan/compare/access.ts';
 import type { Tree } from '../../../src/values/tree.ts';
 import { balancerFor, deploymentOf, podWithoutKey } from '../../support/api-key.ts';
 import { cacheLab } from '../../support/cached-lab.ts';
-import { type Lab, openLab } from '../../support/memory/lab.ts';
+import { type Lab, openLab, unpullable } from '../../support/memory/lab.ts';
 import { object } from '../../support/network-situations.ts';
 
 // Without the API key, every new or changed outside address needs the typed name.
@@ -87,7 +87,7 @@ describe('the comparison', () => {
     const objects = { namespace: 'xerv', wanted, recorded, dryRuns: [], live: new Map() };
     const state = { objects, workloads: [] };
     return compareAccess(
-      { running: recorded, recorded } as never,
+      { change: { running: recorded, recorded } } as never,
       state as never,
       planned as never,
     );
@@ -133,6 +133,7 @@ test.each([
 test.each([
   ['a rerun', {}],
   ['a change of the pods', { podLabels: { a: 'b' } }],
+  ['an annotation without a prefix', { commonAnnotations: { commit: 'b' } }],
   ['the removal of the Ingress', { ingress: {} }],
   ['the removal of the load balancer', { service: {} }],
 ])('with two addresses, --yes is enough for %s', async (_, change) => {
@@ -146,6 +147,23 @@ test('a rollback that brings an address back needs the typed name', async () => 
   const lab = await labWith(nginx, noKey);
   expect(await lab.run(`${upgrade} --yes`)).toMatchObject({ code: 0 });
   await expectRefusal(lab, 'rollback');
+});
+
+test.each([
+  ['another class', nginx, traefik, true],
+  ['the removal of an address with a login', nginx, noKey, true],
+  ['a first login', ingress('nginx', {}), nginx, false],
+  ['the removal of an open address', ingress('nginx', {}), noKey, false],
+])('an automatic rollback undoes %s unless that opens the API', async (_, before, after, runs) => {
+  const { run } = await labWith(before, after);
+  const flags = `${unpullable} --rollback-on-failure --confirm=xerv:access`;
+  const { code, text, writes } = await run(`${upgrade} ${flags}`);
+  expect([code, writes.includes('helm rollback xerv 1')], text).toEqual([4, runs]);
+});
+
+test('the refusal names the field that changes', async () => {
+  const lab = await labWith(nginx, { ...nginx, commonAnnotations: { 'a.example/commit': 'b' } });
+  expect(await expectRefusal(lab, upgrade)).toMatch(/Ingress xerv \(\S*a\.example\/commit/);
 });
 
 test('a saved plan says what it opens, and needs the typed name', async () => {

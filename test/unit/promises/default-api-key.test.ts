@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { loseRecord, recordsOf } from '../../support/memory/helm.ts';
+import { editRecord, loseRecord, recordsOf } from '../../support/memory/helm.ts';
 import { type Lab, openLab, unpullable } from '../../support/memory/lab.ts';
 
 /** The history installs as 0.24.0 did: without a key, and with silent values. */
@@ -154,6 +154,29 @@ describe('a running key', () => {
     expect(code, text).toBe(4);
     expect(recordsOf(lab.api)).toHaveLength(3);
     expect(await liveAuth(lab)).toBeUndefined();
+  });
+});
+
+describe('a revert to silent values', () => {
+  test.each([
+    { ran: 'install', failed: '--require-api-key', auth: off },
+    { ran: 'install --require-api-key', failed: '--no-require-api-key', auth: on },
+  ])('restores what ran before $failed has failed', async ({ ran, failed, auth }) => {
+    const lab = await openWithDefault(ran);
+    expect((await lab.run(`upgrade ${failed} ${unpullable} --yes`)).code).toBe(4);
+    await write(lab, 'my.yaml', 'podLabels: {team: a}\n');
+    await succeed(lab, 'install -f my.yaml --yes');
+    expect(await liveAuth(lab)).toEqual(auth);
+  });
+
+  test('keeps a key whose pods serve, although helm has failed', async () => {
+    const lab = await openWithDefault('install', 'upgrade --require-api-key');
+    editRecord(lab.api, 2, ({ info }) => Object.assign(info, { status: 'failed' }));
+    const { metadata } = lab.api.find('Secret', 'sh.helm.release.v1.xerv.v2') ?? {};
+    delete metadata.labels['create-xerv-deploy/ran-revision'];
+    await write(lab, 'my.yaml', 'podLabels: {team: a}\n');
+    await succeed(lab, 'install -f my.yaml --yes');
+    expect(await liveAuth(lab)).toEqual(on);
   });
 });
 

@@ -121,6 +121,8 @@ describe('a release from the user’s files', () => {
 
   test.each([
     ['release-0.1.1.yaml', 'release-0.1.2.yaml', 0],
+    ['release-0.1.1.yaml', 'release-0.1.2-rc.1.yaml', 0],
+    ['0.1.1-prod.yaml', '0.1.2-staging.yaml', 2],
     ['prod-0.1.1.yaml', 'staging-0.1.2.yaml', 2],
     ['us-east-1.yaml', 'us-east-2.yaml', 2],
     ['10.0.0.1.yaml', '10.0.0.2.yaml', 2],
@@ -130,6 +132,15 @@ describe('a release from the user’s files', () => {
     await save(lab, next, 'image: {tag: 0.1.2}\npodLabels: {build: two}');
     await outputOf(lab, `install -f ${last} --yes`);
     await outputOf(lab, `install -f ${next} --dry-run`, code);
+  });
+
+  test('forgets the file of a version that an upgrade has replaced', async () => {
+    const lab = await openLab();
+    for (const [build, command] of ['install', 'upgrade', 'install'].entries()) {
+      await save(lab, `0.1.${build}.yaml`, `podLabels: {build: b${build}}`);
+      await outputOf(lab, `${command} -f 0.1.${build}.yaml --yes`);
+    }
+    expect(labelsOf(lab)).toEqual({ build: 'b2' });
   });
 
   test('needs no file that is rolled back, or merged into another', async () => {

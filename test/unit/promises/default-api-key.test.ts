@@ -200,6 +200,15 @@ describe('a release without a key, whose values are silent', () => {
     expect(await succeed(lab, 'status')).not.toContain('edit');
   });
 
+  test('has no outdated file after a job has deployed an edit of it', async () => {
+    const lab = await installSilently();
+    const committed = (await readSaved(lab)).replace('team: a', 'team: b');
+    await write(lab, 'xerv-values.yaml', committed);
+    await succeed(lab, 'install -f xerv-values.yaml --yes');
+    await write(lab, 'xerv-values.yaml', committed);
+    expect(await succeed(lab, 'status')).not.toContain('It lacks');
+  });
+
   test('stays so in a take-over', async () => {
     const lab = await openWithDefault('install');
     loseRecord(lab.api);

@@ -16,6 +16,8 @@ export interface CurrentObjects {
   readonly foreign?: readonly ManifestObject[] | undefined;
   /** The kinds that could not be listed, so that more may run. */
   readonly unlisted?: readonly string[] | undefined;
+  /** Whether only a missing permission has kept those kinds from being listed. */
+  readonly isListingDenied?: boolean | undefined;
 }
 
 /** Finds the objects that a manifest lacks, and that helm does not remove. The review of the data covers PVCs. */

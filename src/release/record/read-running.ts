@@ -29,9 +29,14 @@ const claimKind = { apiVersion: 'v1', kind: 'PersistentVolumeClaim' };
 type ListedObject = ManifestObject & { readonly metadata: Metadata };
 
 /** The objects of a namespace, whoever owns them, and the kinds that could not be listed. */
-export interface Listed {
+export interface Listed extends Pick<CurrentObjects, 'isListingDenied'> {
   readonly objects: readonly ListedObject[];
   readonly unlisted: readonly string[];
+}
+
+interface Unlisted {
+  readonly kind: string;
+  readonly isDenied?: boolean;
 }
 
 /** Lists Services, routes and PVCs in parallel. It selects no label, because `extraObjects` have none. */
@@ -40,23 +45,27 @@ export async function listNamespace(
   namespace: string,
   signal?: AbortSignal,
 ): Promise<Listed> {
-  const list = async (reference: KindReference): Promise<ListedObject[] | string> => {
+  const list = async (reference: KindReference): Promise<ListedObject[] | Unlisted> => {
+    const { kind } = reference;
     const { found, failed } = await discoverResources(api, [reference], signal);
     const resource = found.get(kindKey(reference));
-    if (!resource) return failed.length > 0 ? reference.kind : [];
+    if (!resource) return failed.length > 0 ? { kind } : [];
     const read = await api.list(
       resourcePath(reference.apiVersion, resource, namespace),
       anyObject,
       signal,
     );
-    return read.ok ? read.value.map((object) => ({ ...object, ...reference })) : reference.kind;
+    if (!read.ok) return { kind, isDenied: read.failure.kind === 'forbidden' };
+    return read.value.map((object) => ({ ...object, ...reference }));
   };
   const lists = await Promise.all([...addressKinds, claimKind].map(list));
+  const unlisted = lists.flatMap((one) =>
+    Array.isArray(one) || one.kind === claimKind.kind ? [] : one,
+  );
   return {
-    objects: lists.filter((one) => typeof one !== 'string').flat(),
-    unlisted: lists
-      .filter((one) => typeof one === 'string')
-      .filter((kind) => kind !== claimKind.kind),
+    objects: lists.filter((one) => Array.isArray(one)).flat(),
+    unlisted: unlisted.map(({ kind }) => kind),
+    isListingDenied: unlisted.length > 0 && unlisted.every(({ isDenied }) => isDenied),
   };
 }
 
@@ -65,7 +74,7 @@ export function findRunning(
   target: ReleaseName,
   state: Pick<TargetState, 'workloads'>,
   recorded: readonly ManifestObject[],
-  { objects, unlisted }: Listed,
+  { objects, ...gaps }: Listed,
 ): CurrentObjects {
   const workloads = state.workloads.ok ? state.workloads.value : [];
   // Argo CD may have replaced this label on every object.
@@ -81,7 +90,7 @@ export function findRunning(
   const foreign = objects.filter(
     (one) => one.kind !== claimKind.kind && !running.has(idOf(one, releaseNamespace)),
   );
-  return { releaseNamespace, running: [...running.values()], recorded, foreign, unlisted };
+  return { releaseNamespace, running: [...running.values()], recorded, foreign, ...gaps };
 }
 
 /** Finds the objects that run for a release, for a caller that has not listed the namespace yet. */

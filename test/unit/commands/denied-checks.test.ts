@@ -35,3 +35,12 @@ test('a read that fails for another reason keeps its line, and is an error in JU
   expect((await runRefused('check', 400)).text).toContain('Could not check the StorageClasses');
   expect((await runRefused('check -o junit', 400)).stdout).toContain('<error message');
 });
+
+test.each([
+  [403, 'skipped'],
+  [400, 'error'],
+])('routes that answer %i count as %s in JUnit', async (status, element) => {
+  const { api, run } = await openLab('install --no-require-api-key');
+  api.refuse(/^GET ingresses$/, status);
+  expect((await run('check -o junit')).stdout).toContain(`<${element} message="Could not list`);
+});

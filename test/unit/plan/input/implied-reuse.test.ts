@@ -32,7 +32,8 @@ async function draftOf(line: string, values: Tree) {
   } as CommandContext;
   const manifest = new Manifest('');
   const newest = { revision: 1, chartVersion: bundledChartVersion, values, manifest };
-  const state = { namespace: 'present', history: { newest }, problems: [], workloads: {} };
+  const history = { newest, ranRevisions: [1] };
+  const state = { namespace: 'present', history, problems: [], workloads: {} };
   const liveState = {
     api: emptyApi,
     served: {},

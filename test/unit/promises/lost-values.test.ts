@@ -143,6 +143,13 @@ describe('a release from the user’s files', () => {
     expect(labelsOf(lab)).toEqual({ build: 'b2' });
   });
 
+  test('drops a value without effect, unless the same change would give it one', async () => {
+    const lab = await installed('--set storage.size=20Gi');
+    const raft = `install ${both} --backend raft --replicas 3 --confirm=xerv:backend`;
+    expect(await outputOf(lab, raft, 2)).toMatch(/takes back .* storage\.size/);
+    await outputOf(lab, `install ${both} --yes`);
+  });
+
   test('needs no file that is rolled back, or merged into another', async () => {
     const lab = await installed();
     await save(lab, 'extra.yaml', 'podAnnotations: {a: b}');

@@ -36,7 +36,7 @@ const releases = [
     installed: redis,
     changes: [
       { flags: `${redis} --autoscaling=hpa --min-replicas=2` },
-      { flags: `${redis} --replicas=1 --expose=node-port`, needsName: true },
+      { flags: `${redis} --replicas=1 --expose=node-port --no-require-api-key`, needsName: true },
     ],
   },
 ] as const;

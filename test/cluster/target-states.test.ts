@@ -128,10 +128,11 @@ function underTool(make: State['make'], tool: RegExp): State {
   };
 }
 
+/** Values that are silent on the API key keep the one that runs. */
 const takeOver = {
-  check: [0, /XV-906.*turns off the API key/],
-  plan: [0, /API key: on → off/],
-  install: [2, /API key: on → off.*--confirm=xerv:take-over/],
+  check: checksPass,
+  plan: [0, /Take-over:.*API key: on \(stays\)/],
+  install: [0, /Take-over.*API key: on \(stays\).*Dry run/],
 } as const;
 
 const states: Readonly<Record<string, State>> = {
@@ -165,6 +166,7 @@ const states: Readonly<Record<string, State>> = {
       get: [0, /existingSecret: team-key/],
       check: checksPass,
       plan: [0, /Plan: no object changes/],
+      install: [0, /Already up to date/],
       uninstall: [0, /Removes .*Deployment xerv.*Nothing was removed/],
       rollback: [3, /No earlier revision/],
       'hand-over': [3, /Neither Flux nor Argo CD/],

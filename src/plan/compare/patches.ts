@@ -37,6 +37,9 @@ export interface LostPatches {
   readonly isIncomplete?: boolean;
 }
 
+/** Flux marks every object of a HelmRelease, and does so again when it resumes. */
+const fluxLabel = /^metadata\.labels\W+helm\.toolkit\.fluxcd\.io\//;
+
 type Objects = readonly ManifestObject[];
 
 /** Renders the live values again if another tool made the revision, and compares the result with helm's record. */
@@ -71,7 +74,9 @@ export async function findLostPatches(
         (objects) => findById(objects, id, session.target.namespace) as Tree | undefined,
       );
       if (isIncomplete && !plain[0]) return [];
-      return lostPaths(before, after, plain).map((path) => ({ object: describeName(name), path }));
+      return lostPaths(before, after, plain)
+        .filter((path) => !fluxLabel.test(path))
+        .map((path) => ({ object: describeName(name), path }));
     });
     if (patches.length === 0) break;
   }

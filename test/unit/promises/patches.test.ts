@@ -82,6 +82,16 @@ test('--yes drops no patch, but upgrades a release without one', async () => {
   expect((await run(`${line} --confirm=xerv:patches`)).code).toBe(0);
 });
 
+test.each([
+  ['helm.toolkit.fluxcd.io/name', false],
+  ['example.com/team', true],
+])('the label %s counts as a patch: %s', async (label, counts) => {
+  const lab = await open((objects) => {
+    ofKind(objects, 'Deployment').metadata.labels[label] = 'xerv';
+  });
+  expect((await review(lab)).includes(blame)).toBe(counts);
+});
+
 test.for<[string, Patch, string]>([
   [
     'a removed field',

@@ -106,6 +106,12 @@ describe('a release from the user’s files', () => {
     );
   });
 
+  test('takes no other environment’s file, even if that only adds a value', async () => {
+    const lab = await installed();
+    await save(lab, 'staging.yaml', 'podLabels: {tier: prod, debug: all}');
+    await correctionOf(lab, 'install -f base.yaml -f staging.yaml --yes', 'Give everything');
+  });
+
   test('takes a file for each version, unless that leaves the version to another file', async () => {
     const lab = await installed();
     await save(lab, 'v1.yaml', 'image: {tag: 0.1.1}');

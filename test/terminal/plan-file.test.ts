@@ -125,7 +125,14 @@ describeCluster('a saved plan', (cluster) => {
       join(directory, 'values.yaml'),
       `extraEnv:\n  - name: DB_PASSWORD\n    value: ${password}\n`,
     );
-    const refused = await run(['plan', '-f', 'values.yaml', '--out', 'second.json']);
+    const refused = await run([
+      'plan',
+      '-f',
+      'values.yaml',
+      '--reuse-values',
+      '--out',
+      'second.json',
+    ]);
     expect(refused).toMatchObject({ code: 2 });
     expect(refused.stderr).toMatch(
       /The plan is not saved, because the values may hold a password: extraEnv/,

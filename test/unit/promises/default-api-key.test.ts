@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { editRecord, loseRecord, recordsOf } from '../../support/memory/helm.ts';
-import { type Lab, openLab, unpullable } from '../../support/memory/lab.ts';
+import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
 
 /** The history installs as 0.24.0 did: without a key, and with silent values. */
 async function openWithDefault(...history: readonly string[]): Promise<Lab> {
@@ -158,25 +158,58 @@ describe('a running key', () => {
 });
 
 describe('a revert to silent values', () => {
-  test.each([
-    { ran: 'install', failed: '--require-api-key', auth: off },
-    { ran: 'install --require-api-key', failed: '--no-require-api-key', auth: on },
-  ])('restores what ran before $failed has failed', async ({ ran, failed, auth }) => {
-    const lab = await openWithDefault(ran);
-    expect((await lab.run(`upgrade ${failed} ${unpullable} --yes`)).code).toBe(4);
+  const fail = async (lab: Lab, flag = '') =>
+    expect((await lab.run(`upgrade ${flag} ${unpullable} --yes`)).code).toBe(4);
+
+  async function failAndLosePods(lab: Lab, flag = ''): Promise<void> {
+    await fail(lab, flag);
+    for (const { metadata } of lab.api.all('Pod')) lab.api.remove('Pod', metadata.name);
+  }
+
+  async function authAfterRevert(lab: Lab) {
     await write(lab, 'my.yaml', 'podLabels: {team: a}\n');
-    await succeed(lab, 'install -f my.yaml --yes');
-    expect(await liveAuth(lab)).toEqual(auth);
+    await succeed(lab, 'install -f my.yaml --reset-values --yes');
+    return liveAuth(lab);
+  }
+
+  describe.each([
+    ['the old pod serves', fail],
+    ['no pod is left', failAndLosePods],
+  ])('while %s', (_, failChange) => {
+    test.each([
+      { ran: 'install', failed: '--require-api-key', auth: off },
+      { ran: 'install --require-api-key', failed: '--no-require-api-key', auth: on },
+    ])('restores what ran before $failed has failed', async ({ ran, failed, auth }) => {
+      const lab = await openWithDefault(ran);
+      await failChange(lab, failed);
+      expect(await authAfterRevert(lab)).toEqual(auth);
+    });
   });
 
-  test('keeps a key whose pods serve, although helm has failed', async () => {
-    const lab = await openWithDefault('install', 'upgrade --require-api-key');
+  test('keeps the key while an old member asks for it', async () => {
+    const held = `${raft} --set updateStrategy.rollingUpdate.partition=2`;
+    const lab = await openWithDefault(`${held} --require-api-key`);
+    await succeed(lab, 'upgrade --no-require-api-key --yes');
+    const { metadata } = lab.api.find('Secret', 'sh.helm.release.v1.xerv.v2') ?? {};
+    delete metadata.labels['create-xerv-deploy/ran-revision'];
+
+    await succeed(lab, `${held} --reset-values --yes`);
+    expect(await liveAuth(lab)).toEqual(on);
+  });
+
+  test.each([
+    ['still serve', 'install', async () => {}],
+    ['are scaled to zero', 'install --replicas 0', async () => {}],
+    ['outlast a failed change', 'install', fail],
+    ['went in a failed change', 'install', failAndLosePods],
+  ])('keeps the key of a revision with a failed hook, whose pods %s', async (_, first, next) => {
+    const lab = await openWithDefault(first, 'upgrade --require-api-key');
+    await next(lab);
     editRecord(lab.api, 2, ({ info }) => Object.assign(info, { status: 'failed' }));
     const { metadata } = lab.api.find('Secret', 'sh.helm.release.v1.xerv.v2') ?? {};
     delete metadata.labels['create-xerv-deploy/ran-revision'];
-    await write(lab, 'my.yaml', 'podLabels: {team: a}\n');
-    await succeed(lab, 'install -f my.yaml --yes');
-    expect(await liveAuth(lab)).toEqual(on);
+
+    expect(await authAfterRevert(lab)).toEqual(on);
   });
 });
 

@@ -34,7 +34,7 @@ export interface AccessChange {
  * dry runs, because a protection that someone added by hand may stay or go.
  */
 export function compareAccess(
-  { change, isAutomatic }: CompareInput,
+  { change, undoesOwnChange }: CompareInput,
   { objects, workloads }: ClusterState,
   planned: readonly PlannedObject[],
 ): AccessChange {
@@ -65,7 +65,7 @@ export function compareAccess(
     // A change of the pods alone can take them out of Istio's policy.
     const isOpened = former ? isWeaker(now, former) : !now.isForeign;
     // An automatic rollback may end an outage, and restores what has just run. Only a sure opening stops it.
-    if (isAutomatic && !((isOpened || hadKey) && now.level === 'open')) return [];
+    if (undoesOwnChange && !((isOpened || hadKey) && now.level === 'open')) return [];
     if (isOpened || hadKey) return describeOpening(now);
 
     // Nobody can tell what a change does to an unverified protection.

@@ -23,8 +23,8 @@ export interface CompareInput {
   /** Whether a hook changes, which no object of the manifest shows. */
   readonly changesHooks?: boolean;
   readonly isRetry?: boolean | undefined;
-  /** Whether this is the rollback of `--rollback-on-failure`. */
-  readonly isAutomatic?: boolean;
+  /** Whether this is the rollback of `--rollback-on-failure`, and undoes only that command's change. */
+  readonly undoesOwnChange?: boolean;
 }
 
 /** What the cluster has of a release, beside the objects that the change wants. */

@@ -161,6 +161,13 @@ test.each([
   expect([code, writes.includes('helm rollback xerv 1')], text).toEqual([4, runs]);
 });
 
+test('an automatic rollback restores no address that an earlier command has removed', async () => {
+  const { run } = await labWith(nginx, noKey);
+  expect((await run(`${upgrade} ${unpullable} --yes`)).code).toBe(4);
+  const { text } = await run('upgrade --log-level debug --rollback-on-failure --yes');
+  expect(text).toContain('needs separate consent');
+});
+
 test('the refusal names the field that changes', async () => {
   const lab = await labWith(nginx, { ...nginx, commonAnnotations: { 'a.example/commit': 'b' } });
   expect(await expectRefusal(lab, upgrade)).toMatch(/Ingress xerv \(\S*a\.example\/commit/);

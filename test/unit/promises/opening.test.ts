@@ -162,10 +162,11 @@ test.each([
 });
 
 test('an automatic rollback restores no address that an earlier command has removed', async () => {
-  const { run } = await labWith(nginx, noKey);
+  const { api, run } = await labWith(nginx, noKey);
   expect((await run(`${upgrade} ${unpullable} --yes`)).code).toBe(4);
   const { text } = await run('upgrade --log-level debug --rollback-on-failure --yes');
-  expect(text).toContain('needs separate consent');
+  expect(text).toContain('The rollback needs separate consent');
+  expect(api.names('Ingress')).toEqual([]);
 });
 
 test('the refusal names the field that changes', async () => {

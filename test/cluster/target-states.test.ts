@@ -218,6 +218,8 @@ const states: Readonly<Record<string, State>> = {
     answers: {
       ...reading,
       ...takeOver,
+      check: [0, /XV-906.*API key: on \(stays\)/],
+      install: [2, /API key: on \(stays\).*--confirm=xerv:take-over/],
       status: [0, /managed by kubectl apply/],
       'hand-over': [3, /Neither Flux nor Argo CD/],
       uninstall: [3, /kubectl apply.* delete deployment\/xerv/],

@@ -24,7 +24,7 @@ export const unknown = result('unknown');
 
 export const describeAbsent = (addOn: string): string => `${capitalise(addOn)} is not installed.`;
 
-/** The text of a fix that follows another one: `orElse('turn it off.')`. It can also stand alone, without its "Or". */
+/** The text of a fix that follows another one: `orElse('add a node.')`. It can also stand alone, without its "Or". */
 export const orElse = (text: string): Remedy => ({ text: `Or ${text}`, [standaloneText]: text });
 
 /** Like `orElse`, for a fix with a condition: `orIf('it is unused, delete it.')`. */

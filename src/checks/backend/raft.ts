@@ -147,7 +147,10 @@ function judgeChange(
       evidence,
       remedies: [
         { text: 'Keep these PVCs: the members need them to come back.' },
-        { ...orElse('keep them running.'), changes: [{ path: ['replicaCount'], value: before }] },
+        {
+          ...orElse('keep the members running.'),
+          changes: [{ path: ['replicaCount'], value: before }],
+        },
       ],
     });
   if (after < before)

@@ -263,7 +263,7 @@ function explainValue(
     why: asClause(message),
     remedies: [
       { text, ...more },
-      ...(leaveOut ? [{ ...orElse('leave it out.'), ...leaveOut }] : []),
+      ...(leaveOut ? [{ ...orElse('leave the value out.'), ...leaveOut }] : []),
     ],
   };
 }

@@ -225,7 +225,7 @@ function judgeInjection(
       evidence: [...evidence, ofPods.source],
       remedies: [
         {
-          text: 'Leave it to the namespace.',
+          text: 'Let the namespace choose the revision.',
           changes: [{ path: ['serviceMesh', 'istio', 'injection', 'revision'], value: '' }],
         },
         orElse(

@@ -89,7 +89,7 @@ function judgeCanary({ values }: CheckInput): CheckResult {
       evidence,
       remedies: [
         {
-          text: 'Run one replica of it.',
+          text: 'Run one canary replica.',
           changes: [{ path: splitPath('canary', 'replicas'), value: 1 }],
         },
         noSplit,
@@ -99,7 +99,7 @@ function judgeCanary({ values }: CheckInput): CheckResult {
     return warn('The stable workload has no replicas, so the canary gets its share.', {
       evidence: [...evidence, 'replicaCount: 0'],
       remedies: [
-        { text: 'Run one replica of it.', changes: [{ path: ['replicaCount'], value: 1 }] },
+        { text: 'Run one stable replica.', changes: [{ path: ['replicaCount'], value: 1 }] },
         {
           ...orElse('send all requests to the canary.'),
           changes: [{ path: splitPath('canary', 'stableWeight'), value: 0 }],

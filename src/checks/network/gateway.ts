@@ -31,7 +31,7 @@ const controllerOf = (gateway: Gateway, { classes }: Gateways) =>
   classes.find(({ name }) => name === gateway.class)?.controller;
 
 const off: Remedy = {
-  ...orElse('turn it off.'),
+  ...orElse('turn the HTTPRoute off.'),
   changes: [{ path: ['httpRoute', 'enabled'], value: false }],
 };
 
@@ -192,7 +192,7 @@ function attachRemedies(found: Gateways, route: Route): Remedy[] {
   const { name, namespace } = suitable;
   return [
     {
-      text: `Attach it to Gateway ${namespace}/${name}.`,
+      text: `Attach the route to Gateway ${namespace}/${name}.`,
       changes: [{ path: ['httpRoute', 'parentRefs'], value: [{ name, namespace }] }],
     },
   ];

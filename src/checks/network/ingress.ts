@@ -23,7 +23,7 @@ const isServedWithoutClass = (ingress: ManifestObject | undefined): boolean =>
   listAt(ingress, 'status', 'loadBalancer', 'ingress').length > 0;
 
 const off: Remedy = {
-  ...orElse('turn it off.'),
+  ...orElse('turn the Ingress off.'),
   changes: [{ path: ['ingress', 'enabled'], value: false }],
 };
 

@@ -35,7 +35,7 @@ export const scrapingChecks: readonly Check[] = [
           remedies: [
             { text: 'Turn metrics on.', changes: [{ path: ['metrics', 'enabled'], value: true }] },
             {
-              ...orElse('turn off what reads them.'),
+              ...orElse('turn off what needs the metrics.'),
               changes: settings.map((one) => ({
                 path: [...one.split('.'), 'enabled'],
                 value: false,

@@ -102,7 +102,7 @@ function warnOfOtherReleases(
     remedies: [
       { text: 'Select this release too.', changes: [{ path, value }] },
       {
-        ...orElse('let the chart write it: podAntiAffinity.type required.'),
+        ...orElse('let the chart write the rule: podAntiAffinity.type required.'),
         changes: [
           { path: rulesPath, value: undefined },
           { path: ['podAntiAffinity', 'type'], value: 'required' },

@@ -68,7 +68,7 @@ async function checkVerticalMaximum(
     ),
     remedies: [
       {
-        text: 'Lower it to what is available.',
+        text: 'Lower maxAllowed to what is available.',
         changes: [
           {
             path: ['vpa', 'containerPolicies'],

@@ -61,7 +61,7 @@ export const metricsApiChecks: readonly Check[] = [
         addOn: 'metrics-server',
         remedies: [
           await installMetricsServer(input, cluster),
-          { ...orElse('turn off what needs it.'), changes: withoutMeasuring(input) },
+          { ...orElse('turn off what scales on CPU or memory.'), changes: withoutMeasuring(input) },
         ],
       }),
   },

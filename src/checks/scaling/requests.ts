@@ -92,7 +92,7 @@ function describe(missing: readonly Missing[], hasKey: boolean): CheckResult {
     (name) => !resourcesPathOf(name, hasKey) && name !== 'linkerd-proxy',
   );
   const remedies: Remedy[] = [
-    ...(changes.length > 0 ? [{ text: 'Request it.', changes }] : []),
+    ...(changes.length > 0 ? [{ text: 'Add the missing requests.', changes }] : []),
     ...(others.length > 0
       ? [{ text: `Set resources.requests of ${others.join(', ')} where you define it.` }]
       : []),

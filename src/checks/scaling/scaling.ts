@@ -156,7 +156,7 @@ export const scalingChecks: readonly Check[] = [
         evidence,
         remedies: [
           {
-            text: `Lower it to ${keda.maxReplicaCount}.`,
+            text: `Lower the fallback to ${keda.maxReplicaCount}.`,
             changes: [{ path: ['keda', 'fallback', 'replicas'], value: keda.maxReplicaCount }],
           },
           off('keda'),

@@ -24,7 +24,7 @@ export const installVpa: Remedy = {
   ),
 };
 export const vpaOff: Remedy = {
-  ...orElse('turn it off.'),
+  ...orElse('turn vertical autoscaling off.'),
   changes: [{ path: ['vpa', 'enabled'], value: false }],
 };
 

@@ -42,7 +42,7 @@ export const verticalPolicyChecks: readonly Check[] = [
           ),
           remedies: [
             {
-              text: 'Leave it out.',
+              text: 'Leave the proxy out.',
               changes: [
                 {
                   path: ['vpa', 'containerPolicies'],
@@ -72,7 +72,10 @@ function judgeOverlap({ values, given }: CheckInput): CheckResult {
     return fail('Nothing is left for the vertical autoscaler to set.', {
       evidence,
       remedies: [
-        { text: 'Turn it off.', changes: [{ path: ['vpa', 'enabled'], value: false }] },
+        {
+          text: 'Turn vertical autoscaling off.',
+          changes: [{ path: ['vpa', 'enabled'], value: false }],
+        },
         orElse('scale horizontally on one resource only.'),
       ],
     });
@@ -87,7 +90,7 @@ function judgeOverlap({ values, given }: CheckInput): CheckResult {
     evidence,
     remedies: [
       {
-        text: `Limit it to ${others.join(' and ')}.`,
+        text: `Limit vertical autoscaling to ${others.join(' and ')}.`,
         changes: [
           {
             path: ['vpa', 'containerPolicies'],

@@ -84,7 +84,7 @@ export const verticalScalingChecks: readonly Check[] = [
           evidence,
           remedies: [
             {
-              text: 'Lower it to the number of replicas.',
+              text: 'Lower vpa.minReplicas to the number of replicas.',
               changes: [{ path: ['vpa', 'minReplicas'], value: min }],
             },
             use('Initial', 'Or change pods only when they restart anyway.'),

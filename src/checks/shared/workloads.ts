@@ -243,5 +243,5 @@ export function fewerReplicas(
 export function scaleTo(values: CheckInput['values'], count: number): readonly Remedy[] {
   const scaler = scalerOf(values);
   const path = scaler === 'keda' ? ['keda', 'maxReplicaCount'] : ['autoscaling', 'maxReplicas'];
-  return scaler ? [{ text: `Let it scale to ${count}.`, changes: [{ path, value: count }] }] : [];
+  return scaler ? [{ text: `Let XERV scale to ${count}.`, changes: [{ path, value: count }] }] : [];
 }

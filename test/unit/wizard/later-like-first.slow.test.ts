@@ -106,7 +106,7 @@ async function takeBack({ wizard }: Lab, topic: Topic, picks: readonly [string, 
   }, '--context lab --fresh --values-out /dev/null');
 
   const seen = screens.map((screen) => `${screen.title} ${screen.text}`).join('\n');
-  // The fix "turn it off" takes a choice back by itself, so the only sure sign of a change is its review.
+  // The fix "turn the Ingress off" takes a choice back by itself, so the only sure sign of a change is its review.
   expect(
     screens.some(({ verb }) => verb),
     seen,

@@ -51,7 +51,7 @@ export function median(numbers) {
  */
 export function runQuietly(file, args, env = process.env, codes = [0]) {
   return new Promise((resolve, reject) => {
-    // Node 20 reads this file at every start, which takes longer than the start itself.
+    // Node reads this file at every start, which takes longer than the start itself.
     const child = spawn(file, args, {
       env: { ...env, NODE_EXTRA_CA_CERTS: undefined },
       stdio: ['ignore', 'pipe', 'pipe'],

@@ -1,17 +1,15 @@
 #!/usr/bin/env node
 // Node.js 10 must be able to parse this file, to say that it is too old. That rules out static
 // imports, import.meta, optional chaining and a top-level await.
-const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-if (major < 20 || (major === 20 && minor < 19))
+if (Number.parseInt(process.versions.node, 10) < 26)
   refuse(
-    `needs Node.js 20.19 or newer; this is ${process.versions.node}. Get one from https://nodejs.org`,
+    `needs Node.js 26 or newer; this is ${process.versions.node}. Get one from https://nodejs.org`,
   );
 else start();
 
 async function start() {
-  // From Node 22.1 on, later runs start faster.
-  const loader = /** @type {{enableCompileCache?: () => void}} */ (await import('node:module'));
-  if (loader.enableCompileCache) loader.enableCompileCache();
+  // With this cache, later runs start faster.
+  (await import('node:module')).enableCompileCache();
   // The build makes it: its path in a variable keeps the type checker from looking for it.
   const program = '../dist/main.js';
   await import(program)

@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile } from 'node:fs/promises';
 import { basename, join, relative, sep } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import ignore from 'ignore';
@@ -32,7 +33,7 @@ const { metafile, outputFiles } = await build({
   splitting: true,
   format: 'esm',
   platform: 'node',
-  target: 'node20.19',
+  target: 'node26',
   define: { 'process.env.NODE_ENV': '"production"' },
   // Ink needs it only in development.
   alias: { 'react-devtools-core': 'data:text/javascript,export default {}' },
@@ -96,5 +97,5 @@ async function packChart(charts) {
       .sort()
       .map((file) => `xerv/${file}`),
   );
-  await replaceFile(join(charts, 'xerv.tgz'), await archive.concat());
+  await replaceFile(join(charts, 'xerv.tgz'), await buffer(archive));
 }

@@ -1,7 +1,7 @@
 import { build } from 'esbuild';
 
 /**
- * Loads TypeScript, which Node 20 cannot run: esbuild bundles it into one module in memory.
+ * Loads the program's source as one module in memory. Node alone cannot import single fields of JSON, as the source does.
  * @param {import('esbuild').BuildOptions} source what to bundle: entryPoints, or stdin
  * @returns {Promise<any>} the module
  */

@@ -42,7 +42,6 @@ const options = {
  * @throws if a download or the build fails
  */
 export async function setUp({ forTests = false } = {}) {
-  if (forTests) checkNodeForTests();
   const bundle = ensurePackages().then(ensureBuild);
   const install = async () => {
     if (!forTests) return ensurePrograms('playground', options);
@@ -71,18 +70,6 @@ async function ensureBuild() {
   if (isBuildCurrent(root)) return;
   say('Building the program');
   await runOrThrow(process.execPath, [join(root, 'scripts/build.mjs')]);
-}
-
-/** On these versions, npm silently leaves out the native parts of vitest and knip. */
-function checkNodeForTests() {
-  const { node } = process.versions;
-  const [major, minor = 0] = node.split('.').map(Number);
-  if (major === 21 || (major === 22 && minor < 12)) {
-    say(
-      `The tests cannot run on Node.js ${node}, which vitest and knip do not support. Get 22.12 or newer from https://nodejs.org`,
-    );
-    process.exit(3);
-  }
 }
 
 /**

@@ -3,16 +3,13 @@
 import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ensureNode } from './node-versions.mjs';
 import { run, runOrThrow } from './run.mjs';
 import { root, say, setUp } from './setup.mjs';
 
-/** They are not dependencies, because they need Node 22 and nothing else uses them. */
+/** They are not dependencies, because nothing else uses them. */
 const packages = ['@stryker-mutator/core@10.1.1', '@stryker-mutator/vitest-runner@10.1.1'];
 
 await setUp({ forTests: true });
-const node =
-  Number.parseInt(process.versions.node, 10) < 22 ? await ensureNode('26.10.0') : process.execPath;
 const copy = await mkdtemp(join(tmpdir(), 'xerv-mutations-'));
 // Ctrl+C ends Stryker, and this script then removes the copy.
 process.on('SIGINT', () => {});
@@ -23,7 +20,7 @@ try {
   await runOrThrow('npm', ['install', '--no-save', '--ignore-scripts', ...packages], { cwd: copy });
   const stryker = ['node_modules/@stryker-mutator/core/bin/stryker.js', 'run'];
   const args = [...stryker, 'test/mutations/stryker.json', ...process.argv.slice(2)];
-  process.exitCode = (await run(node, args, { cwd: copy })).code;
+  process.exitCode = (await run(process.execPath, args, { cwd: copy })).code;
   if (process.exitCode === 0) {
     await cp(join(copy, 'reports'), join(root, 'reports'), { recursive: true });
     say('Read the survivors in reports/mutation/mutation.html');

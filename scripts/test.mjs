@@ -67,7 +67,7 @@ async function runTests(selection) {
   const certificates = await certificatesForGo({ cacheDirectory: cacheDirectory() });
   const { code } = await run(process.execPath, [vitest, 'run', ...selection], {
     cwd: root,
-    // Node 20 reads this file at every start, which takes longer than the tested commands.
+    // Node reads this file at every start, which takes longer than the tested commands.
     env: { ...process.env, ...certificates, NODE_EXTRA_CA_CERTS: undefined },
   });
   return code;

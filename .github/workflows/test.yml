@@ -19,13 +19,11 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { script: test, node: "20" }
-          - { script: test, node: "22" }
-          - { script: test, node: "24" }
+          - { script: test, node: "26" }
           - { script: test, node: latest }
-          - { script: "test:slow -- cluster", node: "24" }
-          - { script: "test:slow -- terminal", node: "24" }
-          - { script: "test:slow -- nodes", node: "24" }
+          - { script: "test:slow -- cluster", node: "26" }
+          - { script: "test:slow -- terminal", node: "26" }
+          - { script: "test:slow -- nodes", node: "26" }
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # The tests with real containers need root, Linux namespaces and the packages of Debian 12.

@@ -143,7 +143,7 @@ function isRoleIn(directory, command) {
  * @param {string} directory of the control plane; other processes are left alone
  */
 export async function endProcesses(pids, directory) {
-  for (let own = await findOwnProcesses(pids, directory); own.length > 0; ) {
+  for (let own = await findOwnProcesses(pids, directory); own.length > 0;) {
     // SIGKILL at once: there is nothing to save, and the API server shuts down slowly.
     for (const pid of own) {
       try {

@@ -32,11 +32,10 @@ export async function findCondaClient() {
  * @param {string} client from findCondaClient
  * @param {readonly Package[]} packages
  * @param {string} folder gets their files
- * @param {string} [platform] such as win-64, where they are for another system than this one
  * @returns {Promise<{missing: Package[], reason: string}>} missing: those that could not be
  *   installed, such as packages that conda-forge lacks for this system
  */
-export async function installFromCondaForge(client, packages, folder, platform) {
+export async function installFromCondaForge(client, packages, folder) {
   const environment = join(folder, 'environment');
   const downloads = join(folder, 'downloads');
   /** @type {Package[]} */
@@ -45,7 +44,6 @@ export async function installFromCondaForge(client, packages, folder, platform) 
   /** @param {readonly Package[]} wanted */
   const install = async (wanted) => {
     const args = ['create', '--yes', '--no-deps', '--prefix', environment];
-    if (platform) args.push('--platform', platform);
     const channel = ['--override-channels', '--channel', 'conda-forge'];
     const { code, stderr } = await run(
       client,

@@ -35,7 +35,7 @@ export async function* withOutageNotices<T>(
 
   askForEvent();
   for (;;) {
-    const [entry]: [Entry<T>] = (await entries.next()).value;
+    const [entry] = (await entries.next()).value as [Entry<T>];
     if ('notice' in entry) yield entry.notice;
     else if (entry.done) return entry.value;
     else {

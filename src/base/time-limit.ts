@@ -1,7 +1,4 @@
-/**
- * A signal that aborts after this time, or with `signal`. `AbortSignal.timeout` will not do: inside
- * `AbortSignal.any`, Node 20 may garbage-collect it, and then it never fires.
- */
+/** A signal that aborts after this time, or with `signal`. Unlike `AbortSignal.timeout`, it ends with an AbortError. */
 export function withTimeLimit(seconds: number, signal?: AbortSignal): AbortSignal {
   const limit = new AbortController();
   setTimeout(() => limit.abort(), seconds * 1000).unref();

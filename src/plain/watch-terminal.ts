@@ -12,7 +12,7 @@ export function watchTerminal(proc: NodeJS.Process, { hangUp }: Cancellation): v
     proc.stdin.on('error', hangUp);
   }
 
-  // Node.js 20 aborts if it cannot restore a terminal at its exit, but it skips a closed descriptor.
+  // Node.js aborts if it cannot restore a terminal at its exit, but it skips a closed descriptor.
   proc.once('exit', () => {
     for (const descriptor of terminals) if (!isatty(descriptor)) closeSync(descriptor);
   });

@@ -64,7 +64,6 @@ export function openInkUi(options: InkUiOptions): Ui {
       </WithWindow>
     </Look>
   );
-  // Do not set `concurrent`: Ink would then call Promise.withResolvers, which Node.js 20 lacks.
   const app = render(frame(<Busy text="Starting" messages={[]} />), {
     stdin,
     stdout: withFittingSigns(stdout, unicode),

@@ -144,6 +144,6 @@ test.concurrent('a volume that cannot grow fails before the fix that brings it b
 });
 
 test.concurrent.each(seeds)('seed %i: every fix works, and none is taken back', async (seed) => {
-  const { world, values } = draw(seed);
+  const { world, values } = await draw(seed);
   await followAll(`seed ${seed}`, world, values);
 });

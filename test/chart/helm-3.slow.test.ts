@@ -1,7 +1,7 @@
 // @module-tag slow
 // @module-tag extended
 import { readdir, readFile } from 'node:fs/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { describeValues, leavesOf } from '../../src/values/schema/describe.ts';
 import { arbitraryValues } from '../support/arbitrary-values.ts';
@@ -38,7 +38,7 @@ describe('helm 3 renders the same as helm 4', () => {
   test('random values', async () => {
     const values = await arbitraryValues();
     await fc.assert(
-      fc.asyncProperty(values, (tree) => expectSame(tree)),
+      fc.property(values, (tree) => expectSame(tree)),
       { numRuns: 8 },
     );
   });

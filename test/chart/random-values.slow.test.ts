@@ -1,6 +1,6 @@
 // @module-tag slow
 // @module-tag extended
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { getNode, type Tree } from '../../src/values/tree.ts';
 import { arbitraryValues } from '../support/arbitrary-values.ts';
@@ -44,7 +44,7 @@ const refusal = /XERV cannot run with these values/;
 test('any schema-valid values render valid YAML, or are refused with a message', async () => {
   let rendered = 0;
   await fc.assert(
-    fc.asyncProperty(await arbitraryValues(), async (values) => {
+    fc.property(await arbitraryValues(), async (values) => {
       const rendering = await render(values).catch((error: Error) => {
         expect(error.message).toMatch(refusal);
         return undefined;

@@ -1,5 +1,5 @@
 // @module-tag extended
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { arbitraryValues } from '../support/arbitrary-values.ts';
 import { describeCluster, kubectl, makeNamespace } from '../support/cluster.ts';
@@ -17,7 +17,7 @@ describeCluster('random values of the schema', (cluster) => {
     // Only GKE has the CRD of its HealthCheckPolicy.
     const values = await arbitraryValues(['extraObjects', 'httpRoute.gkeHealthCheck']);
     await fc.assert(
-      fc.asyncProperty(values, async (tree) => {
+      fc.property(values, async (tree) => {
         const rendering = await render(tree, { namespace }).catch(() => undefined);
         if (!rendering) return;
         const { stdout, stderr } = await kubectl(

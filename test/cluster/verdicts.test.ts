@@ -64,6 +64,11 @@ const controls = [
   { ...tooLarge, rollout: recreated, tags: ['extended'] },
 ];
 
+const drawn = await Array.fromAsync({ length: settings.count }, async (_, index) => {
+  const seed = settings.firstSeed + index;
+  return { seed, rollout: await draw(seed) };
+});
+
 describeCluster('Kubernetes judges our verdicts', (shared) => {
   // The rollouts add nodes, which the tests on the shared cluster do not expect.
   let cluster: SharedCluster;
@@ -110,8 +115,7 @@ describeCluster('Kubernetes judges our verdicts', (shared) => {
       expect(release.secondsSinceChange()).toBeLessThan(60);
     });
 
-  for (let seed = settings.firstSeed; seed < settings.firstSeed + settings.count; seed += 1) {
-    const rollout = draw(seed);
+  for (const { seed, rollout } of drawn) {
     test.concurrent(
       `seed ${seed}: ${describeRollout(rollout)}`,
       { tags: 'extended', timeout },

@@ -1,4 +1,5 @@
-import fc, { type Arbitrary } from 'fast-check';
+import type { Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { questions } from '../../src/questions/catalogue.ts';
 import { flagOf, type Question, yesNo } from '../../src/questions/question.ts';
 import { tools } from './git-ops.ts';

@@ -1,4 +1,5 @@
-import fc, { type Arbitrary } from 'fast-check';
+import type { Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { anyMove, growOnRestart, install, reinstall } from './arbitrary-moves.ts';
 import { anyTurn, firstTurns } from './arbitrary-turns.ts';
 import type { AuditedCluster } from './audited-cluster.ts';
@@ -116,7 +117,7 @@ export async function explore<Step>(
   const commands = fc.commands([one], { maxCommands: maxMoves, size: 'max' });
   const results: Result[] = [];
   let end = Number.POSITIVE_INFINITY;
-  const property = fc.asyncProperty(fc.noShrink(start), commands, async (first, rest) => {
+  const property = fc.property(fc.noShrink(start), commands, async (first, rest) => {
     if (Date.now() >= end) return true;
     const [whole] = results;
     fc.pre(whole !== undefined || [...rest].length >= maxMoves / 2);
@@ -126,8 +127,10 @@ export async function explore<Step>(
     results.push(result);
     return brokenBy(result) === undefined;
   });
-  const { errorInstance } = await fc.check(property, { seed, numRuns: 1, unbiased: true });
-  if (results.length === 0) throw errorInstance;
+  await fc.assert(property, { seed, numRuns: 1, plugins: [fc.unbiased()] }).catch((error) => {
+    // The results describe a broken promise better than fast-check does.
+    if (results.length === 0) throw error;
+  });
   return results;
 }
 

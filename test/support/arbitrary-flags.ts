@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { serverOf } from '../../src/base/backends.ts';
 import { contradictions, exclusions } from '../../src/cli/exclusive-flags.ts';
 import { questions } from '../../src/questions/catalogue.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Texts on the border between text, number, boolean and null. */
 export const oddTexts = [

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describeValues, leavesOf } from '../../src/values/schema/describe.ts';
 import { setNode, type Tree, type TreeNode } from '../../src/values/tree.ts';
 import { chart } from './render.ts';

@@ -6,8 +6,7 @@ import { runCommand } from './run-command.ts';
 
 /** How a real helm reads values: the tree as JSON, or its error. */
 export type HelmAnswer =
-  | { readonly ok: true; readonly values: unknown }
-  | { readonly ok: false; readonly error: string };
+  { readonly ok: true; readonly values: unknown } | { readonly ok: false; readonly error: string };
 
 export interface HelmValues {
   readonly major: 3 | 4;

@@ -39,7 +39,7 @@ export function openScreens(folders = noFolders, { columns = 80, rows = 24, unic
   /** The screen once it has stopped changing, as a terminal shows it. */
   const settled = async (): Promise<string> => {
     // On a busy machine, one pause can end before Ink has had its turn, or while React is still rendering.
-    for (let quiet = 0; quiet < 3; ) {
+    for (let quiet = 0; quiet < 3;) {
       const before = drawn.length;
       const start = performance.eventLoopUtilization();
       await setTimeout(40);

@@ -1,7 +1,7 @@
 // @module-tag extended
 import { appendFile } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import pMap from 'p-map';
 import { expect, test } from 'vitest';
 import { describeCluster } from '../support/cluster.ts';
@@ -24,13 +24,13 @@ function waysOf(request: string, index: number): Way[] {
   return request.startsWith('helm') ? ['cut', 'outage', ...gateway] : ['cut'];
 }
 
-function drawDisturbances(requests: readonly string[]): Disturbance[] {
+async function drawDisturbances(requests: readonly string[]): Promise<Disturbance[]> {
   const all = requests
     .toSorted()
     .flatMap((at, index) => waysOf(at, index).map((way) => ({ way, at })));
   const length = Math.min(count, all.length);
   const subsets = fc.shuffledSubarray(all, { minLength: length, maxLength: length });
-  return fc.sample(subsets, { seed, numRuns: 1 }).flat();
+  return (await fc.sample(subsets, { seed, numRuns: 1 })).flat();
 }
 
 describeCluster('a disturbed command ends like an undisturbed one', (cluster) => {
@@ -52,7 +52,7 @@ describeCluster('a disturbed command ends like an undisturbed one', (cluster) =>
       expect(calm.code, calm.text).toBe(0);
 
       await pMap(
-        drawDisturbances(calm.requests),
+        await drawDisturbances(calm.requests),
         async ({ way, at }) => {
           const { code, text, state, requests } = await runOnce(scenario, helm, { way, at });
 

@@ -4,7 +4,7 @@ import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { listenPorts } from '../../src/cluster/objects/ingress-tls.ts';
 import { findBrokenWords } from '../support/broken-words.ts';
@@ -71,7 +71,7 @@ describeCluster('random keys in the wizard', (shared) => {
       const namespace = isRunning ? releaseNamespace : 'empty';
       const place = await openWorkplace(cluster, namespace, { onFinished: onTestFinished });
       await writeFile(join(place.directory, 'hello.yaml'), pipeline);
-      let keys: readonly string[] = fc.sample(key, { seed, numRuns: settings.keys });
+      let keys: readonly string[] = await fc.sample(key, { seed, numRuns: settings.keys });
       while (keys.length > 0) keys = await pressKeys(place, size, keys);
       expect(await readdir(place.directory)).not.toContain('xerv-values.yaml');
       expect(await listObjects(cluster)).toBe(objects);

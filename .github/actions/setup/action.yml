@@ -3,7 +3,7 @@ description: Installs Node.js and micromamba. The npm scripts install the rest.
 inputs:
   node:
     description: The version of Node.js.
-    default: "24"
+    default: "26"
 runs:
   using: composite
   steps:

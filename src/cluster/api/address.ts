@@ -6,8 +6,7 @@ import { shareReads } from './share-reads.ts';
 
 /** An object's API path, or why it has none. */
 type Address =
-  | (ServedKind & { readonly path: string })
-  | (MissingKind & { readonly path?: undefined });
+  (ServedKind & { readonly path: string }) | (MissingKind & { readonly path?: undefined });
 
 /** Finds the API path of a release's object, in a version that the cluster serves. */
 export async function findAddress(

@@ -48,8 +48,7 @@ export const mayHaveHappened = ({ kind, status, isHiccup, swap }: ApiFailure): b
   (status === undefined && !swap) || isHiccup || kind === 'unreachable' || kind === 'timeout';
 
 export type ApiResult<T> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly failure: ApiFailure };
+  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly failure: ApiFailure };
 
 /** Turns "not found" into undefined. */
 export async function optional<T>(

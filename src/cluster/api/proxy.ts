@@ -124,7 +124,7 @@ function launch(options: ProxyOptions, directory: string, socketPath: string) {
   // A forgotten close() must not keep our process alive. The proxy ends with it.
   void ready.then((failure) => {
     logStart?.(failure === undefined ? 'serving' : 'failed');
-    child.unref();
+    child.nodeChildProcess.unref();
     for (const stream of child.stdio) (stream as { unref?: () => void } | null)?.unref?.();
   });
 

@@ -17,8 +17,7 @@ export interface ServedKind {
 }
 
 export type MissingKind =
-  | { readonly state: 'not-served' }
-  | { readonly state: 'unknown'; readonly failure: ApiFailure };
+  { readonly state: 'not-served' } | { readonly state: 'unknown'; readonly failure: ApiFailure };
 
 /** Looks up a kind, and distinguishes "not served" from a failed lookup. */
 export async function readKind(

@@ -60,8 +60,7 @@ export interface HelmFailure {
 }
 
 export type HelmResult<T> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly failure: HelmFailure };
+  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly failure: HelmFailure };
 
 export interface HelmCallOptions {
   /**

@@ -1,4 +1,5 @@
-import { execa, type Result, type Subprocess } from 'execa';
+import type { ChildProcess } from 'node:child_process';
+import { execa, type Result } from 'execa';
 import { clock } from '../../base/clock.ts';
 import { timeAwake } from '../../base/heartbeat.ts';
 import { shareSignal } from '../../base/share-signal.ts';
@@ -25,8 +26,8 @@ export function createExec(debug?: DebugLog): Exec {
     const child = start(file, args, options, cancel.signal);
     options.output?.once('close', () => child.stdout?.destroy());
     if (options.output) child.stdout?.pipe(options.output, { end: false });
-    const forget = endOnExit(child);
-    const stopWatching = endOnAbortOrTimeout(child, options, cancel);
+    const forget = endOnExit(child.nodeChildProcess);
+    const stopWatching = endOnAbortOrTimeout(child.nodeChildProcess, options, cancel);
     try {
       const [result] = await Promise.all([child, passLines(child, options.onStderrLine)]);
       const timedOut = result.isCanceled && cancel.signal.reason === timeLimit;
@@ -68,7 +69,7 @@ const timeLimit = 'time limit';
  * ours, because execa's would kill the child before Windows can find its tree.
  */
 function endOnAbortOrTimeout(
-  child: Child,
+  child: ChildProcess,
   { signal, timeoutMilliseconds }: ExecOptions,
   cancel: AbortController,
 ): () => void {
@@ -104,10 +105,10 @@ function afterTimeAwake(milliseconds: number, act: () => void): () => void {
   return () => clearTimeout(timer);
 }
 
-const running = new Set<Subprocess>();
+const running = new Set<ChildProcess>();
 
 /** Ends the child if we exit first, unless the returned function was called. All share one listener. */
-function endOnExit(child: Subprocess): () => void {
+function endOnExit(child: ChildProcess): () => void {
   if (running.size === 0) process.once('exit', endAll);
   running.add(child);
   return () => {
@@ -204,12 +205,12 @@ export async function streamLines(
       : execa('/bin/sh', ['-c', endWithParent, 'xerv-kubectl', file, ...args], options);
 
   const end = (): void => {
-    endTreeOnWindows(child);
+    endTreeOnWindows(child.nodeChildProcess);
     cancel.abort();
   };
   shareSignal(signal);
   signal.addEventListener('abort', end, { once: true });
-  const forget = endOnExit(child);
+  const forget = endOnExit(child.nodeChildProcess);
   void child.finally(() => {
     signal.removeEventListener('abort', end);
     forget();

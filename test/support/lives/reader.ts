@@ -77,7 +77,7 @@ export function readerOf(wizard: WizardRun, { columns, rows }: Size, journal: Jo
 
   const read: Reader['read'] = async () => {
     await until('a question', watchRollout, longestWait);
-    for (let look = 0; ; ) {
+    for (let look = 0; ;) {
       const whole = await drawAt(tallRows, pauses[look] ?? 0);
       const shown = await drawAt(rows, pauses[look] ?? 0);
       if (wizard.hasEnded()) return undefined;

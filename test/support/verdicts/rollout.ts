@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const rolling = (maxSurge: number | string, maxUnavailable: number | string) => ({
   type: 'RollingUpdate',
@@ -62,8 +62,8 @@ const rollouts: fc.Arbitrary<Rollout> = fc.record({
   stopSeconds: fc.constantFrom(0, 5, 20, 25),
 });
 
-export function draw(seed: number): Rollout {
-  const [rollout] = fc.sample(rollouts, { seed, numRuns: 1, unbiased: true });
+export async function draw(seed: number): Promise<Rollout> {
+  const [rollout] = await fc.sample(fc.noBias(rollouts), { seed, numRuns: 1 });
   if (!rollout) throw new Error(`The seed ${seed} gave no rollout.`);
   return rollout;
 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { hasPassword, maskUrl } from '../../../src/base/url-credentials.ts';
 import { formatLog, formatRawLog } from '../../../src/plain/log-lines.ts';
@@ -91,8 +91,8 @@ const places = fc.constantFrom<(url: string) => string>(
   (url) => event(JSON.stringify({ url })),
 );
 
-test('the mask replaces a password of any form, and nothing else', () => {
-  fc.assert(
+test('the mask replaces a password of any form, and nothing else', async () => {
+  await fc.assert(
     fc.property(logins, passwords, places, ([before, after], password, place) => {
       const [text = '', masked = ''] = [password, '[secret]'].map((one) =>
         place(before + one + after),
@@ -105,8 +105,8 @@ test('the mask replaces a password of any form, and nothing else', () => {
   );
 });
 
-test('a text without a password stays as it is', () => {
-  fc.assert(
+test('a text without a password stays as it is', async () => {
+  await fc.assert(
     fc.property(urlsWithoutPassword, places, fc.boolean(), (url, place, namesOwner) => {
       const text = place(namesOwner ? `${url}, ask ops@example.com` : url);
       expect(hasPassword(text), maskUrl(text)).toBe(false);
@@ -116,10 +116,10 @@ test('a text without a password stays as it is', () => {
   );
 });
 
-test('a masked JSON line is still JSON, with all its other fields', () => {
+test('a masked JSON line is still JSON, with all its other fields', async () => {
   const pieces = fc.constantFrom('redis://:', 'https://api/x?token=', '&password=', '"', '\\', '@');
   const texts = fc.string({ unit: fc.oneof(pieces, fc.string({ maxLength: 4 })) });
-  fc.assert(
+  await fc.assert(
     fc.property(texts, texts, (first, second) => {
       expect(JSON.parse(piped(JSON.stringify({ first, id: 'orders@v1', second })))).toEqual({
         first: redact(first),

@@ -1,7 +1,7 @@
 // helm applies the chart that was reviewed.
 import { appendFileSync, cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { create } from 'tar';
+import { createSync } from 'tar';
 import { expect, test, vi } from 'vitest';
 import { root } from '../../../scripts/setup.mjs';
 import * as bundled from '../../../src/base/bundled-chart.ts';
@@ -85,7 +85,7 @@ test('an older plan, which has hashed the whole folder, works until the folder c
 test('the wizard refuses a rebuilt archive, and applies it after a new review', async () => {
   const { wizard, api, directory, addTemplate } = await openInChart();
   const file = join(directory, 'xerv.tgz');
-  const build = () => create({ file, cwd: directory, gzip: true, sync: true }, ['xerv']);
+  const build = () => createSync({ file, cwd: directory, gzip: true }, ['xerv']);
   build();
   vi.spyOn(bundled, 'bundledChart').mockReturnValue(file);
 

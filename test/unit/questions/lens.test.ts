@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { questions } from '../../../src/questions/catalogue.ts';
 import type { Question } from '../../../src/questions/question.ts';
@@ -143,8 +143,8 @@ describe('any answers in any order', () => {
     answers: fc.array(answer, { maxLength: 20 }),
   });
 
-  it('produce valid values, and the last answer is kept', () => {
-    fc.assert(
+  it('produce valid values, and the last answer is kept', async () => {
+    await fc.assert(
       fc.property(run, ({ base, answers }) => {
         const users = given(base, answers);
         expect(validateValues(users)).toEqual([]);
@@ -157,8 +157,8 @@ describe('any answers in any order', () => {
     );
   });
 
-  it('produce the same values if one answer is given twice in a row', () => {
-    fc.assert(
+  it('produce the same values if one answer is given twice in a row', async () => {
+    await fc.assert(
       fc.property(run, answer, ({ base, answers }, again) => {
         const once: Answers = [...answers, again];
         expect(isDeepStrictEqual(given(base, [...once, again]), given(base, once))).toBe(true);

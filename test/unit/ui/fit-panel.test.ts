@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Line } from '../../../src/plain/line.ts';
 import { cmd } from '../../../src/shell/command.ts';
@@ -191,7 +191,7 @@ function joined(rows: readonly Line[], starts: (row: Line) => boolean): Line[] {
 const isWholeOrMarked = (shown: string, whole = '') => shown === whole || shown.includes('…');
 const numberIn = (text = '') => Number(/(\d+) (?:more|pods)/.exec(text)?.[1] ?? 0);
 
-test('every pod, fact and note is whole, ends in an ellipsis, or is counted', () => {
+test('every pod, fact and note is whole, ends in an ellipsis, or is counted', async () => {
   const sizes = [fc.integer({ min: 58, max: 140 }), fc.integer({ min: 4, max: 24 })] as const;
   const property = fc.property(randomPanel, ...sizes, (panel, columns, rows) => {
     const { pods, facts, longFacts, notes, podColumns, hasGap } = fitPanel(panel, columns, rows);
@@ -230,5 +230,5 @@ test('every pod, fact and note is whole, ends in an ellipsis, or is counted', ()
       expect(isContinued || isWholeOrMarked(text, panel.notes[index]?.text), text).toBe(true);
     }
   });
-  fc.assert(property, { numRuns: 1000 });
+  await fc.assert(property, { numRuns: 1000 });
 });

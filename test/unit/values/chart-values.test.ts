@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { chartDefaults, typedValues } from '../../../src/values/chart-values.ts';
 import { coalesce } from '../../../src/values/merge.ts';
@@ -7,7 +7,7 @@ import { getNode, setNode } from '../../../src/values/tree.ts';
 import { arbitraryValues } from '../../support/arbitrary-values.ts';
 
 test('values over the defaults are complete without the schema', { tags: 'slow' }, async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(await arbitraryValues(), (values) => {
       const effective = coalesce(chartDefaults, values);
       expect(typedValues(effective)).toEqual(effective);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ValuesDocument } from '../../../src/values/file/document.ts';
 import { parseDocument } from '../../../src/values/file/parse-document.ts';
@@ -69,7 +69,7 @@ describe('the difference to the requested values', () => {
     expect(edit(text, wanted)).toBe(expected);
   });
 
-  it('can edit any document to any values, and its text agrees', () => {
+  it('can edit any document to any values, and its text agrees', async () => {
     const key = fc.constantFrom('a', 'b', 'yes', '1', 'x.y', '');
     const { node } = fc.letrec((tie) => ({
       node: fc.oneof(
@@ -80,7 +80,7 @@ describe('the difference to the requested values', () => {
       ),
     }));
     const tree = fc.dictionary(key, node, { maxKeys: 4 }) as fc.Arbitrary<Tree>;
-    fc.assert(
+    await fc.assert(
       fc.property(tree, tree, (before, wanted) => {
         const document = ValuesDocument.of(before);
         expect(parse(document.toString()).toTree()).toEqual(before);

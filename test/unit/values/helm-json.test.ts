@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { helmJson } from '../../../src/values/yaml.ts';
 import { fuzzRuns, startHelms } from '../../support/helm-values.ts';
@@ -31,7 +31,7 @@ const { tree } = fc.letrec<{ tree: Record<string, unknown>; node: unknown }>((ti
 test('values reach helm 3 and helm 4 as they are', async () => {
   const { helms, stop } = await startHelms();
   try {
-    const values = [...fc.sample(tree, fuzzRuns(500)), { 'back\\slash': 1 }];
+    const values = [...(await fc.sample(tree, { numRuns: fuzzRuns(500) })), { 'back\\slash': 1 }];
     for (const helm of helms) {
       const read = await helm.readAll(values.map((one) => helmJson(one as never)));
       read.forEach((answer, index) => {

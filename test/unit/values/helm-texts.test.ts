@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { secretMask } from '../../../src/base/url-credentials.ts';
 import { formatYaml, styleOf } from '../../../src/values/file/format.ts';
@@ -12,7 +12,12 @@ import { fuzzRuns, startHelms } from '../../support/helm-values.ts';
 const { helms, stop } = await startHelms();
 afterAll(stop);
 
-const texts = [...oddTexts, 'a\u2028b', '\u2029', ...fc.sample(anyText, fuzzRuns(400))];
+const texts = [
+  ...oddTexts,
+  'a\u2028b',
+  '\u2029',
+  ...(await fc.sample(anyText, { numRuns: fuzzRuns(400) })),
+];
 const trees = texts.flatMap((text) => [{ map: { text }, list: [text] }, { [text]: 'key' }]);
 
 function readValues(yaml: string): unknown {
@@ -44,7 +49,7 @@ describe.each(helms)('helm $major', (helm) => {
   });
 
   test('reads unquoted values and keys as we do', async () => {
-    const documents = [...oddTexts, ...fc.sample(nearNumbers, fuzzRuns(400))]
+    const documents = [...oddTexts, ...(await fc.sample(nearNumbers, { numRuns: fuzzRuns(400) }))]
       // As a key, helm prints `.Inf` as `.inf`, and we keep the text.
       .filter((text) => !/\.(?:inf|nan)$/i.test(text))
       .flatMap((text) => [`v: ${text}\n`, `${text}: v\n`]);

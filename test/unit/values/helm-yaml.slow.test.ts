@@ -1,5 +1,5 @@
 // @module-tag slow
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ValuesDocument } from '../../../src/values/file/document.ts';
 import { parseDocument } from '../../../src/values/file/parse-document.ts';
@@ -222,8 +222,8 @@ describe('a document', () => {
     );
 
   it('is never read differently from helm 3 and helm 4', async () => {
-    const broken = fc.sample(text, fuzzRuns(500));
-    const texts = [...broken, ...fc.sample(whole, fuzzRuns(500))];
+    const broken = await fc.sample(text, { numRuns: fuzzRuns(500) });
+    const texts = [...broken, ...(await fc.sample(whole, { numRuns: fuzzRuns(500) }))];
     const ours = texts.map((source) => {
       const parsed = parseDocument(source, 'f');
       return parsed.ok ? normalise(parsed.document.toTree()) : undefined;
@@ -249,7 +249,7 @@ describe('a document', () => {
   });
 
   it('is written back so that helm 3 and helm 4 read the same', async () => {
-    const documents = fc.sample(whole, fuzzRuns(300)).flatMap((source) => {
+    const documents = (await fc.sample(whole, { numRuns: fuzzRuns(300) })).flatMap((source) => {
       const parsed = parseDocument(source, 'f');
       if (!parsed.ok) return [];
       const values = { ...parsed.document.toTree(), k0: 'changed', added: { on: 'yes' } };
@@ -290,7 +290,7 @@ describe('written YAML', () => {
     const trees = [
       Object.fromEntries(oddTexts.map((text, index) => [`k${index}`, text])),
       Object.fromEntries(oddTexts.map((text) => [text, [text, { [text]: text }]])),
-      ...fc.sample(anyTree, fuzzRuns(300)),
+      ...(await fc.sample(anyTree, { numRuns: fuzzRuns(300) })),
     ] as Record<string, never>[];
     const texts = trees.map((tree) => ValuesDocument.of(tree).toString());
     trees.forEach((tree, index) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hasPassword, maskUrl } from '../../../src/base/url-credentials.ts';
 import { redactLine } from '../../../src/release/rollout/causes/possible-cause.ts';
@@ -207,11 +207,11 @@ const outputs: readonly ((url: string) => string)[] = [
   (url) => redactLine(`time=12:30 level=error url=${url} attempt=3`),
 ];
 
-it.each(urlsWith)('no piece of a random password is shown: %s', (urlWith) => {
+it.each(urlsWith)('no piece of a random password is shown: %s', async (urlWith) => {
   const showAll = (password: string) => outputs.map((show) => show(urlWith(password))).join('\n');
   // A piece may also appear in the text around the password.
   const around = showAll('x');
-  fc.assert(
+  await fc.assert(
     fc.property(passwords, (password) => {
       const shown = showAll(password);
       const pieces = Array.from(password, (_, at) => password.slice(at, at + 4));

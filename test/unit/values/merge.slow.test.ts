@@ -1,5 +1,5 @@
 // @module-tag slow
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { coalesce, mergeTrees } from '../../../src/values/merge.ts';
 import type { Tree } from '../../../src/values/tree.ts';
@@ -50,7 +50,7 @@ describe('a stack of defaults and files', () => {
       return fc.dictionary(key, node, { maxKeys: 3 }) as fc.Arbitrary<Tree>;
     };
     const values = treeOf(null, null);
-    const cases = fc.sample(fc.tuple(treeOf('y'), values, values), fuzzRuns(30));
+    const cases = await fc.sample(fc.tuple(treeOf('y'), values, values), { numRuns: fuzzRuns(30) });
     const differences: unknown[] = [];
     await Promise.all(
       helms.map(async (helm) => {

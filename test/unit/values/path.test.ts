@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parsePath, printPath } from '../../../src/values/path.ts';
 
@@ -19,10 +19,10 @@ describe('a path in text', () => {
     },
   );
 
-  it('is read as it was printed', () => {
+  it('is read as it was printed', async () => {
     const key = fc.string({ minLength: 1, unit: 'grapheme' });
     const step = fc.oneof(key, fc.nat(99999));
-    fc.assert(
+    await fc.assert(
       fc.property(key, fc.array(step), (first, rest) => {
         expect(parsePath(printPath([first, ...rest]))).toEqual([first, ...rest]);
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { DeployError } from '../../../src/base/errors.ts';
 import { type Layer, originOf, userValues } from '../../../src/values/layers.ts';
@@ -132,8 +132,8 @@ describe('the layer of an expression', () => {
     expect(originOf([file, ...layers], ['map', 'b'])?.kind).toBe('file');
   });
 
-  it('gives the same result over the base as helm does', () => {
-    fc.assert(
+  it('gives the same result over the base as helm does', async () => {
+    await fc.assert(
       fc.property(fc.array(anySet, { maxLength: 4 }), (sets) => {
         const { values, layers } = applySets(base, sets, (path) => `<${path}>`);
         const file: Layer = { origin: { kind: 'file', path: 'f' }, values: base };
@@ -207,7 +207,9 @@ describe('an expression', () => {
     tags: 'slow',
     timeout: 600_000,
   }, async () => {
-    const cases = fc.sample(fc.array(anySet, { minLength: 1, maxLength: 2 }), fuzzRuns(60));
+    const cases = await fc.sample(fc.array(anySet, { minLength: 1, maxLength: 2 }), {
+      numRuns: fuzzRuns(60),
+    });
     const differences: unknown[] = [];
     await Promise.all(
       helms.map(async (helm) => {

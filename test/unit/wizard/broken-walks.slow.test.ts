@@ -2,7 +2,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { foldersWith } from '../../support/folders.ts';
@@ -114,7 +114,7 @@ async function walkThrough(walk: Walk, breakWith?: 'quit' | 'esc', breakAfter = 
   return { accepted, values: parse(text.replace(/xerv-redis-[\da-f]{8}/g, 'xerv-redis')) };
 }
 
-test.each(fc.sample(fc.noBias(walks), 8))(
+test.each(await fc.sample(fc.noBias(walks), { numRuns: 8 }))(
   'walk %# ends with the same values after quitting, and after Esc',
   async (walk) => {
     const { accepted, values } = await walkThrough(walk);

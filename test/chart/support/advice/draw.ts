@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { getNode, type Tree } from '../../../../src/values/tree.ts';
 import type { KnownFacts } from '../../../support/check-input.ts';
 import { type Amounts, quota, range } from '../../../support/limit-situations.ts';
@@ -60,9 +60,11 @@ const parts = fc.record({
 });
 
 /** Consecutive seeds go through all changes. The seed draws the rest. */
-export function draw(seed: number): { readonly world: World; readonly values: Tree } {
+export async function draw(
+  seed: number,
+): Promise<{ readonly world: World; readonly values: Tree }> {
   const change = changes[seed % changes.length];
-  const [drawn] = fc.sample(parts, { seed, numRuns: 1, unbiased: true });
+  const [drawn] = await fc.sample(fc.noBias(parts), { seed, numRuns: 1 });
   if (!change || !drawn) throw new Error(`Seed ${seed} draws nothing.`);
   const { values: wanted, ...place } = change;
   const backend = String(getNode(wanted, ['dispatch', 'backend']) ?? drawn.backend);

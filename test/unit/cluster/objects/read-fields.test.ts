@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { withHelmMetadata } from '../../../../src/cluster/objects/as-helm.ts';
 import {
@@ -101,9 +101,9 @@ test.for([statefulSet, service, claim])(
   },
 );
 
-test.for([statefulSet, claim])('no value in any field makes a $kind vanish', (object) => {
+test.for([statefulSet, claim])('no value in any field makes a $kind vanish', async (object) => {
   const anyPath = fc.constantFrom(...pathsOf(object));
-  fc.assert(
+  await fc.assert(
     fc.property(anyPath, fc.jsonValue({ maxDepth: 2 }), (path, value) => {
       expect(read(setNode(object, path, value as TreeNode)).typed).toHaveLength(1);
     }),

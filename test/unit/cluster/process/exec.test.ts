@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
@@ -179,6 +179,7 @@ describe.skipIf(process.platform === 'win32')('as on Windows', () => {
     const taskkill = `#!/bin/sh\n${isAlive} && echo "$1 $2 $3" >> '${root}/calls'\n`;
     await writeFile(join(root, 'System32/taskkill.exe'), taskkill, { mode: 0o755 });
     vi.stubEnv('SystemRoot', root);
+    await symlink('/bin/sh', sh());
     return async () => {
       vi.unstubAllEnvs();
       process.kill(grandchild);
@@ -186,25 +187,24 @@ describe.skipIf(process.platform === 'win32')('as on Windows', () => {
     };
   });
 
-  const script = 'sleep 100 & echo $!; echo $! >&2; wait';
+  /** On Windows, execa starts any program but an `.exe` through cmd.exe. */
+  const sh = () => join(root, 'sh.exe');
+  const args = ['-c', 'sleep 100 & echo $!; echo $! >&2; wait'];
+  const start = (options: Partial<ExecOptions>) => exec(sh(), args, { ...base, ...options });
   type Run = (signal: AbortSignal, onLine: (line: string) => void) => Promise<unknown>;
 
   test.each<[string, Run]>([
-    ['an abort', (signal, onStderrLine) => shell(script, { signal, onStderrLine })],
-    [
-      'the time limit',
-      (_, onStderrLine) => shell(script, { timeoutMilliseconds: 2_000, onStderrLine }),
-    ],
+    ['an abort', (signal, onStderrLine) => start({ signal, onStderrLine })],
+    ['the time limit', (_, onStderrLine) => start({ timeoutMilliseconds: 2_000, onStderrLine })],
     [
       'the abort of a stream',
-      (signal, onLine) =>
-        streamLines('/bin/sh', ['-c', script], { ...base, signal, onLine, onStderr: () => {} }),
+      (signal, onLine) => streamLines(sh(), args, { ...base, signal, onLine, onStderr: () => {} }),
     ],
     [
       'our own exit',
       (signal, onStderrLine) => {
         const others = process.listeners('exit');
-        const running = shell(script, { onStderrLine });
+        const running = start({ onStderrLine });
         const ours = process.listeners('exit').find((listener) => !others.includes(listener));
         signal.addEventListener('abort', () => ours?.(0));
         return running;

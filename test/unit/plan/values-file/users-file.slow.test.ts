@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import {
   recordValuesAsApplied,
@@ -200,7 +200,7 @@ describe('whatever the user wrote, and whichever command follows', () => {
 
   it('stays in the file unless the command changes that value', async () => {
     const history = fc.array(move, { minLength: 4, maxLength: 12 });
-    const property = fc.asyncProperty(history, async (moves) => {
+    const property = fc.property(history, async (moves) => {
       const site = openSite();
       await site.run({ a: 1, m: { x: 1 }, last: 0 });
       const ran = new Map(paths.map((path) => [path, getNode(site.values(), path)]));

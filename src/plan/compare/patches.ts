@@ -104,7 +104,8 @@ async function chartOf(
 
 /** This program marks the revisions that it rolls out. A rollback copies a manifest, which any tool may have made. */
 function isOurs({ state: { history } }: Draft, live: StoredRelease): boolean {
-  if (!history || history.isInherited || restoredRevision(live) !== undefined) return false;
+  if (!history || restoredRevision(live) !== undefined) return false;
+  if (history.inheritedRevisions?.includes(live.revision)) return false;
   return [
     history.ranRevisions,
     history.failedRevisions,

@@ -8,6 +8,8 @@ import { releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
 import type { ApiFailure, ReleaseHistory, Swap } from '../../cluster/types.ts';
 import { withLeftRoutes } from '../../facts/access/left-routes.ts';
 import type { RunningChecks } from '../../plan/status/check-running.ts';
+import type { FormerAuth } from '../../plan/values/default-api-key.ts';
+import { readReleaseAuth } from '../../plan/values/release-auth.ts';
 import {
   listAddresses,
   listOutside,
@@ -42,6 +44,7 @@ export interface ReleaseOverview {
   /** What the checks have said. `addAnswerToOverview` adds it. */
   readonly checkAnswer?: CheckAnswer | undefined;
   readonly history: ReleaseHistory | undefined;
+  readonly auth?: FormerAuth;
   /** Set if the release has objects but no helm record. */
   readonly unrecorded: Unrecorded | undefined;
   /** Set if the user may not read helm's record. */
@@ -110,10 +113,13 @@ export async function readOverview(
     kind === 'nothing' ? !workloads.ok : kind !== 'unrecorded' && problems.length > 0;
   const { history, unrecorded } = isUnread ? state.cluster : found.state;
 
-  const current = await readRunning(api, target, { workloads, history }, signal);
+  const [current, { auth }] = await Promise.all([
+    readRunning(api, target, { workloads, history }, signal),
+    isUnread ? state.cluster : readReleaseAuth({ ...session, api }, found.state, signal),
+  ]);
   const objects =
     unrecorded || !history ? current.running : withLeftRoutes(current, current.recorded);
-  const refreshed = { ...state, cluster: { ...state.cluster, history } };
+  const refreshed = { ...state, cluster: { ...state.cluster, history, auth } };
   const [addresses, pipeline, unmergedFiles, denied] = await Promise.all([
     readAddresses(api, target.namespace, objects, signal),
     readOwnPipeline(api, target.namespace, pipelineSourceOf(objects), signal),
@@ -127,6 +133,7 @@ export async function readOverview(
     status,
     found,
     history,
+    auth,
     unrecorded,
     denied,
     swap: found.state.cut?.swap ?? (await findSwap(session.access)),

@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { editRecord, loseRecord, recordsOf } from '../../support/memory/helm.ts';
+import { addRevision, editRecord, loseRecord, recordsOf } from '../../support/memory/helm.ts';
 import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
 
 /** The history installs as 0.24.0 did: without a key, and with silent values. */
@@ -24,6 +24,7 @@ const savedAuth = async (lab: Lab) => parse(await readSaved(lab)).auth;
 const liveAuth = async (lab: Lab) => JSON.parse((await lab.run('get values -o json')).stdout).auth;
 const on = { enabled: true };
 const off = { enabled: false };
+const exposed = 'service: {type: LoadBalancer}\n';
 
 describe('a new release', () => {
   test.each([
@@ -186,6 +187,34 @@ describe('a revert to silent values', () => {
     });
   });
 
+  test('is the same in the wizard and in saved facts', async () => {
+    const lab = await openWithDefault('install --no-require-api-key');
+    await fail(lab, '--require-api-key');
+
+    await succeed(lab, 'check --facts-out facts.json');
+    const { facts } = JSON.parse(await readFile(join(lab.directory, 'facts.json'), 'utf8'));
+    expect(facts.runningAuth.value).toEqual(off);
+
+    const { screens } = await lab.wizard(['Change settings'], '--reset-values');
+    const access = screens[1]?.options?.find(({ label }) => label === 'Access');
+    expect(access?.hint).toBe('inside the cluster');
+  });
+
+  test.each([
+    { ran: '--no-require-api-key', failed: '--require-api-key', code: 3 },
+    { ran: '--require-api-key', failed: '--no-require-api-key', code: 3 },
+    { ran: '--require-api-key', failed: '--log-level warn', code: 0 },
+  ])('exits with $code if the pods are unreadable after $failed', async ({ ran, failed, code }) => {
+    const lab = await openWithDefault(`install ${ran}`);
+    await fail(lab, failed);
+    lab.api.refuse(/^GET (?:pods|replicasets)/);
+
+    const result = await lab.run('plan --reset-values');
+    expect(result.code, result.text).toBe(code);
+    expect(result.text.includes('--require-api-key or --no-require-api-key')).toBe(code === 3);
+    await succeed(lab, `plan --reset-values ${ran}`);
+  });
+
   test('keeps the key while an old member asks for it', async () => {
     const held = `${raft} --set updateStrategy.rollingUpdate.partition=2`;
     const lab = await openWithDefault(`${held} --require-api-key`);
@@ -211,6 +240,134 @@ describe('a revert to silent values', () => {
 
     expect(await authAfterRevert(lab)).toEqual(on);
   });
+});
+
+describe('after plain helm has dropped the key', () => {
+  const deploy = 'install -f my.yaml --yes';
+
+  async function upgradeWithHelm(lab: Lab, values = exposed, description = ''): Promise<void> {
+    await write(lab, 'helm.yaml', values);
+    const { stdout: manifest } = await lab.run('render -f helm.yaml');
+    const config = parse(values);
+    addRevision(lab.api, { name: 'xerv', namespace: 'xerv', config, manifest, description });
+  }
+
+  async function dropKey(): Promise<Lab> {
+    const lab = await openWithDefault();
+    await write(lab, 'my.yaml', exposed);
+    await succeed(lab, deploy);
+    await upgradeWithHelm(lab);
+    return lab;
+  }
+
+  test('the next deploy restores the same key, and says why', async () => {
+    const lab = await dropKey();
+    const secret = lab.api.find('Secret', 'xerv-api-key');
+    await upgradeWithHelm(lab);
+
+    expect(await succeed(lab, deploy)).toContain('Revision 1 required the API key');
+    expect(await liveAuth(lab)).toEqual(on);
+    expect(lab.api.find('Secret', 'xerv-api-key')?.data).toEqual(secret?.data);
+    expect(await succeed(lab, deploy)).toContain('Already up to date');
+  });
+
+  test.each(['', '--rollback-on-failure'])(
+    'a deploy restores it even if an earlier one has failed %s',
+    async (flag) => {
+      const lab = await dropKey();
+      expect((await lab.run(`${deploy} ${unpullable} ${flag}`)).code).toBe(4);
+      await succeed(lab, deploy);
+      expect(await liveAuth(lab)).toEqual(on);
+    },
+  );
+
+  test('an explicit false wins, also after helm has dropped that', async () => {
+    const lab = await dropKey();
+    await upgradeWithHelm(lab, `${exposed}auth: {enabled: false}\n`);
+    await upgradeWithHelm(lab);
+    expect(await succeed(lab, deploy)).toContain('Already up to date');
+  });
+
+  test('a confirmed rollback to helm’s revision wins', async () => {
+    const lab = await dropKey();
+    await succeed(lab, deploy);
+    await succeed(lab, 'rollback 2 --confirm=xerv:access');
+    expect(await succeed(lab, deploy)).toContain('Already up to date');
+  });
+
+  test('helm’s own rollback to a revision without the key wins', async () => {
+    const lab = await openWithDefault('install --no-require-api-key', 'upgrade --require-api-key');
+    editRecord(lab.api, 1, (record) => Object.assign(record, { config: {} }));
+    await upgradeWithHelm(lab, '{}', 'Rollback to 1');
+    expect(await succeed(lab, 'upgrade --yes')).toContain('Already up to date');
+  });
+
+  test('a release that only helm has deployed stays as it is', async () => {
+    const lab = await openWithDefault();
+    await write(lab, 'my.yaml', exposed);
+    await upgradeWithHelm(lab, `${exposed}auth: {enabled: true}\n`);
+    await upgradeWithHelm(lab);
+    expect(await succeed(lab, deploy)).toContain('Already up to date');
+  });
+
+  test('an unreadable revision stops the deploy', async () => {
+    const lab = await dropKey();
+    lab.api.refuse(/^GET secrets\/sh\.helm\.release\.v1\.xerv\.v1$/);
+    const { code, text, writes } = await lab.run(deploy);
+    expect({ code, writes }, text).toEqual({ code: 3, writes: [] });
+    expect(text).toContain('--require-api-key or --no-require-api-key');
+  });
+});
+
+describe('check, with a file that publishes the API and is silent on the key', () => {
+  const warning = 'helm or a GitOps tool would publish the API without a key';
+
+  test('warns in each format, until the file has the line', async () => {
+    const lab = await openWithDefault();
+    await write(lab, 'my.yaml', exposed);
+    const line = 'auth: { enabled: true }';
+    const text = await succeed(lab, 'check -f my.yaml --facts-out facts.json');
+    expect(text).toContain(warning);
+    expect(text).toContain(`Add “${line}” to my.yaml`);
+
+    const offline = 'check -f my.yaml --facts facts.json';
+    expect((await lab.run(`${offline} -o junit`)).stdout).toContain(warning);
+    const { findings } = JSON.parse((await lab.run(`${offline} -o json`)).stdout);
+    expect(findings.filter(({ check }: { check: string }) => check === 'XV-701')).toMatchObject([
+      { status: 'warn', message: expect.stringContaining(warning) },
+    ]);
+
+    await write(lab, 'my.yaml', `${exposed}${line}\n`);
+    expect(await succeed(lab, 'check -f my.yaml')).not.toContain(warning);
+  });
+
+  test.each([
+    { history: ['install --require-api-key'], line: 'check -f my.yaml', warns: true },
+    { history: ['install --no-require-api-key'], line: 'check -f my.yaml', warns: false },
+    { history: [], line: 'check -f my.yaml --expose none', warns: false },
+    { history: [], line: 'check --expose load-balancer', warns: false },
+  ])('$line after $history warns: $warns', async ({ history, line, warns }) => {
+    const lab = await openWithDefault(...history);
+    await write(lab, 'my.yaml', exposed);
+    const { text } = await lab.run(line);
+    expect(text).toMatch(/\d+ passed/);
+    expect(text.includes(warning), text).toBe(warns);
+  });
+});
+
+test('a restore on a new cluster gets no key, so its address needs the typed name', async () => {
+  const lab = await openWithDefault();
+  const consent = '--confirm=xerv:access';
+  await succeed(lab, `install --expose load-balancer --no-require-api-key ${consent}`);
+  const silent = (await readSaved(lab)).replace(/^auth:\n(?: .*\n)+/m, '');
+
+  const rebuilt = await openWithDefault();
+  await write(rebuilt, 'old.yaml', silent);
+  const refused = await rebuilt.run('install -f old.yaml --yes');
+  expect(refused.text).toContain(consent);
+  expect(refused.writes).toEqual([]);
+  await succeed(rebuilt, `install -f old.yaml ${consent}`);
+  expect(await liveAuth(rebuilt)).toEqual(off);
 });
 
 describe('a release without a key, whose values are silent', () => {

@@ -4,6 +4,7 @@ import { notedVersion } from '../../release/preview.ts';
 import type { ReleaseClaim } from '../../release/volumes/claims.ts';
 import { originOf } from '../../values/layers.ts';
 import { getNode } from '../../values/tree.ts';
+import { isApiKeyByDefault } from '../values/default-api-key.ts';
 import { hasSavedFile } from '../values-file/kept-values.ts';
 import type { Planned } from './planned.ts';
 
@@ -21,8 +22,20 @@ export async function warnOfKeptData(context: CommandContext, planned: Planned):
     ...(mounted.some((claim) => claim[notedVersion]) ? [] : warnOfVersion(context, planned)),
     ...(mounted.some(isOfMember) ? warnOfMembers(planned, kept.filter(isOfMember).length) : []),
   ];
-  if (warnings.length === 0) return [];
-  return (await hasSavedFile(context, draft.session.target, request.input)) ? [] : warnings;
+  const isKnown =
+    warnings.length === 0 || (await hasSavedFile(context, draft.session.target, request.input));
+  return [...(isKnown ? [] : warnings), ...warnOfApiKey(context, planned)];
+}
+
+/** The volumes do not say whether their release required the key, but they show that it may have callers. */
+function warnOfApiKey({ invocation, terminal }: CommandContext, { draft }: Planned): string[] {
+  if (!isApiKeyByDefault(draft.layers)) return [];
+  const advice = opensWizard(invocation, terminal)
+    ? 'edit “Any value” and set auth.enabled to false'
+    : 'pass --no-require-api-key';
+  return [
+    `This reinstall adds an API key, so callers without it are refused. If XERV ran without one and should stay so, ${advice}.`,
+  ];
 }
 
 const isOfMember = ({ owner }: ReleaseClaim): boolean => owner === 'stateful-set';

@@ -355,6 +355,17 @@ describe('check, with a file that publishes the API and is silent on the key', (
   });
 });
 
+test('a reinstall on kept volumes warns if it adds the key unasked', async () => {
+  const lab = await openWithDefault('install --persistence --no-require-api-key');
+  await succeed(lab, 'uninstall --yes');
+  await write(lab, 'my.yaml', 'persistence: {enabled: true}\n');
+  const warning = 'callers without it are refused';
+
+  expect(await succeed(lab, 'plan -f my.yaml')).toContain(warning);
+  for (const more of ['--require-api-key', '--no-require-api-key', '-f xerv-values.yaml'])
+    expect(await succeed(lab, `plan -f my.yaml ${more}`)).not.toContain(warning);
+});
+
 test('a restore on a new cluster gets no key, so its address needs the typed name', async () => {
   const lab = await openWithDefault();
   const consent = '--confirm=xerv:access';

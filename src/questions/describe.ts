@@ -232,12 +232,15 @@ function keySourceRows(...sides: readonly [Settings, Settings]): readonly Change
   return before && after ? [{ id: 'api-key', label: 'API key', before, after }] : [];
 }
 
-/** The choices that differ between two releases, such as `7 replicas`. */
+/** The choices that differ between two releases, such as `7 replicas` or `alerts (removed)`. */
 export function changedChoices(settings: Settings, before: Settings): readonly string[] {
   return summarised(settings.values).flatMap((question) => {
-    const now = textOf(question, settings);
-    const was = textOf(question, before);
-    return now === was ? [] : [now ?? `no ${was}`];
+    const [now, was] = [settings, before].map((side) => {
+      const text = textOf(question, side);
+      // The review's text for the key also says where the API is, which may change on its own.
+      return text && question.id === 'require-api-key' ? 'API key' : text;
+    });
+    return now === was ? [] : [now ?? `${was} (removed)`];
   });
 }
 

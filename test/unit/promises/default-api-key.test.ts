@@ -381,6 +381,23 @@ test('a restore on a new cluster gets no key, so its address needs the typed nam
   expect(await liveAuth(rebuilt)).toEqual(off);
 });
 
+test('history names the key only where it changes, and marks what a revision removes', async () => {
+  const lab = await openWithDefault(
+    'install --no-require-api-key',
+    'upgrade --require-api-key',
+    'upgrade --expose load-balancer --known-addresses 203.0.113.0/24',
+    'upgrade --set service.loadBalancerSourceRanges=null',
+    'upgrade --expose none --no-require-api-key',
+  );
+  const lines = (await succeed(lab, 'history')).trim().split('\n').slice(2);
+  expect(lines.map((line) => line.split(/ {2,}/).at(-1))).toEqual([
+    'API key',
+    'Load balancer, allow-list 203.0.113.0/24',
+    'allow-list 203.0.113.0/24 (removed)',
+    'Load balancer (removed), API key (removed)',
+  ]);
+});
+
 describe('a release without a key, whose values are silent', () => {
   async function installSilently(): Promise<Lab> {
     const lab = await openLab();

@@ -3,11 +3,10 @@
 import * as z from 'zod/mini';
 import { joinWithAnd } from '../../base/text.ts';
 import { optional } from '../../cluster/api/api-result.ts';
-import { byFields, labelQuery, paths } from '../../cluster/api/paths.ts';
+import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import {
   type ContainerStatus,
-  event,
   objectMetadata,
   type Pod,
   pod,
@@ -16,6 +15,7 @@ import type { ReadApi } from '../../cluster/types.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { getNode } from '../../values/tree.ts';
 import { hasEnded } from '../pods/leftovers.ts';
+import { readEvents } from '../read-events.ts';
 import { oneLine } from './causes/possible-cause.ts';
 
 /** A Job, or a Pod that runs as a hook. */
@@ -183,10 +183,7 @@ async function findStartFailure(
     .find((state) => /Err|BackOff|Invalid/.test(state?.reason ?? ''));
   if (fault) return fault.message || fault.reason;
 
-  const { uid } = (pods[0] ?? live).metadata;
-  const query = byFields(`involvedObject.uid=${uid}`);
-  const read = await api.list(`${paths.events(namespace)}${query}`, event);
-  const events = read.ok ? read.value : [];
+  const events = await readEvents(api, namespace, (pods[0] ?? live).metadata.uid ?? '');
   const latest = (wanted: string) => events.findLast(({ reason }) => reason === wanted);
   // A refusal no longer counts once the next try has succeeded.
   if (pods.length === 0)

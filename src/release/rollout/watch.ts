@@ -5,6 +5,7 @@ import type { ContainerStatus, Pod } from '../../cluster/objects/objects.ts';
 import type { ApiFailure, ReadApi } from '../../cluster/types.ts';
 import type { Diagnosis, PodCount, ProgressNews, ReleaseEvent } from '../events.ts';
 import { endOfWait, notice, progressNews } from '../outcome.ts';
+import { readEvents } from '../read-events.ts';
 import type { ReleaseWriter } from '../types.ts';
 import { isNearlyComplete, withoutAddedPods } from './added-pods.ts';
 import {
@@ -30,7 +31,6 @@ import {
   isTransient,
   looksWrong,
   type ReleaseShape,
-  readEvents,
   readSnapshot,
 } from './read-snapshot.ts';
 import { type RolloutState, rolloutState } from './rollout-state.ts';

@@ -1,7 +1,7 @@
-import { byFields, paths } from '../../cluster/api/paths.ts';
-import { conditionOf, event, type PersistentVolumeClaim } from '../../cluster/objects/objects.ts';
+import { conditionOf, type PersistentVolumeClaim } from '../../cluster/objects/objects.ts';
 import { type Growth, growthOf } from '../../cluster/objects/resizing.ts';
 import type { ReadApi } from '../../cluster/types.ts';
+import { readEvents } from '../read-events.ts';
 import { eventsOf, eventTime } from '../rollout/causes/possible-cause.ts';
 
 /** After these answers the driver may still be at work, so the resizer records only an event. */
@@ -18,9 +18,7 @@ export async function readGrowth(
   const resizing = conditionOf(claim.status, 'Resizing', 'True');
   if (growth?.state !== 'growing' || !resizing) return growth;
 
-  const query = byFields(`involvedObject.uid=${claim.metadata.uid}`);
-  const read = await api.list(`${paths.events(namespace)}${query}`, event, signal);
-  const events = read.ok ? read.value : [];
+  const events = await readEvents(api, namespace, claim.metadata.uid ?? '', signal);
   const newest = eventsOf({ events }, claim.metadata, /^VolumeResizeFailed$/).at(-1);
   // The events of an earlier growth stay for an hour.
   if (!newest || eventTime(newest) < Date.parse(resizing.lastTransitionTime ?? '')) return growth;

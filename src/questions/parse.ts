@@ -1,5 +1,5 @@
 import { urlKey } from '../base/backends.ts';
-import type { MissingUnit } from '../values/quantity.ts';
+import { type MissingUnit, respellUnit } from '../values/quantity.ts';
 import type { Tree } from '../values/tree.ts';
 import { type Answer, accept, reject } from './question.ts';
 
@@ -12,6 +12,16 @@ export function parseCount(answer: string, values: (count: number) => Tree, min 
 
 export function refuseWithoutUnit({ says, meant }: MissingUnit): Answer {
   return reject(`That is ${says}`, `Write the unit, such as ${meant}`);
+}
+
+/** Refuses sizes such as `2GB`, if `parse` would accept them with the units of Kubernetes. */
+export function refuseMisspeltUnit(
+  answer: string,
+  parse: (answer: string) => Answer,
+): Answer | undefined {
+  const meant = answer.split(':').map(respellUnit).join(':');
+  if (meant === answer || !parse(meant).ok) return undefined;
+  return reject('Kubernetes spells that unit differently', `Write ${meant}`);
 }
 
 /** The name of an object (DNS-1123 subdomain). */

@@ -1,7 +1,7 @@
 import { findMissingUnit, parseQuantity, plainQuantity } from '../values/quantity.ts';
 import { textQuestion } from './kinds.ts';
 import { plainOption } from './options.ts';
-import { refuseWithoutUnit } from './parse.ts';
+import { refuseMisspeltUnit, refuseWithoutUnit } from './parse.ts';
 import { type Answer, accept, type Question, reject } from './question.ts';
 
 type Resource = 'cpu' | 'memory';
@@ -62,7 +62,10 @@ function parseAmounts(resource: Resource, answer: string): Answer {
   const [request = '', limit = request, ...rest] = answer.split(':');
   const isValid = [request, limit].every((one) => form.test(one) && parseQuantity(one) > 0);
   if (!isValid || rest.length > 0)
-    return reject('That is not an amount', `REQUEST[:LIMIT], for example: ${example}`);
+    return (
+      refuseMisspeltUnit(answer, (meant) => parseAmounts(resource, meant)) ??
+      reject('That is not an amount', `REQUEST[:LIMIT], for example: ${example}`)
+    );
   const [missing] = [request, limit].flatMap((one) => findMissingUnit(resource, one) ?? []);
   if (missing) {
     // The example keeps both amounts, because one alone would also set the limit.

@@ -6,8 +6,8 @@ import type { Values } from '../values/schema/index.ts';
 import type { Tree } from '../values/tree.ts';
 import { textQuestion, yesNoQuestion } from './kinds.ts';
 import { classOptions, knownFact, plainOption, words } from './options.ts';
-import { refuseWithoutUnit } from './parse.ts';
-import { accept, onlyFor, type Purpose, type Question, reject } from './question.ts';
+import { refuseMisspeltUnit, refuseWithoutUnit } from './parse.ts';
+import { type Answer, accept, onlyFor, type Purpose, type Question, reject } from './question.ts';
 
 /** A size in a format that the API server accepts (resource.Quantity). */
 const quantity = /^[1-9]\d*(\.\d+)?(Ki|Mi|Gi|Ti|Pi|Ei|m|k|M|G|T|P|E)?$/;
@@ -164,11 +164,16 @@ function sizeQuestion({ write, ...parts }: StorageParts): Question {
       const cancels = capacity && !isRaft(live) && !isSmaller(capacity, size);
       return cancels ? 'a growth cannot be cancelled' : undefined;
     },
-    write: (answer) => {
-      if (!quantity.test(answer))
-        return reject('That is not a size', 'Use a number with a unit, such as 50Gi');
-      const missing = findMissingUnit('storage', answer);
-      return missing ? refuseWithoutUnit(missing) : accept(write(answer));
-    },
+    write: (answer) => parseSize(answer, write),
   });
+}
+
+function parseSize(answer: string, values: (size: string) => Tree): Answer {
+  if (!quantity.test(answer))
+    return (
+      refuseMisspeltUnit(answer, (meant) => parseSize(meant, values)) ??
+      reject('That is not a size', 'Use a number with a unit, such as 50Gi')
+    );
+  const missing = findMissingUnit('storage', answer);
+  return missing ? refuseWithoutUnit(missing) : accept(values(answer));
 }

@@ -63,6 +63,12 @@ export function findMissingUnit(
   return { says: `${amount} bytes`, meant: `${number}${unit}` };
 }
 
+/** Writes a size such as `2GB` or `512 mb` with the unit of Kubernetes. Any other text stays as it is. */
+export function respellUnit(text: string): string {
+  const [, number, prefix] = /^(\d+(?:\.\d+)?) ?([MGT])i?B?$/i.exec(text) ?? [];
+  return prefix && Number.isNaN(parseQuantity(text)) ? `${number}${prefix.toUpperCase()}i` : text;
+}
+
 export const smallestOf = (sizes: readonly string[]): string | undefined =>
   sizes.toSorted((a, b) => parseQuantity(a) - parseQuantity(b))[0];
 

@@ -8,7 +8,7 @@ import {
 } from '../../release/rollout/causes/container-values.ts';
 import { isImageName } from '../../values/image-name.ts';
 import { printPath } from '../../values/path.ts';
-import { findMissingUnit } from '../../values/quantity.ts';
+import { findMissingUnit, respellUnit } from '../../values/quantity.ts';
 import { toEdits } from '../choices/edits.ts';
 import { findQuestion } from '../questions/path.ts';
 import { askSetting } from '../questions/settings.ts';
@@ -44,9 +44,10 @@ export async function changeMemory(
   const reply = await state.ui.type({
     title: `Which memory limit for ${printPath(values.resources.slice(0, -1))}?`,
     check: (text) => {
-      const answer = findQuestion('memory').write(text.trim());
-      if (answer.ok && !text.includes(':')) return undefined;
-      return !answer.ok && findMissingUnit('memory', text)
+      const limit = text.trim();
+      const answer = findQuestion('memory').write(limit);
+      if (answer.ok && !limit.includes(':')) return undefined;
+      return !answer.ok && (findMissingUnit('memory', limit) || respellUnit(limit) !== limit)
         ? answer.problem
         : { message: 'That is not an amount', next: 'Give a size with its unit, such as 512Mi' };
     },

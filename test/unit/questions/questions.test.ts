@@ -120,6 +120,29 @@ describe('questions', () => {
     });
   });
 
+  it.each([
+    ['memory', '2GB', '2Gi'],
+    ['memory', '512mb:1.5 GiB', '512Mi:1.5Gi'],
+    ['memory', '1G:2g', '1G:2Gi'],
+    ['storage-size', '1TB', '1Ti'],
+    ['persistence-size', '10 Gi', '10Gi'],
+  ])('%s: refuses %s and proposes %s', (id, text, meant) => {
+    const problem = { message: 'Kubernetes spells that unit differently', next: `Write ${meant}` };
+    expect(answer(id, text)).toEqual({ ok: false, problem });
+    expect(answer(id, meant)).toMatchObject({ ok: true });
+  });
+
+  it.each([
+    ['cpu', '2GB'],
+    ['memory', '2GB:much'],
+    ['memory', '0GB'],
+    ['storage-size', '0GB'],
+  ])('%s: proposes no other unit for %s', (id, text) => {
+    expect(answer(id, text)).toMatchObject({
+      problem: { message: expect.stringMatching(/is not a/) },
+    });
+  });
+
   // The typed answer may be a misplaced password.
   it.each(
     questions.filter(({ kind }) => kind !== 'choice').map(({ id, write }) => ({ id, write })),

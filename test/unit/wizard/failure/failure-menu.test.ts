@@ -68,6 +68,7 @@ test.each([
 
 test.each([
   ['512m', 'That is 0.512 bytes, because m means thousandths'],
+  ['2GB', 'Kubernetes spells that unit differently'],
   ['1Gi:2Gi', 'That is not an amount'],
 ])('the field for a sidecar’s memory explains %s', async (text, message) => {
   const type = vi.fn<Ui['type']>(async () => ({ kind: 'back' }));

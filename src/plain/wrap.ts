@@ -1,7 +1,13 @@
 import { widthOf, withoutColours } from '../base/printable.ts';
 import { type Call, unpack } from '../shell/command.ts';
 import type { Shell } from '../shell/dialects.ts';
-import { printCommand, printCommands, tooWide, widestIndent } from '../shell/print.ts';
+import {
+  printCommand,
+  printCommands,
+  tooWide,
+  tooWideInTurn,
+  widestIndent,
+} from '../shell/print.ts';
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the escape sequences of colours begin with one.
 const indent = /^(?:\u001b\[\d+m)* */;
@@ -37,17 +43,38 @@ export function wrapForScreen(text: string, columns: number, shell: Shell): stri
   return wrap(breakCommands(text, columns, shell), columns);
 }
 
-/** Writes out commands, long ones on rows of their own. Leaves all other lines alone. */
+/**
+ * Writes out commands, long ones on rows of their own. Leaves all other lines alone. Commands that run in
+ * turn are shown together or not at all, so that nobody pastes only some of them.
+ */
 export function breakCommands(text: string, columns: number, shell: Shell): string {
-  const rows = text.split('\n').flatMap((line) => {
-    const { before, calls, rest } = unpack(line);
-    if (calls.length === 0) return line;
-    const command = printCommand(calls, shell, columns);
-    const whole = before + command + printCommands(rest, shell);
-    if (widthOf(whole) <= columns && !command.includes('\n')) return whole;
-    return [before.trimEnd(), command, breakCommands(rest.trim(), columns, shell)].filter(Boolean);
+  const blocks: string[][] = [];
+  for (const line of text.split('\n')) {
+    const block = blocks.at(-1);
+    if (isBareCommand(line) && block?.every(isBareCommand)) block.push(line);
+    else blocks.push([line]);
+  }
+
+  const rows = blocks.flatMap((lines) => {
+    const broken = lines.flatMap((line) => breakLine(line, columns, shell));
+    const isWithheld = lines.length > 1 && broken.some((row) => row.includes(tooWide));
+    return isWithheld ? tooWideInTurn : broken;
   });
   return rows.join('\n');
+}
+
+function isBareCommand(line: string): boolean {
+  const { before, calls, rest } = unpack(line);
+  return calls.length > 0 && (before + rest).trim() === '';
+}
+
+function breakLine(line: string, columns: number, shell: Shell): string[] {
+  const { before, calls, rest } = unpack(line);
+  if (calls.length === 0) return [line];
+  const command = printCommand(calls, shell, columns);
+  const whole = before + command + printCommands(rest, shell);
+  if (widthOf(whole) <= columns && !command.includes('\n')) return [whole];
+  return [before.trimEnd(), command, ...breakLine(rest.trim(), columns, shell)].filter(Boolean);
 }
 
 /** A label and a command: on a line of its own, the command would look detached from the other rows. */

@@ -14,6 +14,9 @@ export function printCommands(text: string, shell: Shell = 'posix'): string {
 /** Stands for a command that a screen cannot show so that it can be pasted. `ui/WideCommands.tsx` has the key. */
 export const tooWide = 'Press ctrl+l to see this command, which is too wide to show here.';
 
+/** Stands for commands that run in turn, if a screen cannot show one of them. */
+export const tooWideInTurn = 'Press ctrl+l to see these commands, which are too wide to show here.';
+
 /** The indent of a further row, and the continuation at its end. */
 const margin = '  '.length + ' \\'.length;
 

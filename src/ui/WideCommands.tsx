@@ -41,6 +41,6 @@ export function useWideCommands(text: string, columns: number): void {
   const { shell } = useContext(Look);
   // The other commands come along, because they may have to run in their order.
   const commands = text.split('\n').filter((line) => unpack(line).calls.length > 0);
-  const isWide = breakCommands(commands.join('\n'), columns, shell).includes(tooWide);
+  const isWide = commands.some((line) => breakCommands(line, columns, shell).includes(tooWide));
   useWholeLines(isWide ? commands : []);
 }

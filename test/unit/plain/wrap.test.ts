@@ -128,4 +128,16 @@ describe('foldRows', () => {
     const long = cmd`kubectl apply -f ${`https://example.com/${'releases/'.repeat(9)}a.yaml`}`;
     expect(wrapForScreen(long, 80, 'posix')).toBe(tooWide);
   });
+
+  it('shows one hint for commands that run in turn, if one of them is too wide', () => {
+    const [wide, narrow] = [cmd`kubectl apply -f ${'a'.repeat(90)}`, cmd`linkerd check`];
+    const text = ['Install it.', wide, narrow, wide, 'Then look.', narrow, narrow].join('\n');
+    expect(wrapForScreen(text, 80, 'posix').split('\n')).toEqual([
+      'Install it.',
+      'Press ctrl+l to see these commands, which are too wide to show here.',
+      'Then look.',
+      'linkerd check',
+      'linkerd check',
+    ]);
+  });
 });

@@ -38,6 +38,7 @@ const walks: Readonly<Record<string, readonly [string[], string, string[]]>> = {
   'a failing release': [['install', `upgrade ${unpullable}`], '', ['enter']],
   'an uninstall': [[raft], '', ['Uninstall', 'Delete 3 volumes']],
   'the API key': [['install --require-api-key'], '', ['API key']],
+  'a missing add-on': [['install'], '', ['Change settings', 'Mesh', 'Linkerd']],
   'a field': [[raft], '', ['Upgrade']],
 };
 

@@ -19,7 +19,7 @@ it('without a cluster, the wizard keeps an existing file and says how to pass th
   await wizard.on(/Use a service mesh\?/, 'enter');
   await wizard.on(/Use autoscaling\?/, 'enter');
   await wizard.on(/◆ Observability/, 'tab');
-  await wizard.on(/backup in \.\/xerv-values\.yaml\.1[\s\S]*\by write/, 'y');
+  await wizard.on(/backup goes to \.\/xerv-values\.yaml\.1[\s\S]*\by write/, 'y');
   expect(await wizard.exit, wizard.screen()).toMatchObject({ code: 0 });
 
   const read = (name: string) => readFile(join(directory, name), 'utf8');

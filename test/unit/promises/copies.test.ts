@@ -13,7 +13,7 @@ const here = '--context lab';
 const label = 'podLabels: {team: orders}\n';
 const badImage = 'image: {repository: registry.example/unpullable}\n';
 const variable = (name: string) => `extraEnv: [{name: ${name}, value: a}]\n`;
-const inReview = (number = 1) => `; backup in ./${file}.${number}`;
+const inReview = (number = 1) => `A backup goes to ./${file}.${number}`;
 const inOutcome = (number = 1) => `The old content of ./${file} is kept in ./${file}.${number}.`;
 const outcomeOf = (stdout: string) => JSON.parse(stdout.trim().split('\n').at(-1) ?? '');
 
@@ -108,8 +108,8 @@ describe('a rollback', () => {
       'extraEnv: [{name: DB_PASSWORD, value: hunter2secret}]\n',
     );
     const { text } = await run('rollback --yes');
-    for (const verb of ['backup', 'is kept'])
-      expect(text).toContain(`${verb} in ./xerv-private/${file}.1`);
+    for (const verb of ['backup goes to', 'is kept in'])
+      expect(text).toContain(`${verb} ./xerv-private/${file}.1`);
     expect(text).not.toContain('hunter2secret');
   });
 
@@ -119,7 +119,8 @@ describe('a rollback', () => {
     await symlink('real.yaml', path);
     const { stdout } = await run('rollback --yes');
     const copy = await realpath(join(directory, 'real.yaml.1'));
-    for (const verb of ['backup', 'is kept']) expect(stdout).toContain(`${verb} in ${copy}`);
+    for (const verb of ['backup goes to', 'is kept in'])
+      expect(stdout).toContain(`${verb} ${copy}`);
   });
 });
 
@@ -335,7 +336,7 @@ test.each(['text', 'json'])('an uninstall names its copy, as %s', async (format)
   writeFileSync(join(directory, 'xerv-values-lab-xerv-xerv-kept.yaml'), label);
   const { stdout } = await run(`uninstall --yes -o ${format}`);
   expect(stdout).toMatch(
-    /(?:backup|stays) in \S+-kept\.yaml\.1\b.*is kept in \S+-kept\.yaml\.1\./s,
+    /(?:backup goes to|stays in) \S+-kept\.yaml\.1\b.*is kept in \S+-kept\.yaml\.1\./s,
   );
 });
 

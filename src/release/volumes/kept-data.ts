@@ -142,6 +142,7 @@ export function adviseReinstall(
   target: Target,
   answers: Answers | undefined,
   { files, pipeline }: ReinstallFiles,
+  goal = 'Install again on the kept data',
 ): string {
   if (!answers) return 'To use the kept data, install with the values that made these volumes.';
   const flags = [
@@ -151,5 +152,5 @@ export function adviseReinstall(
     ),
     ...(pipeline ? ['--pipeline', pipeline] : []),
   ];
-  return `Install again on the kept data${files ? '' : ', from your values FILE'}: ${ownCommand(target, 'install', ...flags)}`;
+  return `${goal}${files ? '' : ', from your values FILE'}: ${ownCommand(target, 'install', ...flags)}`;
 }

@@ -2,14 +2,21 @@
 // @module-tag extended
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFile } from 'node:fs/promises';
 import { Agent, request } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { ensureCrateServer } from '../nodes/support/crate-server.ts';
 import { eventually } from '../support/cluster.ts';
 import { makeTestDirectory } from '../support/raw-chart.ts';
-import { countStatuses, findFreePort, hasHaproxy, send, startProxy } from './support/auth-proxy.ts';
+import {
+  countStatuses,
+  findFreePort,
+  hasHaproxy,
+  memoryLimit,
+  peakMebibytesOf,
+  send,
+  startProxy,
+} from './support/auth-proxy.ts';
 
 const KEY = '0123456789abcdefXYZ';
 const callers = 1900;
@@ -49,7 +56,7 @@ describe.skipIf(!hasHaproxy)('the real XERV behind HAProxy, with 1,024 open file
       );
       return { sent: sent.on('error', () => {}), answer };
     };
-    return { port, proxyPid: child.pid, call, askXerv };
+    return { port, child, call, askXerv };
   }
 
   test('answers 1,900 callers at once, on guarded and open paths', async () => {
@@ -67,7 +74,7 @@ describe.skipIf(!hasHaproxy)('the real XERV behind HAProxy, with 1,024 open file
   });
 
   test('passes its probes while 1,900 callers upload slowly, within the proxy’s memory', async () => {
-    const { port, proxyPid, call, askXerv } = await startPod();
+    const { port, child, call, askXerv } = await startPod();
 
     const calls = Array.from({ length: callers }, () => call('POST', '/api/v1/pipelines'));
     // This fills the proxy's buffers of each caller.
@@ -83,9 +90,6 @@ describe.skipIf(!hasHaproxy)('the real XERV behind HAProxy, with 1,024 open file
     // XERV reads each upload, and refuses it because it is no text.
     const answers = await Promise.all(calls.map(({ answer }) => answer));
     expect(countStatuses(answers)).toEqual({ 400: callers });
-    const status = await readFile(`/proc/${proxyPid}/status`, 'utf8');
-    const mebibytes = Number(/VmHWM:\s*(\d+)/.exec(status)?.[1]) / 1024;
-    // The default limit in auth.resources.
-    expect(mebibytes).toBeLessThan(128);
+    expect(await peakMebibytesOf(child)).toBeLessThan(memoryLimit);
   });
 });

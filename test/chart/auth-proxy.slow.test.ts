@@ -5,6 +5,7 @@ import { get, type Server, type ServerResponse } from 'node:http';
 import { connect } from 'node:http2';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { findApiKeyFault, minApiKeyLength } from '../../src/values/api-key.ts';
@@ -19,7 +20,11 @@ import {
   countStatuses,
   type Headers,
   hasHaproxy,
+  headOf,
   listen,
+  memoryLimit,
+  openConnection,
+  peakMebibytesOf,
   portOf,
   send,
   spawnProxy,
@@ -28,6 +33,11 @@ import {
 
 const KEY = '0123456789abcdefXYZ';
 const withKey = { 'x-api-key': KEY };
+const keyHeader = `x-api-key: ${KEY}`;
+/** More connections than the proxy holds. */
+const tooMany = 2100;
+/** Ends before the 10 seconds after which the proxy drops any unfinished request. */
+const soon = { timeout: 8000 };
 
 /** Starts a proxy for one test. */
 async function ownProxy(...args: Parameters<typeof startProxy>): Promise<AuthProxy> {
@@ -138,19 +148,80 @@ describe.skipIf(!hasHaproxy)('HAProxy with the settings of the chart', () => {
     },
   );
 
-  test('requires the key for every request on a connection, including HTTP/2 from a mesh', async () => {
-    const session = connect(`http://127.0.0.1:${proxy.port}`);
+  test.each([
+    ['GET /api/v1/pipelines', 401],
+    ['GET /api/v1/health', 200],
+  ])('requires the key for each request, and closes after %s without it', async (line, status) => {
+    const keyed = headOf('GET /api/v1/pipelines', keyHeader);
+    // A caller that never reads could otherwise pile up answers.
+    const { socket, statuses } = openConnection(proxy.port, keyed + headOf(line).repeat(3));
+    await expect.poll(() => socket.closed, soon).toBe(true);
+    expect(statuses()).toEqual([200, status]);
+  });
+
+  test('refuses HTTP/2, as XERV does', async () => {
+    const session = connect(`http://127.0.0.1:${proxy.port}`).on('error', () => {});
     onTestFinished(() => session.destroy());
-    const statuses = [];
-    for (const [path, headers] of [
-      ['/api/v1/pipelines', withKey],
-      ['/api/v1/health', {}],
-      ['/api/v1/pipelines', {}],
-    ] as const) {
-      const [answer] = await once(session.request({ ':path': path, ...headers }), 'response');
-      statuses.push(answer[':status']);
-    }
-    expect(statuses).toEqual([200, 200, 401]);
+    const sent = session.request({ ':path': '/api/v1/health' });
+    await expect(once(sent, 'response')).rejects.toThrow('Protocol error');
+  });
+
+  test.each([
+    ['a body', 'content-length: 5', ''],
+    ['a chunked body', 'transfer-encoding: chunked', ''],
+    ['a body after 100 Continue', 'content-length: 5\r\nexpect: 100-continue', ''],
+    ['more than a buffer', 'content-length: 1000000', 'x'.repeat(30_000)],
+  ])('does not wait for %s from a caller without the key', async (_, header, start) => {
+    const lines = ['GET /api/v1/health', 'GET /api/v1/metrics', 'POST /api/v1/pipelines'];
+    const callers = lines.map((line) => openConnection(proxy.port, headOf(line, header) + start));
+    await expect
+      .poll(() => callers.flatMap(({ statuses }) => statuses()), soon)
+      .toEqual([400, 400, 401]);
+  });
+
+  test('answers a health check that announces an empty body, or stops sending', async () => {
+    const health = headOf('GET /api/v1/health', 'content-length: 0');
+    const { socket, statuses } = openConnection(proxy.port, health);
+    socket.end();
+    await expect.poll(statuses, soon).toEqual([200]);
+  });
+
+  test('waits for a slow caller, and for its chunked upload after 100 Continue', async () => {
+    const headers = [keyHeader, 'transfer-encoding: chunked', 'expect: 100-continue'];
+    const head = headOf('POST /api/v1/pipelines', ...headers);
+    const { socket, statuses } = openConnection(proxy.port, head.slice(0, 10));
+    // A crowded proxy would not wait this long.
+    await sleep(700);
+    socket.write(head.slice(10));
+    await expect.poll(statuses, soon).toEqual([100]);
+    socket.write(`${`10000\r\n${'x'.repeat(0x10000)}\r\n`.repeat(16)}0\r\n\r\n`);
+    await expect.poll(statuses, soon).toEqual([100, 200]);
+  });
+
+  test('gives a stalled upload none of XERV’s places', async () => {
+    const { port } = await ownProxy(KEY, portOf(xerv));
+    const head = headOf('POST /', keyHeader, 'content-length: 5', 'expect: 100-continue');
+    const uploads = Array.from({ length: 210 }, () => openConnection(port, head));
+    await expect
+      .poll(() => uploads.flatMap(({ statuses }) => statuses()), soon)
+      .toEqual(uploads.map(() => 100));
+    expect((await send(port, 'GET /api/v1/status', withKey)).status).toBe(200);
+  });
+
+  test.each([
+    ['send nothing', ''],
+    ['stop within their headers', `GET / HTTP/1.1\r\ncookie: ${'x'.repeat(15_000)}`],
+    ['hold back a body', headOf('POST /', 'content-length: 5')],
+    ['stay after an answer', headOf('GET /')],
+    ['have the key, and stay after an answer', headOf('GET /', keyHeader)],
+  ])('answers the probe and the key after too many callers that %s', async (_, text) => {
+    const { port, child } = await ownProxy(KEY, portOf(xerv));
+    const crowd = Array.from({ length: tooMany }, () => openConnection(port, text).socket);
+
+    await expect.poll(() => crowd.filter(({ closed }) => closed).length, soon).toBeGreaterThan(500);
+    expect((await send(port, 'GET /api/v1/health')).status).toBe(200);
+    expect((await send(port, 'GET /api/v1/status', withKey)).status).toBe(200);
+    expect(await peakMebibytesOf(child)).toBeLessThan(memoryLimit);
   });
 
   test('requests without the key neither use up the rate limit nor fail the probe', async () => {
@@ -203,7 +274,18 @@ describe.skipIf(!hasHaproxy)('HAProxy with the settings of the chart', () => {
     expect(countStatuses(await answers)).toEqual({ 200: 300 });
     // Idle connections take XERV's open files, too.
     const countConnections = promisify(busy.getConnections.bind(busy));
-    await expect.poll(countConnections).toBeLessThanOrEqual(121);
+    await expect.poll(() => countConnections()).toBeLessThanOrEqual(121);
+  });
+
+  test('refuses callers before their queue takes the probe’s connection', async () => {
+    const busy = await listen(({ url }, response) => url === '/api/v1/health' && response.end());
+    onTestFinished(() => close(busy));
+    const { port } = await ownProxy(KEY, portOf(busy));
+    const head = headOf('GET /api/v1/status', keyHeader);
+    const crowd = Array.from({ length: tooMany }, () => openConnection(port, head));
+
+    await expect.poll(() => crowd.flatMap(({ statuses }) => statuses()), soon).toContain(503);
+    expect((await send(port, 'GET /api/v1/health')).status).toBe(200);
   });
 
   test('logs nothing, so the key cannot leak', () => {

@@ -1,7 +1,9 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
 import { createServer, type RequestListener, request, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, connect } from 'node:net';
+import { onTestFinished } from 'vitest';
 import { eventually } from '../../support/cluster.ts';
 import { render } from '../../support/render.ts';
 
@@ -66,6 +68,14 @@ export async function startProxy(...args: Parameters<typeof spawnProxy>): Promis
   return proxy;
 }
 
+/** The default limit in auth.resources, in MiB. */
+export const memoryLimit = 128;
+
+export async function peakMebibytesOf({ pid }: ChildProcess): Promise<number> {
+  const status = await readFile(`/proc/${pid}/status`, 'utf8');
+  return Number(/VmHWM:\s*(\d+)/.exec(status)?.[1]) / 1024;
+}
+
 export type Headers = Readonly<Record<string, string | string[]>>;
 
 /** Sends a request such as `GET /path` as it is written: fetch would tidy up the path. */
@@ -81,6 +91,27 @@ export async function send(
   let text = '';
   for await (const chunk of response) text += chunk;
   return { status: response.statusCode as number, headers: response.headers as Headers, text };
+}
+
+/** The start of a request, up to its body. */
+export const headOf = (line: string, ...headers: string[]): string =>
+  [`${line} HTTP/1.1`, 'host: xerv', ...headers, '', ''].join('\r\n');
+
+/** Writes a text to a new connection, which stays open until the proxy closes it or the test ends. */
+export function openConnection(port: number, text: string) {
+  const socket = connect(port, '127.0.0.1');
+  onTestFinished(() => void socket.destroy());
+  let received = '';
+  socket.on('data', (chunk) => {
+    received += chunk;
+  });
+  // A reset is one of the ways in which the proxy closes a connection.
+  socket.on('error', () => {}).write(text);
+  return {
+    socket,
+    /** The status of each answer so far. */
+    statuses: () => [...received.matchAll(/HTTP\/1\.1 (\d+)/g)].map(([, code]) => Number(code)),
+  };
 }
 
 /** How many answers have each status. */

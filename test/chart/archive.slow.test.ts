@@ -1,5 +1,5 @@
 // @module-tag slow
-import { cp, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { extract } from 'tar';
@@ -8,6 +8,7 @@ import { runOrThrow } from '../../scripts/run.mjs';
 import { root } from '../../scripts/setup.mjs';
 import { ensureTools } from '../../scripts/tools.mjs';
 import { bundledChart } from '../../src/base/bundled-chart.ts';
+import { makePrivateFolder, privateFolder } from '../../src/files/private-folder.ts';
 import { testHome } from '../support/home.ts';
 import { chart, helms } from '../support/render.ts';
 import { runProgram } from '../support/run.ts';
@@ -39,10 +40,13 @@ async function filesIn(folder: string): Promise<Record<string, string>> {
 }
 
 describe('the chart’s archive in the installed package', () => {
-  test('has the files that helm would package', async () => {
+  test('has the files that helm would package, which leave out the private folder', async () => {
     const ours = join(directory, 'ours');
     const theirs = join(directory, 'theirs');
     await cp(chart, join(directory, 'copy'), { recursive: true });
+    // The program saves passwords there for a user who works inside a fork's folder.
+    await makePrivateFolder(join(directory, 'copy', privateFolder));
+    await writeFile(join(directory, 'copy', privateFolder, 'plan.json'), '{}');
     const packing = ['package', join(directory, 'copy'), '--destination', theirs];
     await runOrThrow(tools.helm4, packing, { cwd: directory, env });
     const [packaged = ''] = await readdir(theirs);

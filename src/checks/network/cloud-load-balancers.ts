@@ -15,10 +15,17 @@ const targetType = 'alb.ingress.kubernetes.io/target-type';
 const probePath = 'alb.ingress.kubernetes.io/healthcheck-path';
 const successCodes = 'alb.ingress.kubernetes.io/success-codes';
 
+/** @param codes a list such as `200,404` or `200-499` */
+const includesCode = (codes: unknown, code: number): boolean =>
+  String(codes)
+    .split(',')
+    .map((range) => range.split('-').map(Number))
+    .some(([first = 0, last = first]) => first <= code && code <= last);
+
 /** Source: https://kubernetes-sigs.github.io/aws-load-balancer-controller/latest/guide/ingress/annotations/ */
 export function judgeAlb(
   controller: string,
-  { ingress, service }: CheckInput['values'],
+  { auth, ingress, service }: CheckInput['values'],
 ): CheckResult | undefined {
   const byDefault = albDefaults.get(controller);
   if (!byDefault) return undefined;
@@ -26,7 +33,9 @@ export function judgeAlb(
   // The annotations of the Service win.
   const given = { ...ingress.annotations, ...service.annotations };
   const lacksPorts = (given[targetType] ?? byDefault) !== 'ip' && service.type === 'ClusterIP';
-  const lacksProbe = (given[probePath] ?? '/') === '/' && given[successCodes] === undefined;
+  // XERV answers / with 404, and the API key's proxy answers it with 401.
+  const acceptsRoot = includesCode(given[successCodes] ?? '200', auth.enabled ? 401 : 404);
+  const lacksProbe = (given[probePath] ?? '/') === '/' && !acceptsRoot;
   const needed = Object.entries({
     ...(lacksPorts && { [targetType]: 'ip' }),
     ...(lacksProbe && { [probePath]: '/api/v1/health' }),
@@ -37,7 +46,7 @@ export function judgeAlb(
   return warn(
     lacksPorts
       ? 'By default an AWS load balancer sends requests to node ports, and XERV’s Service has none.'
-      : 'The AWS load balancer probes /, where XERV answers 404, so it finds no healthy pod.',
+      : 'The AWS load balancer probes /, which XERV does not serve, so it finds no healthy pod.',
     {
       evidence: needed.map(([key]) => `${key}: ${given[key] ?? 'not set'}`),
       remedies: [
@@ -183,7 +192,7 @@ export async function judgeGkeGateway(
   if (existing?.some(isForXerv) && !getNode(live, ownPolicy)) return undefined;
 
   return warn(
-    'Without a HealthCheckPolicy, a GKE Gateway probes /, where XERV answers 404. It then sends no requests.',
+    'Without a HealthCheckPolicy, a GKE Gateway probes /, which XERV does not serve. It then sends no requests.',
     {
       evidence: [
         `HealthCheckPolicy for XERV’s Service: ${existing ? 'none' : 'none in the release'}`,

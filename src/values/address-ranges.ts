@@ -25,6 +25,12 @@ export function contains(range: string, address: string): boolean {
   return start.length === bits.length && bits.startsWith(start.slice(0, Number(prefix ?? 128)));
 }
 
+/** Whether a CIDR range holds all of another one. */
+export function containsRange(outer: string, inner: string): boolean {
+  const [network = '', length] = inner.split('/');
+  return Number(length) >= Number(outer.split('/')[1]) && contains(outer, network);
+}
+
 function bitsOf(address: string): string {
   const binary = (parts: readonly string[], radix: number, width: number) =>
     parts

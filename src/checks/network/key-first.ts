@@ -4,12 +4,19 @@ import { hookFlags, ownCommand, skipFlags } from '../../cli/own-command.ts';
 import { labelQuery, paths } from '../../cluster/api/paths.ts';
 import { findById, idOf } from '../../cluster/objects/identity.ts';
 import { type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
-import { pod } from '../../cluster/objects/objects.ts';
+import { conditionOf, pod } from '../../cluster/objects/objects.ts';
 import { listAt, mapAt, textAt } from '../../cluster/objects/rendered.ts';
 import { releaseLabel, requiresApiKey } from '../../cluster/objects/xerv-workloads.ts';
-import { hasApiKey, isWeaker, judgeProtection, runsXerv } from '../../facts/access/protection.ts';
+import {
+  hasApiKey,
+  isWeaker,
+  judgeProtection,
+  type Protection,
+  runsXerv,
+} from '../../facts/access/protection.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { unwrap } from '../../facts/reads.ts';
+import { admitsEveryone, containsRange } from '../../values/address-ranges.ts';
 import { getNode, leaves } from '../../values/tree.ts';
 import { setFlagsOf } from '../describe-remedy.ts';
 import { fail, pass } from '../results.ts';
@@ -19,8 +26,8 @@ export const keyFirstCheck: Check = {
   id: 'XV-720',
   category: 'network',
   title: 'The pods ask for the API key before the API is exposed',
-  why: 'A new or changed address leads to the running pods at once. They ask for no key until they are replaced, and a failed rollout leaves them running.',
-  fix: 'Run upgrade --require-api-key first. Add or change the address in a second upgrade.',
+  why: 'A new address or a wider allow-list leads to the running pods at once. They ask for no key until they are replaced, and a failed rollout leaves them running.',
+  fix: 'Run upgrade --require-api-key first. Add the address or widen the list in a second upgrade.',
   reads: 'the routes to the API, in the release and after the change; the running pods',
   anyChart: true,
   applies: (input) => hasApiKey(input.objects) && changedAddresses(input).length > 0,
@@ -29,18 +36,23 @@ export const keyFirstCheck: Check = {
     const path = paths.pods(namespace) + labelQuery({ [releaseLabel]: release });
     const pods = await cluster.ask('the pods', async (api) => unwrap(await api.list(path, pod)));
     // The pods that the first step has replaced may still be stopping, but no Service leads to them.
-    const hasOpenPod = pods
-      .filter(({ metadata, status }) => status.phase === 'Running' && !metadata.deletionTimestamp)
-      .some(({ spec }) => runsXerv(spec) && !requiresApiKey(spec));
-    if (!hasOpenPod) return pass('No pod answers without it.');
+    const own = pods.filter(({ metadata, spec }) => runsXerv(spec) && !metadata.deletionTimestamp);
+    if (!own.some(({ spec, status }) => status.phase === 'Running' && !requiresApiKey(spec)))
+      return pass('No pod answers without it.');
+
+    // An evicted pod stays behind, and says nothing about the values.
+    const hasUnreadyPod = own.some(
+      ({ status }) =>
+        ['Pending', 'Running'].includes(status.phase) && !conditionOf(status, 'Ready', 'True'),
+    );
     return fail('The running pods would answer outside callers without the API key.', {
       evidence: changedAddresses(input),
-      remedies: [describeFirstStep(input)],
+      remedies: [describeFirstStep(input, hasUnreadyPod)],
     });
   },
 };
 
-/** Lists the outside addresses that the change adds to a running release, changes or weakens. */
+/** Lists the outside addresses that the change adds to a running release, or opens to more callers. */
 export function changedAddresses({ objects, current }: CheckInput): string[] {
   if (!current || workloadsOf(current.running).length === 0) return [];
   const { running, recorded, releaseNamespace: namespace } = current;
@@ -50,30 +62,58 @@ export function changedAddresses({ objects, current }: CheckInput): string[] {
       const { object, text } = now.exposure;
       const former = before.find(({ exposure }) => exposure.text === text);
       if (!former || isWeaker(now, former)) return true;
+      if (widensAllowList(object, former)) return true;
+
       // The live object has defaults and other tools' annotations, so only the record compares.
       const inRecord = findById(recorded, idOf(object, namespace), namespace) ?? object;
       // No annotation can make an address more open than one without any protection.
-      const fieldsOf = (one: ManifestObject) => [
-        former.level === 'open' || one.metadata.annotations,
-        ...addressOf(one),
-      ];
-      return !isDeepStrictEqual(fieldsOf(object), fieldsOf(inRecord));
+      const mayLoseGuard =
+        former.level !== 'open' &&
+        !isDeepStrictEqual(object.metadata.annotations, inRecord.metadata.annotations);
+      return mayLoseGuard || addsAddress(object, inRecord);
     })
     .map(({ exposure }) => exposure.text);
 }
 
-const addressFields = [
-  ...['externalIPs', 'loadBalancerClass', 'loadBalancerSourceRanges'],
-  ...['ingressClassName', 'hostnames', 'parentRefs', 'hosts', 'gateways'],
-];
+const allowListOf = (object: ManifestObject): string[] =>
+  listAt(object, 'spec', 'loadBalancerSourceRanges').map((range) => String(range).trim());
 
-/** The fields that decide who reaches an object. A new chart may change others in the first step. */
-const addressOf = (object: ManifestObject): unknown[] => [
-  ...addressFields.map((field) => getNode(object, ['spec', field])),
-  ...listAt(object, 'spec', 'rules').flatMap((rule) => textAt(rule, 'host') || []),
-];
+function widensAllowList(object: ManifestObject, former: Protection): boolean {
+  const [now, before] = [allowListOf(object), allowListOf(former.exposure.object)];
+  // A first list overrules the annotation with source ranges, which may have been narrower.
+  if (before.length === 0) return now.length > 0 && former.level !== 'open';
+  if (admitsEveryone(before)) return false;
+  const isKnown = (range: string) => before.some((outer) => containsRange(outer, range));
+  return now.length === 0 || !now.every(isKnown);
+}
 
-function describeFirstStep({ target, current, given, live, parentValues }: CheckInput): Remedy {
+function addsAddress(object: ManifestObject, former: ManifestObject): boolean {
+  const before = addressesOf(former);
+  return addressesOf(object).some((one) => !before.some((old) => isDeepStrictEqual(one, old)));
+}
+
+/** The entries that decide who reaches an object. A new chart may change other fields in the first step. */
+function addressesOf(object: ManifestObject): unknown[] {
+  const entriesOf = (field: string) => listAt(object, 'spec', field).map((one) => [field, one]);
+  const hostnames = entriesOf('hostnames');
+  return [
+    ...['loadBalancerClass', 'ingressClassName'].map((field) => [
+      field,
+      textAt(object, 'spec', field),
+    ]),
+    ...['externalIPs', 'parentRefs', 'hosts', 'gateways'].flatMap(entriesOf),
+    // A route without host names serves them all, and so does an Ingress rule without a host.
+    ...(hostnames.length > 0 ? hostnames : [['hostnames', '']]),
+    ...listAt(object, 'spec', 'rules').map((rule) => ['host', textAt(rule, 'host')]),
+  ];
+}
+
+/** @param hasUnreadyPod whether a pod shows that the live values may not work */
+function describeFirstStep(input: CheckInput, hasUnreadyPod: boolean): Remedy {
+  const { target, current, record, given, live, parentValues } = input;
+  // The commands below keep the live values, so they would repeat a failure that this change may repair.
+  if (hasUnreadyPod || record?.status === 'failed')
+    return { text: 'Deploy this change without that address first, then repeat it.' };
   if (hasApiKey(current?.running ?? []))
     return {
       text: 'Replace those pods first, then repeat this change.',

@@ -1,7 +1,7 @@
 import { appendFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { type Lab, openLab } from '../../support/memory/lab.ts';
+import { type Lab, openLab, unpullable } from '../../support/memory/lab.ts';
 import type { Seen } from '../../support/memory/user.ts';
 
 // On a running release, the key and the address take two upgrades, and both steps work.
@@ -48,6 +48,35 @@ test('the printed step keeps the address in the saved file', async () => {
   await lab.run('install --no-require-api-key --yes');
   await appendFile(join(lab.directory, 'xerv-values.yaml'), address);
   await takeBothSteps(lab, 'install -f xerv-values.yaml --require-api-key --yes');
+});
+
+test.each(['--require-api-key', ''])(
+  'after a failed upgrade %s, the advice repairs the pods with the first step',
+  async (flag) => {
+    const { api, run } = await openLab(
+      'install --no-require-api-key',
+      `upgrade ${unpullable} ${flag}`.trim(),
+    );
+    const repair = 'upgrade --image registry.example/xerv:1 --require-api-key --yes';
+    const refused = await run(`${repair} --ingress-host a.example`);
+    expect(refused, refused.text).toMatchObject({ code: 3, writes: [] });
+    expect(refused.text).toContain('Deploy this change without that address first');
+
+    for (const line of [repair, `${repair} --ingress-host a.example`]) {
+      const { code, text } = await run(line);
+      expect(code, text).toBe(0);
+    }
+    expect(api.names('Ingress')).toEqual(['xerv']);
+  },
+);
+
+test('one upgrade adds the key, and closes an open load balancer', async () => {
+  const { api, run } = await openLab('install --no-require-api-key --expose load-balancer');
+  const { code, text } = await run(
+    'upgrade --require-api-key --known-addresses 203.0.113.0/24 --yes',
+  );
+  expect(code, text).toBe(0);
+  expect(api.find('Service', 'xerv')?.spec.loadBalancerSourceRanges).toEqual(['203.0.113.0/24']);
 });
 
 test('a dry run prints a step without consent', async () => {

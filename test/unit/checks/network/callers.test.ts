@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { callerChecks } from '../../../../src/checks/network/callers.ts';
 import { runChecks } from '../../../../src/checks/run.ts';
 import type { ManifestObject } from '../../../../src/cluster/objects/manifest.ts';
+import type { CheckInput } from '../../../../src/facts/check-input.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { balancerFor, deploymentOf, podWithKey, podWithoutKey } from '../../../support/api-key.ts';
 import { anyListener } from '../../../support/check-facts.ts';
@@ -87,6 +88,22 @@ test.each([
 });
 
 const office = balancerFor('192.0.2.0/24');
+const ready = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
+
+const judgeKeyFirst = (way: ManifestObject, more: Partial<CheckInput>, ...items: Tree[]) =>
+  runChecks(
+    callerChecks.filter(({ id }) => id === 'XV-720'),
+    { ...checkInput({ ...withKey(way), action: 'upgrade' }), ...more },
+    clusterOf({ answers: { pods: { metadata: {}, items } } }),
+  );
+const podOf = (spec: Tree, status: Tree = ready, metadata: Tree = {}): Tree => ({
+  metadata: { name: 'xerv-0', ...metadata },
+  spec,
+  status,
+});
+const currentOf = (running: ManifestObject[], recorded = running) => ({
+  current: { releaseNamespace: 'xerv', running, recorded },
+});
 
 test.each([
   ['a new way', [plain], balancerFor(), podWithoutKey, 'fail'],
@@ -110,54 +127,86 @@ test.each([
   ['known addresses that stay', [plain, office], office, podWithoutKey, undefined],
   ['an exposure that was already open', [plain, ingress], ingress, podWithoutKey, undefined],
 ])('XV-720 gives $4 with %s', async (_, objects, way, spec, status) => {
-  const current = { releaseNamespace: 'xerv', running: objects, recorded: objects };
-  const input = { ...checkInput({ ...withKey(way), action: 'upgrade' }), current };
-  const items = [{ metadata: { name: 'xerv-0' }, spec, status: { phase: 'Running' } }];
-  const checks = callerChecks.filter(({ id }) => id === 'XV-720');
-  const [found] = await runChecks(
-    checks,
-    input,
-    clusterOf({ answers: { pods: { metadata: {}, items } } }),
-  );
+  const [found] = await judgeKeyFirst(way, currentOf(objects), podOf(spec));
   expect(found?.status).toBe(status);
 });
 
-test.each([
-  {
-    when: 'the pod is stopping',
-    metadata: { deletionTimestamp: '2027-01-01T00:00:00Z' },
-    says: /No pod/,
-  },
-  { when: 'only its template has the key', metadata: {}, says: /Replace those pods.*restart/ },
-])('XV-720 asks for no upgrade if $when', async ({ metadata, says }) => {
-  const current = { releaseNamespace: 'xerv', running: [keyed], recorded: [keyed] };
-  const items = [
-    {
-      metadata: { name: 'xerv-0', ...metadata },
-      spec: podWithoutKey,
-      status: { phase: 'Running' },
-    },
-  ];
-  const found = await runChecks(
-    callerChecks.filter(({ id }) => id === 'XV-720'),
-    { ...checkInput({ ...withKey(ingress), action: 'upgrade' }), current },
-    clusterOf({ answers: { pods: { metadata: {}, items } } }),
+const hosts = (...names: string[]) =>
+  object('Ingress', { rules: names.map((host) => (host ? { host } : {})) });
+const route = (...hostnames: string[]) => object('HTTPRoute', { hostnames });
+const withExternalIp = (...loadBalancerSourceRanges: string[]) =>
+  object('Service', { type: 'LoadBalancer', externalIPs: ['10.0.0.1'], loadBalancerSourceRanges });
+const byAnnotation = (...loadBalancerSourceRanges: string[]) =>
+  object(
+    'Service',
+    { type: 'LoadBalancer', loadBalancerSourceRanges },
+    { 'service.beta.kubernetes.io/load-balancer-source-ranges': '192.0.2.0/25' },
   );
+
+test.each([
+  ['a first allow-list', balancerFor(), office, false],
+  ['an allow-list in place of everyone', balancerFor('0.0.0.0/0'), office, false],
+  ['a narrower allow-list', office, balancerFor('192.0.2.0/25', '192.0.2.200/32'), false],
+  ['a wider allow-list', office, balancerFor('192.0.2.0/23'), true],
+  ['a further range', office, balancerFor('192.0.2.0/24', '198.51.100.0/24'), true],
+  ['a range of the other family', office, balancerFor('c000:200::/24'), true],
+  [
+    'a wider list beside an open externalIP',
+    withExternalIp('192.0.2.0/24'),
+    withExternalIp(),
+    true,
+  ],
+  ['a list that overrules the annotation', byAnnotation(), byAnnotation('192.0.2.0/24'), true],
+  ['one host less', hosts('a.example', 'b.example'), hosts('b.example'), false],
+  ['another host', hosts('a.example'), hosts('b.example'), true],
+  ['a rule for every host', hosts('a.example'), hosts('a.example', ''), true],
+  ['one host name less', route('a.example', 'b.example'), route('b.example'), false],
+  ['a route for every host name', route('a.example'), route(), true],
+])('XV-720 knows whether %s opens something', async (_, before, after, opens) => {
+  const found = await judgeKeyFirst(after, currentOf([plain, before]), podOf(podWithoutKey));
+  expect(found.map(({ status }) => status)).toEqual(opens ? ['fail'] : []);
+});
+
+test('XV-720 fails if the change takes back an allow-list that someone narrowed with kubectl', async () => {
+  const current = currentOf([plain, balancerFor('192.0.2.0/25')], [plain, office]);
+  const found = await judgeKeyFirst(office, current, podOf(podWithoutKey));
+  expect(found).toMatchObject([{ status: 'fail' }]);
+});
+
+const stopping = { deletionTimestamp: '2027-01-01T00:00:00Z' };
+const unready = { phase: 'Pending' };
+const openPod = podOf(podWithoutKey);
+const restart = /Replace those pods.*restart/;
+const deploy = /Deploy this change without/;
+
+test.each([
+  { when: 'the pod is stopping', pods: [podOf(podWithoutKey, ready, stopping)], says: /No pod/ },
+  { when: 'only its template has the key', pods: [openPod], says: restart },
+  {
+    when: 'an unready pod is stopping',
+    pods: [openPod, podOf(podWithKey, unready, stopping)],
+    says: restart,
+  },
+  {
+    when: 'an evicted pod is left',
+    pods: [openPod, podOf(podWithKey, { phase: 'Failed' })],
+    says: restart,
+  },
+  {
+    when: 'the pod with the key is unready',
+    pods: [openPod, podOf(podWithKey, unready)],
+    says: deploy,
+  },
+  { when: 'the failed deploy has created no pod', pods: [openPod], status: 'failed', says: deploy },
+])('XV-720 advises $says if $when', async ({ pods, status = 'deployed', says }) => {
+  const record = { status } as CheckInput['record'];
+  const found = await judgeKeyFirst(ingress, { ...currentOf([keyed]), record }, ...pods);
   expect(JSON.stringify(found)).toMatch(says);
 });
 
 test('XV-720 fails if the key replaces Istio’s policy in one change', async () => {
   const policy = { ...object('AuthorizationPolicy'), apiVersion: 'security.istio.io/v1' };
-  const current = { releaseNamespace: 'xerv', running: [plain, ingress, policy], recorded: [] };
-  const input = { ...checkInput({ ...withKey(ingress), action: 'upgrade' }), current };
-  const items = [
-    { metadata: { name: 'xerv-0' }, spec: podWithoutKey, status: { phase: 'Running' } },
-  ];
-  const found = await runChecks(
-    callerChecks.filter(({ id }) => id === 'XV-720'),
-    input,
-    clusterOf({ answers: { pods: { metadata: {}, items } } }),
-  );
+  const found = await judgeKeyFirst(ingress, currentOf([plain, ingress, policy], []), openPod);
   expect(found).toMatchObject([{ status: 'fail' }]);
 });
 

@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { addRevision, editRecord, loseRecord, recordsOf } from '../../support/memory/helm.ts';
 import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
@@ -215,6 +215,15 @@ describe('a revert to silent values', () => {
     await succeed(lab, `plan --reset-values ${ran}`);
   });
 
+  test('reads the rollout once for the key and the plan', async () => {
+    const lab = await openWithDefault('install --no-require-api-key');
+    await fail(lab, '--require-api-key');
+    const send = vi.spyOn(lab.api, 'send');
+
+    await succeed(lab, 'plan --reset-values');
+    expect(send.mock.calls.filter(([{ path }]) => path.includes('/replicasets?'))).toHaveLength(1);
+  });
+
   test('keeps the key while an old member asks for it', async () => {
     const held = `${raft} --set updateStrategy.rollingUpdate.partition=2`;
     const lab = await openWithDefault(`${held} --require-api-key`);
@@ -252,11 +261,11 @@ describe('after plain helm has dropped the key', () => {
     addRevision(lab.api, { name: 'xerv', namespace: 'xerv', config, manifest, description });
   }
 
-  async function dropKey(): Promise<Lab> {
+  async function dropKey(values = exposed): Promise<Lab> {
     const lab = await openWithDefault();
-    await write(lab, 'my.yaml', exposed);
+    await write(lab, 'my.yaml', values);
     await succeed(lab, deploy);
-    await upgradeWithHelm(lab);
+    await upgradeWithHelm(lab, values);
     return lab;
   }
 
@@ -274,8 +283,9 @@ describe('after plain helm has dropped the key', () => {
   test.each(['', '--rollback-on-failure'])(
     'a deploy restores it even if an earlier one has failed %s',
     async (flag) => {
-      const lab = await dropKey();
+      const lab = await dropKey('podLabels: {team: a}\n');
       expect((await lab.run(`${deploy} ${unpullable} ${flag}`)).code).toBe(4);
+      expect(recordsOf(lab.api)).toHaveLength(flag ? 4 : 3);
       await succeed(lab, deploy);
       expect(await liveAuth(lab)).toEqual(on);
     },

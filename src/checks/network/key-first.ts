@@ -16,7 +16,7 @@ import {
 } from '../../facts/access/protection.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { unwrap } from '../../facts/reads.ts';
-import { admitsEveryone, containsRange } from '../../values/address-ranges.ts';
+import { containsRange } from '../../values/address-ranges.ts';
 import { getNode, leaves } from '../../values/tree.ts';
 import { setFlagsOf } from '../describe-remedy.ts';
 import { fail, pass } from '../results.ts';
@@ -82,7 +82,6 @@ function widensAllowList(object: ManifestObject, former: Protection): boolean {
   const [now, before] = [allowListOf(object), allowListOf(former.exposure.object)];
   // A first list overrules the annotation with source ranges, which may have been narrower.
   if (before.length === 0) return now.length > 0 && former.level !== 'open';
-  if (admitsEveryone(before)) return false;
   const isKnown = (range: string) => before.some((outer) => containsRange(outer, range));
   return now.length === 0 || !now.every(isKnown);
 }

@@ -8,7 +8,9 @@ const inputFiles = [
   'package.json',
   'package-lock.json',
   'tsconfig.json',
-  ...['build', 'bundled-packages', 'licences', 'sbom'].map((name) => `scripts/${name}.mjs`),
+  ...['build', 'bundled-packages', 'licences', 'sbom', 'segmenter'].map(
+    (name) => `scripts/${name}.mjs`,
+  ),
 ];
 
 /** A build writes the digest of its inputs there as its last step. */

@@ -35,6 +35,7 @@ const { metafile, outputFiles } = await build({
   platform: 'node',
   target: 'node26',
   define: { 'process.env.NODE_ENV': '"production"' },
+  inject: ['scripts/segmenter.mjs'],
   // Ink needs it only in development.
   alias: { 'react-devtools-core': 'data:text/javascript,export default {}' },
   // Bundled CommonJS libraries call require() for Node's own modules.

@@ -1,25 +1,30 @@
+import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { engines, scripts } from '../../package.json';
 import { ensureNode, oldestSupportedNode, oldNodeVersions } from '../../scripts/node-versions.mjs';
 import { describeCluster } from '../support/cluster.ts';
 import { runCommand } from '../support/run-command.ts';
+import { runInTerminal } from '../support/terminal.ts';
 import { newPlace, runWizard } from '../support/wizard.ts';
 
-describeCluster('on the oldest supported Node', (cluster) => {
+const smallIcu = fileURLToPath(new URL('../support/small-icu.cjs', import.meta.url));
+
+describeCluster('on the oldest supported Node, with a small ICU', (cluster) => {
   it('the wizard installs, and status reads the release', async () => {
     expect(`${engines.node}.0.0`).toBe(`>=${oldestSupportedNode}`);
     const node = await ensureNode(oldestSupportedNode);
     const place = await newPlace(cluster);
+    const env = { ...place.env, NODE_OPTIONS: `--require "${smallIcu}"` };
 
-    const wizard = runWizard(place, [], { node });
+    const wizard = runWizard(place, [], { node, env });
     await wizard.on(/How do you want to run XERV/, 'tab');
     await wizard.on(/Install XERV on[\s\S]*\by install/, 'y');
-    expect(await wizard.exit, wizard.screen()).toMatchObject({ code: 0 });
+    expect(await wizard.exit, wizard.screen()).toMatchObject({ code: 0, signal: 0 });
     expect(wizard.raw()).not.toMatch(/\(node:\d+\)/);
 
-    const { code, stdout, stderr } = await place.run(['status', '-o', 'json'], { node });
-    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-    expect(JSON.parse(stdout)).toMatchObject({ health: 'healthy', release: { revision: 1 } });
+    const status = runInTerminal(['status'], { node, env, cwd: place.directory });
+    expect(await status.exit, status.screen()).toMatchObject({ code: 0, signal: 0 });
+    expect(status.screen()).toMatch(/✓.*1 of 1 pods are ready/);
   });
 });
 

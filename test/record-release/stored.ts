@@ -25,8 +25,8 @@ resources:
 `;
 
 const unpullable = ['upgrade', '--image', 'registry.example/unpullable/xerv:1', '--yes'];
-/** With a command of its own the upgrade gets no trial, so the rollout fails. */
-const failingRollout = [...unpullable, '--set', 'command[0]=xerv', '--timeout', '20s'];
+/** The trial can pull this image, so the rollout begins, and then fails. */
+const failingRollout = ['upgrade', '--xerv-version', '0.1.0-crash-loop', '--yes'];
 
 /** Uses a release as a user does, and returns what it stored, by file name. */
 export async function recordStored(
@@ -55,6 +55,7 @@ export async function recordStored(
     'release.yaml': await readRecord(place),
     ...(await recordSessions(place, program, file)),
     'revisions.json': await recordRevisions(place),
+    'kept-claim.json': await recordKeptClaim(place),
   };
 }
 
@@ -109,6 +110,14 @@ async function readRevisions(place: Workplace): Promise<ReleasedRevision[]> {
     notes: Object.fromEntries(Object.entries(notes).map(([key, text]) => [key, atob(text)])),
     values: unpack(release).config,
   }));
+}
+
+/** Uninstalls the release, and returns the name, labels and notes of a PVC that stays. */
+async function recordKeptClaim(place: Workplace): Promise<object> {
+  await runExpecting(0, place, ['uninstall', '--yes']);
+  const { stdout } = await place.kubectl('get', 'pvc/data-xerv-0', '--output=json');
+  const { name, labels, annotations } = JSON.parse(stdout).metadata;
+  return { name, labels, annotations };
 }
 
 /** helm's record, without the chart's files. */

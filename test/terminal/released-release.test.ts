@@ -5,6 +5,7 @@ import { parse, parseAllDocuments } from 'yaml';
 import { isNewer } from '../../src/base/versions.ts';
 import type { HistoryEntry } from '../../src/release/record/history-entry.ts';
 import { withoutHeaders } from '../../src/values/file/header.ts';
+import { getNode, type Tree } from '../../src/values/tree.ts';
 import { describeCluster, kubectl, kubectlJson, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace, outcomeOf, type Workplace } from '../support/on-cluster.ts';
 import {
@@ -19,16 +20,27 @@ interface KubernetesObject {
   readonly metadata: { readonly name: string; readonly uid: string };
 }
 
+const hasApiKey = (values: Tree) => getNode(values, ['auth', 'enabled']) === true;
+
+/** The recordings hold no password, so this stands for the key that the program had generated. */
+const apiKey = {
+  apiVersion: 'v1',
+  kind: 'Secret',
+  metadata: { name: 'xerv-api-key' },
+  stringData: { 'api-key': '0123456789abcdef'.repeat(4) },
+};
+
 describeCluster('a release that an earlier version installed', (cluster) => {
   /**
    * Brings helm's record and its objects into a namespace, as that version left them in `flows`.
    * @param revisions by default only the first one, without marks or notes
+   * @returns the values of the first revision
    */
   async function restore(
     version: string,
     namespace: string,
     revisions?: readonly ReleasedRevision[],
-  ): Promise<void> {
+  ): Promise<Tree> {
     const text = await readFile(releasedFile('release.yaml', version), 'utf8');
     const record = parse(text.replaceAll(/\bflows\b/g, namespace));
     const first = {
@@ -56,7 +68,8 @@ describeCluster('a release that an earlier version installed', (cluster) => {
       const annotations = { ...object?.metadata.annotations, ...owner };
       return object ? [{ ...object, metadata: { ...object.metadata, annotations } }] : [];
     });
-    await apply(namespace, [...secrets, ...objects]);
+    await apply(namespace, [...secrets, ...(hasApiKey(record.config) ? [apiKey] : []), ...objects]);
+    return record.config;
   }
 
   async function apply(namespace: string, items: readonly object[]): Promise<void> {
@@ -78,7 +91,7 @@ describeCluster('a release that an earlier version installed', (cluster) => {
       tags: isInGate('release.yaml', version) ? [] : 'extended',
     }, async () => {
       const namespace = await makeNamespace(cluster);
-      await restore(version, namespace);
+      const recorded = await restore(version, namespace);
       const { run, kubectl: here } = await openWorkplace(cluster, namespace);
       /** Names and uids: a volume or workload that was recreated has another one. */
       const identities = async () => {
@@ -108,8 +121,9 @@ describeCluster('a release that an earlier version installed', (cluster) => {
       expect(announcesPause, plain.stdout).toBe(isNewer('0.11.0', version));
       const pause = await here('get', 'statefulset/xerv', '-o=jsonpath={.spec.minReadySeconds}');
       expect(pause.stdout).toBe('10');
-      // The pods of older releases restart for a new mount.
-      if (isNewer(version, '0.4.0')) expect(await pods()).toBe(podsBefore);
+      // Pods of 0.4.0 and older restart for a new mount, and pods with the API key for their proxy.
+      const keepsPods = isNewer(version, '0.4.0') && !hasApiKey(recorded);
+      if (keepsPods) expect(await pods()).toBe(podsBefore);
 
       const upgraded = await run(['upgrade', '--log-level', 'warn', '--yes', '-o', 'json']);
       expect(outcomeOf(upgraded), upgraded.stderr).toMatchObject({ outcome: 'done' });

@@ -3,7 +3,7 @@ name: xerv
 description: XERV, a workflow orchestration platform
 type: application
 # From src/base/bundled-chart.ts, by `npm run generate`; 0.1.0 is the chart that XERV itself has.
-version: 0.23.0
+version: 0.24.0
 # Version of the XERV server: the image tag where image.tag is empty.
 appVersion: "0.1.0"
 kubeVersion: ">=1.25.0-0"
@@ -32,4 +32,4 @@ annotations:
       url: https://www.npmjs.com/package/create-xerv-deploy
   artifacthub.io/changes: |
     - kind: changed
-      description: "The chart lets callers wait in the API key's proxy. Before, about 1,000 callers at once could stop XERV, which then lost its posted pipelines. The proxy also accepts 18 KB of headers. An upgrade from chart 0.22.0 restarts only pods with the key."
+      description: "The chart keeps callers without the API key from making a pod unready. An upgrade from chart 0.23.0 restarts only pods with the key."

@@ -1,3 +1,4 @@
+import { takesPassword } from './mask.ts';
 import type { setKinds } from './set.ts';
 
 /**
@@ -19,7 +20,8 @@ export function setFlag(
   if (isSimple(value))
     return { kind: looksTyped(value) ? 'set-string' : 'set', expression: `${path}=${value}` };
   const items: readonly unknown[] = Array.isArray(value) ? value : [];
-  if (items.length > 0 && items.every((item) => isSimple(item) && !looksTyped(item)))
+  const hasSimpleItems = items.every((item) => isSimple(item) && !looksTyped(item));
+  if (items.length > 0 && hasSimpleItems && !takesPassword(path, []))
     return { kind: 'set', expression: `${path}={${items.join(',')}}` };
   return { kind: 'set-json', expression: `${path}=${JSON.stringify(value)}` };
 }

@@ -1,4 +1,12 @@
-import { type Known, maskExpression } from './mask.ts';
+import { secretMask } from '../base/url-credentials.ts';
+import { type Known, maskExpression, takesPassword } from './mask.ts';
+import {
+  isChartPath,
+  parseAssignments,
+  parseJsonObject,
+  readPosition,
+  SyntaxProblem,
+} from './parse-set.ts';
 
 /** The `--set-string` expression that sets the same value as one of `--set-literal`. */
 export function literalAsString(expression: string): string {
@@ -8,9 +16,39 @@ export function literalAsString(expression: string): string {
 }
 
 /** Masks the secrets in the expression of a `--set` flag. A literal value does not end at a comma. */
-export function maskSet(flag: string, expression: string, known?: Known): string {
-  if (flag !== '--set-literal') return maskExpression(expression, known);
+export function maskSet(flag: string, expression: string, known: Known = [expression]): string {
+  if (flag !== '--set-literal') return maskAssignments(flag === '--set-json', expression, known);
   const escaped = literalAsString(expression);
   const masked = maskExpression(escaped, known);
   return masked === escaped ? expression : masked.replace(/\\([\\,{])/g, '$1');
+}
+
+/** A password that breaks the syntax has no sure end, so its mask reaches to the next value of the chart. */
+function maskAssignments(isJson: boolean, expression: string, known: Known): string {
+  const problem = findSyntaxProblem(isJson, expression, known);
+  if (!problem) return maskExpression(expression, known);
+
+  const { key = '', start = 0 } = problem.position ?? {};
+  const end = [...expression.matchAll(/,/g)].find(
+    ({ index }) => index >= start && isChartPath(readPosition(expression, index + 1)?.path ?? []),
+  )?.index;
+  const broken = `${key}=${expression.slice(start, end)}`;
+  const masked =
+    takesPassword(key, known) || maskExpression(broken, known) !== broken
+      ? maskExpression(`${expression.slice(0, start)}${secretMask}`, known)
+      : maskExpression(expression.slice(0, end), known);
+  if (end === undefined) return masked;
+  const rest = expression.slice(end + 1);
+  return `${masked},${findSyntaxProblem(isJson, rest, known) ? secretMask : maskExpression(rest, known)}`;
+}
+
+function findSyntaxProblem(isJson: boolean, expression: string, known: Known) {
+  try {
+    if (!isJson) parseAssignments('set', expression, known);
+    else if (!parseJsonObject(expression)) parseAssignments('set-json', expression, known);
+    return undefined;
+  } catch (error) {
+    if (error instanceof SyntaxProblem) return error;
+    throw error;
+  }
 }

@@ -2,7 +2,15 @@ import { DeployError, type Problem } from '../base/errors.ts';
 import { maskMessage } from '../base/suspected-passwords.ts';
 import type { Layer } from './layers.ts';
 import { mergeTrees } from './merge.ts';
-import { parsePath, printPath, upToList } from './path.ts';
+import {
+  type Assignment,
+  mayBePassword,
+  parseAssignments,
+  parseJsonObject,
+  SetProblem,
+  SyntaxProblem,
+} from './parse-set.ts';
+import { printPath, upToList } from './path.ts';
 import { fitsInt64 } from './plain-scalars.ts';
 import { literalAsString, maskSet } from './set-literal.ts';
 import {
@@ -29,16 +37,6 @@ export interface SetExpression {
 /** Reads a file for `--set-file`; may throw a DeployError. */
 export type ReadFile = (path: string) => string;
 
-/** Explains why an expression is invalid. Names keys, never values. */
-class SetProblem extends Error {
-  readonly next: string | undefined;
-
-  constructor(message: string, next?: string) {
-    super(message);
-    this.next = next;
-  }
-}
-
 /**
  * Applies all expressions in helm's order.
  *
@@ -49,20 +47,27 @@ export function applySets(
   base: Tree,
   sets: readonly SetExpression[],
   readFile: ReadFile,
-): { values: Tree; layers: readonly Layer[]; problems: readonly Problem[] } {
+): {
+  values: Tree;
+  layers: readonly Layer[];
+  problems: readonly Problem[];
+  warnings: readonly Problem[];
+} {
   const layers: Layer[] = [];
   const problems: Problem[] = [];
+  const warnings: Problem[] = [];
   let values = base;
   for (const set of setKinds.flatMap((kind) => sets.filter((given) => given.kind === kind))) {
     try {
       const applied = applySet(set, values, readFile);
       values = applied.values;
       layers.push(applied.layer);
+      warnings.push(...(applied.warnings ?? []));
     } catch (error) {
       problems.push(...describeFailure(set, error));
     }
   }
-  return { values, layers, problems };
+  return { values, layers, problems, warnings };
 }
 
 /** The files that `--set-file` expressions refer to, to be read beforehand. */
@@ -85,28 +90,18 @@ function applySet(
   { kind, expression }: SetExpression,
   base: Tree,
   readFile: ReadFile,
-): { values: Tree; layer: Layer } {
+): { values: Tree; layer: Layer; warnings?: readonly Problem[] } {
   const origin = { kind: 'set', flag: `--${kind}`, expression } as const;
-  if (kind === 'set-json' && expression.trim().startsWith('{')) {
-    const values = parseJson(expression) as Tree | undefined;
-    if (!values) throw new SetProblem('It is not a JSON object.');
+  const object = kind === 'set-json' && parseJsonObject(expression);
+  if (object) {
     // This form merges its maps, so an empty one sets nothing.
-    const typed = [...leaves(values)]
+    const typed = [...leaves(object)]
       .map(({ path }) => upToList(path))
-      .filter((path) => !isTree(getNode(values, path)));
-    return { values: mergeTrees(base, values), layer: { origin, values, typed } };
+      .filter((path) => !isTree(getNode(object, path)));
+    return { values: mergeTrees(base, object), layer: { origin, values: object, typed } };
   }
 
-  const readText = {
-    set: readTyped,
-    'set-string': String,
-    'set-file': readFile,
-    'set-literal': String,
-  };
-  const assignments = parseAssignments(
-    kind === 'set-literal' ? literalAsString(expression) : expression,
-    kind === 'set-json' ? undefined : readText[kind],
-  );
+  const assignments = readAssignments({ kind, expression }, base, readFile);
   const values = assignments.reduce<Tree>((tree, { path, value }) => {
     checkPath(tree, path);
     return setNode(tree, path, value);
@@ -125,68 +120,48 @@ function applySet(
   return {
     values,
     layer: { origin, values: layerValues, typed, ...(replaces.length > 0 && { replaces }) },
+    warnings: warnOfChanges({ kind, expression }, assignments, values),
   };
 }
 
-interface Assignment {
-  readonly path: Path;
-  readonly value: TreeNode;
+/** Parses an expression, and converts each value as its flag does. */
+function readAssignments(
+  { kind, expression }: SetExpression,
+  base: Tree,
+  readFile: ReadFile,
+): readonly Assignment[] {
+  const known = [base, expression];
+  if (kind === 'set-literal')
+    return parseAssignments('set-string', literalAsString(expression), known);
+  const assignments = parseAssignments(kind, expression, known);
+  if (kind === 'set-json' || kind === 'set-string') return assignments;
+
+  const read = (text: TreeNode) => (kind === 'set' ? readTyped : readFile)(String(text));
+  return assignments.map(({ value, ...assignment }) => ({
+    ...assignment,
+    value: isList(value) ? value.map(read) : read(value),
+  }));
 }
 
 /**
- * Parses `a.b[0]=x,c={1,2}`; a backslash escapes the next character.
- * @param readText converts the text of a value; if undefined, values are JSON
+ * Warns of each password that does not arrive as it was typed. Only the user knows whether `\,` is an
+ * escape, or a part of a generated password.
  */
-function parseAssignments(
-  expression: string,
-  readText: ((text: string) => TreeNode) | undefined,
-): readonly Assignment[] {
-  const assignments: Assignment[] = [];
-  let remaining = expression;
-  do {
-    const [start = '', key = ''] = /^\s*((?:\\[\s\S]|[^\\=,])*)=/.exec(remaining) ?? [];
-    if (start === '') throw new SetProblem(`"${remaining}" has no value.`, 'Write PATH=VALUE.');
-    const path = parsePath(key);
-    if (!path)
-      throw new SetProblem(`"${key}" is not a valid path.`, 'Write it as in a.b[0].c=VALUE.');
-    remaining = remaining.slice(start.length);
-    const { length, value } = readText ? takeText(remaining, readText) : takeJson(remaining);
-    assignments.push({ path, value });
-    remaining = remaining.slice(length + 1);
-  } while (remaining !== '');
-  return assignments;
-}
-
-function takeText(remaining: string, read: (text: string) => TreeNode) {
-  const unescaped = (text: string) => read(text.replace(/\\([\s\S])/g, '$1'));
-  const [list, items] = /^\{((?:\\[\s\S]|[^\\}])*)\}(?=,|$)/.exec(remaining) ?? [];
-  if (list !== undefined && items !== undefined)
-    return {
-      length: list.length,
-      value: (`${items},`.match(/(?:\\[\s\S]|[^\\,])*,/g) ?? []).map((item) =>
-        unescaped(item.slice(0, -1)),
-      ),
-    };
-  if (remaining.startsWith('{')) throw new SetProblem('A list is not closed.', 'Write {a,b}.');
-  const [text = ''] = /^(?:\\[\s\S]|[^\\,])*/.exec(remaining) ?? [];
-  return { length: text.length, value: unescaped(text) };
-}
-
-/** Finds the shortest valid JSON value that ends at a comma or at the end. */
-function takeJson(remaining: string) {
-  for (const { index } of `${remaining},`.matchAll(/,/g)) {
-    const value = parseJson(remaining.slice(0, index));
-    if (value !== undefined) return { length: index, value };
-  }
-  throw new SetProblem('What follows "=" is not JSON.');
-}
-
-function parseJson(text: string): TreeNode | undefined {
-  try {
-    return JSON.parse(text) as TreeNode;
-  } catch {
-    return undefined;
-  }
+function warnOfChanges(
+  { kind, expression }: SetExpression,
+  assignments: readonly Assignment[],
+  values: Tree,
+): readonly Problem[] {
+  if (kind !== 'set' && kind !== 'set-string') return [];
+  const isChanged = ({ start, text, value }: Assignment) =>
+    isList(value)
+      ? text.includes('\\')
+      : String(value) !== text || expression.slice(start) === `${text},`;
+  return assignments
+    .filter((assignment) => isChanged(assignment) && mayBePassword(assignment, [values]))
+    .map(({ key }) => ({
+      message: `--${kind} changes the text of ${key}, which may be a password. Like helm, it reads escapes, commas and numbers. To pass the text as it is, use --set-literal.`,
+    }));
 }
 
 /** Converts text as `--set` does: to an integer, a boolean or null, or else to text. */
@@ -216,7 +191,11 @@ function checkPath(values: Tree, path: Path): void {
 }
 
 function describeFailure({ kind, expression }: SetExpression, error: unknown): readonly Problem[] {
-  const where = `--${kind} ${maskSet(`--${kind}`, expression)}`;
+  // The cause may be a password that no mask knows, so bad syntax is quoted only up to its value.
+  const where =
+    error instanceof SyntaxProblem
+      ? `--${kind}${error.position ? ` ${error.position.key}=…` : ''}`
+      : `--${kind} ${maskSet(`--${kind}`, expression)}`;
   if (error instanceof DeployError) {
     return error.problems.map((problem) => ({ ...problem, where }));
   }

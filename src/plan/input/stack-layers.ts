@@ -29,7 +29,11 @@ export interface ValueChoices {
 export function stackLayers(
   { presets = [], files = [], answers = {}, pipeline = [], sets = [], setFiles }: ValueChoices,
   live?: { readonly revision: number; readonly values: Tree },
-): { readonly layers: Layers; readonly problems: readonly Problem[] } {
+): {
+  readonly layers: Layers;
+  readonly problems: readonly Problem[];
+  readonly warnings: readonly Problem[];
+} {
   const layers: Layer[] = [];
   const problems: Problem[] = [];
   if (live) layers.push({ origin: { kind: 'live', revision: live.revision }, values: live.values });
@@ -51,5 +55,6 @@ export function stackLayers(
   return {
     layers: withStartingRange([...layers, ...applied.layers]),
     problems: [...problems, ...applied.problems],
+    warnings: applied.warnings,
   };
 }

@@ -59,13 +59,13 @@ export async function readValuesInput(
   conflicts.push(...findConflicts(answers, answered.layers));
   const pipeline = await readPipelineFlags(context, problems);
   const chosen = { ...start, answers, pipeline, ...(await readSets(context, problems)) };
-  const { layers, problems: all } = stackLayers(chosen);
-  const warnings = files.flatMap((file) => file.warnings);
+  const { layers, problems: all, warnings: ofSets } = stackLayers(chosen);
+  const warnings = [...files.flatMap((file) => file.warnings), ...ofSets];
   const input = { chosen, layers, topmostFile: files.at(-1), warnings } satisfies ValuesInput;
   return { input, files, setProblems: all.slice(answered.problems.length) };
 }
 
-/** Prints the warnings about the values files, for commands without a review. */
+/** Prints the warnings about the given values, for commands without a review. */
 export function printWarnings({ showOnStderr }: CommandContext, { warnings }: ValuesInput): void {
   for (const { message } of warnings) showOnStderr(`Warning: ${message}\n`);
 }

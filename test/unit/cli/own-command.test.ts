@@ -128,14 +128,14 @@ test('another command keeps the values, but neither consent nor output', () => {
 });
 
 test('a printed command has no password, and JSON output has nothing of what was typed', () => {
-  const target = targetOf('install --set api.token=hunter2,a=1', {
+  const target = targetOf('install --set api.token=hunter2,image.tag=a', {
     XERV_DEPLOY_REDIS_URL: 'redis://:hunter2@redis:6379',
   });
   expect(printed(typedCommand(target))).toBe(
-    "create-xerv-deploy install --set 'api.token=[secret],a=1' --context lab -n xerv",
+    "create-xerv-deploy install --set 'api.token=[secret],image.tag=a' --context lab -n xerv",
   );
   expectNoSecret(target, 'hunter2');
-  const pasted = parseInvocation(['install', '--set', 'api.token=[secret],a=1'], {});
+  const pasted = parseInvocation(['install', '--set', 'api.token=[secret],image.tag=a'], {});
   expect(pasted.problems).toMatchObject([{ where: '--set' }]);
 });
 

@@ -3,6 +3,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { DeployError } from '../../../src/base/errors.ts';
 import { type Layer, originOf, userValues } from '../../../src/values/layers.ts';
 import { applySets, listSetFiles, type SetExpression, setKinds } from '../../../src/values/set.ts';
+import { setFlag } from '../../../src/values/set-flag.ts';
+import { maskSet } from '../../../src/values/set-literal.ts';
 import type { Tree } from '../../../src/values/tree.ts';
 import { fuzzRuns, type HelmValues, startHelms } from '../../support/helm-values.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
@@ -28,6 +30,7 @@ describe('--set and its variants', () => {
     ['m[0][1]=x', { m: [[null, 'x']] }],
     ['nodeSelector.kubernetes\\.io/os=linux', { nodeSelector: { 'kubernetes.io/os': 'linux' } }],
     ['a=x\\,y', { a: 'x,y' }],
+    [String.raw`a=\{\}\[\]\.\=\\n`, { a: '{}[].=\\n' }],
     ['a=-007,b=-0,c=9223372036854775808', { a: -7, b: 0, c: '9223372036854775808' }],
     ['a=007,b=-5,c=+5,d=1.5,e=1e3,f=0', { a: '007', b: -5, c: 5, d: '1.5', e: '1e3', f: 0 }],
     ['image.tag=0417263,a=x y', { image: { tag: '0417263' }, a: 'x y' }],
@@ -113,6 +116,83 @@ describe('--set and its variants', () => {
     expect(problems[2]?.where).toBe('--set text.x=1');
     expect(layers).toHaveLength(1);
     expectNoSecret(problems, 'hunter2');
+  });
+});
+
+describe('a password in --set', () => {
+  const variable = 'extraEnv[0].name=DB_PASSWORD,extraEnv[0].value=';
+  const places = [variable, 'global.password=', 'args[0]=--token,args[1]='];
+  const passwords = [
+    ...['Qx7v,k9mZ', 'Qx7v,k9mZ=r4Lw', 'Qx7v,_k9mZ=r4Lw', 'Qx7v,k9mZ[=r4Lw', ',Qx7v', 'Qx7v,,k9mZ'],
+    ...['Qx7v\\k9mZ', 'Qx7v\\$k9mZ', 'Qx7v\\\\\\k9mZ,r4Lw'],
+    ...['{Qx7v}', '{Qx7v,k9mZ}', '{Qx7v,k9mZ', '{Qx7v}k9mZ,r4Lw'],
+  ];
+  const pieces = ['Qx7v', 'k9mZ', 'r4Lw'];
+
+  it.each([...passwords, 'Qx7v\\'])(
+    'is refused and not quoted, and --set-literal passes it: %s',
+    (password) => {
+      for (const place of places) {
+        const { problems } = apply('set-string', place + password);
+        expect(problems).toMatchObject([{ next: expect.stringContaining('--set-literal') }]);
+        expectNoSecret(problems, ...pieces);
+      }
+      expect(apply('set-literal', `global.password=${password}`)).toMatchObject({
+        values: { global: { password } },
+        warnings: [],
+      });
+    },
+  );
+
+  it.each(passwords)('is masked as a whole in a printed command: %s', (password) => {
+    for (const place of places)
+      expect(maskSet('--set', `image.tag=a,${place}${password},replicaCount=2`)).toBe(
+        `image.tag=a,${place}[secret],replicaCount=2`,
+      );
+  });
+
+  it.each<[SetExpression['kind'], string]>([
+    ['set', 'dispatch.redis.url=redis://:Qx7v,k9mZ@cache'],
+    ['set', 'dispatch.redis.url=redis://:Qx7v,k9mZ=r4Lw@cache'],
+    ['set', 'global.dsn=Server=db;Password=Qx7v,k9mZ=r4Lw'],
+    ['set', 'ingress.hosts=a,b,global.password=Qx7v,k9mZ'],
+    ['set', 'oops,global.password=Qx7v,k9mZ'],
+    ['set-json', 'extraEnv=[{"name":"DB_PASSWORD","value":"Qx7v"k9mZ"}]'],
+    ['set-json', '{"global":{"password":"Qx7v"k9mZ"}}'],
+  ])('shows nowhere if it breaks --%s %s', (kind, expression) => {
+    const { problems } = apply(kind, expression);
+    expect(problems).toHaveLength(1);
+    expectNoSecret([problems, maskSet(`--${kind}`, expression)], ...pieces);
+  });
+
+  it('is not quoted in an error, even if its name does not give it away', () => {
+    for (const password of ['Qx7v,k9mZ', 'Qx7v\\k9mZ'])
+      expectNoSecret(apply('set', `global.stripe=${password}`).problems, ...pieces);
+  });
+
+  it.each([
+    ['global.password=Qx7v\\,k9mZ', 1],
+    ['global.password=Qx7v\\\\k9mZ', 1],
+    ['global.password=Qx7v,', 1],
+    ['global.password=+1234', 1],
+    ['args={--token,Qx7v\\,k9mZ}', 1],
+    ['global.password=1234', 0],
+    ['args={--token,Qx7v}', 0],
+    ['extraEnv[0].value=a\\,b,extraEnv[0].name=HOSTS,', 0],
+    ['global.password=Qx7v,replicaCount=2', 0],
+    ['fork.password=Qx7v,fork.user=app,other=1', 0],
+  ])('passes in %s, with %i warnings of a change', (expression, count) => {
+    const { problems, warnings } = apply('set', expression);
+    expect([problems, warnings.length]).toEqual([[], count]);
+  });
+
+  it('does not keep a printed command from showing another mistake', () => {
+    expect(maskSet('--set', 'ingress.hosts=a,b')).toBe('ingress.hosts=a,b');
+  });
+
+  it('does not keep the wizard from setting a list under such a name', () => {
+    const { kind, expression } = setFlag('global.credentials', ['a', 'b']);
+    expect(apply(kind, expression).values).toEqual({ global: { credentials: ['a', 'b'] } });
   });
 });
 
@@ -226,7 +306,9 @@ describe('an expression', () => {
           // Refused by us alone: an empty key, a path through a text in a list, a file without a name.
           .filter(
             (sets) =>
-              !/is not a valid path|\] is not a |"missing"/.test(evaluate(sets, file).problems),
+              !/is not a valid path|no known PATH|\] is not a |"missing"/.test(
+                evaluate(sets, file).problems,
+              ),
           )
           // helm has no escapes in the key of --set-literal; we take them as in --set.
           .filter((sets) =>

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import carried from '../../charts/xerv/upgrade-notes.json' with { type: 'json' };
-import { isNewer } from '../base/versions.ts';
+import { isNewer, isNewerXerv } from '../base/versions.ts';
 import { keyOf, type ManifestObject } from '../cluster/objects/manifest.ts';
 import type { Release } from '../cluster/types.ts';
 import { getNode, type Tree, type TreeNode } from '../values/tree.ts';
@@ -63,7 +63,8 @@ export function notesBetween(
   const comes = ({ of, version }: CarriedNote): boolean => {
     const [before, after] = versions[of];
     if (!before || !after) return false;
-    return isNewer(after, before) && isNewer(version, before) && !isNewer(version, after);
+    const follows = of === 'server' ? isNewerXerv : isNewer;
+    return follows(after, before) && follows(version, before) && !follows(version, after);
   };
 
   // The values must match before and after: what this change itself turns on or off is not news.
@@ -87,7 +88,7 @@ export function notesBetween(
 
   const [before, after] = versions.server;
   const isUndescribed =
-    before && after && isNewer(after, before) && !found.some(({ of }) => of === 'server');
+    after && isNewerXerv(after, before) && !found.some(({ of }) => of === 'server');
   return isUndescribed ? [...found, undescribed(after)] : found;
 }
 

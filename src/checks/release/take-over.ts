@@ -1,6 +1,6 @@
 import type { QuestionId } from '../../base/question-id.ts';
 import { joinWithAnd } from '../../base/text.ts';
-import { isNewer } from '../../base/versions.ts';
+import { isNewerXerv } from '../../base/versions.ts';
 import { idsOf, workloadId } from '../../cluster/objects/identity.ts';
 import {
   allWorkloadsOf,
@@ -60,7 +60,7 @@ export function compareTakenSettings(
     row(
       'version',
       'version',
-      isNewer(before.version, after.version),
+      isNewerXerv(before.version, after.version),
       `lowers the version from ${before.version} to ${after.version}`,
     ),
     row(

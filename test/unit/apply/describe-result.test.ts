@@ -15,6 +15,8 @@ test.each([
   ['Upgraded to 0.3.0.', { manifest: manifestOf('0.3.0'), ...row('Version', '0.2.0', '0.3.0') }],
   ['Downgraded to 0.1.0.', { manifest: manifestOf('0.1.0') }],
   ['Switched to 0.1.0.', { manifest: manifestOf('0.1.0'), workingRevision: 1 }],
+  ['Switched to 0.2.0-9-gabc1234.', { manifest: manifestOf('0.2.0-9-gabc1234') }],
+  ['Switched to 0.2.', { manifest: manifestOf('0.2'), running: manifestOf('0.2.1').objects }],
   ['Volumes grew to 80Gi.', row('Volumes', '50Gi', '80Gi', { grows: true })],
   ['Volumes: none → 80Gi.', row('Volumes', 'none', '80Gi')],
   ['Scaled to 5 replicas.', row('Replicas', '3', '5', { replicas: 5 })],

@@ -56,6 +56,13 @@ describe('a newer server', () => {
     expect(note?.note).toBe('This chart has no notes on XERV 0.1.1.');
   });
 
+  test('brings its notes in a build with a suffix, and a later build brings none', () => {
+    const [first, later] = ['0.2.0-build.1', '0.2.0-build.2'];
+    const running = (tag: string) => release(chart, {}, `xerv:${tag}`);
+    expect(between(release(chart), running(first))).toEqual(['server two']);
+    expect(between(running(first), running(later))).toEqual([]);
+  });
+
   test('is not guessed from a tag that is not a version', () => {
     expect(between(release(chart), release(chart, {}, 'xerv:latest'))).toEqual([]);
     expect(between(release(chart), release(chart, {}, 'localhost:5000/xerv'))).toEqual([]);

@@ -35,6 +35,10 @@ test.each([
   ['1.0.0', '1.0.0-rc.1', true],
   ['1.0.0-rc.1', '1.0.0', false],
   ['1.0.0-rc.10', '1.0.0-rc.9', true],
+  ['1.0.0', '1.0.0-9-gabc1234', false],
+  ['1.0.0-f3a9c1d', '1.0.0-0aff370', false],
+  ['1.0.1-0aff370', '1.0.0-f3a9c1d', true],
+  ['1.0.0-20270106', '1.0.0-20270105', true],
 ])('%s is newer than %s: %s', (one, other, expected) => {
   expect(isNewer(one, other)).toBe(expected);
 });

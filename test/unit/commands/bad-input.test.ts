@@ -25,6 +25,7 @@ test.each([
     says: /does not name the release.*unknown danger: "date".*data/s,
   },
   { line: 'upgrade --confirm=xerv:data:backend', says: /unknown danger: "data:backend"/ },
+  { line: 'upgrade --confirm=xerv:a,b,c,d,e,f,g', says: /dangers: "a", .*"e" and 2 more\./ },
   { line: 'uninstall --delete-data --confirm=other', says: /does not name the release/ },
   { line: 'upgrade --replicas 3', says: /Nothing is installed/, code: 3 },
   { line: 'uninstall', says: /Nothing is installed/, code: 3 },

@@ -1,6 +1,7 @@
 import { describe, expect, it, test } from 'vitest';
 import * as z from 'zod/mini';
 import { correctSets } from '../../../src/values/correct-sets.ts';
+import { findMaskedValues } from '../../../src/values/credentials.ts';
 import { type Layers, userValues } from '../../../src/values/layers.ts';
 import { valuesSchema } from '../../../src/values/schema/index.ts';
 import type { Tree } from '../../../src/values/tree.ts';
@@ -273,4 +274,11 @@ test('the refusal of a schedule with zero replicas explains its window', async (
     `install --set-json keda.triggers.cron=${JSON.stringify(cron)} --dry-run`,
   );
   expect(text).toContain('A window is when XERV runs.');
+});
+
+test('thousands of masks give ten errors and a count', () => {
+  const values = { args: Array.from({ length: 1000 }, () => '[secret]') };
+  const problems = findMaskedValues([{ origin: { kind: 'file', path: 'f' }, values }]);
+  expect(problems).toHaveLength(11);
+  expect(problems.at(-1)?.message).toBe('The values have [secret] in 990 more places.');
 });

@@ -7,6 +7,7 @@ const reasons: Readonly<Record<string, { readonly why: string; readonly next?: s
     next: 'Check the path; it is relative to the current directory.',
   },
   ENOTDIR: { why: 'A part of the path is a file, not a directory.' },
+  EEXIST: { why: 'A file has the name of that directory.', next: 'Rename or remove that file.' },
   EISDIR: { why: 'It is a directory, not a file.', next: 'Name a file inside it.' },
   EACCES: { why: 'You have no permission.', next: 'Check its owner and mode.' },
   EPERM: { why: 'The system does not allow it.', next: 'Check its owner, mode and attributes.' },

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { createCleanup } from '../../../src/files/cleanup.ts';
 import { writeFileAtomically } from '../../../src/files/write-file.ts';
@@ -23,7 +23,14 @@ async function openFile() {
       .map((name) => join(folder, name));
   const contents = () => files().map((file) => readFileSync(file, 'utf8'));
   const options = { mode: 0o600, backup: true, cleanup: createCleanup() };
-  return { path, handles, files, contents, write: () => writeFileAtomically(path, 'new', options) };
+  return {
+    path,
+    handles,
+    files,
+    contents,
+    options,
+    write: () => writeFileAtomically(path, 'new', options),
+  };
 }
 
 test('the text is flushed to a private file beside the old one, which is then renamed', async () => {
@@ -59,4 +66,22 @@ test.each(['write', 'flush'])('a full disk at the %s leaves only the old file', 
   else spyOnFlush().mockImplementation((_, done) => done(full));
   await expect(write()).rejects.toMatchObject({ exitCode: 1 });
   expect(contents()).toEqual(['old']);
+});
+
+test('an error names the private folder if the backup cannot go there', async () => {
+  const { path, options } = await openFile();
+  const folder = join(dirname(path), 'xerv-private');
+  writeFileSync(folder, 'a file in its place');
+
+  await expect(
+    writeFileAtomically(path, 'new', { ...options, hidesBackup: () => true }),
+  ).rejects.toMatchObject({
+    problems: [
+      {
+        message: `Cannot write a copy of ${path} into ${folder}.`,
+        why: 'A file has the name of that directory.',
+      },
+    ],
+  });
+  expect(readFileSync(path, 'utf8')).toBe('old');
 });

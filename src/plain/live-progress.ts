@@ -74,9 +74,10 @@ export function formatClock(seconds: number): string {
 export const elapsedTime = ({ startedAt }: Pick<LiveProgress, 'startedAt'>, time: number): string =>
   formatClock(Math.max(0, Math.floor((time - startedAt) / 1000)));
 
-/** Such as `giving up in 4:31`. */
+/** Such as `giving up in 4:31` or `continuing in 1:00`. */
 export const describeTimeLeft = ({ wait }: LiveProgress, time: number): string | undefined =>
-  wait && `giving up in ${formatClock(Math.max(0, Math.ceil((wait.endsAt - time) / 1000)))}`;
+  wait &&
+  `${wait.continues ? 'continuing' : 'giving up'} in ${formatClock(Math.max(0, Math.ceil((wait.endsAt - time) / 1000)))}`;
 
 /** Such as `3 of 5 updated, 4 ready`. Without old pods, one number says it all. */
 export function describeCount({ updated, wanted, ready }: PodCount): string {

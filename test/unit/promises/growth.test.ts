@@ -1,8 +1,9 @@
 // Every statement about a volume's growth comes from its PVC, and a growth that fails costs no pod.
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import * as z from 'zod/mini';
 import { persistentVolumeClaim } from '../../../src/cluster/objects/objects.ts';
 import { type Growth, growthOf } from '../../../src/cluster/objects/resizing.ts';
+import * as liveProgress from '../../../src/plain/live-progress.ts';
 import { recordedClaim } from '../../support/growth.ts';
 import type { Stored } from '../../support/memory/api.ts';
 import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
@@ -498,6 +499,19 @@ test('--timeout shortens the wait for a file system that grows only under a new 
     'upgrade --persistence-size 20Gi --log-level debug --timeout 30s --yes',
   );
   expect([code, lab.waited()]).toEqual([0, 30]);
+});
+
+test.each([
+  ['at-mount', 'continuing in 0:20'],
+  ['cooldown', 'giving up in 0:20'],
+])('the wait for a volume in the state %s says how it ends: %s', async (state, end) => {
+  const lab = await openDisks(single.install, () => state);
+  const seen = vi.spyOn(liveProgress, 'advance');
+  await lab.run('upgrade --persistence-size 20Gi --timeout 20s --yes');
+
+  const first = seen.mock.results.findIndex(({ value }) => value?.wait?.text.includes('to grow'));
+  const [, , time = 0] = seen.mock.calls[first] ?? [];
+  expect(liveProgress.describeTimeLeft(seen.mock.results[first]?.value, time)).toBe(end);
 });
 
 test('--timeout also ends the wait for a single PVC whose driver keeps failing', async () => {

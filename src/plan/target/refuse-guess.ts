@@ -1,4 +1,4 @@
-// Without `-n`, a command works in the default namespace. Its surroundings may point to another release.
+// Without `-n` or `--release`, a command takes the defaults. Its surroundings may point to another release.
 
 import { DeployError } from '../../base/errors.ts';
 import { exitCodes } from '../../base/exit-codes.ts';
@@ -12,7 +12,11 @@ import {
   reusableVolumes,
 } from '../../release/record/target-state.ts';
 import type { Session } from '../session.ts';
-import { findFolderReleases, locateFile } from '../values-file/folder-releases.ts';
+import {
+  type FolderRelease,
+  findFolderReleases,
+  locateFile,
+} from '../values-file/folder-releases.ts';
 import { isOwnOrInheritable } from '../values-file/ownership.ts';
 import { nameRelease, type Place } from '../values-file/values-owner.ts';
 import { defaultName, type FileWithHeader } from '../values-file/values-path.ts';
@@ -34,10 +38,14 @@ export async function refuseGuess(
   session: Session,
   files: readonly FileWithHeader[] = [],
 ): Promise<void> {
-  if (context.flags.text('namespace') !== undefined) return;
   const { target } = session;
   const given = files.findLast(({ header }) => header);
-  const candidates = await findRivals(context, session, given);
+  const hasNamespace = context.flags.text('namespace') !== undefined;
+  // Together with `-n`, a file with a header is the review's to judge.
+  if (hasNamespace && (given || context.flags.text('release') !== undefined)) return;
+  const candidates = hasNamespace
+    ? await findRivalNames(context, session)
+    : await findRivals(context, session, given);
   if (candidates.length === 0) return;
 
   const isInstalled = await isInstalledAt(context, session, target);
@@ -52,16 +60,32 @@ export async function refuseGuess(
   }
   if (rivals.length === 0) return;
 
+  // Among releases in one namespace, only the name tells which is meant, even the default name.
+  const isNeighbour = ({ place }: Rival) =>
+    place.context === target.context && place.namespace === target.namespace;
+  const naming = rivals.some(isNeighbour) ? { release: [target.release] } : {};
   const commands = [...rivals.map(({ place }) => ({ ...target, ...place })), target].map((one) => {
     const state = one === target && !isInstalled ? ' (not found)' : '';
-    return `For ${nameRelease(one)}${state}: ${suggestedCommand(one)}`;
+    return `For ${nameRelease(one)}${state}: ${suggestedCommand(one, one === target ? naming : {})}`;
   });
   throw new DeployError(exitCodes.usage, {
     message: 'Which release do you mean?',
     why: [`The default is ${nameRelease(target)}.`, ...rivals.map(({ sign }) => sign)].join(' '),
     next: [...new Set(commands)].join('\n'),
-    where: '--namespace',
+    where: hasNamespace ? '--release' : '--namespace',
   });
+}
+
+const ofFile = ({ place, file }: FolderRelease): Rival => ({
+  place,
+  sign: `${file === '-' ? 'Standard input' : file} belongs to ${nameRelease(place)}.`,
+});
+
+/** Finds the other releases in the typed namespace, unless the target has a file in the folder, too. */
+async function findRivalNames(context: CommandContext, { target }: Session): Promise<Rival[]> {
+  const inFolder = await findFolderReleases(context, target, isOwnOrInheritable);
+  if (inFolder.some(({ isTarget }) => isTarget)) return [];
+  return inFolder.filter(({ place }) => place.context === target.context).map(ofFile);
 }
 
 /** @param given a file with a header says which release the user means, so nothing else counts beside it */
@@ -70,10 +94,6 @@ async function findRivals(
   { target, otherNamespaces }: Session,
   given: FileWithHeader | undefined,
 ): Promise<Rival[]> {
-  const ofFile = ({ place, file }: { place: Place; file: string }): Rival => ({
-    place,
-    sign: `${file === '-' ? 'Standard input' : file} belongs to ${nameRelease(place)}.`,
-  });
   const owner = given && locateFile(context, given, target, isOwnOrInheritable);
   if (owner) return owner.isTarget ? [] : [ofFile(owner)];
 

@@ -182,6 +182,37 @@ describe('without -n, a change does not guess', () => {
   });
 });
 
+describe('with -n, a change does not guess the name', () => {
+  async function openShop(...history: readonly string[]): Promise<Lab> {
+    const lab = await openLab(...history);
+    await succeed(lab, 'install --release shop --yes');
+    return lab;
+  }
+
+  test('if the folder has only the file of another release in that namespace', async () => {
+    const lab = await openShop('install --persistence');
+
+    const text = await refuse(lab, 'uninstall -n xerv --delete-data --confirm=xerv');
+
+    expect(commandAfter('For shop', text)).toContain('--release shop');
+    // A correction must keep the name, or it would lead back to the question.
+    const misspelt = await refuse(lab, 'upgrade -n xerv --release xerv --set replicas=1');
+    expect(commandAfter('Run this instead', misspelt)).toContain('--release xerv');
+    await succeed(lab, `${commandAfter('For xerv', text)} --confirm=xerv`);
+    expect(lab.api.names('Deployment')).toEqual(['shop-xerv']);
+  });
+
+  test('but its own file there settles it, and so does a removed release', async () => {
+    const lab = await openShop();
+    await succeed(lab, 'install --release xerv --yes');
+    await succeed(lab, 'restart -n xerv --yes');
+
+    const other = await openShop('install');
+    await succeed(other, 'uninstall --release shop --yes');
+    await succeed(other, 'restart -n xerv --yes');
+  });
+});
+
 describe('another release’s file', () => {
   test('does not change a release, and the correction names its own file', async () => {
     const { production } = await openTwoClusters();
@@ -278,7 +309,7 @@ describe('one release has one file', () => {
   test('which the wizard’s list repeats', async () => {
     const lab = await openLab();
     await succeed(lab, 'install --release two --yes');
-    await succeed(lab, 'install -n xerv --context prod --yes');
+    await succeed(lab, 'install -n xerv --release xerv --context prod --yes');
 
     const { last } = await lab.wizard([]);
 

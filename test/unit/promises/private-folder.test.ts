@@ -127,3 +127,29 @@ test('an uninstall saves the values under the longest names, too', async () => {
   expect(adviceIn(text), text).toMatch(/-f \S*xerv-private/);
   expect(text).not.toContain('not saved');
 });
+
+describe('an uninstall that cannot save a password', () => {
+  const installed = cacheLab(() => install('DB_PASS'));
+  const block = ({ directory }: Lab) => writeFileSync(join(directory, 'xerv-private'), '');
+
+  test('advises helm’s `get values`, because ours masks it', async () => {
+    const lab = await installed();
+    block(lab);
+    const { text } = await lab.run('uninstall --dry-run');
+    expect(text).toMatch(/print them first: helm .*get values xerv -n xerv --revision 1 -o yaml/);
+  });
+
+  test('removes nothing if the review has promised the file', async () => {
+    const lab = await installed();
+    lab.onPrint((text) => text.includes('saved to') && block(lab));
+    const { code, text } = await lab.run('uninstall --yes');
+    expect(code, text).not.toBe(0);
+    expect(text).toContain('Nothing was removed.');
+    expect(lab.api.names('Deployment')).toEqual(['xerv']);
+
+    lab.onPrint(() => {});
+    rmSync(join(lab.directory, 'xerv-private'));
+    await lab.run('uninstall --yes');
+    expect(readFileSync(join(lab.directory, 'xerv-private', kept), 'utf8')).toContain(password);
+  });
+});

@@ -72,7 +72,9 @@ export function parseAssignments(
 
     const remaining = expression.slice(position.start);
     const taken =
-      kind === 'set-json' ? takeJson(position, remaining) : takeText(position, remaining, kind);
+      kind === 'set-json'
+        ? takeJson(position, remaining)
+        : takeText(position, remaining, kind, known);
     if (isText && Array.isArray(taken.value) && takesPassword(position.key, known))
       throw new SyntaxProblem(
         position,
@@ -107,7 +109,10 @@ function describeBadStart(expression: string): SyntaxProblem {
 
 export const isChartPath = ([key = '']: Path): boolean => Object.hasOwn(chartDefaults, key);
 
-export const mayBePassword = ({ key, text }: Assignment, known: Known): boolean =>
+export const mayBePassword = (
+  { key, text }: Pick<Assignment, 'key' | 'text'>,
+  known: Known,
+): boolean =>
   takesPassword(key, known) || maskExpression(`${key}=${text}`, known) !== `${key}=${text}`;
 
 /** The password `a,b=c` would also set a value `b`. A fork's own key counts as known if both paths begin with it. */
@@ -123,7 +128,7 @@ function isRestOfPassword(
   return isInUrl || mayBePassword(last, known);
 }
 
-function takeText(position: Position, remaining: string, kind: ParsedKind) {
+function takeText(position: Position, remaining: string, kind: ParsedKind, known: Known) {
   const orLiteral = kind === 'set-file' ? '' : ', or use --set-literal';
   const [list, items] = /^\{((?:\\[\s\S]|[^\\}])*)\}(?=,|$)/.exec(remaining) ?? [];
   if (list === undefined && remaining.startsWith('{'))
@@ -134,14 +139,17 @@ function takeText(position: Position, remaining: string, kind: ParsedKind) {
     );
 
   const text = list ?? /^(?:\\[\s\S]?|[^\\,])*/.exec(remaining)?.[0] ?? '';
-  if (text.replace(/\\[\\,.=[\]{}]/g, '').includes('\\'))
+  // Jobs often write `\/` or `\"` without need. In `C:\data` or a password, the backslash is meant to stay.
+  const needless = text.replace(/\\[\\,.=[\]{}]/g, '');
+  const isPassword = () => kind !== 'set-file' && mayBePassword({ key: position.key, text }, known);
+  if (/\\[\p{L}\d]/u.test(needless) || (needless.includes('\\') && isPassword()))
     throw new SyntaxProblem(
       position,
       `A backslash in the value of ${position.key} escapes nothing, and would be dropped.`,
       `To keep it, write it twice${orLiteral}. Otherwise remove it.`,
     );
 
-  const unescaped = (escaped: string) => escaped.replace(/\\([\s\S])/g, '$1');
+  const unescaped = (escaped: string) => escaped.replace(/\\([\s\S]?)/g, '$1');
   if (items === undefined) return { text, value: unescaped(text) };
   const texts = `${items},`.match(/(?:\\[\s\S]|[^\\,])*,/g) ?? [];
   return { text, value: texts.map((item) => unescaped(item.slice(0, -1))) };

@@ -40,6 +40,27 @@ describe('--set and its variants', () => {
     expect(apply('set', expression)).toMatchObject({ values, problems: [] });
   });
 
+  it.each(['set', 'set-string', 'set-file'] as const)(
+    '--%s drops a needless backslash, unless a letter or a digit follows it',
+    (kind) => {
+      const read = (expression: string) => applySets({}, [{ kind, expression }], String);
+      expect(read('a=https\\:\\/\\/host,b={\\"x\\",y\\ z},c=\\\\d\\')).toMatchObject({
+        values: { a: 'https://host', b: ['"x"', 'y z'], c: '\\d' },
+        problems: [],
+        warnings: [],
+      });
+      for (const text of ['C:\\data', '\\/(a)\\1', 'C:\\Übung', '{a,\\\\\\d}'])
+        expect(read(`a=${text}`).problems).toMatchObject([
+          { message: expect.stringContaining('escapes nothing') },
+        ]);
+    },
+  );
+
+  it('does not take the path of --set-file for a password', () => {
+    const sets: SetExpression[] = [{ kind: 'set-file', expression: 'password=my\\ file' }];
+    expect(applySets({}, sets, String).values).toEqual({ password: 'my file' });
+  });
+
   it('takes everything as text with --set-string and as JSON with --set-json', () => {
     expect(apply('set-string', 'a=1,b={true,null}').values).toEqual({
       a: '1',
@@ -155,6 +176,7 @@ describe('a password in --set', () => {
     ['set', 'dispatch.redis.url=redis://:Qx7v,k9mZ@cache'],
     ['set', 'dispatch.redis.url=redis://:Qx7v,k9mZ=r4Lw@cache'],
     ['set', 'global.dsn=Server=db;Password=Qx7v,k9mZ=r4Lw'],
+    ['set', 'global.dsn=Server=db;Password=Qx7v\\$k9mZ'],
     ['set', 'ingress.hosts=a,b,global.password=Qx7v,k9mZ'],
     ['set', 'oops,global.password=Qx7v,k9mZ'],
     ['set-json', 'extraEnv=[{"name":"DB_PASSWORD","value":"Qx7v"k9mZ"}]'],

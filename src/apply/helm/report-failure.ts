@@ -37,7 +37,9 @@ export async function* failInHelm(
     hooks: startedHooks(attempt, release),
     destination: change.action === 'rollback' ? change.revision : undefined,
   });
-  if (release.kind === 'untouched') progress.helmChangedNothing = true;
+  // After a lost race, the new revision is someone else's.
+  if (release.kind === 'untouched' || (isLostRace(helmFailure) && !progress.createdRevision))
+    progress.helmChangedNothing = true;
   // helm may have started pods from the reviewed revision, so that revision protects its Secrets, too.
   const undone = await undoSteps(attempt, change.live?.revision);
   const state = [

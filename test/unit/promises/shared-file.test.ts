@@ -38,7 +38,11 @@ describe('a command that loses a race', () => {
     const before = lab.read();
     loseTo(lab, { b: 'theirs' });
     const { code, text } = await lab.run(label('a=mine,c=mine'));
-    expect([code, lab.read()], text).toEqual([3, before]);
+    expect([code, lab.read()], text).toEqual([4, before]);
+
+    // Jobs roll back after this exit code, which must not undo the colleague's revision.
+    lab.api.onRequest = () => {};
+    expect(await lab.run('rollback --yes')).toMatchObject({ code: 0, writes: [] });
   });
 
   test('removes a file that it has created', async () => {

@@ -12,7 +12,6 @@ import type { ConnectedCluster, WizardState } from '../../src/wizard/state.ts';
 import type { Ui } from '../../src/wizard/ui.ts';
 import { contextOf, type richCluster } from './questions.ts';
 import { packageRoot } from './terminal.ts';
-import { withoutDefaultApiKey } from './without-api-key.ts';
 
 export const presets = await readPresets(packageRoot);
 
@@ -30,7 +29,6 @@ const api = createApi(
 
 /** @param facts of the cluster; without them, the user continues without one */
 export async function stateWith(ui: Ui, facts?: Partial<typeof richCluster>): Promise<WizardState> {
-  withoutDefaultApiKey();
   const home = await mkdtemp(join(tmpdir(), 'xerv-questions-'));
   onTestFinished(() => rm(home, { recursive: true, force: true }));
   const known = contextOf({}, facts).facts;

@@ -15,7 +15,7 @@ async function planUpgrade() {
 test('a plan applies its own values, and only once', async () => {
   const { run } = await planUpgrade();
   const { code, writes } = await run(`${install} XERV_DEPLOY_LOG_LEVEL=debug`);
-  expect([code, writes[0]]).toEqual([0, 'helm upgrade xerv']);
+  expect([code, writes]).toEqual([0, expect.arrayContaining(['helm upgrade xerv'])]);
   expect((await run('get values')).stdout).toContain('warn');
   expect(await run(install)).toMatchObject({ code: 0, writes: [] });
 });

@@ -19,7 +19,6 @@ const podOf = ({ api }: Lab): string =>
 
 const openInstalled = cacheLab(async (flags: string) => {
   const lab = await openLab();
-  lab.useDefaultApiKey();
   await writeFile(join(lab.directory, 'orders.yaml'), pipeline);
   expect(await lab.run(`install --memory 2Gi ${flags} --yes`)).toMatchObject({ code: 0 });
   return lab;
@@ -27,7 +26,6 @@ const openInstalled = cacheLab(async (flags: string) => {
 
 async function uninstalled(flags: string, prepare?: (lab: Lab) => Promise<unknown>) {
   const lab = await openInstalled(flags);
-  lab.useDefaultApiKey();
   const before = podOf(lab);
   await prepare?.(lab);
   const { text } = await lab.run('uninstall --yes');

@@ -110,7 +110,8 @@ describe('an uninstall', () => {
     );
     for (const line of ['install --backend redis --redis-secret mine/url', 'uninstall']) {
       expectNoSecret(await outputOf(lab, `${line} --yes`), 'canary');
-      expect(lab.api.all('Secret').filter(({ data }) => !data.release)).toEqual([mine]);
+      const others = lab.api.all('Secret').filter(({ data }) => !data.release && !data['api-key']);
+      expect(others).toEqual([mine]);
     }
   });
 });

@@ -41,7 +41,7 @@ test('the user’s own files list the hotfix that they take back after a saved p
 });
 
 test('a failure after a repair does not claim that nothing was changed', async () => {
-  const { api, run } = await open('install', 'upgrade --log-level warn');
+  const { api, run } = await open('install --no-require-api-key', 'upgrade --log-level warn');
   lockRecord(api);
   api.refuse(/^POST secrets\/xerv-api-key/);
   expect(await run('upgrade --require-api-key --confirm=xerv:repair', 4)).toMatch(

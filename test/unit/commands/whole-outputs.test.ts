@@ -40,7 +40,6 @@ test.each([
   { name: 'history', before: [raft, upgrade], line: 'history' },
 ])('the output of $name', async ({ name, before, line }) => {
   const lab = await openLab(...before);
-  if (before.length === 0) lab.useDefaultApiKey();
   lab.streams.sharesStderr = true;
   const { text, code } = await lab.run(line);
   await expectOutput(name, `$ create-xerv-deploy ${line}\n${text}[exit code ${code}]\n`);
@@ -66,8 +65,7 @@ test("the wizard's review of turning metrics off", async () => {
 });
 
 test("the wizard's review of an install on kept volumes", async () => {
-  const { wizard, useDefaultApiKey } = await openLab(raft, 'uninstall --keep-data');
-  useDefaultApiKey();
+  const { wizard } = await openLab(raft, 'uninstall --keep-data');
   const { last } = await wizard(
     ({ verb }) => (verb ? undefined : 'tab'),
     '--context lab --backend raft --replicas 3',

@@ -98,7 +98,7 @@ test('a manual change shows only the items that differ', async () => {
 test('no output of a command or of the wizard shows an item that stays', async () => {
   const { run, wizard, directory } = await openLab();
   await writeFile(join(directory, 'team.yaml'), `args: [--auth, ${password}, --log=info]`);
-  await run('install -f team.yaml --yes');
+  await run('install -f team.yaml --no-require-api-key --yes');
   const flag = '--set args[2]=--log=debug';
 
   const { screens, pages } = await wizard(['Review my changes', 'd'], `--context lab ${flag}`);

@@ -122,7 +122,7 @@ test('--set changes one field in a list of the running release', async () => {
     });
 
   expect(await run(`upgrade ${change}`)).toMatchObject({ code: 0 });
-  expect(api.all('Pod')[0]?.spec.containers.slice(1)).toMatchObject([
+  expect(api.all('Pod')[0]?.spec.containers.slice(2)).toMatchObject([
     { name: 'side-0', image: 'side:1' },
     { name: 'side-1', image: 'side:2' },
   ]);

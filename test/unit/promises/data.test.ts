@@ -248,8 +248,9 @@ describe('a PVC that the chart does not protect', () => {
     const { writes } = await (await openOldRelease()).run(
       'upgrade --no-persistence --confirm=xerv:data',
     );
-    expect(writes.slice(0, 2)).toEqual([
+    expect(writes.slice(0, 3)).toEqual([
       'PATCH persistentvolumeclaims/xerv-data',
+      'PATCH secrets/xerv-api-key',
       'helm upgrade xerv',
     ]);
   });
@@ -290,7 +291,7 @@ test.each([
 
 test('an uninstall patches no StatefulSet that keeps its PVCs anyway', async () => {
   const { writes } = await (await openLab(raft)).run('uninstall --yes');
-  expect(withoutClaims(writes)).toEqual(['helm uninstall xerv']);
+  expect(withoutClaims(writes)).toEqual(['helm uninstall xerv', 'DELETE secrets/xerv-api-key']);
 });
 
 describe('a posted pipeline', () => {

@@ -25,8 +25,8 @@ const wayOut =
   /delete Node node-0, .*out-of-service=nodeshutdown:NoExecute\. It must really be off/;
 
 /** Two revisions have run. Then the node of the first pod dies. */
-async function openOutage(kind: Kind, moment: Moment, ...history: string[]) {
-  const lab = await openLab(installs[kind], 'upgrade --log-level debug', ...history);
+async function openOutage(kind: Kind, moment: Moment) {
+  const lab = await openLab(installs[kind], 'upgrade --log-level debug');
   const dead = killNode(lab.api, 'node-0');
   const successor = moment === 'after' ? evict(lab.api, dead) : {};
   keepListed(lab.api, dead);
@@ -297,12 +297,7 @@ describe('a change', () => {
   test.each([...commands, 'upgrade --new-api-key'])(
     'is refused if Recreate would stop the successor for nothing: %s',
     async (line) => {
-      const history = line.includes('key') ? ['upgrade --require-api-key'] : [];
-      const { lab, successor } = await openOutage(
-        'a Deployment with a volume',
-        'after',
-        ...history,
-      );
+      const { lab, successor } = await openOutage('a Deployment with a volume', 'after');
       for (const { state } of successor.status.containerStatuses)
         state.running.startedAt = new Date().toISOString();
       const { code, text, writes } = await lab.run(`${line} --confirm=xerv`);

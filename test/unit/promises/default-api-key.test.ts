@@ -2,15 +2,9 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
+import { checksumsOf } from '../../../src/values/file/drift.ts';
 import { addRevision, editRecord, loseRecord, recordsOf } from '../../support/memory/helm.ts';
 import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
-
-/** The history installs as 0.24.0 did: without a key, and with silent values. */
-async function openWithDefault(...history: readonly string[]): Promise<Lab> {
-  const lab = await openLab(...history);
-  lab.useDefaultApiKey();
-  return lab;
-}
 
 async function succeed(lab: Lab, line: string): Promise<string> {
   const { code, text } = await lab.run(line);
@@ -25,6 +19,8 @@ const liveAuth = async (lab: Lab) => JSON.parse((await lab.run('get values -o js
 const on = { enabled: true };
 const off = { enabled: false };
 const exposed = 'service: {type: LoadBalancer}\n';
+const authLines = /^auth:\n(?: .*\n)+/m;
+const keyless = 'install --no-require-api-key';
 
 describe('a new release', () => {
   test.each([
@@ -33,7 +29,7 @@ describe('a new release', () => {
     ['upgrade --install xerv xerv', on],
     ['install --no-require-api-key', off],
   ])('%s says whether it requires the key', async (line, auth) => {
-    const lab = await openWithDefault();
+    const lab = await openLab();
     const text = await succeed(lab, `${line} --yes`);
     expect(await liveAuth(lab)).toEqual(auth);
     expect(lab.api.names('Secret').includes('xerv-api-key')).toBe(auth.enabled);
@@ -42,7 +38,7 @@ describe('a new release', () => {
   });
 
   test('prints the line for the user’s file, until the file has it', async () => {
-    const lab = await openWithDefault();
+    const lab = await openLab();
     await write(lab, 'my.yaml', 'podLabels: {team: a}\n');
     const line = 'auth: { enabled: true }';
     expect(await succeed(lab, 'install -f my.yaml --yes')).toContain(`Add “${line}” to my.yaml`);
@@ -57,7 +53,7 @@ describe('a new release', () => {
   });
 
   test('never advises a line that would turn another release’s key off', async () => {
-    const lab = await openWithDefault();
+    const lab = await openLab();
     await write(lab, 'my.yaml', 'podLabels: {team: a}\n');
     await succeed(lab, 'install -f my.yaml --no-require-api-key --yes');
     await write(lab, 'my.yaml', 'podLabels: {team: b}\n');
@@ -67,14 +63,14 @@ describe('a new release', () => {
   });
 
   test('is refused with its own args, and learns the way out', async () => {
-    const lab = await openWithDefault();
+    const lab = await openLab();
     const { code, text } = await lab.run('install --set args={serve} --yes');
     expect(code, text).toBe(2);
     expect(text).toContain('--no-require-api-key');
   });
 
   test('learns of the key if its container or its Secret is in the way', async () => {
-    const lab = await openWithDefault();
+    const lab = await openLab();
     const sidecar = '--set extraContainers[0].name=auth,extraContainers[0].image=login:1';
     expect((await lab.run(`install ${sidecar} --yes`)).text).toContain('--no-require-api-key');
 
@@ -85,7 +81,7 @@ describe('a new release', () => {
   });
 
   test('names both ways out if HAProxy cannot be pulled', async () => {
-    const lab = await openWithDefault();
+    const lab = await openLab();
     const { code, text } = await lab.run(
       'install --set auth.image=registry.example/unpullable:1 --yes',
     );
@@ -97,14 +93,14 @@ describe('a new release', () => {
     ['', on],
     ['--no-require-api-key', off],
   ])('keeps its decision after “install %s” has failed', async (flag, auth) => {
-    const lab = await openWithDefault();
+    const lab = await openLab();
     expect((await lab.run(`install ${flag} ${unpullable} --yes`)).code).toBe(4);
     await succeed(lab, 'install --image registry.example/xerv:0.1.0 --yes');
     expect(await liveAuth(lab)).toEqual(auth);
   });
 
   test('gets the key in the wizard, with no flag in the equivalent command', async () => {
-    const lab = await openWithDefault();
+    const lab = await openLab();
     const { code, text, screens } = await lab.wizard(['Evaluation', 'y']);
     expect(code, text).toBe(0);
     expect(screens[1]?.text).toContain('API key required');
@@ -124,7 +120,7 @@ describe('a running key', () => {
     'upgrade --set auth=null',
     'upgrade --set auth.enabled=null',
   ])('stays, in its own Secret, after %s', async (line) => {
-    const lab = await openWithDefault();
+    const lab = await openLab();
     const data = { 'api-key': btoa('a-key-that-is-long-enough') };
     lab.api.put({ kind: 'Secret', metadata: { name: 'mine' }, data });
     await succeed(lab, 'install --api-key-secret mine --yes');
@@ -134,27 +130,27 @@ describe('a running key', () => {
   });
 
   test('goes if the user types that', async () => {
-    const lab = await openWithDefault('install --require-api-key');
+    const lab = await openLab('install --require-api-key');
     await succeed(lab, 'upgrade --no-require-api-key --yes');
     expect(await liveAuth(lab)).toEqual(off);
   });
 
   test('goes in a rollback only with the release’s name', async () => {
-    const lab = await openWithDefault('install', 'upgrade --require-api-key');
+    const lab = await openLab(keyless, 'upgrade --require-api-key');
     const refused = await lab.run('rollback --yes');
     expect(refused.text).toContain('needs --confirm=xerv');
     expect(refused.writes).toEqual([]);
     await succeed(lab, 'rollback --confirm=xerv');
-    expect(await liveAuth(lab)).toBeUndefined();
+    expect(await liveAuth(lab)).toEqual(off);
   });
 
   test('that has failed goes in the automatic rollback', async () => {
-    const lab = await openWithDefault('install');
+    const lab = await openLab(keyless);
     const failing = '--require-api-key --set auth.image=registry.example/unpullable:1';
     const { code, text } = await lab.run(`upgrade ${failing} --rollback-on-failure --yes`);
     expect(code, text).toBe(4);
     expect(recordsOf(lab.api)).toHaveLength(3);
-    expect(await liveAuth(lab)).toBeUndefined();
+    expect(await liveAuth(lab)).toEqual(off);
   });
 });
 
@@ -178,17 +174,17 @@ describe('a revert to silent values', () => {
     ['no pod is left', failAndLosePods],
   ])('while %s', (_, failChange) => {
     test.each([
-      { ran: 'install', failed: '--require-api-key', auth: off },
+      { ran: keyless, failed: '--require-api-key', auth: off },
       { ran: 'install --require-api-key', failed: '--no-require-api-key', auth: on },
     ])('restores what ran before $failed has failed', async ({ ran, failed, auth }) => {
-      const lab = await openWithDefault(ran);
+      const lab = await openLab(ran);
       await failChange(lab, failed);
       expect(await authAfterRevert(lab)).toEqual(auth);
     });
   });
 
   test('is the same in the wizard and in saved facts', async () => {
-    const lab = await openWithDefault('install --no-require-api-key');
+    const lab = await openLab(keyless);
     await fail(lab, '--require-api-key');
 
     await succeed(lab, 'check --facts-out facts.json');
@@ -205,7 +201,7 @@ describe('a revert to silent values', () => {
     { ran: '--require-api-key', failed: '--no-require-api-key', code: 3 },
     { ran: '--require-api-key', failed: '--log-level warn', code: 0 },
   ])('exits with $code if the pods are unreadable after $failed', async ({ ran, failed, code }) => {
-    const lab = await openWithDefault(`install ${ran}`);
+    const lab = await openLab(`install ${ran}`);
     await fail(lab, failed);
     lab.api.refuse(/^GET (?:pods|replicasets)/);
 
@@ -216,7 +212,7 @@ describe('a revert to silent values', () => {
   });
 
   test('reads the rollout once for the key and the plan', async () => {
-    const lab = await openWithDefault('install --no-require-api-key');
+    const lab = await openLab(keyless);
     await fail(lab, '--require-api-key');
     const send = vi.spyOn(lab.api, 'send');
 
@@ -226,7 +222,7 @@ describe('a revert to silent values', () => {
 
   test('keeps the key while an old member asks for it', async () => {
     const held = `${raft} --set updateStrategy.rollingUpdate.partition=2`;
-    const lab = await openWithDefault(`${held} --require-api-key`);
+    const lab = await openLab(`${held} --require-api-key`);
     await succeed(lab, 'upgrade --no-require-api-key --yes');
     const { metadata } = lab.api.find('Secret', 'sh.helm.release.v1.xerv.v2') ?? {};
     delete metadata.labels['create-xerv-deploy/ran-revision'];
@@ -236,12 +232,12 @@ describe('a revert to silent values', () => {
   });
 
   test.each([
-    ['still serve', 'install', async () => {}],
-    ['are scaled to zero', 'install --replicas 0', async () => {}],
-    ['outlast a failed change', 'install', fail],
-    ['went in a failed change', 'install', failAndLosePods],
+    ['still serve', keyless, async () => {}],
+    ['are scaled to zero', `${keyless} --replicas 0`, async () => {}],
+    ['outlast a failed change', keyless, fail],
+    ['went in a failed change', keyless, failAndLosePods],
   ])('keeps the key of a revision with a failed hook, whose pods %s', async (_, first, next) => {
-    const lab = await openWithDefault(first, 'upgrade --require-api-key');
+    const lab = await openLab(first, 'upgrade --require-api-key');
     await next(lab);
     editRecord(lab.api, 2, ({ info }) => Object.assign(info, { status: 'failed' }));
     const { metadata } = lab.api.find('Secret', 'sh.helm.release.v1.xerv.v2') ?? {};
@@ -262,7 +258,7 @@ describe('after plain helm has dropped the key', () => {
   }
 
   async function dropKey(values = exposed): Promise<Lab> {
-    const lab = await openWithDefault();
+    const lab = await openLab();
     await write(lab, 'my.yaml', values);
     await succeed(lab, deploy);
     await upgradeWithHelm(lab, values);
@@ -306,14 +302,14 @@ describe('after plain helm has dropped the key', () => {
   });
 
   test('helm’s own rollback to a revision without the key wins', async () => {
-    const lab = await openWithDefault('install --no-require-api-key', 'upgrade --require-api-key');
+    const lab = await openLab(keyless, 'upgrade --require-api-key');
     editRecord(lab.api, 1, (record) => Object.assign(record, { config: {} }));
     await upgradeWithHelm(lab, '{}', 'Rollback to 1');
     expect(await succeed(lab, 'upgrade --yes')).toContain('Already up to date');
   });
 
   test('a release that only helm has deployed stays as it is', async () => {
-    const lab = await openWithDefault();
+    const lab = await openLab();
     await write(lab, 'my.yaml', exposed);
     await upgradeWithHelm(lab, `${exposed}auth: {enabled: true}\n`);
     await upgradeWithHelm(lab);
@@ -333,7 +329,7 @@ describe('check, with a file that publishes the API and is silent on the key', (
   const warning = 'helm or a GitOps tool would publish the API without a key';
 
   test('warns in each format, until the file has the line', async () => {
-    const lab = await openWithDefault();
+    const lab = await openLab();
     await write(lab, 'my.yaml', exposed);
     const line = 'auth: { enabled: true }';
     const text = await succeed(lab, 'check -f my.yaml --facts-out facts.json');
@@ -357,7 +353,7 @@ describe('check, with a file that publishes the API and is silent on the key', (
     { history: [], line: 'check -f my.yaml --expose none', warns: false },
     { history: [], line: 'check --expose load-balancer', warns: false },
   ])('$line after $history warns: $warns', async ({ history, line, warns }) => {
-    const lab = await openWithDefault(...history);
+    const lab = await openLab(...history);
     await write(lab, 'my.yaml', exposed);
     const { text } = await lab.run(line);
     expect(text).toMatch(/\d+ passed/);
@@ -366,7 +362,7 @@ describe('check, with a file that publishes the API and is silent on the key', (
 });
 
 test('a reinstall on kept volumes warns if it adds the key unasked', async () => {
-  const lab = await openWithDefault('install --persistence --no-require-api-key');
+  const lab = await openLab('install --persistence --no-require-api-key');
   await succeed(lab, 'uninstall --yes');
   await write(lab, 'my.yaml', 'persistence: {enabled: true}\n');
   const warning = 'callers without it are refused';
@@ -377,12 +373,12 @@ test('a reinstall on kept volumes warns if it adds the key unasked', async () =>
 });
 
 test('a restore on a new cluster gets no key, so its address needs the typed name', async () => {
-  const lab = await openWithDefault();
+  const lab = await openLab();
   const consent = '--confirm=xerv:access';
   await succeed(lab, `install --expose load-balancer --no-require-api-key ${consent}`);
-  const silent = (await readSaved(lab)).replace(/^auth:\n(?: .*\n)+/m, '');
+  const silent = (await readSaved(lab)).replace(authLines, '');
 
-  const rebuilt = await openWithDefault();
+  const rebuilt = await openLab();
   await write(rebuilt, 'old.yaml', silent);
   const refused = await rebuilt.run('install -f old.yaml --yes');
   expect(refused.text).toContain(consent);
@@ -392,7 +388,7 @@ test('a restore on a new cluster gets no key, so its address needs the typed nam
 });
 
 test('history names the key only where it changes, and marks what a revision removes', async () => {
-  const lab = await openWithDefault(
+  const lab = await openLab(
     'install --no-require-api-key',
     'upgrade --require-api-key',
     'upgrade --expose load-balancer --known-addresses 203.0.113.0/24',
@@ -409,10 +405,15 @@ test('history names the key only where it changes, and marks what a revision rem
 });
 
 describe('a release without a key, whose values are silent', () => {
+  /** Leaves the record and the saved file as 0.24.0 did. */
   async function installSilently(): Promise<Lab> {
     const lab = await openLab();
-    await succeed(lab, 'install --set podLabels.team=a --yes');
-    lab.useDefaultApiKey();
+    await succeed(lab, `${keyless} --set podLabels.team=a --yes`);
+    editRecord(lab.api, 1, ({ config }) => delete config.auth);
+    const [checksum = ''] = checksumsOf({ auth: off }).entries;
+    const saved = await readSaved(lab);
+    await write(lab, 'xerv-values.yaml', saved.replace(authLines, '').replace(checksum, ''));
+    expect([await liveAuth(lab), await savedAuth(lab)]).toEqual([undefined, undefined]);
     return lab;
   }
 
@@ -438,7 +439,7 @@ describe('a release without a key, whose values are silent', () => {
   });
 
   test('stays so in a take-over', async () => {
-    const lab = await openWithDefault('install');
+    const lab = await installSilently();
     loseRecord(lab.api);
     await succeed(lab, 'install --confirm=xerv:take-over');
     expect(await liveAuth(lab)).toEqual(off);
@@ -456,11 +457,11 @@ describe('a release without a key, whose values are silent', () => {
 });
 
 test('a release returns with its key, although the user has deleted the line', async () => {
-  const lab = await openWithDefault();
+  const lab = await openLab();
   await succeed(lab, 'install --set podLabels.team=a --yes');
   await succeed(lab, 'uninstall --yes');
   const text = await readSaved(lab);
-  await write(lab, 'xerv-values.yaml', text.replace(/^auth:\n(?: .*\n)+/m, ''));
+  await write(lab, 'xerv-values.yaml', text.replace(authLines, ''));
   expect(await savedAuth(lab)).toBeUndefined();
   await succeed(lab, 'install -f xerv-values.yaml --yes');
   expect(await liveAuth(lab)).toEqual(on);
@@ -468,9 +469,9 @@ test('a release returns with its key, although the user has deleted the line', a
 
 test.each([
   { history: [], code: 2 },
-  { history: ['install'], code: 0 },
+  { history: [keyless], code: 0 },
 ])('check, its saved facts and plan agree after $history', async ({ history, code }) => {
-  const lab = await openWithDefault(...history);
+  const lab = await openLab(...history);
   await succeed(lab, 'check --facts-out facts.json');
   // The chart refuses args exactly if the key is on.
   for (const command of ['check', 'check --facts facts.json', 'plan']) {

@@ -54,9 +54,10 @@ describe('an image that the nodes lack, with the pull policy Never', () => {
   ])('"$row" lets the nodes pull', async ({ row, keys }) => {
     const { wizard, podSpec } = await withFile(local('0.1.0'));
     await wizard(['y', row, ...keys, 'y'], '--context lab -f values.yaml');
-    expect(podSpec().containers).toMatchObject([
-      { image: pushed, imagePullPolicy: 'IfNotPresent' },
-    ]);
+    expect(podSpec().containers[0]).toMatchObject({
+      image: pushed,
+      imagePullPolicy: 'IfNotPresent',
+    });
   });
 });
 

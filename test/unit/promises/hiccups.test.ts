@@ -222,7 +222,7 @@ describe('behind a gateway that answers in its own words', { tags: 'slow' }, () 
 
 describe('if the server answers after helm has failed in unknown words', () => {
   test.each([
-    { mishap: 'unclear', code: 3, runs: 1 },
+    { mishap: 'unclear', code: 4, runs: 1 },
     { mishap: 'unclear with lock', code: 0, runs: 2 },
   ])('only a pending record shows a hiccup: $mishap', async ({ mishap, code, runs }) => {
     const { api, run } = await openLab(raft);

@@ -1,13 +1,12 @@
 // @module-tag slow
 // A PVC cannot shrink, but there is still a way back to a revision in which it was smaller.
 
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
-import { root } from '../../../scripts/setup.mjs';
 import * as storage from '../../../src/cluster/helm/storage/releases.ts';
 import type { Stored } from '../../support/memory/api.ts';
-import { deployedValues, editRecord } from '../../support/memory/helm.ts';
+import { deployedValues, editRecord, storeTemplates } from '../../support/memory/helm.ts';
 import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
 import { statusOfPod } from '../../support/memory/workloads.ts';
 
@@ -24,13 +23,7 @@ async function open(...history: readonly string[]): Promise<Lab> {
     const containers = pod.spec.containers.map(({ name, image }: Stored) => ({ name, image }));
     pod.status = statusOfPod({ ...pod.spec, containers });
   };
-
-  // A rollback with another size renders the chart in helm's record, which has no templates in memory.
-  const chart = join(root, 'charts/xerv');
-  const files = readdirSync(chart, { recursive: true, encoding: 'utf8' })
-    .filter((name) => /[/\\].*\.\w+$/.test(name))
-    .map((name) => ({ name, data: readFileSync(join(chart, name), 'base64') }));
-  editRecord(lab.api, 1, (record) => Object.assign(record.chart, { files }));
+  storeTemplates(lab.api, 1);
   return lab;
 }
 

@@ -60,7 +60,7 @@ test('a rollback shows the earlier limit, without a warning', async () => {
 });
 
 test('the result and the history name each new limit, also beside other changes', async () => {
-  const { run } = await openLab(install);
+  const { run } = await openLab(`${install} --no-require-api-key`);
 
   const { stdout } = await run('upgrade --cpu 2 --memory 2Gi:2Gi --require-api-key --yes');
 

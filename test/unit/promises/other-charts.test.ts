@@ -32,7 +32,12 @@ const withLoadBalancer = (template: string) =>
 
 describe('a copy of the chart', () => {
   test.each([
-    { harm: 'an open API', flags: '--set service.type=LoadBalancer', code: 2, says: 'XV-701' },
+    {
+      harm: 'an open API',
+      flags: '--set service.type=LoadBalancer,auth.enabled=false',
+      code: 2,
+      says: 'XV-701',
+    },
     { harm: 'a new backend', flags: '--backend redis --redis-bundled', code: 2, says: 'XV-206' },
     { harm: 'a doomed pod', flags: '--set nodeSelector.pool=none', code: 3, says: 'XV-801' },
   ])('stops $harm, as the bundled chart does', async ({ flags, code, says }) => {

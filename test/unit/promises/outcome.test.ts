@@ -62,8 +62,8 @@ test.each([
 });
 
 test.each([
-  { flags: '', code: 3 },
-  { flags: '--require-api-key', code: 4 },
+  { flags: '--no-require-api-key', code: 3 },
+  { flags: '', code: 4 },
 ])('if helm refuses an install with $flags, the exit code is $code', async ({ flags, code }) => {
   const { api, run } = await openLab();
   api.refuse(/^helm/);

@@ -171,20 +171,24 @@ describe('the example that drops a value', () => {
 
 test.each([
   { line: 'upgrade --replicas 3 --confirm=xerv', label: 'such as Redis' },
-  { line: 'upgrade --new-api-key --yes', label: 'To require one' },
+  { flags: '--no-require-api-key', line: 'upgrade --new-api-key --yes', label: 'To require one' },
   { line: 'install xerv xerv/xerv --log-level debug --yes', label: 'To change it' },
   { line: 'upgrade xerv xerv/xerv --version 0.1.1 --yes', label: 'For XERV 0.1.1' },
   { line: 'uninstall -n XERV --yes', label: 'With a valid name' },
   { line: 'uninstall -n default --yes', label: 'Release xerv in namespace xerv' },
-])('what $line suggests needs consent of its own', { tags: 'slow' }, async ({ line, label }) => {
-  const lab = await openLab();
-  await outputOf(lab, 'install --log-level warn --yes');
-  const suggestion = commandAfter(label, (await lab.run(line)).text);
+])(
+  'what $line suggests needs consent of its own',
+  { tags: 'slow' },
+  async ({ flags = '', line, label }) => {
+    const lab = await openLab();
+    await outputOf(lab, `install --log-level warn ${flags} --yes`);
+    const suggestion = commandAfter(label, (await lab.run(line)).text);
 
-  const pasted = await lab.run(suggestion);
-  expect(pasted, suggestion).toMatchObject({ code: 2, writes: [] });
-  expect(pasted.text).toContain('Preview it with --dry-run');
-});
+    const pasted = await lab.run(suggestion);
+    expect(pasted, suggestion).toMatchObject({ code: 2, writes: [] });
+    expect(pasted.text).toContain('Preview it with --dry-run');
+  },
+);
 
 test('a file of another release leads to neither release without consent', async () => {
   const lab = await openLab('install');

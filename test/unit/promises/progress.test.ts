@@ -114,9 +114,8 @@ test.each([
   expect(last?.text).toContain(row.says);
   expect(lab.waited()).toBeLessThan(row.within);
   const later = writes.slice(writesAtEsc?.length);
-  expect(later.filter((write) => !/secrets\/sh\.helm|^DELETE pods\/.*trial/.test(write))).toEqual(
-    [],
-  );
+  const cleanUp = /secrets\/sh\.helm|^PATCH secrets\/xerv-api-key|^DELETE pods\/.*trial/;
+  expect(later.filter((write) => !cleanUp.test(write))).toEqual([]);
   expect(writes.includes('helm upgrade xerv')).toBe(row.helm ?? false);
 });
 

@@ -23,8 +23,8 @@ interface Job {
 }
 
 const debug = 'upgrade --log-level debug';
-/** With a command of its own, the image gets no trial, so the rollout itself fails. */
-const broken = `${unpullable} --set command[0]=xerv`;
+/** The pull may need the changed ServiceAccount, so the image gets no trial, and the rollout itself fails. */
+const broken = `${unpullable} --set serviceAccount.annotations.team=a`;
 const undone = `upgrade ${broken} --rollback-on-failure`;
 const finishRollback = /[Ff]inish the rollback.*: create-xerv-deploy (.*)/;
 const finishUndo = /(?:Roll back to revision \d|[Ff]inish the rollback).*: create-xerv-deploy (.*)/;

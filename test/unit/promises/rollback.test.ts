@@ -225,7 +225,6 @@ describe('--rollback-on-failure', () => {
     {
       when: 'helm changes nothing',
       after: ['install', `${bad}.1`],
-      line: `${bad} --require-api-key`,
       arrange: ({ api }) => api.refuse(/^helm upgrade/),
       result: 'skipped',
     },
@@ -260,7 +259,7 @@ describe('--rollback-on-failure', () => {
     },
     {
       when: 'the rollback would open the API',
-      after: ['install --ingress-host xerv.example.com'],
+      after: ['install --ingress-host xerv.example.com --no-require-api-key'],
       line: `${bad} --require-api-key`,
       result: 'skipped',
     },

@@ -56,7 +56,7 @@ describe.each([upgrade, 'uninstall --yes'])('%s', (line) => {
       const { api, run } = await openLab('install');
       addSecret(api);
       api.before(/^helm/, () => api.refuse(refused));
-      expect((await run(line)).text).toMatch(/could not be removed: spare/);
+      expect((await run(line)).text).toMatch(/could not be removed: .*spare/);
       expect(api.names('Secret')).toContain('spare');
     },
   );

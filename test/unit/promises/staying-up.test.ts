@@ -126,8 +126,8 @@ test.each([
 });
 
 test.each([
-  ['{name: shipper, image: own/shipper:2}', ['xerv', 'own/shipper:2']],
-  ['', ['xerv']],
+  ['{name: shipper, image: own/shipper:2}', ['xerv', 'auth', 'own/shipper:2']],
+  ['', ['xerv', 'auth']],
 ])(
   'the wizard edits the value that has failed: "%s"',
   { tags: 'slow' },
@@ -145,9 +145,9 @@ test.each([
       value: expect.stringContaining('shipper:1'),
     });
     const { containers } = lab.api.find('Deployment', 'xerv')?.spec.template.spec ?? {};
-    expect(containers.map(({ name, image }: Stored) => (name === 'xerv' ? name : image))).toEqual(
-      expected,
-    );
+    expect(
+      containers.map(({ name, image }: Stored) => (name === 'shipper' ? image : name)),
+    ).toEqual(expected);
   },
 );
 

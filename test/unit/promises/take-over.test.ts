@@ -89,7 +89,7 @@ describe('an Ingress that a take-over leaves behind', { tags: 'slow' }, () => {
     });
     expect(await run('upgrade --log-level warn --yes')).toMatchObject({ code: 0 });
     expect((await run('uninstall --yes')).text).toContain('Ingress/xerv');
-    expect(await run('install --yes')).toMatchObject({ code: 2 });
+    expect(await run('install --no-require-api-key --yes')).toMatchObject({ code: 2 });
   });
 
   test.each<{ when: string; arrange: (api: MemoryApi) => unknown; says?: string }>([
@@ -162,8 +162,8 @@ describe('after a change of the backend', { tags: 'slow' }, () => {
 
 describe('under a tool', () => {
   test.each([
-    { flags: '--require-api-key', warns: true },
-    { flags: '', warns: false },
+    { flags: '', warns: true },
+    { flags: '--no-require-api-key', warns: false },
   ])(
     'an uninstall warns of lost Secrets only if it deletes some: $warns',
     async ({ flags, warns }) => {

@@ -17,7 +17,11 @@ test.each([
   { release: `${bundled} --replicas 3`, line: `${newImage} --replicas 1`, isTried: true },
   { release: bundled, line: `upgrade ${ownRedis}` },
   { release: bundled, line: newImage },
-  { release: raft, line: `${newImage} --set command[0]=serve`, warns: true },
+  {
+    release: `${raft} --no-require-api-key`,
+    line: `${newImage} --set command[0]=serve`,
+    warns: true,
+  },
   { release: raft, line: newImage, podsAnswer: 422, warns: true },
 ])(
   'after $release, $line is tried: $isTried',

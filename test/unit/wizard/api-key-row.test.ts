@@ -6,8 +6,8 @@ const keyed = '--require-api-key --ingress-host xerv.example.com';
 
 test.each([
   [1, [], `install ${keyed}`],
-  [0, [], 'install'],
-  [1, ['install'], 'upgrade --require-api-key'],
+  [0, [], 'install --no-require-api-key'],
+  [1, ['install --no-require-api-key'], 'upgrade --require-api-key'],
   [0, [`install ${keyed}`], 'upgrade --log-level debug'],
 ])('the row appears %i times after %j and %s', async (count, history, line) => {
   const { run } = await openLab(...history);

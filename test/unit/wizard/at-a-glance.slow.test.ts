@@ -13,7 +13,7 @@ const signed = (screen: Seen | undefined, wanted: string) =>
 
 describe('a tick', () => {
   test('does not stand before a warning that still applies', async () => {
-    const { wizard } = await openLab(`${evaluation} ${open}`);
+    const { wizard } = await openLab(`${evaluation} ${open} --no-require-api-key`);
     const { last } = await wizard(['enter'], `${here} --log-level error`);
     expect(signed(last, 'done')?.join()).toMatch(/^\d+ checks passed\. Nothing else changes\.$/);
     expect(signed(last, 'warning')).toContain(
@@ -97,7 +97,7 @@ test('settings that only lose their effect do not change into themselves', async
 });
 
 test('the reason for a typed name stands once', async () => {
-  const { wizard } = await openLab(evaluation);
+  const { wizard } = await openLab(`${evaluation} --no-require-api-key`);
   const user = ({ verb, options = [] }: Seen) =>
     verb ? undefined : (options.find(({ label }) => label === 'Anyone')?.label ?? 'enter');
   const { last } = await wizard(user, `${here} ${open}`);

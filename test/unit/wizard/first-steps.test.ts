@@ -59,7 +59,7 @@ describe.each([
       expect(code, stdout).toBe(0);
       expect(labelsOfCommands(stdout)).toEqual([reach, lookAgain, 'After an edit']);
       expect(fromVerdict(stdout)).toContain(hint);
-      expect(screen.includes('API key')).toBe(flags === keyed);
+      expect(screen.includes('API key')).toBe(flags !== open);
       expect(screen.includes('From outside')).toBe(flags !== '');
       expect(screen.split(`--context ${context} `), screen).toHaveLength(4);
 

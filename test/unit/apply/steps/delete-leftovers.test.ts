@@ -21,5 +21,7 @@ test.each([
   const [running = {}] = api.all('Pod');
   const metadata = { ...running.metadata, name: 'ended', uid: 'ended' };
   api.put({ ...running, metadata, status: { phase: 'Failed', reason: 'Evicted' } });
-  expect((await run(`${line} --yes`)).writes.slice(0, 2)).toEqual(['DELETE pods/ended', next]);
+  const { writes } = await run(`${line} --yes`);
+  const order = writes.filter((write) => !write.startsWith('PATCH secrets/'));
+  expect(order.slice(0, 2)).toEqual(['DELETE pods/ended', next]);
 });

@@ -61,14 +61,14 @@ test.each([
   {
     what: 'an API with a key',
     route: ingress(),
-    install: 'install --require-api-key',
+    install: 'install',
     warns: false,
   },
   { what: 'a login', route: nginx('auth-url', 'https://login.example'), warns: false },
   { what: 'a load balancer', route: balancer(), warns: true },
 ])(
   'check and status judge the user’s own route: $what (warns: $warns)',
-  async ({ route, install = 'install', warns }) => {
+  async ({ route, install = 'install --no-require-api-key', warns }) => {
     const { api, run } = await openLab(install);
     api.put(route);
     for (const line of ['check', 'status']) {
@@ -81,7 +81,11 @@ test.each([
 test('check, the outcome and status call a middleware on the user’s own route unverified', async () => {
   const { api, run } = await openLab();
   api.put(ingress({ 'traefik.ingress.kubernetes.io/router.middlewares': 'https@file' }));
-  for (const line of ['check', 'install --yes', 'status']) {
+  for (const line of [
+    'check --no-require-api-key',
+    'install --no-require-api-key --yes',
+    'status',
+  ]) {
     const { code, text } = await run(line);
     expect(code, text).toBe(0);
     expect(text.split('is deployed in').at(-1)).toMatch(/unverified\.\s+Ingress\s+mine/);
@@ -91,7 +95,7 @@ test('check, the outcome and status call a middleware on the user’s own route 
 test('only the release’s own route needs the typed name, also in a saved plan', async () => {
   const { api, run } = await openLab();
   api.put(ingress());
-  expect((await run('plan --out plan.json')).text).toMatch(warning);
+  expect((await run('plan --no-require-api-key --out plan.json')).text).toMatch(warning);
   expect(await run('install --plan plan.json --yes')).toMatchObject({ code: 0 });
   expect(await run('upgrade --set service.annotations.a=b --yes')).toMatchObject({ code: 0 });
   expect(await run('upgrade --ingress-host b.example.com --yes')).toMatchObject({ code: 2 });

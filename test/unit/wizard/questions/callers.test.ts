@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { idsIn } from '../../../../src/base/question-id.ts';
+import type { Tree } from '../../../../src/values/tree.ts';
 import type { Choices } from '../../../../src/wizard/choices/choices.ts';
 import { installFlow } from '../../../../src/wizard/first-install/install.ts';
 import { changeSetting } from '../../../../src/wizard/questions/settings.ts';
@@ -58,9 +59,11 @@ describe('Change settings', () => {
     expect(await change(office, ...again, [who, answer])).toEqual(expected);
   });
 
-  it('offers the key inside the cluster, without preselecting it', async () => {
-    expect(await change({}, ...again, [who, ''])).toEqual([false]);
-    expect(await change({}, ...again, [who, 'Callers with the API key'])).toEqual([true]);
+  it('preselects the current answer inside the cluster', async () => {
+    const off = { 'require-api-key': 'false' };
+    expect(await change({}, ...again, [who, ''])).toEqual([true]);
+    expect(await change(off, ...again, [who, ''])).toEqual([false]);
+    expect(await change(off, ...again, [who, 'Callers with the API key'])).toEqual([true]);
   });
 
   it('asks after any value that exposes the API', async () => {
@@ -73,10 +76,13 @@ describe('Change settings', () => {
 });
 
 describe('the first pass through the questions', () => {
+  const keyless = { auth: { enabled: false } };
+
   /** As with --preset evaluation, which leads straight to the review. */
-  async function walk(answers: Choices['answers'], ...steps: Steps) {
+  async function walk(answers: Choices['answers'], file: Tree, ...steps: Steps) {
     const { ui, seen } = followScript(steps);
-    const state = withChoices(await stateWith(ui), { presets: ['evaluation'], answers });
+    const start = { ...(await stateWith(ui)), files: { layers: { 'my.yaml': file } } };
+    const state = withChoices(start, { presets: ['evaluation'], files: ['my.yaml'], answers });
     const given = { start: true, answers: idsIn(answers) };
     await expect(installFlow({ ...state, given })).rejects.toThrow('Ctrl+C');
     return seen;
@@ -85,6 +91,7 @@ describe('the first pass through the questions', () => {
   it('asks even when skipping to the review, and remembers the answer', async () => {
     const seen = await walk(
       { expose: 'node-port' },
+      keyless,
       [who, 'My own login in front'],
       [/Write the values file/, 'back'],
     );
@@ -92,10 +99,15 @@ describe('the first pass through the questions', () => {
     expect(seen[2]?.current).toBe('My own login in front you set it up; none found yet');
   });
 
+  it('does not ask if the default key protects the API', async () => {
+    const seen = await walk({ expose: 'node-port' }, {});
+    expect(seen).toMatchObject([{ title: 'Write the values file?' }]);
+  });
+
   it.each([{}, office, { expose: 'node-port', 'require-api-key': 'false' }])(
     'does not ask what the flags %j have settled',
     async (answers) => {
-      expect(await walk(answers)).toMatchObject([{ title: 'Write the values file?' }]);
+      expect(await walk(answers, keyless)).toMatchObject([{ title: 'Write the values file?' }]);
     },
   );
 });

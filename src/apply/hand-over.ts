@@ -21,6 +21,7 @@ import type { Target } from '../release/target.ts';
 import type { ReleaseWriter } from '../release/types.ts';
 import { changeMetadata, type ManagedMetadata } from './field-manager.ts';
 import { concludeConflict, findConflict } from './find-conflict.ts';
+import { forgetLastDeploy } from './record-deploy.ts';
 
 /** A live object of the release. */
 export interface ReleaseObject {
@@ -165,6 +166,7 @@ async function removeRecord(deps: ReleaseWriter, plan: HandOverPlan): Promise<Pr
   const conflict = await findConflict(deps, plan);
   if (conflict) return conflict.problem;
   const { namespace, release: name } = plan.target;
+  await forgetLastDeploy(deps, plan.target);
   const removed = await deps.releases.forget({ namespace, name });
   if (removed.ok) return undefined;
   const doing = `delete helm’s record of release ${name}`;

@@ -82,8 +82,6 @@ export function keepsLiveValues(
   if (invocation.command === 'install' || flags.isOn('reset-values')) return false;
   if (flags.isOn('reuse-values')) return true;
   if (!invocation.chart) return invocation.command === 'upgrade' || layers.length === 0;
-  // As in helm, an empty file gives no values. Our flags for single settings keep the live values.
-  return layers.every(
-    ({ origin, values }) => origin.kind === 'flag' || Object.keys(values).length === 0,
-  );
+  // Our flags for single settings keep the live values. Unlike in helm, an empty file does not.
+  return layers.every(({ origin }) => origin.kind === 'flag');
 }

@@ -11,7 +11,12 @@ import type { Tree } from '../../values/tree.ts';
 /** Everything that gives values, from the weakest to the strongest. */
 export interface ValueChoices {
   readonly presets?: readonly { readonly name: string; readonly values: Tree }[];
-  readonly files?: readonly { readonly path: string; readonly values: Tree }[];
+  readonly files?: readonly {
+    readonly path: string;
+    readonly values: Tree;
+    /** Set if the file has no text at all. */
+    readonly isBlank?: boolean;
+  }[];
   /** The answers by question id, written as for their flags. A URL may hold a password. */
   readonly answers?: Answers;
   /** The layer of `--pipeline` or `--no-pipeline`. */

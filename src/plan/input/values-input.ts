@@ -52,7 +52,11 @@ export async function readValuesInput(
   const answers = readAnswers(context, conflicts);
   const start = {
     presets,
-    files: files.map(({ path, document }) => ({ path, values: document.toTree() })),
+    files: files.map(({ path, document, isBlank }) => ({
+      path,
+      values: document.toTree(),
+      isBlank,
+    })),
   };
   const answered = stackLayers({ ...start, answers });
   problems.push(...answered.problems);
@@ -106,6 +110,7 @@ async function readFiles(context: CommandContext, problems: Problem[]) {
       if (parsed.ok)
         return {
           path,
+          isBlank: text.trim() === '',
           header: parseHeader(text),
           document: parsed.document,
           warnings: parsed.warnings,

@@ -13,12 +13,26 @@ export function postPipeline(api: MemoryApi, pod = 'xerv-0', name = 'hello'): vo
   );
 }
 
-export function upgradeAsColleague(api: MemoryApi): void {
-  let newest = {};
-  editRecord(api, recordsOf(api).length, (record) => {
-    newest = record;
+/** Makes a revision with plain helm. By default, it repeats the newest one. */
+export function upgradeAsColleague(
+  api: MemoryApi,
+  revision = recordsOf(api).length,
+  description?: string,
+): void {
+  let repeated = {};
+  editRecord(api, revision, (record) => {
+    repeated = record;
   });
-  addRevision(api, newest);
+  addRevision(api, { ...repeated, description });
+}
+
+export const rollBackWithHelm = (api: MemoryApi, revision: number): void =>
+  upgradeAsColleague(api, revision, `Rollback to ${revision}`);
+
+/** `helm test` rewrites the newest record, and so erases our notes on it. */
+export function runHelmTest(api: MemoryApi): void {
+  const newest = recordsOf(api).at(-1) ?? {};
+  newest.data = { release: newest.data.release };
 }
 
 /** Leaves the record as a killed helm does. */

@@ -1,127 +1,257 @@
-// A deploy loses no value that the user has not deleted. Each slip stands beside the deploys that look like it.
+// A deploy loses no value that the user has not deleted. Each sentence of the rule in docs/last-deploy.md
+// has its slips here, beside the good deploys that look like them.
 
-import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { deployedValues } from '../../support/memory/helm.ts';
 import { type Lab, openLab, unpullable } from '../../support/memory/lab.ts';
+import { rollBackWithHelm, runHelmTest } from '../../support/memory/others.ts';
 import { correctionOf, outputOf } from '../../support/memory/output-of.ts';
+import { both, job, labelsOf, openTeam, read, remove, save } from '../../support/memory/team.ts';
 
-const save = ({ directory }: Lab, name: string, text: string) =>
-  writeFile(join(directory, name), text);
-const read = ({ directory }: Lab, name: string) => readFile(join(directory, name), 'utf8');
-const labelsOf = ({ api }: Lab) => deployedValues(api).podLabels;
+const slow = { tags: 'slow' };
 
-/** Leaves helm's records as 0.24.0 wrote them. */
-function dropValuesNotes({ api }: Lab): void {
-  const key = 'create-xerv-deploy.values';
-  const noted = api.objects.filter(({ data }) => data?.[key]);
-  expect(noted).not.toEqual([]);
-  for (const { data } of noted) delete data[key];
+async function expectHotfix(lab: Lab, line: string): Promise<string> {
+  const text = await outputOf(lab, line, 2);
+  expect(text).toMatch(/needs --confirm=xerv:\S*hotfix/);
+  return text;
 }
 
-describe('a release from flags', () => {
-  async function installed() {
-    const lab = await openLab();
-    await outputOf(lab, 'install --set podLabels.team=shop --yes');
-    await save(lab, 'empty.yaml', '# nothing yet\n');
-    await save(lab, 'patch.yaml', 'podAnnotations: {a: b}');
-    return lab;
-  }
+/** Runs a command at a terminal. */
+async function runAsPerson(lab: Lab, line: string): Promise<void> {
+  const { code, text } = await lab.run(line, ['y']);
+  expect(code, text).toBe(0);
+}
 
-  test('keeps its values, whatever the consent', async () => {
-    const lab = await installed();
-    const line = 'install --log-level warn --confirm=xerv:data,hotfix';
-    await outputOf(lab, await correctionOf(lab, line, 'To keep them'));
-    expect(deployedValues(lab.api)).toMatchObject({
-      podLabels: { team: 'shop' },
-      monitoring: { logging: { level: 'warn' } },
-    });
+async function openFromFlags(): Promise<Lab> {
+  const lab = await openLab();
+  await outputOf(lab, 'install --set podLabels.team=shop --yes');
+  await save(lab, 'empty.yaml', '# nothing yet\n');
+  await save(lab, 'patch.yaml', 'podAnnotations: {a: b}');
+  return lab;
+}
+
+describe('1. the last deploy is recorded', () => {
+  test('and helm test erases neither its files nor a hotfix', async () => {
+    const lab = await openTeam();
+    runHelmTest(lab.api);
+    await outputOf(lab, 'install -f base.yaml --yes', 2);
+    await outputOf(lab, 'upgrade --set podLabels.tier=hot --yes');
+    runHelmTest(lab.api);
+    await expectHotfix(lab, job);
   });
 
-  test.each([
-    'install --yes',
-    '--log-level warn --yes',
-    'XERV_DEPLOY_LOG_LEVEL=warn --yes',
-    'install --preset evaluation --yes',
-    'install -f empty.yaml --yes',
-    'install -f patch.yaml --yes',
-    'install --log-level warn --dry-run',
-    'plan --log-level warn',
-    'upgrade --install xerv xerv/xerv --set podAnnotations.a=b --yes',
-  ])('is kept by the correction of %s', { tags: 'slow' }, async (line) => {
-    const lab = await installed();
-    await outputOf(lab, await correctionOf(lab, line, 'To keep them'));
-    expect(labelsOf(lab)).toEqual({ team: 'shop' });
+  test('even if it changes nothing', slow, async () => {
+    const lab = await openTeam();
+    await save(lab, 'base.yaml', 'podLabels: {team: shop, tier: prod}');
+    await remove(lab, 'prod.yaml');
+    expect(await outputOf(lab, 'install -f base.yaml --yes')).toContain('Already up to date');
+    await save(lab, 'base.yaml', 'podLabels: {team: shop}');
+    await outputOf(lab, 'install -f base.yaml --yes');
   });
 
-  test('loses its values with --reset-values, for which the user must consent again', async () => {
-    const lab = await installed();
-    const reset = await correctionOf(lab, 'install -f patch.yaml --yes', 'If you mean that');
-    await outputOf(lab, reset, 2);
-    await outputOf(lab, `${reset} --yes`);
-    expect(labelsOf(lab)).toBeUndefined();
+  test('with the saved file that it writes', async () => {
+    const lab = await openFromFlags();
+    await save(lab, 'staging.yaml', 'podLabels: {team: shop, tier: staging}');
+    const corrected = await correctionOf(lab, 'install -f staging.yaml --yes', 'Give everything');
+    expect(corrected).toMatch(/^install -f xerv-values\.yaml --yes/);
+    await outputOf(lab, 'install -f xerv-values.yaml -f staging.yaml --yes');
   });
 
-  test('loses a line that the user deletes from the saved file', async () => {
-    const lab = await installed();
+  test('but a command that repeats the flags needs no saved file', slow, async () => {
+    const lab = await openFromFlags();
+    await outputOf(lab, 'install -f patch.yaml --set podLabels.team=web --yes');
+  });
+
+  test('and an upgrade adds its files to it', slow, async () => {
+    const lab = await openFromFlags();
+    await outputOf(lab, 'upgrade -f patch.yaml --values-out /dev/null --yes');
+    await outputOf(lab, 'install -f patch.yaml --yes', 2);
+    expect(await outputOf(lab, 'install -f xerv-values.yaml --yes', 2)).toContain(
+      'used patch.yaml',
+    );
+    await outputOf(lab, 'install -f xerv-values.yaml -f patch.yaml --yes');
+  });
+});
+
+describe('2. a deploy that lacks a file or a preset', () => {
+  test('changes none of its values while it is in the folder', async () => {
+    const lab = await openTeam();
+    await save(lab, 'base.yaml', 'podLabels: {team: orders, tier: test}');
+    await outputOf(lab, await correctionOf(lab, 'install -f base.yaml --yes', 'Give everything'));
+    expect(labelsOf(lab)).toEqual({ team: 'orders', tier: 'prod' });
+  });
+
+  test('may change them once it is deleted, but drops none', async () => {
+    const lab = await openTeam();
+    await remove(lab, 'base.yaml');
+    const refusal = await outputOf(lab, 'install -f prod.yaml --yes', 2);
+    expect(refusal).toContain('used base.yaml');
+    expect(refusal).not.toContain('-f base.yaml');
+
+    await save(lab, 'prod.yaml', 'podLabels: {team: orders, tier: prod}');
+    await outputOf(lab, 'install -f prod.yaml --yes');
+  });
+
+  test('passes once the file is retired as the refusal says', slow, async () => {
+    const lab = await openTeam();
+    await remove(lab, 'base.yaml');
+    expect(await outputOf(lab, 'install -f prod.yaml --yes', 2)).toContain('only {} in it');
+    await save(lab, 'base.yaml', '{}');
+    await outputOf(lab, job);
+    await remove(lab, 'base.yaml');
+    await outputOf(lab, 'install -f prod.yaml --yes');
+  });
+
+  test('changes none of its values if a person gave it', slow, async () => {
+    const lab = await openTeam();
+    await save(lab, 'mine.yaml', 'podLabels: {tier: hot}');
+    await runAsPerson(lab, 'upgrade -f mine.yaml');
+    await remove(lab, 'mine.yaml');
+    expect(await outputOf(lab, job, 2)).toContain('used mine.yaml');
+
+    await save(lab, 'prod.yaml', 'podLabels: {tier: hot, team: orders}');
+    await outputOf(lab, job);
+  });
+
+  test('may edit the other files once it is merged into them', slow, async () => {
+    const lab = await openTeam();
+    await save(lab, 'base.yaml', 'podLabels: {tier: prod}');
+    await outputOf(lab, 'install -f base.yaml --yes');
+  });
+
+  test('takes no other environment’s file, and no printed command does', async () => {
+    const lab = await openTeam();
+    const line = 'install -f base.yaml -f staging.yaml --yes';
+    expect(await outputOf(lab, line, 2)).not.toMatch(/create-xerv-deploy .*staging/);
+    const corrected = await correctionOf(lab, line, 'Give everything');
+    expect(await outputOf(lab, corrected)).toContain('Already up to date');
+
+    await save(lab, 'staging.yaml', 'podLabels: {tier: prod, debug: all}');
+    await outputOf(lab, line, 2);
+  });
+
+  test('gets no correction that would drop the values of a split file', slow, async () => {
+    const lab = await openTeam();
+    await save(lab, 'base.yaml', 'podLabels: {tier: test}');
+    await save(lab, 'team.yaml', 'podLabels: {team: shop}');
+    const refusal = await outputOf(lab, 'install -f base.yaml -f team.yaml --yes', 2);
+    expect(refusal).toContain('used prod.yaml');
+    expect(refusal).not.toContain('create-xerv-deploy');
+  });
+
+  test('is corrected from another folder, too', slow, async () => {
+    const lab = await openTeam();
+    await save(lab, 'scripts/deploy.sh', '');
+    lab.moveTo(join(lab.directory, 'scripts'));
+    const corrected = await correctionOf(lab, 'install -f ../base.yaml --yes', 'Give everything');
+    expect(await outputOf(lab, corrected)).toContain('Already up to date');
+  });
+
+  test('is not saved by a file of the same name in another folder', slow, async () => {
+    const lab = await openTeam();
+    await save(lab, 'secret/base.yaml', 'podLabels: {key: b}');
+    await outputOf(lab, `${job} -f secret/base.yaml`);
+    expect(await outputOf(lab, job, 2)).toContain('used secret/base.yaml');
+  });
+
+  test('needs a pipe again', slow, async () => {
+    const lab = await openTeam();
+    lab.pipe('podLabels: {key: b}');
+    await outputOf(lab, `${job} -f -`);
+    expect(await outputOf(lab, job, 2)).toContain('used a pipe');
+  });
+
+  test('needs the preset', slow, async () => {
+    const lab = await openTeam('--preset production-raft');
+    const corrected = await correctionOf(lab, job, 'Give everything');
+    expect(await outputOf(lab, corrected)).toContain('Already up to date');
+  });
+
+  test('needs its pipeline', slow, async () => {
+    const lab = await openTeam('--pipeline orders.yaml');
+    const keeping = await correctionOf(lab, job, 'To keep it');
+    expect(await outputOf(lab, keeping.replace('FILE', 'orders.yaml'))).toContain('up to date');
+    await outputOf(lab, await correctionOf(lab, job, 'If you mean that'));
+    expect(deployedValues(lab.api).pipeline).toBeUndefined();
+  });
+
+  test('may still edit the saved file', async () => {
+    const lab = await openFromFlags();
     const saved = await read(lab, 'xerv-values.yaml');
     await save(lab, 'xerv-values.yaml', saved.replace(/podLabels:\n.*\n/, 'replicaCount: 1\n'));
     await outputOf(lab, 'install -f xerv-values.yaml --yes');
     expect(labelsOf(lab)).toBeUndefined();
   });
 
-  test('may start over if it has never run', { tags: 'slow' }, async () => {
-    const lab = await openLab(`install ${unpullable} --set podLabels.team=shop`);
-    await outputOf(lab, 'install --log-level warn --yes');
+  test('loses no flag that never reached the saved file', slow, async () => {
+    const lab = await openFromFlags();
+    const flags = '--set podLabels.team=shop,podLabels.tier=prod';
+    await outputOf(lab, `install ${flags} --values-out /dev/null --yes`);
+    expect(await outputOf(lab, 'install -f xerv-values.yaml --yes', 2)).toContain('podLabels.tier');
   });
 });
 
-describe('a release from the user’s files', () => {
-  const both = '-f base.yaml -f prod.yaml';
+describe('3. a file', () => {
+  test('is lacking if it is blank, but not if it holds {} or a comment', async () => {
+    const lab = await openTeam();
+    await save(lab, 'prod.yaml', '\n');
+    expect(await outputOf(lab, job, 2)).toContain('prod.yaml is blank');
+    await save(lab, 'prod.yaml', '# Nothing is special.\n');
+    await outputOf(lab, `${job} --dry-run`);
+    await save(lab, 'prod.yaml', '{}');
+    await outputOf(lab, job);
+    expect(labelsOf(lab)).toEqual({ team: 'shop', tier: 'test' });
+  });
 
-  async function installed(flags = '') {
+  test('may always be blank', slow, async () => {
+    const lab = await openTeam('-f /dev/null');
+    await save(lab, 'base.yaml', 'podLabels: {tier: test}');
+    await outputOf(lab, `${job} -f /dev/null`);
+  });
+
+  test('that was the only one brings the defaults back in helm’s form, too', slow, async () => {
     const lab = await openLab();
-    lab.env.XERV_DEPLOY_VALUES_OUT = '/dev/null';
-    await save(lab, 'base.yaml', 'podLabels: {team: shop, tier: test}');
-    await save(lab, 'prod.yaml', 'podLabels: {tier: prod}');
-    await save(lab, 'staging.yaml', 'podLabels: {tier: staging}');
-    await save(lab, 'orders.yaml', 'name: orders\ntriggers: []\nnodes: {}\n');
-    await outputOf(lab, `install ${both} ${flags} --yes`);
-    return lab;
-  }
-
-  test('needs every file of the last deploy, even one that only overrides', async () => {
-    const lab = await installed();
-    await save(lab, 'base.yaml', 'podLabels: {team: orders, tier: test}');
-    await outputOf(lab, await correctionOf(lab, 'install -f base.yaml --yes', 'Give everything'));
-    expect(labelsOf(lab)).toEqual({ team: 'orders', tier: 'prod' });
+    const line = 'upgrade --install xerv xerv/xerv -f values.yaml --yes';
+    await save(lab, 'values.yaml', 'podLabels: {team: shop}');
+    await outputOf(lab, line);
+    await save(lab, 'values.yaml', '');
+    await outputOf(lab, await correctionOf(lab, line, 'If you mean that'));
+    expect(labelsOf(lab)).toBeUndefined();
   });
 
-  test('takes no other environment’s file, and guesses without consent', async () => {
-    const lab = await installed();
-    const line = 'install -f base.yaml -f staging.yaml --yes';
-    expect(await correctionOf(lab, line, 'Give everything')).toMatch(
-      /^install -f base\.yaml -f prod\.yaml (?!.*--yes)/,
-    );
+  test('may be renamed, and lose a line', async () => {
+    const lab = await openTeam();
+    await remove(lab, 'base.yaml');
+    await save(lab, 'common.yaml', 'podLabels: {tier: test}');
+    await outputOf(lab, 'install -f common.yaml -f prod.yaml --yes');
+    expect(labelsOf(lab)).toEqual({ tier: 'prod' });
   });
 
-  test('takes no other environment’s file, even if that only adds a value', async () => {
-    const lab = await installed();
-    await save(lab, 'staging.yaml', 'podLabels: {tier: prod, debug: all}');
-    await correctionOf(lab, 'install -f base.yaml -f staging.yaml --yes', 'Give everything');
+  test('is not renamed to one without values', slow, async () => {
+    const lab = await openTeam();
+    await remove(lab, 'base.yaml');
+    await save(lab, 'common.yaml', '{}');
+    await outputOf(lab, 'install -f common.yaml -f prod.yaml --yes', 2);
   });
 
-  test('takes a file for each version, unless that leaves the version to another file', async () => {
-    const lab = await installed();
+  test('may be piped, unless the pipe gives nothing', slow, async () => {
+    const lab = await openTeam();
+    expect(await outputOf(lab, 'install -f /dev/null -f prod.yaml --yes', 2)).toContain('is blank');
+    lab.pipe('podLabels: {tier: test}');
+    await outputOf(lab, 'install -f - -f prod.yaml --yes');
+  });
+
+  test('may give way to one with another image, but with nothing else', async () => {
+    const lab = await openTeam();
     await save(lab, 'v1.yaml', 'image: {tag: 0.1.1}');
     await save(lab, 'v2.yaml', 'image: {tag: 0.1.2}');
     await save(lab, 'note.yaml', 'podLabels: {tier: prod}');
-    await outputOf(lab, `install ${both} -f v1.yaml --yes`);
-    await outputOf(lab, `install ${both} -f note.yaml --yes`, 2);
     await save(lab, 'debug.yaml', 'image: {tag: 0.1.2}\npodAnnotations: {debug: all}');
-    await outputOf(lab, `install ${both} -f debug.yaml --yes`, 2);
-    await outputOf(lab, `install ${both} -f v2.yaml --yes`);
+    await outputOf(lab, `${job} -f v1.yaml`);
+    await outputOf(lab, `${job} -f note.yaml`, 2);
+    await outputOf(lab, `${job} -f debug.yaml`, 2);
+    await outputOf(lab, `${job} -f v2.yaml`);
     expect(deployedValues(lab.api).image).toEqual({ tag: '0.1.2' });
   });
 
@@ -132,7 +262,7 @@ describe('a release from the user’s files', () => {
     ['prod-0.1.1.yaml', 'staging-0.1.2.yaml', 2],
     ['us-east-1.yaml', 'us-east-2.yaml', 2],
     ['10.0.0.1.yaml', '10.0.0.2.yaml', 2],
-  ])('after %s, %s with other settings exits with %i', async (last, next, code) => {
+  ])('called %s gives way to %s with exit code %i', slow, async (last, next, code) => {
     const lab = await openLab();
     await save(lab, last, 'image: {tag: 0.1.1}\npodLabels: {build: one}');
     await save(lab, next, 'image: {tag: 0.1.2}\npodLabels: {build: two}');
@@ -140,7 +270,7 @@ describe('a release from the user’s files', () => {
     await outputOf(lab, `install -f ${next} --dry-run`, code);
   });
 
-  test('forgets the file of a version that an upgrade has replaced', async () => {
+  test('of a version is forgotten once an upgrade has replaced it', slow, async () => {
     const lab = await openLab();
     for (const [build, command] of ['install', 'upgrade', 'install'].entries()) {
       await save(lab, `0.1.${build}.yaml`, `podLabels: {build: b${build}}`);
@@ -148,127 +278,79 @@ describe('a release from the user’s files', () => {
     }
     expect(labelsOf(lab)).toEqual({ build: 'b2' });
   });
+});
 
-  test('drops a value without effect, unless the same change would give it one', async () => {
-    const lab = await installed('--set storage.size=20Gi');
-    const raft = `install ${both} --backend raft --replicas 3 --confirm=xerv:backend`;
-    expect(await outputOf(lab, raft, 2)).toMatch(/takes back .* storage\.size/);
-    await outputOf(lab, `install ${both} --yes`);
+describe('4. a deploy without a file', () => {
+  test('drops nothing, whatever the consent', async () => {
+    const lab = await openFromFlags();
+    const line = 'install --log-level warn --confirm=xerv:data,hotfix';
+    await outputOf(lab, await correctionOf(lab, line, 'To keep them'));
+    expect(deployedValues(lab.api)).toMatchObject({
+      podLabels: { team: 'shop' },
+      monitoring: { logging: { level: 'warn' } },
+    });
   });
 
-  test('needs no file that is rolled back, or merged into another', async () => {
-    const lab = await installed();
-    await save(lab, 'extra.yaml', 'podAnnotations: {a: b}');
-    await outputOf(lab, `install ${both} -f extra.yaml --yes`);
-    await save(lab, 'prod.yaml', 'podLabels: {tier: next}\npodAnnotations: {a: b}');
-    await outputOf(lab, `install ${both} --dry-run`);
-
-    await outputOf(lab, 'rollback --yes');
-    await save(lab, 'prod.yaml', 'podLabels: {tier: next}');
-    await outputOf(lab, `install ${both} --yes`);
+  test('may change and add values', async () => {
+    const lab = await openFromFlags();
+    await outputOf(lab, 'install --set podLabels.team=web --log-level warn --yes');
   });
 
-  test('needs every file after a failed deploy, too, but does not repeat that unseen', async () => {
-    const lab = await installed();
-    await save(lab, 'prod.yaml', 'podLabels: {tier: next}\nimage: {pullPolicy: Never}');
-    await outputOf(lab, `install ${both} --yes`, 4);
-    const corrected = await correctionOf(lab, 'install -f base.yaml --yes', 'Give everything');
-    expect(corrected).not.toContain('--yes');
+  test.each([
+    'install --yes',
+    '--log-level warn --yes',
+    'XERV_DEPLOY_LOG_LEVEL=warn --yes',
+    'install --preset evaluation --yes',
+    'install -f empty.yaml --yes',
+    'install --log-level warn --dry-run',
+    'plan --log-level warn',
+    'upgrade --install xerv xerv/xerv --set podAnnotations.a=b --yes',
+  ])('keeps the values with the correction of %s', slow, async (line) => {
+    const lab = await openFromFlags();
+    await outputOf(lab, await correctionOf(lab, line, 'To keep them'));
+    expect(labelsOf(lab)).toEqual({ team: 'shop' });
   });
 
-  test('takes the saved file in their place, also beside another file', async () => {
-    const lab = await installed();
-    lab.env.XERV_DEPLOY_VALUES_OUT = 'xerv-values.yaml';
-    await save(lab, 'extra.yaml', 'podAnnotations: {build: one}');
-    await outputOf(lab, `install ${both} -f extra.yaml --yes`);
-    await save(lab, 'extra.yaml', 'podAnnotations: {build: two}');
-    await save(
-      lab,
-      'xerv-values.yaml',
-      (await read(lab, 'xerv-values.yaml')).replace('shop', 'web'),
-    );
-    await outputOf(lab, 'install -f xerv-values.yaml -f extra.yaml --yes');
-    expect(labelsOf(lab)).toEqual({ team: 'web', tier: 'prod' });
+  test('may start over if the release has never run', slow, async () => {
+    const lab = await openLab(`install ${unpullable} --set podLabels.team=shop`);
+    await outputOf(lab, 'install --log-level warn --yes');
   });
 
-  test('knows a hotfix of 0.24.0 from helm’s history, and takes a newer value', async () => {
-    const lab = await installed();
-    await outputOf(lab, 'upgrade --set podLabels.tier=hot --yes');
-    dropValuesNotes(lab);
-    expect(await outputOf(lab, `install ${both} --yes`, 2)).toContain('xerv:hotfix');
-
-    await save(lab, 'prod.yaml', 'podLabels: {tier: newer}');
-    await outputOf(lab, `install ${both} --yes`);
+  test('may leave out a flag that has no effect', slow, async () => {
+    const lab = await openLab('install --set storage.size=20Gi');
+    await outputOf(lab, 'install --backend raft --replicas 3 --confirm=xerv:backend', 2);
+    await outputOf(lab, 'install --yes');
   });
+});
 
-  test.each(['--set podLabels.extra=flag', '--xerv-version 0.1.2'])(
-    'keeps %s, which a job of 0.24.0 has always passed',
-    async (flag) => {
-      const lab = await installed(flag);
-      await save(lab, 'prod.yaml', 'podLabels: {tier: prod}\nimage: {tag: 0.1.1}');
-      dropValuesNotes(lab);
-      expect(await outputOf(lab, `install ${both} --yes`, 2)).toContain('xerv:hotfix');
-    },
-  );
-
-  test('needs a file that this checkout lacks, if values would go', { tags: 'slow' }, async () => {
-    const lab = await installed();
-    await rm(join(lab.directory, 'base.yaml'));
-    expect(await outputOf(lab, 'install -f prod.yaml --yes', 2)).toContain('used base.yaml');
-  });
-
-  test('needs the preset of the last deploy', { tags: 'slow' }, async () => {
-    const lab = await installed('--preset production-raft');
-    const corrected = await correctionOf(lab, `install ${both} --yes`, 'Give everything');
-    expect(await outputOf(lab, corrected)).toContain('Already up to date');
-  });
-
-  test('needs its pipeline', { tags: 'slow' }, async () => {
-    const lab = await installed('--pipeline orders.yaml');
-    const keeping = await correctionOf(lab, `install ${both} --yes`, 'To keep it');
-    expect(await outputOf(lab, keeping.replace('FILE', 'orders.yaml'))).toContain('up to date');
-    await outputOf(
-      lab,
-      `${await correctionOf(lab, `install ${both} --yes`, 'To remove it')} --yes`,
-    );
-    expect(deployedValues(lab.api).pipeline).toBeUndefined();
-  });
-
-  test('takes no pipe that has given nothing', { tags: 'slow' }, async () => {
-    const lab = await installed();
-    const refusal = await outputOf(lab, 'install -f /dev/null -f prod.yaml --yes', 2);
-    expect(refusal).toContain('A pipe has given no values');
-  });
-
-  test('loses a deleted line, also of a renamed file', async () => {
-    const lab = await installed();
-    await rename(join(lab.directory, 'base.yaml'), join(lab.directory, 'common.yaml'));
-    await save(lab, 'common.yaml', 'podLabels: {tier: test}');
-    await outputOf(lab, 'install -f common.yaml -f prod.yaml --yes');
+describe('5. --reset-values', () => {
+  test('turns the refusal into a warning, and its correction keeps --yes', async () => {
+    const lab = await openTeam();
+    const reset = await correctionOf(lab, 'install -f prod.yaml --yes', 'If you mean that');
+    expect(await outputOf(lab, reset)).toContain('! The last deploy used base.yaml');
     expect(labelsOf(lab)).toEqual({ tier: 'prod' });
   });
 
-  test('takes an edit once a patch has moved into a file', { tags: 'slow' }, async () => {
-    const lab = await installed();
-    await outputOf(lab, 'upgrade -f staging.yaml --yes');
-    await rm(join(lab.directory, 'staging.yaml'));
-    await save(lab, 'prod.yaml', 'podLabels: {tier: staging, team: orders}');
-    await outputOf(lab, `install ${both} --yes`);
+  test('warns of nothing in a complete deploy', slow, async () => {
+    const lab = await openTeam();
+    await save(lab, 'base.yaml', 'podLabels: {tier: test}');
+    expect(await outputOf(lab, `${job} --reset-values`)).not.toContain('last deploy');
   });
 
-  test('loses no value that never reached the saved file', { tags: 'slow' }, async () => {
-    const lab = await openLab();
-    await outputOf(lab, 'install --set podLabels.team=shop --yes');
-    await save(lab, 'all.yaml', 'podLabels: {team: shop, tier: prod}');
-    await outputOf(lab, 'install -f all.yaml --values-out /dev/null --yes');
-    expect(await outputOf(lab, 'install -f xerv-values.yaml --yes', 2)).toContain('used all.yaml');
+  test.each(['extra', 'team'])('does not cover a hotfix of the label %s', slow, async (label) => {
+    const lab = await openTeam();
+    await outputOf(lab, `upgrade --set podLabels.${label}=hot --yes`);
+    const refusal = await outputOf(lab, 'install -f prod.yaml --yes', 2);
+    expect(refusal).toMatch(new RegExp(`takes back .*podLabels\\.${label}`));
+    expect(refusal).not.toMatch(/create-xerv-deploy .*--reset-values/);
+    await expectHotfix(lab, 'install -f prod.yaml --reset-values --yes');
   });
 });
 
 describe.each([
   { file: 'xerv-values.yaml', tags: [] },
   { file: 'mine.yaml', tags: ['slow'] },
-])('a job that deploys $file from a fresh checkout', ({ file, tags }) => {
+])('6. a job that deploys $file from a fresh checkout', ({ file, tags }) => {
   /** Returns a lab whose release has `a`, and a function that deploys another value. */
   async function openJob() {
     const lab = await openLab();
@@ -304,43 +386,36 @@ describe.each([
       expect(await deploy(value)).not.toMatch(/takes back|undoes/);
   });
 
-  test('passes a fix after a rollback', { tags: 'slow' }, async () => {
-    const { lab, deploy, hotfix } = await openJob();
-    await deploy('b');
-    await hotfix('--set podLabels.value=hot');
-    await outputOf(lab, 'rollback 1 --yes');
-    await deploy('b');
-  });
-
-  test('passes a third value, and then its revert', { tags: 'slow' }, async () => {
+  test('passes a third value, and then its revert', slow, async () => {
     const { deploy, hotfix } = await openJob();
     await hotfix('--set podLabels.value=hot');
     await deploy('b');
     await deploy('a');
   });
 
-  test('passes a value by flag, until the flag is missing', { tags: 'slow' }, async () => {
+  test('keeps a hotfix back to the first value', slow, async () => {
     const { deploy, hotfix } = await openJob();
+    await deploy('faulty');
+    await hotfix('--set podLabels.value=a');
+    await deploy('faulty', '--yes', 2);
+  });
+
+  test('keeps a hotfix of a value that the job gives by flag', slow, async () => {
+    const { deploy, hotfix } = await openJob();
+    await deploy('a', '--set podLabels.value=b --yes');
     await hotfix('--set podLabels.value=hot');
-    for (const value of ['a', 'b', 'c', 'b'])
-      await deploy('a', `--set podLabels.value=${value} --yes`);
-    await deploy('a', '--yes', 2);
+    await deploy('a', '--set podLabels.value=b --yes', 2);
+    for (const value of ['a', 'c', 'b']) await deploy('a', `--set podLabels.value=${value} --yes`);
   });
 
-  test('repairs a hotfix that has failed', { tags: 'slow' }, async () => {
-    const { lab, deploy } = await openJob();
-    await outputOf(lab, `upgrade ${unpullable} --yes`, 4);
-    await deploy('a');
-  });
-
-  test('still knows a hotfix after an automatic rollback', { tags: 'slow' }, async () => {
+  test('still knows a hotfix after an automatic rollback', slow, async () => {
     const { deploy, hotfix } = await openJob();
     await hotfix('--set podLabels.value=hot');
     await deploy('b', `${unpullable} --rollback-on-failure --yes`, 4);
     await deploy('a', '--yes', 2);
   });
 
-  test('knows the wizard’s hotfix in a saved plan', { tags: 'slow' }, async () => {
+  test('knows the wizard’s hotfix in a saved plan', slow, async () => {
     const { lab, checkOut } = await openJob();
     const keys = ['Change settings', 'Any value', 'podLabels.value=hot', 'y', 'esc'];
     await lab.wizard(keys, '--context lab');
@@ -351,40 +426,210 @@ describe.each([
   });
 });
 
-test('a committed hotfix may be edited back', async () => {
-  const lab = await openLab();
-  await outputOf(lab, 'install --set podLabels.value=a --yes');
-  await outputOf(lab, 'upgrade --set podLabels.value=hot --yes');
-  const committed = await read(lab, 'xerv-values.yaml');
-  await save(lab, 'xerv-values.yaml', committed.replace('value: hot', 'value: a'));
-  await outputOf(lab, 'install -f xerv-values.yaml --yes');
+describe('6. a hotfix', () => {
+  test('may be edited back once it is committed', async () => {
+    const lab = await openLab();
+    await outputOf(lab, 'install --set podLabels.value=a --yes');
+    await outputOf(lab, 'upgrade --set podLabels.value=hot --yes');
+    const committed = await read(lab, 'xerv-values.yaml');
+    await save(lab, 'xerv-values.yaml', committed.replace('value: hot', 'value: a'));
+    await outputOf(lab, 'install -f xerv-values.yaml --yes');
+  });
+
+  test('may be a rotated password', slow, async () => {
+    const lab = await openLab();
+    const withPassword = (password: string) =>
+      `XERV_DEPLOY_REDIS_URL=redis://:${password}@10.0.0.9:6379`;
+    await outputOf(lab, `${withPassword('first-password')} install --backend redis --yes`);
+    const stale = await read(lab, 'xerv-values.yaml');
+    await outputOf(lab, `${withPassword('second-password')} upgrade --yes`);
+    await save(lab, 'xerv-values.yaml', stale);
+    expect(await expectHotfix(lab, 'install -f xerv-values.yaml --yes')).toContain(
+      'existingSecret',
+    );
+  });
+
+  test('is neither the job’s edit of its pipeline, nor the revert', slow, async () => {
+    const lab = await openLab();
+    const write = (version: string) =>
+      save(
+        lab,
+        'orders.yaml',
+        `name: orders\nversion: "${version}"\nnodes: {a: {type: std::log}}\n`,
+      );
+    await write('1.0');
+    await outputOf(lab, 'install --pipeline orders.yaml --yes');
+    const committed = await read(lab, 'xerv-values.yaml');
+    const line = 'install -f xerv-values.yaml --pipeline orders.yaml --yes';
+
+    for (const version of ['1.1', '1.0']) {
+      await save(lab, 'xerv-values.yaml', committed);
+      await write(version);
+      await outputOf(lab, line);
+      expect(await outputOf(lab, 'get pipeline')).toContain(`version: "${version}"`);
+    }
+  });
 });
 
-test('a stale file brings back no rotated password', { tags: 'slow' }, async () => {
-  const lab = await openLab();
-  const withPassword = (password: string) =>
-    `XERV_DEPLOY_REDIS_URL=redis://:${password}@10.0.0.9:6379`;
-  await outputOf(lab, `${withPassword('first-password')} install --backend redis --yes`);
-  const stale = await read(lab, 'xerv-values.yaml');
-  await outputOf(lab, `${withPassword('second-password')} upgrade --yes`);
-  await save(lab, 'xerv-values.yaml', stale);
-  expect(await outputOf(lab, 'install -f xerv-values.yaml --yes', 2)).toMatch(
-    /takes back.*existingSecret/,
-  );
+describe('7. a job with files', () => {
+  test('may leave out its own flags, except those for the image', async () => {
+    const lab = await openTeam('--log-level debug --xerv-version 0.1.1');
+    await outputOf(lab, `${job} --xerv-version 0.1.1`);
+    expect(await expectHotfix(lab, job)).toContain('image.tag');
+  });
+
+  test('keeps the flag of a person', slow, async () => {
+    const lab = await openTeam();
+    await runAsPerson(lab, `install ${both} --log-level debug`);
+    await expectHotfix(lab, job);
+  });
+
+  test('keeps a person’s change of its own flag', slow, async () => {
+    const lab = await openTeam('--log-level warn');
+    await runAsPerson(lab, `install ${both} --log-level debug`);
+    await expectHotfix(lab, `${job} --log-level warn`);
+    await outputOf(lab, `${job} --log-level error`);
+  });
 });
 
-test('a job deploys an edit of its pipeline, and the revert', { tags: 'slow' }, async () => {
-  const lab = await openLab();
-  const write = (version: string) =>
-    save(lab, 'orders.yaml', `name: orders\nversion: "${version}"\nnodes: {a: {type: std::log}}\n`);
-  await write('1.0');
-  await outputOf(lab, 'install --pipeline orders.yaml --yes');
-  const committed = await read(lab, 'xerv-values.yaml');
+describe('8. an image’s tag', () => {
+  test('never becomes empty, whatever the flags', async () => {
+    const lab = await openTeam('--xerv-version 0.1.1');
+    const line = `${job} --set image.tag= --reset-values --confirm=xerv:hotfix`;
+    expect(await outputOf(lab, line, 2)).toContain('from 0.1.1 to 0.1.0');
+    await outputOf(lab, `${job} --set image.tag=0.1.0`);
+  });
 
-  for (const version of ['1.1', '1.0']) {
-    await save(lab, 'xerv-values.yaml', committed);
-    await write(version);
-    await outputOf(lab, 'install -f xerv-values.yaml --pipeline orders.yaml --yes');
-    expect(await outputOf(lab, 'get pipeline')).toContain(`version: "${version}"`);
+  test.each([
+    ['upgrade --set image.tag= --yes', '{}'],
+    [`${job} -f tag.yaml`, 'image: {tag: ""}'],
+    [`${job} -f tag.yaml`, 'image:\n  tag:\n'],
+  ])('stays in %s with %j', slow, async (line, text) => {
+    const lab = await openTeam('--xerv-version 0.1.1');
+    await save(lab, 'tag.yaml', text);
+    expect(await outputOf(lab, line, 2)).toContain('image.tag is empty');
+  });
+
+  test('may give way to a digest, or to null by flag', slow, async () => {
+    const lab = await openTeam('--xerv-version 0.1.1');
+    await outputOf(lab, `upgrade --image xerv@sha256:${'a'.repeat(64)} --dry-run`);
+    await outputOf(lab, 'upgrade --set image.tag=null --yes');
+  });
+});
+
+describe('9. after a rollback', () => {
+  const push = (lab: Lab, image: string) =>
+    save(lab, 'prod.yaml', `podLabels: {tier: next}\nimage: ${image}`);
+  const failing = '{tag: 0.1.2, pullPolicy: Never}';
+
+  async function openDeployed(): Promise<Lab> {
+    const lab = await openTeam();
+    await push(lab, '{tag: 0.1.1}');
+    await outputOf(lab, job);
+    return lab;
   }
+
+  test('the same deploy stops, as the outcome says, and a fix passes', async () => {
+    const lab = await openDeployed();
+    expect(await outputOf(lab, 'rollback --yes')).toContain('the same values will now stop');
+    expect(await expectHotfix(lab, job)).toContain('that a rollback has undone');
+    await push(lab, '{tag: 0.1.2}');
+    await outputOf(lab, job);
+  });
+
+  test('by helm, the same holds', slow, async () => {
+    const lab = await openDeployed();
+    rollBackWithHelm(lab.api, 1);
+    await expectHotfix(lab, job);
+    await push(lab, '{tag: 0.1.2}');
+    await outputOf(lab, job);
+  });
+
+  test('of a pipeline, the outcome promises no stop', slow, async () => {
+    const lab = await openTeam();
+    await outputOf(lab, `${job} --pipeline orders.yaml`);
+    expect(await outputOf(lab, 'rollback --yes')).not.toContain('will now stop');
+    await outputOf(lab, `${job} --pipeline orders.yaml`);
+  });
+
+  test('of a hotfix, nothing stops', slow, async () => {
+    const lab = await openTeam();
+    await outputOf(lab, 'upgrade --log-level debug --yes');
+    expect(await outputOf(lab, 'rollback --yes')).not.toContain('will now stop');
+    await outputOf(lab, job);
+  });
+
+  test.each(['', '--rollback-on-failure'])(
+    'a second fix passes if the first has failed: %s',
+    slow,
+    async (flag) => {
+      const lab = await openDeployed();
+      await outputOf(lab, 'rollback --yes');
+      await push(lab, failing);
+      await outputOf(lab, `${job} ${flag}`, 4);
+      await push(lab, '{tag: 0.1.1}');
+      await expectHotfix(lab, job);
+      await push(lab, '{tag: 0.1.2}');
+      await outputOf(lab, job);
+    },
+  );
+
+  test('a fix keeps a later hotfix, and then passes', slow, async () => {
+    const lab = await openDeployed();
+    await outputOf(lab, 'rollback --yes');
+    await outputOf(lab, 'upgrade --log-level debug --yes');
+    await push(lab, '{tag: 0.1.2}');
+    expect(await expectHotfix(lab, job)).not.toMatch(/takes back.*podLabels/);
+    await outputOf(lab, `${job} --log-level debug`);
+  });
+
+  test('a fix needs no file that only the undone deploy had', slow, async () => {
+    const lab = await openTeam();
+    await outputOf(lab, 'install -f base.yaml -f staging.yaml --reset-values --yes');
+    await outputOf(lab, 'rollback --yes');
+    await push(lab, '{tag: 0.1.1}');
+    await outputOf(lab, job);
+  });
+
+  test('a fix still needs its files', slow, async () => {
+    const lab = await openDeployed();
+    await outputOf(lab, 'rollback --yes');
+    await push(lab, '{tag: 0.1.2}');
+    expect(await outputOf(lab, 'install -f prod.yaml --yes', 2)).toContain('used base.yaml');
+  });
+});
+
+describe('after a failed change', () => {
+  const failing = '--set image.pullPolicy=Never';
+
+  test('the job repairs a hotfix that has failed, but keeps an earlier one', slow, async () => {
+    const lab = await openTeam();
+    await outputOf(lab, 'upgrade --log-level debug --yes');
+    await outputOf(lab, `upgrade ${failing} --yes`, 4);
+    await expectHotfix(lab, job);
+    await outputOf(lab, `${job} --log-level debug`);
+  });
+
+  test('a revert of a deploy passes at once, and warns of the hotfix that goes', async () => {
+    const lab = await openTeam();
+    await outputOf(lab, 'upgrade --set podLabels.tier=hot --yes');
+    await outputOf(lab, `${job} --set podLabels.tier=hot ${failing}`, 4);
+    expect(await outputOf(lab, job)).toContain('! This takes back');
+  });
+
+  test.each(['', '--rollback-on-failure'])(
+    'the fix needs no second --reset-values: %s',
+    slow,
+    async (flag) => {
+      const lab = await openTeam();
+      await outputOf(lab, `install -f prod.yaml ${failing} --reset-values --yes ${flag}`, 4);
+      await outputOf(lab, 'install -f prod.yaml --yes');
+    },
+  );
+
+  test('a deploy still needs every file', slow, async () => {
+    const lab = await openTeam();
+    await outputOf(lab, `${job} --set podLabels.tier=next ${failing}`, 4);
+    await outputOf(lab, await correctionOf(lab, 'install -f base.yaml --yes', 'Give everything'));
+  });
 });

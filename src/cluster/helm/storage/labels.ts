@@ -13,6 +13,7 @@ export const objectPrefix = 'sh.helm.release.v1.';
 
 /** The marks that still count when a revision is superseded. */
 export const marks: readonly RevisionMark[] = [
+  'deploy',
   'ran',
   'failed',
   'unwritable',
@@ -34,6 +35,9 @@ export interface StoredRevision {
 }
 
 export type RecordKind = 'secrets' | 'configmaps';
+
+export const collectionOfKind = (kind: RecordKind, namespace: string): string =>
+  `/api/v1/namespaces/${encodeURIComponent(namespace)}/${kind}`;
 
 /** @returns newest first */
 export async function listStored(

@@ -61,6 +61,7 @@ const recordSchema = z.looseObject({
   hooks: listOf(storedHook),
   info: z.looseObject({
     status: z.string(),
+    first_deployed: text,
     last_deployed: text,
     deleted: text,
     description: text,
@@ -106,6 +107,7 @@ function toRelease(record: z.infer<typeof recordSchema>): StoredRelease {
     chartVersion: chart.metadata.version,
     appVersion: chart.metadata.appVersion,
     updated: info.last_deployed,
+    ...(info.first_deployed && { installed: info.first_deployed }),
     ...(info.deleted && { deleted: info.deleted }),
     values: record.config,
     manifest: new Manifest(record.manifest),

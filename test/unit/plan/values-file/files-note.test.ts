@@ -104,7 +104,6 @@ function openSite(files: Readonly<Record<string, Tree>> = team) {
   return {
     home,
     note: () => live?.filesNote,
-    lacking: () => report?.lacking,
     merge: () => report?.merge,
     install: (command: Command) => run(command, false),
     upgrade: (command: Command) => run(command, true),
@@ -279,72 +278,6 @@ describe('secrets', () => {
     const site = await installed(withSecrets);
     const folder = newFolder(team);
     expect(await site.upgrade({ flags: tag('0.1.1'), folder })).toMatch(/^prod\.yaml lacks/);
-  });
-});
-
-describe('a forgotten file', () => {
-  const password = { name: 'DB_PASSWORD', value: 'hunter2' };
-  const secrets = { extraEnv: [password] };
-  const withSecrets = { ...team, 'secrets.yaml': secrets };
-  const all = Object.keys(withSecrets);
-
-  it('is not mistaken for a file with the same name in another folder', async () => {
-    const site = await installed({ 'values.yaml': tag('0.1.0'), 'secret/values.yaml': secrets });
-    await site.install({ files: ['values.yaml'] });
-    expect(site.lacking()?.files).toEqual(['secret/values.yaml']);
-  });
-
-  it('is named next to the written file, which alone stands for all files', async () => {
-    const site = await installed();
-    site.saveWritten(tag('0.1.0'));
-    await site.install({ files: ['xerv-values.yaml'] });
-    expect(site.lacking()?.onlyHasSavedFile).toBe(true);
-    site.save('secrets.yaml', secrets);
-    await site.install({ files: ['xerv-values.yaml', 'secrets.yaml'] });
-    await site.install({ files: ['xerv-values.yaml'] });
-    expect(site.lacking()).toMatchObject({ files: ['secrets.yaml'], onlyHasSavedFile: false });
-  });
-
-  it.each(['a pipe', 'a path outside the folder'])('is noticed if it was %s', async (route) => {
-    const site = openSite();
-    const path = route === 'a pipe' ? '-' : join(newFolder(withSecrets), 'secrets.yaml');
-    const command = { files: [...both, path], stdin: secrets };
-    await site.install(command);
-    site.save('base.yaml', {});
-    await site.install(command);
-    expect(site.lacking()).toBeUndefined();
-    await site.install({ files: both });
-    expect(site.lacking()).toMatchObject({ unnamed: 1, lastDeploy: undefined });
-  });
-
-  it.each<[string, (home: string) => Command]>([
-    ['with ./', () => ({ files: all.map((name) => `./${name}`) })],
-    [
-      'from a subfolder',
-      (home) => ({ files: all.map((name) => `../${name}`), folder: join(home, 'sub') }),
-    ],
-    [
-      'by absolute paths',
-      (home) => ({ files: all.map((name) => join(home, name)), folder: newFolder({}) }),
-    ],
-  ])('is not a file that is given %s, even if a line is deleted', async (_, commandIn) => {
-    const site = await installed(withSecrets);
-    mkdirSync(join(site.home, 'sub'));
-    site.save('base.yaml', {});
-    await site.install(commandIn(site.home));
-    expect(site.lacking()).toBeUndefined();
-  });
-
-  it('may be piped', async () => {
-    const site = await installed(withSecrets);
-    await site.install({ files: [...both, '-'], stdin: secrets });
-    expect(site.lacking()).toBeUndefined();
-  });
-
-  it('is none in an upgrade that merges', async () => {
-    const site = await installed();
-    await site.upgrade({ files: ['prod.yaml'] });
-    expect(site.lacking()).toBeUndefined();
   });
 });
 

@@ -1,0 +1,95 @@
+// Keeps the record of the last deploy. Trouble with it fails no change.
+
+import { isDeepStrictEqual } from 'node:util';
+import { paths } from '../cluster/api/paths.ts';
+import {
+  deleteLastDeploy,
+  type LastDeploy,
+  writeLastDeploy,
+} from '../cluster/helm/storage/last-deploy.ts';
+import { resourceQuota } from '../cluster/objects/objects.ts';
+import { forbiddenWrites } from '../cluster/writes.ts';
+import { helmNameOf, type Target } from '../release/target.ts';
+import type { ReleaseWriter } from '../release/types.ts';
+import { parseQuantity } from '../values/quantity.ts';
+import { ownRevision } from './own-revision.ts';
+import type { Attempt } from './steps/step.ts';
+
+/** A new revision hides the notes or the rollback from which the plan has learnt of the last deploy, so this stores them. */
+export async function keepLastDeploy(attempt: Attempt): Promise<void> {
+  const { toKeep } = attempt.change.deploys ?? {};
+  if (toKeep && !attempt.progress.storedDeploy) await store(attempt, toKeep);
+}
+
+/**
+ * Records a deploy that has succeeded. After any other change, it only makes sure that the record leaves
+ * room for helm's next one.
+ * @returns the warnings
+ */
+export async function recordDeploy(attempt: Attempt): Promise<string[]> {
+  const { deps, change, progress } = attempt;
+  const { next, stored } = change.deploys ?? {};
+  const own = ownRevision(attempt);
+  // A deploy that changes nothing asks no question, so it may lack the consent to write.
+  if (!own || deps.writes === forbiddenWrites) return [];
+
+  const installed = own.installed ?? change.live?.installed ?? '';
+  const record = next
+    ? { ...next, revision: own.revision, installed }
+    : (progress.storedDeploy ?? stored);
+  const isNew = progress.createdRevision !== undefined || !isDeepStrictEqual(record, stored);
+  const problem = record && isNew && (await store(attempt, record));
+  return problem
+    ? [
+        `This deploy is not recorded, so the next one may drop a value or take back a hotfix unasked. ${problem}`,
+      ]
+    : [];
+}
+
+/** @returns why the record is not stored */
+async function store(
+  { deps, change, progress }: Attempt,
+  record: LastDeploy,
+): Promise<string | undefined> {
+  const { api, releases } = deps;
+  const { kind } = releases;
+  if (!kind) return undefined;
+  const release = helmNameOf(change.target);
+  const before = progress.storedDeploy ?? change.deploys?.stored;
+
+  const quota = await findFullQuota(deps, change.target, before ? 0 : 1);
+  if (quota) {
+    if (before) await forgetLastDeploy(deps, change.target);
+    return `Its record would use up the ${kind} of ResourceQuota ${quota}, which helm needs for the next revision.`;
+  }
+
+  if (isDeepStrictEqual(record, before)) return undefined;
+  const written = await writeLastDeploy({ api, kind }, release, record, before !== undefined);
+  if (!written.ok) return written.failure.message;
+  progress.storedDeploy = record;
+  return undefined;
+}
+
+/** Names a quota that would have no room left for helm's next record. One that cannot be read is no reason to give up. */
+async function findFullQuota(
+  { api, releases: { kind } }: ReleaseWriter,
+  { namespace }: Target,
+  added: number,
+): Promise<string | undefined> {
+  const quotas = await api.list(paths.quotas(namespace), resourceQuota);
+  const count = (amount: string | number | undefined) => parseQuantity(amount ?? '');
+  const full = (quotas.ok ? quotas.value : []).find(({ spec, status }) =>
+    [`${kind}`, `count/${kind}`].some(
+      (key) => count(status.used[key]) + added >= count(spec.hard[key]),
+    ),
+  );
+  return full?.metadata.name;
+}
+
+/** A record that stays is harmless, because a later install ignores it. */
+export async function forgetLastDeploy(
+  { api, releases: { kind } }: ReleaseWriter,
+  target: Target,
+): Promise<void> {
+  if (kind) await deleteLastDeploy({ api, kind }, helmNameOf(target));
+}

@@ -1,0 +1,106 @@
+// helm erases our notes on its own records, so the last deploy has an object of its own. That object is of
+// the same kind as helm's records, so only someone who may read the values may read their checksums.
+
+import * as z from 'zod/mini';
+import { ownLabels } from '../../../base/labels.ts';
+import { parseJson } from '../../../base/parse-json.ts';
+import { optional } from '../../api/api-result.ts';
+import { configMap, secret } from '../../objects/objects.ts';
+import type { Api, ApiResult, ReadApi, Release } from '../../types.ts';
+import { collectionOfKind, type RecordKind } from './labels.ts';
+
+const checksumsByPath = z.record(z.string(), z.string());
+
+/** What a deploy was given. It holds no values. */
+export const deploy = z.object({
+  /** From the weakest to the strongest. `-` stands for a pipe, or for a path that only one machine has. */
+  files: z.array(z.string()),
+  presets: z.array(z.string()),
+  /** Set if some values came from no file that a later deploy could give, so that only the saved file has them. */
+  needsSavedFile: z.boolean(),
+  /** The saved file that the deploy has written. */
+  savedFile: z.optional(z.string()),
+  atTerminal: z.boolean(),
+  /** The checksum of all values together. */
+  checksum: z.string(),
+  /** The values of the files and presets. `source` names the one that gave the value, if that is known. */
+  ofFiles: z.record(z.string(), z.object({ checksum: z.string(), source: z.optional(z.string()) })),
+  /** The values that flags have set on top, with the Secrets that the program has made. */
+  ofFlags: checksumsByPath,
+  /** The flags of the last job. They outlast the deploy of a person who overrides them. */
+  ofJob: checksumsByPath,
+});
+
+export type Deploy = z.infer<typeof deploy>;
+
+const lastDeploy = z.extend(deploy, {
+  /** The revision that has the deploy's values. */
+  revision: z.int(),
+  /** helm's time of the first install. `helm uninstall` leaves the record behind, and this tells it from a later one. */
+  installed: z.string(),
+  /** Set if nobody recorded the deploy, so that the values which ran stand for it. */
+  isInferred: z.optional(z.literal(true)),
+  /** Set once a rollback has undone the deploy: the values that it has restored. */
+  restored: z.optional(checksumsByPath),
+});
+
+export type LastDeploy = z.infer<typeof lastDeploy>;
+
+type ReleaseName = Pick<Release, 'name' | 'namespace'>;
+
+/** Where helm keeps its records. */
+interface Store<A> {
+  readonly api: A;
+  readonly kind: RecordKind;
+}
+
+const nameOf = ({ name }: ReleaseName): string => `create-xerv-deploy.last-deploy.${name}`;
+
+const pathOf = (kind: RecordKind, release: ReleaseName): string =>
+  `${collectionOfKind(kind, release.namespace)}/${encodeURIComponent(nameOf(release))}`;
+
+const objects = {
+  secrets: { kind: 'Secret', schema: secret, encoding: 'base64' },
+  configmaps: { kind: 'ConfigMap', schema: configMap, encoding: 'utf8' },
+} as const;
+
+/** Returns undefined if there is no record, or if its content makes no sense. */
+export async function readLastDeploy(
+  { api, kind }: Store<ReadApi>,
+  release: ReleaseName,
+  signal?: AbortSignal,
+): Promise<ApiResult<LastDeploy | undefined>> {
+  const { schema, encoding } = objects[kind];
+  const read = await optional(api.get(pathOf(kind, release), schema, signal));
+  if (!read.ok) return read;
+  const text = Buffer.from(read.value?.data.record ?? '', encoding).toString();
+  return { ok: true, value: parseJson(text, lastDeploy) };
+}
+
+/** @param mayExist whether the release probably has a record. It saves a round trip, and changes no result. */
+export async function writeLastDeploy(
+  store: Store<Api>,
+  release: ReleaseName,
+  record: LastDeploy,
+  mayExist: boolean,
+): Promise<ApiResult<unknown>> {
+  const { api } = store;
+  const { kind, schema, encoding } = objects[store.kind];
+  const data = { record: Buffer.from(JSON.stringify(record)).toString(encoding) };
+  const metadata = { name: nameOf(release), labels: { [ownLabels.lastDeployOf]: release.name } };
+  const collection = collectionOfKind(store.kind, release.namespace);
+  const create = () => api.post(collection, { apiVersion: 'v1', kind, metadata, data }, schema);
+
+  if (!mayExist) {
+    const created = await create();
+    if (created.ok || created.failure.status !== 409) return created;
+  }
+  const patched = await api.patch(pathOf(store.kind, release), { data }, schema);
+  if (patched.ok || !['forbidden', 'not-found'].includes(patched.failure.kind)) return patched;
+  // helm needs no permission to patch, so a job's login may lack it.
+  await deleteLastDeploy(store, release);
+  return create();
+}
+
+export const deleteLastDeploy = ({ api, kind }: Store<Api>, release: ReleaseName) =>
+  optional(api.delete(pathOf(kind, release)));

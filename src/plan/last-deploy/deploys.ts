@@ -1,0 +1,56 @@
+import type { LastDeploy } from '../../cluster/helm/storage/last-deploy.ts';
+import type { Release, ReleaseHistory, StoredRelease } from '../../cluster/types.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { restoredRevision } from '../../release/record/description.ts';
+import { readRevision, stateOf } from '../../release/record/working-revisions.ts';
+import { describeDeploy, type GivenDeploy, type PlannedCommand } from './given.ts';
+import type { Lacking } from './lacking.ts';
+import { type RecalledDeploy, recallLastDeploy, type StoredDeploy } from './recall.ts';
+
+/** An install or upgrade beside the deploy before it. */
+export interface Deploys extends RecalledDeploy {
+  /** Undefined if the command is no deploy, or applies a saved plan. */
+  readonly given: GivenDeploy | undefined;
+  /** The newest change, if it has failed. An automatic rollback may have undone it. */
+  readonly failed: Release | undefined;
+}
+
+interface Command extends PlannedCommand {
+  readonly revisions: ReleaseHistory | undefined;
+  readonly working: StoredRelease | undefined;
+}
+
+export async function readDeploys(
+  context: CommandContext,
+  command: Command,
+  stored: StoredDeploy,
+): Promise<Deploys> {
+  const { request, draft, revisions, working } = command;
+  const [recalled, failed] = await Promise.all([
+    recallLastDeploy(context, draft, { history: revisions, working }, stored),
+    readFailedChange(command, context.signal),
+  ]);
+  const given = request.saved ? undefined : await describeDeploy(context, command, recalled.last);
+  return { ...recalled, given, failed, next: request.saved?.deploy ?? given?.deploy };
+}
+
+async function readFailedChange(
+  { draft: { live, session }, revisions, working }: Command,
+  signal: AbortSignal,
+): Promise<Release | undefined> {
+  if (!live || !revisions || !working) return undefined;
+  if (live.revision !== working.revision) return live;
+  const undone = live.revision - 1;
+  const followsFailure =
+    restoredRevision(live) !== undefined && stateOf(revisions, undone) !== 'ran';
+  return followsFailure ? readRevision(session, live, undone, signal) : undefined;
+}
+
+/** A deploy of a release that has run. */
+export interface Judged extends PlannedCommand, Pick<Deploys, 'failed'> {
+  readonly working: Release;
+  readonly last: LastDeploy;
+  readonly given: GivenDeploy;
+  /** Undefined if the deploy has everything, or starts from the live values. */
+  readonly lacking: Lacking | undefined;
+}

@@ -1,0 +1,143 @@
+// A deploy is a command that has files, or starts from the defaults. This file says what one is given.
+
+import { posix } from 'node:path';
+import { isPortablePath } from '../../cluster/helm/storage/files-note.ts';
+import type { Deploy } from '../../cluster/helm/storage/last-deploy.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { portablePath } from '../../files/stored-path.ts';
+import { checksumOf, flatten } from '../../values/file/drift.ts';
+import { isFileLayer, type Origin, originOf, presetNamesOf } from '../../values/layers.ts';
+import type { Draft } from '../draft.ts';
+import type { PlanRequest } from '../input/request.ts';
+import { valuesOf } from '../values/changed-values.ts';
+import { findMissing, isStream, toPortablePath, unnamedFile } from '../values-file/given-files.ts';
+import { withoutOthersFiles } from '../values-file/others-files.ts';
+import { isOwnOrInheritable } from '../values-file/ownership.ts';
+import type { PlannedFiles } from '../values-file/plan-files.ts';
+
+/** One `-f` file of a command. */
+export interface GivenFile {
+  readonly typed: string;
+  /** Its path as the record spells it. */
+  readonly path: string;
+  /**
+   * - `blank`: it has no text at all, as after a step that has failed to write it.
+   * - `empty`: it holds only `{}` or comments.
+   * - `saved`: the program has saved it for this release.
+   * - `foreign`: the program has saved it for another release, so no later deploy may give it.
+   */
+  readonly kind: 'blank' | 'empty' | 'saved' | 'foreign' | 'own';
+}
+
+export interface GivenDeploy {
+  readonly files: readonly GivenFile[];
+  /** What becomes the record if the deploy succeeds. */
+  readonly deploy: Deploy;
+}
+
+export interface PlannedCommand {
+  readonly request: PlanRequest;
+  readonly draft: Draft;
+  readonly files: PlannedFiles;
+}
+
+/** Returns undefined if the command is no deploy. */
+export async function describeDeploy(
+  context: CommandContext,
+  command: PlannedCommand,
+  last: Deploy | undefined,
+): Promise<GivenDeploy | undefined> {
+  const { draft, request } = command;
+  const files = await readGivenFiles(context, command);
+  const counted = files.filter(({ kind }) => kind !== 'blank');
+  if (request.startsFromLive && counted.length === 0) return undefined;
+
+  const written = command.files.written.file?.shown;
+  const savedFile = written && !isStream(written) && posix.normalize(portablePath(written));
+  const atTerminal = context.terminal.interactive;
+  const flags = leavesFrom(draft, ['flag', 'set', 'secret']);
+  const deploy: Deploy = {
+    files: counted.filter(({ kind }) => kind !== 'foreign').map(({ path }) => path),
+    presets: presetNamesOf(draft.layers),
+    needsSavedFile: counted.length === 0 || counted.some(({ kind }) => kind === 'foreign'),
+    ...(savedFile && isPortablePath(savedFile) && { savedFile }),
+    atTerminal,
+    checksum: checksumOf(draft.values),
+    ofFiles: describeFileValues(draft, counted),
+    ofFlags: flags,
+    ofJob: atTerminal
+      ? pick(last?.ofJob ?? {}, (name) => name in flags)
+      : leavesFrom(draft, ['flag', 'set']),
+  };
+  return { files, deploy: request.startsFromLive && last ? buildOn(last, deploy) : deploy };
+}
+
+async function readGivenFiles(
+  context: CommandContext,
+  { request, draft, files: { savedFile } }: PlannedCommand,
+): Promise<GivenFile[]> {
+  const chosen = request.input.chosen.files ?? [];
+  const paths = chosen.map(({ path }) => path);
+  const own = await withoutOthersFiles(context, draft.session.target, paths, isOwnOrInheritable);
+
+  const kindOf = ({ path, values, isBlank }: (typeof chosen)[number]): GivenFile['kind'] => {
+    if (isBlank) return 'blank';
+    if (path === savedFile?.shown) return 'saved';
+    if (!own.includes(path)) return 'foreign';
+    return Object.keys(values).length === 0 ? 'empty' : 'own';
+  };
+  return Array.fromAsync(chosen, async (file) => ({
+    typed: file.path,
+    path: (await toPortablePath(file.path, context.workingDirectory)) ?? unnamedFile,
+    kind: kindOf(file),
+  }));
+}
+
+/** Returns the checksums of the values that these kinds of layers decide. */
+function leavesFrom({ values, layers }: Draft, kinds: readonly Origin['kind'][]) {
+  const decided = [...flatten(values)].filter(([, { path }]) =>
+    kinds.some((kind) => kind === originOf(layers, path)?.kind),
+  );
+  return Object.fromEntries(decided.map(([name, { node }]) => [name, checksumOf(node)]));
+}
+
+function describeFileValues(draft: Draft, files: readonly GivenFile[]): Deploy['ofFiles'] {
+  // Without a file, the flags went into the saved file, which a later deploy may give in their place.
+  const [values, layers] =
+    files.length === 0
+      ? [draft.values, draft.layers]
+      : [
+          valuesOf(draft, ['file', 'preset']),
+          draft.layers.filter((layer) => isFileLayer(layer) || layer.origin.kind === 'preset'),
+        ];
+  const nameOf = (origin: Origin | undefined) =>
+    origin?.kind === 'preset'
+      ? origin.name
+      : files.find(({ typed }) => origin?.kind === 'file' && typed === origin.path)?.path;
+
+  const entries = [...flatten(values)].map(([name, { path, node }]) => {
+    const source = nameOf(originOf(layers, path));
+    return [name, { checksum: checksumOf(node), ...(source && { source }) }];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** An upgrade merges its files into the live values, so what the last deploy was given still counts. */
+function buildOn(last: Deploy, deploy: Deploy): Deploy {
+  const earlierFiles = findMissing(last.files, deploy.files);
+  const isUntouched = (name: string) => !(name in deploy.ofFiles);
+  return {
+    ...deploy,
+    files: [...earlierFiles, ...deploy.files],
+    presets: [...new Set([...last.presets, ...deploy.presets])],
+    needsSavedFile: last.needsSavedFile || deploy.needsSavedFile,
+    ...(last.savedFile && { savedFile: last.savedFile }),
+    atTerminal: deploy.atTerminal || (last.atTerminal && earlierFiles.length > 0),
+    ofFiles: { ...last.ofFiles, ...deploy.ofFiles },
+    ofFlags: { ...pick(last.ofFlags, isUntouched), ...deploy.ofFlags },
+    ofJob: { ...pick(last.ofJob, isUntouched), ...deploy.ofJob },
+  };
+}
+
+const pick = (checksums: Deploy['ofFlags'], keeps: (name: string) => boolean) =>
+  Object.fromEntries(Object.entries(checksums).filter(([name]) => keeps(name)));

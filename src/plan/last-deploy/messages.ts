@@ -1,0 +1,178 @@
+// What the rule of the last deploy says to the user. A correction keeps the typed consent, so it is
+// printed only if it is sure to harm nothing.
+
+import { joinWithAnd } from '../../base/text.ts';
+import { advise, typedCommand } from '../../cli/own-command.ts';
+import type { Target } from '../../release/target.ts';
+import type { Command } from '../../shell/command.ts';
+import { type Difference, describeTransition } from '../../values/diff.ts';
+import { flatten } from '../../values/file/drift.ts';
+import type { Draft } from '../draft.ts';
+import { findMissing, unnamedFile } from '../values-file/given-files.ts';
+import { listPaths } from '../values-file/list-paths.ts';
+import type { Judged } from './deploys.ts';
+import type { Lacking } from './lacking.ts';
+
+/** A deploy that would lose values, although the user has deleted none. */
+export interface Slip {
+  readonly problem: string;
+  /** How to keep the values. */
+  readonly corrections: readonly string[];
+  /** The flag with which the user says that the values should go. */
+  readonly override: 'reset-values' | 'no-pipeline';
+  /** Set if the command may have another environment's file, so that no printed command may deploy it. */
+  readonly isSuspect?: boolean;
+}
+
+/** Returns the text of the refusal. */
+export function withCorrections(
+  { session: { target } }: Draft,
+  { problem, corrections, override, isSuspect }: Slip,
+  takenBack: readonly Difference[],
+): string {
+  // `--no-pipeline` asks for the removal, so that takes back no hotfix.
+  const hotfixes = takenBack.filter(
+    ({ path }) => override !== 'no-pipeline' || path[0] !== 'pipeline',
+  );
+  const step = `If you mean that, add --${override}`;
+  const overriding =
+    isSuspect || hotfixes.length > 0
+      ? `${step}.`
+      : advise(step, typedCommand(target, { [override]: [true] }));
+  const alsoHotfixes = hotfixes.length > 0 ? [describeHotfixes(hotfixes, false)] : [];
+  return [problem, ...corrections, overriding, ...alsoHotfixes].join('\n');
+}
+
+export function describeWithoutFile(
+  { draft, given }: Judged,
+  dropped: readonly Difference[],
+): Slip {
+  const drops = `so it drops these values of the release: ${listPaths(dropped)}.`;
+  const problem = `This command has no ${given.files.length > 0 ? 'file with values' : 'values file'}, ${drops}`;
+  const keeping = advise(
+    'To keep them, start from the live values',
+    onLiveValues(draft.session.target),
+  );
+  return { problem, corrections: [...describeBlanks(given), keeping], override: 'reset-values' };
+}
+
+/** Returns the typed command on top of the live values, without its empty files. */
+function onLiveValues(target: Target): Command {
+  const typed = target.typed?.();
+  if (typed?.command !== 'install')
+    return typedCommand(target, { values: [], 'reuse-values': [true] });
+  return typedCommand(
+    { ...target, typed: () => ({ ...typed, command: 'upgrade' }) },
+    { values: [] },
+  );
+}
+
+export function describeLacking(
+  judged: Judged,
+  lacking: Lacking,
+  lost: readonly Difference[],
+): Slip {
+  const { given } = judged;
+  const names = [
+    ...lacking.presets.map((name) => `the preset ${name}`),
+    ...lacking.files.map(({ path }) => nameFile(path)),
+  ];
+  const cause =
+    names.length > 0
+      ? `The last deploy used ${joinWithAnd(names)}, but this one does not.`
+      : 'This command lacks some values of the last deploy.';
+  const blanks = describeBlanks(given);
+  return {
+    problem: `${cause} It changes ${listPaths(lost)}.`,
+    corrections: blanks.length > 0 ? blanks : adviseRepeating(judged, lacking),
+    override: 'reset-values',
+    isSuspect: lacking.newFiles.some(({ kind }) => kind !== 'saved'),
+  };
+}
+
+const nameFile = (path: string): string =>
+  path === unnamedFile ? 'a pipe or a file from another folder' : path;
+
+const describeBlanks = ({ files }: Judged['given']): string[] =>
+  files
+    .filter(({ kind }) => kind === 'blank')
+    .map(
+      ({ typed }) =>
+        `${typed} is blank. Check the step that writes it. If it should have no values, write {} into it.`,
+    );
+
+function adviseRepeating(judged: Judged, lacking: Lacking): string[] {
+  const { draft, last } = judged;
+  const step = 'Give everything that the last deploy used';
+  const values = findLastFiles(judged, lacking);
+  if (values) {
+    const preset = last.needsSavedFile ? [] : last.presets;
+    const added = lacking.newFiles.map(({ typed }) => typed);
+    return [
+      advise(step, typedCommand(draft.session.target, { values, preset })),
+      ...(added.length > 0 ? [`To add ${joinWithAnd(added)}, give that as well.`] : []),
+    ];
+  }
+
+  if (last.needsSavedFile)
+    return [
+      `${step}: its saved values file, or all of its flags.`,
+      'To add a file to the live values, use upgrade.',
+    ];
+  const isGone = lacking.files.some(({ here }) => !here);
+  return [`${step}.${isGone ? ' To retire a file, first deploy it with only {} in it.' : ''}`];
+}
+
+/** Returns the paths that lead to all files of the last deploy, if a command can safely name them. */
+function findLastFiles(judged: Judged, lacking: Lacking): string[] | undefined {
+  const { last, given } = judged;
+  if (lacking.newFiles.length > 0 && hasLostLines(judged)) return undefined;
+  const noted = last.needsSavedFile ? [...new Set([last.savedFile, ...last.files])] : last.files;
+
+  const paths = noted.map((path) => {
+    if (path === undefined || path === unnamedFile) return undefined;
+    const lacked = lacking.files.find((file) => file.path === path);
+    if (lacked) return lacked.here;
+    const same = given.files.filter((file) => findMissing([path], [file.path]).length === 0);
+    return (same.find((file) => file.path === path) ?? same[0])?.typed;
+  });
+  return paths.every((path) => path !== undefined) ? paths : undefined;
+}
+
+/** Whether a file that the command still gives has lost a value. A new file may have it now, and must then stay. */
+function hasLostLines({ draft, last, given, lacking }: Judged): boolean {
+  const kept = given.files.filter((file) => !lacking?.newFiles.includes(file));
+  const layers = draft.layers.filter(({ origin }) =>
+    kept.some(({ typed }) => origin.kind === 'file' && origin.path === typed),
+  );
+  const names = new Set(layers.flatMap(({ values }) => [...flatten(values).keys()]));
+  const keptSources = last.files.filter(
+    (path) => !lacking?.files.some((file) => file.path === path),
+  );
+  return Object.entries(last.ofFiles).some(
+    ([name, { source = '' }]) => keptSources.includes(source) && !names.has(name),
+  );
+}
+
+export const describeLostPipeline = ({ session: { target } }: Draft): Slip => ({
+  problem: 'This command has no pipeline, so it removes that of the release.',
+  corrections: [advise('To keep it, name its file', typedCommand(target, { pipeline: ['FILE'] }))],
+  override: 'no-pipeline',
+});
+
+export function describeHotfixes(changes: readonly Difference[], repeatsUndone: boolean): string {
+  const listed =
+    changes.length > 3 ? listPaths(changes) : changes.map(describeTransition).join(', ');
+  return repeatsUndone
+    ? `This repeats the deploy that a rollback has undone: ${listed}.\nDeploy a fix instead, or revert that change in your files.`
+    : `This takes back what a flag, the wizard or helm has set: ${listed}.\nTo keep that, put the release’s values into your files, or pass them by flag.`;
+}
+
+export const describeEmptyTag = (before: string, byDefault: string): string =>
+  [
+    `image.tag is empty, so XERV would go from ${before} to ${byDefault}.`,
+    `Check the variable or file that gives the tag. If you mean that, set the tag to ${byDefault}.`,
+  ].join('\n');
+
+export const describeUnread = (failure: string): string =>
+  `Could not read the record of the last deploy, so this one may take back a hotfix: ${failure}`;

@@ -1,0 +1,227 @@
+// A deploy loses no value by a slip. docs/last-deploy.md states this rule in nine sentences, and each
+// has one place here, apart from the first (`given.ts`) and the third (`lacking.ts`).
+
+import { workloadsOf } from '../../cluster/objects/manifest.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { findIgnored } from '../../questions/effect.ts';
+import { typedValues } from '../../values/chart-values.ts';
+import { type Difference, removesValue } from '../../values/diff.ts';
+import { checksumOf, valueAfter, valueBefore } from '../../values/file/drift.ts';
+import { originOf } from '../../values/layers.ts';
+import { coalesce } from '../../values/merge.ts';
+import { printPath } from '../../values/path.ts';
+import { isPipelineSecret } from '../../values/pipeline.ts';
+import { getNode, type Tree } from '../../values/tree.ts';
+import type { Draft } from '../draft.ts';
+import type { Warning } from '../summary/notice.ts';
+import type { Planned } from '../summary/planned.ts';
+import { changesOf, isFrom, isSetByFlag } from '../values/changed-values.ts';
+import { choosesImage } from '../values-file/user-files.ts';
+import type { Judged } from './deploys.ts';
+import { findLacking, isNewImage } from './lacking.ts';
+import {
+  describeEmptyTag,
+  describeHotfixes,
+  describeLacking,
+  describeLostPipeline,
+  describeUnread,
+  describeWithoutFile,
+  type Slip,
+  withCorrections,
+} from './messages.ts';
+import { unknownChecksum } from './recall.ts';
+
+export interface LostValues {
+  readonly warnings: readonly Warning[];
+  /** The paths of the values whose hotfix the change takes back. */
+  readonly takenBack: readonly string[];
+}
+
+/** Finds the values that a command changes by a slip, or else the hotfixes that it takes back. */
+export function findLostValues(context: CommandContext, planned: Planned): LostValues {
+  const { request, draft, working, deploys } = planned;
+  const { last, given, failed, failure } = deploys;
+  if (!working || !last) return { warnings: [], takenBack: [] };
+  const allChanges = changesOf(draft, working.values);
+  const repeatsUndone = last.restored !== undefined && last.checksum === checksumOf(draft.values);
+
+  // `plan` has judged the files, which `install --plan` does not get.
+  const { saved } = request;
+  if (saved) {
+    const takenBack = allChanges.filter((change) => saved.takenBack?.includes(nameOf(change)));
+    return demandConsent(takenBack, repeatsUndone);
+  }
+
+  const emptyTag = findEmptyTag(draft, allChanges);
+  if (emptyTag) return refuse(emptyTag);
+  if (!given) return { warnings: [], takenBack: [] };
+
+  const lacking = request.startsFromLive
+    ? undefined
+    : findLacking(last, given, context.workingDirectory);
+  const judged = { ...planned, working, last, given, lacking, failed };
+  const changes = allChanges.filter(
+    (change) => !isHarmless(judged, change) && (repeatsUndone || !isPartOfFix(judged, change)),
+  );
+  const slip = request.startsFromLive ? undefined : findSlip(judged, changes);
+  const hotfixes = changes.filter((change) => takesBackHotfix(judged, change));
+
+  // Sentence 5: `--reset-values` turns the refusal of a slip into a warning. Some tools pass it in every run.
+  if (slip && !context.flags.isOn('reset-values'))
+    return refuse(withCorrections(draft, slip, hotfixes));
+  const warnings = [slip?.problem, failure && describeUnread(failure)].flatMap((text): Warning[] =>
+    text ? [{ text, kind: 'reset' }] : [],
+  );
+
+  // XERV may be down while a failed deploy stands, so no consent may delay the fix.
+  const { history } = draft.state;
+  const mendsDeploy =
+    failed === draft.live && history?.deployRevisions?.includes(history.newest.revision);
+  const consent = demandConsent(hotfixes, repeatsUndone, mendsDeploy && !repeatsUndone);
+  return { ...consent, warnings: [...warnings, ...consent.warnings] };
+}
+
+const refuse = (text: string): LostValues => ({
+  warnings: [{ text, kind: 'reset', isMistake: true }],
+  takenBack: [],
+});
+
+function demandConsent(
+  hotfixes: readonly Difference[],
+  repeatsUndone: boolean,
+  onlyWarns = false,
+): LostValues {
+  if (hotfixes.length === 0) return { warnings: [], takenBack: [] };
+  const warning = { text: describeHotfixes(hotfixes, repeatsUndone), kind: 'reset' } as const;
+  return onlyWarns
+    ? { warnings: [warning], takenBack: [] }
+    : { warnings: [{ ...warning, danger: 'hotfix' }], takenBack: hotfixes.map(nameOf) };
+}
+
+const nameOf = ({ path }: Difference): string => printPath(path);
+
+/** Sentence 8: no command replaces the image's tag with an empty one, which is what an unset variable gives. */
+function findEmptyTag(draft: Draft, changes: readonly Difference[]): string | undefined {
+  const change = changes.find((one) => nameOf(one) === 'image.tag');
+  if (!change || getNode(draft.effective, ['image', 'digest'])) return undefined;
+  const [before, after] = [valueBefore(change), valueAfter(change)];
+  // In a file, `tag: $TAG` becomes null. By flag, null is a way to ask for the default.
+  const isEmpty = after === '' || (after === null && !isSetByFlag(draft.layers, change.path));
+  if (!isEmpty || !before || before === draft.appVersion) return undefined;
+  return describeEmptyTag(String(before), draft.appVersion);
+}
+
+/** Whether the change is none of the deploy's making, or has no effect. */
+function isHarmless({ draft, working }: Judged, change: Difference): boolean {
+  const { layers, chart, chartDefaults, current, effective } = draft;
+  // The program itself restores the API key, and `--manual-changes keep` takes values from the objects.
+  const origin = originOf(layers, change.path)?.kind;
+  if (origin === 'default' || origin === 'live') return true;
+
+  // kubectl may have scaled the release to this number already.
+  if (nameOf(change) === 'replicaCount')
+    if (workloadsOf(current.running)[0]?.object.spec.replicas === effective.replicaCount)
+      return true;
+
+  // A flag without effect is a mistake, so a job must be able to leave it out.
+  const isIdleIn = (values: Tree) =>
+    findIgnored(change.path, typedValues(coalesce(chartDefaults, values))) !== undefined;
+  return (
+    change.kind === 'removed' && chart.bundled && [working.values, draft.values].every(isIdleIn)
+  );
+}
+
+/**
+ * Sentence 9: after a rollback, a deploy with any new value is a fix, and may change what the rollback has
+ * changed. Likewise, the fix for a failed change may repeat what that change was allowed to do.
+ */
+function isPartOfFix({ draft, last, failed }: Judged, change: Difference): boolean {
+  if (failed && isFrom(failed.values, draft, change.path)) return true;
+  if (!last.restored) return false;
+
+  const name = nameOf(change);
+  const deployed = last.ofFlags[name] ?? last.ofFiles[name]?.checksum ?? '';
+  const running = checksumOf(valueBefore(change));
+  const isRestored = running === (last.restored[name] ?? '') && running !== deployed;
+  // A value that both revisions had goes only if something is forgotten.
+  return isRestored && (change.kind !== 'removed' || deployed === '');
+}
+
+/** Judges a deploy that starts from the defaults. */
+function findSlip(judged: Judged, changes: readonly Difference[]): Slip | undefined {
+  const { draft, working, last, given, lacking } = judged;
+  const unasked = changes.filter(
+    (change) => !isSetByFlag(draft.layers, change.path) && !isEditOfSavedFile(judged, change),
+  );
+  // The removal of a null only brings a default back.
+  const dropped = unasked.filter((change) => removesValue(change) && valueBefore(change) !== null);
+
+  // Sentence 4: a deploy without a file drops nothing. A file without values counts if the last deploy had it.
+  const hasFile = given.files.some(
+    ({ kind, path }) => kind !== 'blank' && (kind !== 'empty' || last.files.includes(path)),
+  );
+  if (!hasFile && dropped.length > 0) return describeWithoutFile(judged, dropped);
+
+  // Sentence 2: a deploy that lacks a file or a preset drops none of its values. If it is at hand, it changes none.
+  const lost = (lacking?.isAtHand ? unasked : dropped).filter((change) =>
+    followsFromLack(judged, change),
+  );
+  if (lacking && lost.length > 0) return describeLacking(judged, lacking, lost);
+
+  const pipeline = String(getNode(working.values, ['pipeline', 'existingSecret']));
+  const dropsPipeline =
+    isPipelineSecret(pipeline) && dropped.some(({ path }) => path[0] === 'pipeline');
+  return dropsPipeline ? describeLostPipeline(draft) : undefined;
+}
+
+/** Whether the header of the given saved file shows that the user has changed this very line. */
+function isEditOfSavedFile({ files: { savedFile } }: Judged, change: Difference): boolean {
+  const isSame = (other: Difference) => nameOf(other) === nameOf(change);
+  const { edits = [], newer = [] } = savedFile ?? {};
+  return edits.some(isSame) && !newer.some(isSame);
+}
+
+/** Whether a lacking file or preset gave this value, or a file that stands in its place gives it now. */
+function followsFromLack(judged: Judged, change: Difference): boolean {
+  const { draft, working, last, lacking, failed } = judged;
+  if (!lacking || !isOfNewFile(judged, change)) return hasLostSource(judged, change);
+  if (isNewImage(lacking, working.values, draft.values, change.path)) return false;
+  // A fix may return to the files from before the deploy that went wrong.
+  return hasLostSource(judged, change) || !(last.restored || failed);
+}
+
+function isOfNewFile({ draft, lacking }: Judged, { path }: Difference): boolean {
+  const origin = originOf(draft.layers, path);
+  return origin?.kind === 'file' && !!lacking?.newFiles.some(({ typed }) => typed === origin.path);
+}
+
+/** A value without a known source may be of any file that is lacking. */
+function hasLostSource({ last, lacking }: Judged, change: Difference): boolean {
+  const entry = last.ofFiles[nameOf(change)];
+  if (!lacking || !entry) return false;
+  const missing = [...lacking.files.map(({ path }) => path), ...lacking.presets];
+  const isKnown = [...last.files, ...last.presets].includes(entry.source ?? '');
+  return !isKnown || missing.includes(entry.source ?? '');
+}
+
+/** Sentence 6: a deploy that changes a value without saying anything new about it takes back a hotfix. */
+function takesBackHotfix(judged: Judged, change: Difference): boolean {
+  const { draft, files, working, last, given } = judged;
+  const name = nameOf(change);
+  const [running, next] = [valueBefore(change), valueAfter(change)].map(checksumOf);
+  if (name in given.deploy.ofFlags || isSetByFlag(draft.layers, change.path))
+    return next === last.ofFlags[name] || next === last.ofJob[name];
+
+  // A saved file that has followed the release up to now has had each hotfix.
+  if (files.savedFile?.checksums.revision === working.revision) return false;
+
+  // Sentence 7: a job with files may leave out its own flags, except those for the image.
+  const isOwnFlag = !given.deploy.atTerminal && running === last.ofJob[name];
+  if (isOwnFlag && !choosesImage(change.path)) return false;
+
+  const ofFiles = last.ofFiles[name]?.checksum ?? '';
+  if (next === ofFiles || next === last.ofFlags[name] || ofFiles === unknownChecksum) return true;
+  // Leaving a file out says nothing about the hotfix of one of its values.
+  const isHotfix = running !== (last.ofFlags[name] ?? ofFiles);
+  return isHotfix && hasLostSource(judged, change) && !isOfNewFile(judged, change);
+}

@@ -1,0 +1,38 @@
+import type { LastDeploy } from '../../cluster/helm/storage/last-deploy.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { currentRevision, readRevision } from '../../release/record/working-revisions.ts';
+import { checksumOf } from '../../values/file/drift.ts';
+import type { Tree } from '../../values/tree.ts';
+import { checksumsByPath, readStoredDeploy, recallLastDeploy } from '../last-deploy/recall.ts';
+import type { RollbackDraft } from './rollback-draft.ts';
+
+/** Returns the record that a rollback must keep, and says whether it undoes the last deploy. */
+export async function recallForRollback(
+  context: CommandContext,
+  { draft, history, live, destination }: RollbackDraft,
+) {
+  const { signal } = context;
+  const { session, values } = draft;
+  const [stored, working] = await Promise.all([
+    readStoredDeploy(draft, signal),
+    readRevision(session, live, currentRevision(history), signal),
+  ]);
+  const deploys = await recallLastDeploy(context, draft, { history, working }, stored);
+
+  const { last, failure } = deploys;
+  const undoes =
+    last && !failure && session.releases.kind && stopsRepeat(last, destination.revision, values);
+  return { deploys, stoppedDeploy: undoes ? [describeStop(session.target.release)] : [] };
+}
+
+function stopsRepeat(last: LastDeploy, revision: number, values: Tree): boolean {
+  const restored = checksumsByPath(values);
+  // The deploy would create such a Secret again under a new name, and so have new values.
+  const losesSecret = Object.entries(last.ofFlags).some(
+    ([name, checksum]) => name.endsWith('.existingSecret') && checksum !== restored[name],
+  );
+  return revision < last.revision && last.checksum !== checksumOf(values) && !losesSecret;
+}
+
+const describeStop = (release: string): string =>
+  `A deploy of the same values will now stop, unless it has --confirm=${release}:hotfix. A fix will pass.`;

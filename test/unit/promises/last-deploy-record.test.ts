@@ -1,0 +1,185 @@
+// The record of the last deploy guards the next one, and trouble with it stops none.
+
+import { describe, expect, test } from 'vitest';
+import { recordsOf } from '../../support/memory/helm.ts';
+import type { Lab } from '../../support/memory/lab.ts';
+import { runHelmTest, upgradeAsColleague } from '../../support/memory/others.ts';
+import { outputOf } from '../../support/memory/output-of.ts';
+import { both, job, openTeam, save } from '../../support/memory/team.ts';
+
+const slow = { tags: 'slow' };
+const name = 'create-xerv-deploy.last-deploy.xerv';
+const textOf = ({ api }: Lab): string => atob(api.find('Secret', name)?.data.record ?? '');
+const push = (lab: Lab, tier: string) => save(lab, 'prod.yaml', `podLabels: {tier: ${tier}}`);
+
+test('it holds no value', async () => {
+  const record = textOf(await openTeam());
+  expect(JSON.parse(record).files).toEqual(['base.yaml', 'prod.yaml']);
+  expect(record).not.toContain('shop');
+});
+
+test('no output shows its checksums', slow, async () => {
+  const lab = await openTeam();
+  for (const line of [
+    `plan ${both} -o json`,
+    `${job} --log-level warn -o json`,
+    'rollback --yes -o json',
+  ])
+    expect(await outputOf(lab, line)).not.toMatch(/ofFiles|checksum/);
+});
+
+test('only a command with consent writes it, and only once', async () => {
+  const lab = await openTeam();
+  lab.api.remove('Secret', name);
+  for (const line of [`plan ${both}`, `${job} --dry-run`, `install ${both}`])
+    expect(await lab.run(line)).toMatchObject({ code: 0, writes: [] });
+  expect(await lab.run(job)).toMatchObject({ code: 0, writes: [`POST secrets/${name}`] });
+  expect(await lab.run(job)).toMatchObject({ code: 0, writes: [] });
+});
+
+test('a saved plan carries it', slow, async () => {
+  const lab = await openTeam();
+  await outputOf(lab, `plan ${both} -f staging.yaml --out plan.json`);
+  await outputOf(lab, 'install --plan plan.json --yes');
+  expect(await outputOf(lab, job, 2)).toContain('used staging.yaml');
+});
+
+test('an uninstall deletes it', async () => {
+  const lab = await openTeam();
+  await outputOf(lab, 'uninstall --yes');
+  expect(lab.api.names('Secret')).toEqual([]);
+});
+
+describe('a deploy passes', () => {
+  test('with a warning if it cannot be written, and so does its revert', async () => {
+    const lab = await openTeam();
+    lab.api.refuse(/^(PATCH|POST|DELETE) .*last-deploy/);
+    await push(lab, 'next');
+    expect(await outputOf(lab, job)).toContain('This deploy is not recorded');
+    runHelmTest(lab.api);
+    await push(lab, 'prod');
+    await outputOf(lab, job);
+  });
+
+  test('and is recorded without the permission to patch', slow, async () => {
+    const lab = await openTeam();
+    lab.api.refuse(/^PATCH secrets/);
+    expect(await outputOf(lab, `${job} -f staging.yaml`)).not.toContain('not recorded');
+    expect(textOf(lab)).toContain('staging.yaml');
+  });
+
+  test('with a warning if it cannot be read', slow, async () => {
+    const lab = await openTeam();
+    lab.api.refuse(/^GET .*last-deploy/);
+    await push(lab, 'next');
+    expect(await outputOf(lab, job)).toContain('Could not read the record of the last deploy');
+  });
+
+  test('and replaces it if it makes no sense', slow, async () => {
+    const lab = await openTeam();
+    lab.api.patch('Secret', name, { stringData: { record: '{"files": 1}' } });
+    await push(lab, 'next');
+    await outputOf(lab, job);
+    expect(textOf(lab)).toContain('prod.yaml');
+  });
+
+  test('if it is of an earlier install', slow, async () => {
+    const lab = await openTeam();
+    const earlier = textOf(lab);
+    await outputOf(lab, 'uninstall --yes');
+    await outputOf(lab, 'install -f staging.yaml --yes');
+    lab.api.patch('Secret', name, { stringData: { record: earlier } });
+    await push(lab, 'prod');
+    await save(lab, 'staging.yaml', 'podLabels: {tier: prod}');
+    await outputOf(lab, 'install -f staging.yaml --yes');
+  });
+
+  test.each([
+    { key: 'secrets', free: 1, isKept: true },
+    { key: 'secrets', free: 0, isKept: false },
+    { key: 'count/secrets', free: 0, isKept: false },
+  ])(
+    'with $free free $key in a quota, and keeps it: $isKept',
+    slow,
+    async ({ key, free, isKept }) => {
+      const lab = await openTeam();
+      const hard = { [key]: '10' };
+      const quota = { kind: 'ResourceQuota', metadata: { name: 'few' }, spec: { hard } };
+      lab.api.before(/^helm upgrade/, () =>
+        lab.api.put({ ...quota, status: { hard, used: { [key]: String(10 - free) } } }),
+      );
+      await push(lab, 'next');
+      expect((await outputOf(lab, job)).includes('ResourceQuota few')).toBe(!isKept);
+      expect(textOf(lab) !== '').toBe(isKept);
+    },
+  );
+
+  test('and does not create it in a quota’s last place', async () => {
+    const lab = await openTeam();
+    lab.api.remove('Secret', name);
+    const [hard, used] = [{ secrets: '10' }, { secrets: '9' }];
+    lab.api.put({
+      kind: 'ResourceQuota',
+      metadata: { name: 'few' },
+      spec: { hard },
+      status: { hard, used },
+    });
+    expect(await outputOf(lab, job)).toContain('ResourceQuota few');
+    expect(textOf(lab)).toBe('');
+  });
+});
+
+describe('without it', () => {
+  /** Leaves the release as an earlier version did, with this note on its values. */
+  async function openEarlier(valuesNote: object | undefined): Promise<Lab> {
+    const lab = await openTeam();
+    const { checksum } = JSON.parse(textOf(lab)).ofFiles['podLabels.tier'];
+    await outputOf(lab, 'upgrade --set podLabels.tier=hot --yes');
+    lab.api.remove('Secret', name);
+    const { data } = recordsOf(lab.api).at(-1) ?? {};
+    const text = JSON.stringify(valuesNote ?? '').replace('FIRST', checksum);
+    data['create-xerv-deploy.values'] = btoa(text);
+    return lab;
+  }
+  const of025 = { replaced: { 'podLabels.tier': ['FIRST', 'any'] } };
+
+  test('a hotfix of 0.25.0 stops the first deploy, but a new value passes', async () => {
+    const lab = await openEarlier(of025);
+    expect(await outputOf(lab, job, 2)).toContain('xerv:hotfix');
+    await push(lab, 'newer');
+    await outputOf(lab, job);
+  });
+
+  test('a hotfix of 0.24.0 stops the first deploy, until the file has it', slow, async () => {
+    const lab = await openEarlier(undefined);
+    expect(await outputOf(lab, job, 2)).toContain('xerv:hotfix');
+    await push(lab, 'hot');
+    await outputOf(lab, job);
+  });
+
+  test.each([
+    ['upgrade --log-level warn --yes', 0],
+    ['upgrade --set image.pullPolicy=Never --rollback-on-failure --yes', 4],
+  ])('an earlier hotfix outlasts %s', slow, async (line, code) => {
+    const lab = await openEarlier(of025);
+    await outputOf(lab, line, code);
+    expect(await outputOf(lab, `${job} --log-level warn`, 2)).toMatch(
+      /takes back.*podLabels\.tier/,
+    );
+  });
+
+  test('the files of 0.25.0’s last deploy are still needed', slow, async () => {
+    const lab = await openEarlier(of025);
+    expect(await outputOf(lab, 'install -f prod.yaml --yes', 2)).toContain('used base.yaml');
+  });
+
+  test('a release from plain helm takes any file, but keeps our hotfix', slow, async () => {
+    const lab = await openTeam();
+    lab.api.remove('Secret', name);
+    upgradeAsColleague(lab.api);
+    await outputOf(lab, 'install -f staging.yaml --dry-run');
+    await outputOf(lab, 'install -f /dev/null -f prod.yaml --dry-run', 2);
+    await outputOf(lab, 'upgrade --set podLabels.tier=hot --yes');
+    expect(await outputOf(lab, job, 2)).toContain('xerv:hotfix');
+  });
+});

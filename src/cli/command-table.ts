@@ -210,8 +210,8 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
       'create-xerv-deploy plan -f xerv-values.yaml',
       'create-xerv-deploy plan --reuse-values --replicas 7',
       'create-xerv-deploy plan -f xerv-values.yaml --detailed-exitcode -o json',
-      'create-xerv-deploy plan -f xerv-values.yaml --out plan.json',
-      'create-xerv-deploy install --plan plan.json',
+      'create-xerv-deploy plan -f xerv-values.yaml --out xerv-private/plan.json',
+      'create-xerv-deploy install --plan xerv-private/plan.json',
     ],
   },
   explain: {

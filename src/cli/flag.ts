@@ -1,3 +1,4 @@
+import { maskRandomKeys } from '../base/random-keys.ts';
 import { maskValue } from '../base/suspected-passwords.ts';
 import type { Known } from '../values/mask.ts';
 import { maskSet } from '../values/set-literal.ts';
@@ -37,8 +38,9 @@ export function flagArguments(
   // Its value is a path, whatever the key is called.
   if (name === 'set-file') return ['--set-file', value];
   const isSet = ['set', 'set-string', 'set-json', 'set-literal'].includes(name);
-  return [
-    short ? `-${short}` : `--${name}`,
-    isSet ? maskSet(`--${name}`, value, known) : maskValue(value),
-  ];
+  const flag = short ? `-${short}` : `--${name}`;
+  if (isSet) return [flag, maskSet(`--${name}`, value, known)];
+  // The name of a context or a folder may be random, too, but only a URL can hold a key.
+  const masked = maskValue(value);
+  return [flag, value.includes('://') ? maskRandomKeys(name, masked) : masked];
 }

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { serverOf } from '../base/backends.ts';
 import type { ByQuestion, QuestionId } from '../base/question-id.ts';
+import { maskRandomKeys } from '../base/random-keys.ts';
 import { maskValue } from '../base/suspected-passwords.ts';
 import { overlap, printPath } from '../values/path.ts';
 import { pipelineSecretPath } from '../values/pipeline.ts';
@@ -335,7 +336,8 @@ export function summaryOf(question: Question, values: Values): string | undefine
 /** The option's label, or the typed answer with passwords masked. None has a label, too: `none`, `any`. */
 export function answerOf(question: Question, values: Values): string {
   const answer = question.read(values) ?? '';
-  if (question.kind !== 'choice' && answer !== '') return maskValue(answer);
+  if (question.kind !== 'choice' && answer !== '')
+    return maskRandomKeys(question.id, maskValue(answer));
   // These have the same labels on every cluster.
   const options = question.options?.({ values, facts: {} }) ?? [];
   return options.find(({ value }) => value === answer)?.label ?? answer;

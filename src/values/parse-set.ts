@@ -3,7 +3,7 @@
 import { maskMessage } from '../base/suspected-passwords.ts';
 import { hasPassword } from '../base/url-credentials.ts';
 import { chartDefaults } from './chart-values.ts';
-import { type Known, maskExpression, takesPassword } from './mask.ts';
+import { hasEvidentPassword, type Known, takesPassword } from './mask.ts';
 import { parsePath } from './path.ts';
 import { isTree, type Path, type Tree, type TreeNode } from './tree.ts';
 
@@ -112,8 +112,7 @@ export const isChartPath = ([key = '']: Path): boolean => Object.hasOwn(chartDef
 export const mayBePassword = (
   { key, text }: Pick<Assignment, 'key' | 'text'>,
   known: Known,
-): boolean =>
-  takesPassword(key, known) || maskExpression(`${key}=${text}`, known) !== `${key}=${text}`;
+): boolean => takesPassword(key, known) || hasEvidentPassword(`${key}=${text}`, known);
 
 /** The password `a,b=c` would also set a value `b`. A fork's own key counts as known if both paths begin with it. */
 function isRestOfPassword(

@@ -1,6 +1,8 @@
 import { DeployError, type Problem } from '../base/errors.ts';
+import { maskRandomKeys } from '../base/random-keys.ts';
 import { maskMessage } from '../base/suspected-passwords.ts';
 import type { Layer } from './layers.ts';
+import { maskExpression } from './mask.ts';
 import { mergeTrees } from './merge.ts';
 import {
   type Assignment,
@@ -157,8 +159,11 @@ function warnOfChanges(
     isList(value)
       ? text.includes('\\')
       : String(value) !== text || expression.slice(start) === `${text},`;
+  const isMasked = ({ key, text }: Assignment) =>
+    maskExpression(`${key}=${text}`, [values]) !== `${key}=${text}`;
   return assignments
-    .filter((assignment) => isChanged(assignment) && mayBePassword(assignment, [values]))
+    .filter(isChanged)
+    .filter((assignment) => mayBePassword(assignment, [values]) || isMasked(assignment))
     .map(({ key }) => ({
       message: `--${kind} changes the text of ${key}, which may be a password. Like helm, it reads escapes, commas and numbers. To pass the text as it is, use --set-literal.`,
     }));
@@ -202,7 +207,7 @@ function describeFailure({ kind, expression }: SetExpression, error: unknown): r
   if (!(error instanceof SetProblem)) throw error;
   return [
     {
-      message: `--${kind} cannot be read: ${maskMessage(error.message)}`,
+      message: `--${kind} cannot be read: ${maskRandomKeys('', maskMessage(error.message))}`,
       ...(error.next === undefined ? {} : { next: maskMessage(error.next) }),
       where,
     },

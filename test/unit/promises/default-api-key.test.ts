@@ -114,7 +114,7 @@ describe('a running key', () => {
   const ownSecret = { enabled: true, existingSecret: 'mine' };
 
   test.each([
-    'install -f my.yaml',
+    'install -f my.yaml --reset-values',
     'install --memory 64Mi:128Mi',
     'upgrade --reset-values',
     'upgrade --set auth=null',
@@ -368,7 +368,11 @@ test('a reinstall on kept volumes warns if it adds the key unasked', async () =>
   const warning = 'callers without it are refused';
 
   expect(await succeed(lab, 'plan -f my.yaml')).toContain(warning);
-  for (const more of ['--require-api-key', '--no-require-api-key', '-f xerv-values.yaml'])
+  for (const more of [
+    '--require-api-key',
+    '--no-require-api-key',
+    '-f xerv-private/xerv-values-lab-xerv-xerv-kept.yaml',
+  ])
     expect(await succeed(lab, `plan -f my.yaml ${more}`)).not.toContain(warning);
 });
 

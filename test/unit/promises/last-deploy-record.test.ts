@@ -1,11 +1,13 @@
 // The record of the last deploy guards the next one, and trouble with it stops none.
 
+import { readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
+import { withoutHeaders } from '../../../src/values/file/header.ts';
 import { recordsOf } from '../../support/memory/helm.ts';
-import type { Lab } from '../../support/memory/lab.ts';
-import { runHelmTest, upgradeAsColleague } from '../../support/memory/others.ts';
+import { type Lab, openLab } from '../../support/memory/lab.ts';
+import { runHelmTest, syncWithFlux, upgradeAsColleague } from '../../support/memory/others.ts';
 import { outputOf } from '../../support/memory/output-of.ts';
-import { both, job, openTeam, save } from '../../support/memory/team.ts';
+import { both, job, openTeam, read, save } from '../../support/memory/team.ts';
 
 const slow = { tags: 'slow' };
 const name = 'create-xerv-deploy.last-deploy.xerv';
@@ -48,6 +50,14 @@ test('an uninstall deletes it', async () => {
   const lab = await openTeam();
   await outputOf(lab, 'uninstall --yes');
   expect(lab.api.names('Secret')).toEqual([]);
+});
+
+test('a hand-over deletes it', slow, async () => {
+  const lab = await openTeam();
+  syncWithFlux(lab.api);
+  expect(lab.api.names('Secret')).toContain(name);
+  await outputOf(lab, 'hand-over --yes');
+  expect(lab.api.names('Secret')).not.toContain(name);
 });
 
 describe('a deploy passes', () => {
@@ -172,6 +182,38 @@ describe('without it', () => {
     const lab = await openEarlier(of025);
     expect(await outputOf(lab, 'install -f prod.yaml --yes', 2)).toContain('used base.yaml');
   });
+
+  test(
+    'a merged file of 0.25.0 stays untouched, and is refused once it is outdated',
+    slow,
+    async () => {
+      const lab = await openLab();
+      const fixture = new URL('../../fixtures/release-0.25.0/written-values.yaml', import.meta.url);
+      const uid = lab.api.find('Namespace', 'kube-system')?.metadata.uid;
+      const merged = (await readFile(fixture, 'utf8'))
+        .replace('context: production', 'context: lab')
+        .replace(/cluster: .*/, `cluster: ${uid}`)
+        .replace('namespace: flows', 'namespace: xerv');
+      lab.api.put({ kind: 'StorageClass', metadata: { name: 'fast-ssd' }, provisioner: 'memory' });
+      await save(lab, 'base.yaml', withoutHeaders(merged));
+      await save(lab, 'prod.yaml', '{}');
+      await outputOf(lab, job);
+      lab.api.remove('Secret', name);
+      await save(lab, 'xerv-values.yaml', merged);
+
+      await push(lab, 'next');
+      expect(await outputOf(lab, job)).toContain(
+        'xerv-values.yaml is now out of date. It differs in podLabels.tier.',
+      );
+      expect(await read(lab, 'xerv-values.yaml')).toBe(merged);
+
+      expect(await lab.run('install -f xerv-values.yaml --yes')).toMatchObject({
+        code: 2,
+        writes: [],
+        text: expect.stringContaining('The last deploy used base.yaml and prod.yaml'),
+      });
+    },
+  );
 
   test('a release from plain helm takes any file, but keeps our hotfix', slow, async () => {
     const lab = await openTeam();

@@ -32,7 +32,7 @@ async function draftOf(line: string, values: Tree) {
   } as CommandContext;
   const manifest = new Manifest('');
   const newest = { revision: 1, chartVersion: bundledChartVersion, values, manifest };
-  const history = { newest, ranRevisions: [1] };
+  const history = { newest, revisions: [newest], ranRevisions: [1], failedRevisions: [] };
   const state = { namespace: 'present', history, problems: [], workloads: {} };
   const liveState = {
     api: emptyApi,

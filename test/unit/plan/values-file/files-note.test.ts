@@ -186,19 +186,18 @@ describe('a change without the user’s files', () => {
     );
   });
 
-  it('is silent without a note', async () => {
+  it('gives the lines to copy if there is neither a note nor a saved file', async () => {
     const site = openSite();
     await site.install({ flags: tag('0.1.0') });
-    expect(await site.upgrade({ flags: tag('0.1.1') })).toBe('');
+    expect(await site.upgrade({ flags: tag('0.1.1') })).toMatch(
+      /^Your values file, which is not here, .*\n.*\n +tag: 0\.1\.1$/,
+    );
     expect(await site.install({ files: both })).toBe('');
   });
 
-  it('counts an edit of the written file, and never names that file', async () => {
+  it('never names the written file', async () => {
     const site = await installed();
     site.saveWritten({ replicaCount: 3, ...tag('0.1.1') });
-    expect(await site.install({ files: ['xerv-values.yaml'] })).toMatch(
-      /^prod\.yaml .*\n.*\n +tag: 0\.1\.1$/,
-    );
     expect(await site.install({ files: ['xerv-values.yaml', 'base.yaml'] })).toBe('');
     expect(await site.upgrade({ flags: tag('0.1.2') })).toBe('');
   });

@@ -69,9 +69,9 @@ none     | usual   | other     | install         | usual, usual.1     |         
 none     | usual   | other     | upgrade         | usual, usual.1     |                                | 0
 none     | usual   | other     | install -f      | usual              |                                | 0
 none     | usual   | other     | fix -f here     | usual, usual.1     |                                | 0
-none     | renamed | nothing   | install -f      | usual              |                                | 0
-none     | renamed | other     | install -f      | usual              |                                | 0
-none     | renamed | other     | fix -f here     | renamed, renamed.1 |                                | 0
+none     | renamed | nothing   | install -f      |                    |                                | 0
+none     | renamed | other     | install -f      |                    |                                | 0
+none     | renamed | other     | fix -f here     | renamed, private.1 |                                | 0
 
 own      | usual   | nothing   | install         | usual, usual.1     |                                | 0
 own      | usual   | nothing   | install -f      |                    |                                | 0
@@ -79,11 +79,11 @@ own      | usual   | other     | install         | usual              |         
 own      | usual   | other     | upgrade         | usual              |                                | 0
 own      | usual   | other     | install -f      | usual              |                                | 0
 own      | usual   | other     | fix -f here     | usual, usual.1     |                                | 0
-own      | renamed | nothing   | install -f      | usual              |                                | 0
-own      | renamed | other     | install -f      | usual              |                                | 0
-own      | renamed | other     | fix -f here     | renamed, renamed.1 |                                | 0
+own      | renamed | nothing   | install -f      |                    |                                | 0
+own      | renamed | other     | install -f      |                    |                                | 0
+own      | renamed | other     | fix -f here     | renamed, private.1 |                                | 0
 own      | below   | nothing   | install -f      | usual              | edit below                     | 0
-own      | below   | other     | install -f      | usual              |                                | 0
+own      | below   | other     | install -f      |                    |                                | 0
 
 previous | usual   | nothing   | install         | usual, usual.1     | takes over                     | 0
 previous | usual   | nothing   | install -f      | usual              | takes over                     | 0
@@ -99,59 +99,59 @@ previous | usual   | same      | change -f here  | usual, usual.1     | takes ov
 previous | usual   | same      | merge -f here   |                    | takes over                     | 0
 previous | usual   | same      | plan -f here    |                    | goes to usual                  | 0
 previous | usual   | same      | fix -f here     | second             |                                | 0
-previous | usual   | other     | install         | second             | taken                          | 0
-previous | usual   | other     | upgrade         | second             | taken                          | 0
+previous | usual   | other     | install         |                    |                                | 0
+previous | usual   | other     | upgrade         |                    |                                | 0
 previous | usual   | other     | install -f      |                    | refuses                        | 2
 previous | usual   | other     | install -f here | usual              | takes over                     | 0
-previous | usual   | other     | change -f here  | second             | taken, goes to second          | 0
+previous | usual   | other     | change -f here  |                    |                                | 0
 previous | usual   | other     | merge -f here   | usual              | takes over                     | 0
-previous | usual   | other     | plan -f here    |                    | goes to second                 | 0
+previous | usual   | other     | plan -f here    |                    |                                | 0
 previous | usual   | other     | fix -f here     | second             |                                | 0
 previous | usual   | other     | status          |                    |                                | 0
-previous | renamed | nothing   | install -f      | usual              |                                | 0
-previous | renamed | nothing   | fix -f here     | renamed, renamed.1 |                                | 0
+previous | renamed | nothing   | install -f      |                    |                                | 0
+previous | renamed | nothing   | fix -f here     | renamed, private.1 |                                | 0
 previous | renamed | other     | install -f      |                    | refuses                        | 2
-previous | renamed | other     | install -f here | usual              | old header                     | 0
+previous | renamed | other     | install -f here |                    | old header                     | 0
 previous | renamed | other     | fix -f here     |                    | not yours                      | 2
 previous | below   | nothing   | install -f      | usual              |                                | 0
 previous | below   | nothing   | fix -f here     | below, below.1     |                                | 0
 previous | below   | other     | install -f      |                    | refuses                        | 2
-previous | below   | other     | install -f here | usual              | goes to usual                  | 0
+previous | below   | other     | install -f here |                    |                                | 0
 previous | below   | other     | fix -f here     |                    | not yours                      | 2
 
 namesake | usual   | nothing   | install         | second             | taken                          | 0
 namesake | usual   | nothing   | install -f      | second             | taken, goes to second          | 0
 namesake | usual   | nothing   | plan -f here    |                    | goes to second                 | 0
-namesake | usual   | other     | upgrade         | second             | taken                          | 0
+namesake | usual   | other     | upgrade         |                    |                                | 0
 namesake | usual   | other     | install -f      |                    | refuses                        | 2
 namesake | usual   | other     | install -f here |                    | refuses                        | 2
 namesake | usual   | other     | fix -f here     | second             |                                | 0
 namesake | usual   | other     | status          |                    |                                | 0
-namesake | renamed | nothing   | install -f      | usual              | old header                     | 0
+namesake | renamed | nothing   | install -f      |                    | old header                     | 0
 namesake | renamed | other     | install -f here |                    | refuses                        | 2
 namesake | renamed | other     | fix -f here     |                    | not yours                      | 2
 
 cluster  | usual   | nothing   | install         | second             | taken                          | 0
 cluster  | usual   | nothing   | install -f      | second             | taken, goes to second          | 0
 cluster  | usual   | nothing   | plan -f here    |                    | goes to second                 | 0
-cluster  | usual   | other     | upgrade         | second             | taken                          | 0
+cluster  | usual   | other     | upgrade         |                    |                                | 0
 cluster  | usual   | other     | install -f      |                    | refuses                        | 2
 cluster  | usual   | other     | install -f here |                    | refuses                        | 2
 cluster  | usual   | other     | fix -f here     | second             |                                | 0
 cluster  | usual   | other     | status          |                    |                                | 0
-cluster  | renamed | nothing   | install -f      | usual              | old header                     | 0
+cluster  | renamed | nothing   | install -f      |                    | old header                     | 0
 cluster  | renamed | other     | install -f here |                    | refuses                        | 2
 cluster  | renamed | other     | fix -f here     |                    | not yours                      | 2
 
 release  | usual   | nothing   | install         | second             | taken                          | 0
 release  | usual   | nothing   | install -f      | second             | taken, goes to second          | 0
 release  | usual   | nothing   | plan -f here    |                    | goes to second                 | 0
-release  | usual   | other     | upgrade         | second             | taken                          | 0
+release  | usual   | other     | upgrade         |                    |                                | 0
 release  | usual   | other     | install -f      |                    | refuses                        | 2
 release  | usual   | other     | install -f here |                    | refuses                        | 2
 release  | usual   | other     | fix -f here     | second             | mix-up                         | 0
 release  | usual   | other     | status          |                    | mix-up                         | 0
-release  | renamed | nothing   | install -f      | usual              | old header                     | 0
+release  | renamed | nothing   | install -f      |                    | old header                     | 0
 release  | renamed | other     | install -f here |                    | refuses                        | 2
 release  | renamed | other     | fix -f here     |                    | mix-up, not yours              | 2
 `;
@@ -186,6 +186,7 @@ const shorten = (path: string): string =>
     .replace(/^(?:\.\/)?xerv-values-(?:kind-kind|default)\.yaml/, 'second')
     .replace(/^(?:\.\/)?xerv-values\.yaml/, 'usual')
     .replace(/^(?:\.\/)?dev\.yaml/, 'renamed')
+    .replace(/^xerv-private\/dev\.yaml/, 'private')
     .replace(/^(?:\.\/)?deploy\/xerv-values\.yaml/, 'below');
 
 async function runRow([header = '', file = '', release = '', command = '']: readonly string[]) {

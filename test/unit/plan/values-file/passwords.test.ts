@@ -96,31 +96,27 @@ describe('an object in extraObjects', () => {
 });
 
 describe('a password that the values file lacks', () => {
-  const other = { extraEnv: [{ name: 'LEVEL', value: '1' }] };
-  it.each<[Record<string, Tree>, string]>([
-    [{ 'a.yaml': base, 'b.yaml': password }, 'install -f a.yaml -f b.yaml'],
-    [{ 'b.yaml': password, 'a.yaml': base }, 'install -f b.yaml -f a.yaml'],
-    [{ [usual]: base, 'b.yaml': password }, `install -f ${usual} -f b.yaml`],
-    [{ [usual]: base, '-': password }, `upgrade -f ${usual}`],
-    [{ 'a.yaml': base, '/dev/fd/63': password }, 'upgrade -f a.yaml'],
-    [{ 'a.yaml': other, '/dev/fd/63': password }, 'upgrade -f FILE'],
-    [{ '-': password }, 'upgrade -f FILE'],
-  ])('keeps it from being written: %j', async (files, command) => {
-    const { file, text, nextEdit } = await plan(files);
+  it('keeps it from being written', async () => {
+    const { file, text } = await plan({}, { set: password });
     expect(file).toBeUndefined();
     expect(text).toContain(
       'is not written, because the values may hold a password: extraEnv[0].value',
     );
-    expect(text).toContain(`create-xerv-deploy ${command} --context`);
-    expect(printed(nextEdit)).toContain(command);
     expect(text).not.toContain('out of date');
   });
 
-  it('leaves an existing file out of date, even if the change is about another value', async () => {
+  it('leaves an existing file out of date', async () => {
     write(usual, base);
-    const { file, text } = await plan({}, { live: { ...base, ...password }, set: { a: 1 } });
+    const { file, text } = await plan({}, { live: base, set: password });
     expect(file).toBeUndefined();
-    expect(text).toContain('is now out of date. It differs in extraEnv, a.');
+    expect(text).toContain('is now out of date. It differs in extraEnv.');
+  });
+
+  it('does not keep a change of another value out of the file', async () => {
+    write(usual, base);
+    const { file } = await plan({}, { live: { ...base, ...password }, set: { a: 1 } });
+    expect(file?.text).toContain('\na: 1\n');
+    expectNoSecret(file?.text, 'hunter2');
   });
 
   it('stays out of a file that --values-out names', async () => {

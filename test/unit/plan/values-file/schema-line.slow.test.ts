@@ -38,6 +38,6 @@ describe.each<[string, (text: string) => string]>([
 test('a new file takes the line from the file that it starts from', async () => {
   const { run, directory } = await openLab();
   await writeFile(join(directory, 'base.yaml'), `${line}podLabels:\n  team: a\n`);
-  await run('install -f base.yaml --yes');
+  await run(`install -f base.yaml --values-out ${file} --yes`);
   expect(await readFile(join(directory, file), 'utf8')).toContain(line);
 });

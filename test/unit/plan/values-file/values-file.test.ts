@@ -155,7 +155,7 @@ describe('the values file', () => {
       expect.stringContaining('has 1 edit that does not run yet: auth.enabled. Apply it'),
     ]);
     const unwritten = await plan({ replicaCount: 3, ...password });
-    expect(unwritten.notices.at(-1)).toMatch(/ignores these values in .*: auth.enabled.$/);
+    expect(unwritten.notices.at(-1)).toMatch(/is now out of date\. It differs in .*auth\.enabled/);
   });
 
   it('names the values of an uninstalled release that a new install drops', async () => {

@@ -6,42 +6,36 @@ import { writeValuesFile } from '../steps/write-values.ts';
 import type { KeptValues, UninstallChoices } from './messages.ts';
 
 /**
- * Saves the values before helm deletes its record. A read-only folder does not stop an uninstall.
- * @returns the choices, without the files that could not be written, and why the uninstall must stop
+ * Saves the values before helm deletes its record.
+ * @returns why the uninstall must stop
  */
 export async function* saveValues(
   deps: ReleaseWriter,
   choices: UninstallChoices,
-): AsyncGenerator<ReleaseEvent, { saved: UninstallChoices; problem?: Problem | undefined }> {
+): AsyncGenerator<ReleaseEvent, Problem | undefined> {
   const { deleteData, ran } = choices;
-  if (deleteData) return { saved: choices };
-  const { valuesFile, problem } = yield* saveFile(deps, choices, 'The values');
-  if (!ran || problem) return { saved: { ...choices, valuesFile }, problem };
-
-  const copy = yield* saveFile(deps, ran, `The values of revision ${ran.release.revision}`);
-  const saved = { ...choices, valuesFile, ran: { ...ran, valuesFile: copy.valuesFile } };
-  return { saved, problem: copy.problem };
+  if (deleteData) return undefined;
+  const problem = yield* saveFile(deps, choices, 'The values');
+  if (!ran || problem) return problem;
+  return yield* saveFile(deps, ran, `The values of revision ${ran.release.revision}`);
 }
 
-/** @returns the file that holds the values, if one does */
 async function* saveFile(
   deps: ReleaseWriter,
-  { toWrite, valuesFile }: KeptValues,
+  { toWrite }: KeptValues,
   subject: string,
-): AsyncGenerator<ReleaseEvent, { valuesFile?: string | undefined; problem?: Problem }> {
-  if (!toWrite) return { valuesFile };
+): AsyncGenerator<ReleaseEvent, Problem | undefined> {
+  if (!toWrite) return undefined;
   const [problem] = (yield* writeValuesFile(deps, { valuesFile: toWrite })) ?? [];
   if (!problem) {
     yield notice(`${subject} are saved in ${toWrite.shown}.`);
-    return { valuesFile };
+    return undefined;
   }
 
-  const message = `${subject} are not saved. ${problem.message} ${problem.why ?? ''}`;
   // The review has promised this file, so the user has had no reason to keep the passwords elsewhere.
-  if (toWrite.isPrivate) {
-    const why = 'They may hold the only copy of a password.';
-    return { problem: { message, why, next: 'Run the command in a writable directory.' } };
-  }
-  yield notice(message, 'warning');
-  return {};
+  return {
+    message: `${subject} are not saved. ${problem.message} ${problem.why ?? ''}`,
+    why: 'They may hold the only copy of a password.',
+    next: 'Run the command in a writable directory.',
+  };
 }

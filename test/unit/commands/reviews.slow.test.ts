@@ -110,7 +110,9 @@ describe('an uninstall', () => {
     );
     for (const line of ['install --backend redis --redis-secret mine/url', 'uninstall']) {
       expectNoSecret(await outputOf(lab, `${line} --yes`), 'canary');
-      const others = lab.api.all('Secret').filter(({ data }) => !data.release && !data['api-key']);
+      const others = lab.api
+        .all('Secret')
+        .filter(({ data }) => !data.release && !data.record && !data['api-key']);
       expect(others).toEqual([mine]);
     }
   });

@@ -10,7 +10,7 @@ import { pipeline } from '../../support/pipeline.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 
 const install = 'install --persistence';
-const copy = 'xerv-values-lab-xerv-xerv-kept.yaml';
+const copy = 'xerv-private/xerv-values-lab-xerv-xerv-kept.yaml';
 const read = ({ directory }: Lab, name: string) => readFile(join(directory, name), 'utf8');
 const filesOf = async ({ directory }: Lab) =>
   (await readdir(directory)).filter((name) => name !== 'home');
@@ -37,7 +37,8 @@ describe('an uninstall after a failed upgrade', () => {
   const extraEnv = [{ name: 'DB', value: 'postgres://me:hunter22@db' }];
   const warning = /Revision 2 failed, and \S+ holds its values/g;
   const failed = cacheLab(async () => {
-    const lab = await openTrustingLab(install);
+    const lab = await openTrustingLab();
+    expect(await lab.run(`${install} --yes`)).toMatchObject({ code: 0 });
     expect(await lab.run(upgrade)).toMatchObject({ code: 4 });
     return lab;
   });
@@ -48,8 +49,11 @@ describe('an uninstall after a failed upgrade', () => {
     expect(stdout.match(warning)).toHaveLength(2);
     expect(await read(lab, 'xerv-values.yaml')).toContain('unpullable');
     expect(adviceIn((await lab.run('status')).text)).toBe(adviceIn(stdout));
-    expect(await lab.run(`${adviceIn(stdout)} --yes`)).toMatchObject({ code: 0 });
-    expect(await read(lab, 'xerv-values.yaml')).not.toContain('unpullable');
+    expect(await lab.run(`${adviceIn(stdout)} --yes`)).toMatchObject({
+      code: 0,
+      text: expect.stringContaining('xerv-values.yaml is now out of date. It differs in image'),
+    });
+    expect(imageOf(lab)).toMatch(/xerv:0\.1\.0$/);
 
     // The copy must not outrank the values of a later, healthy release.
     addValues(lab, 1, { podLabels: { team: 'orders' } });
@@ -91,8 +95,8 @@ describe('an uninstall after a failed upgrade', () => {
     const lab = await failed();
     addValues(lab, revision, { extraEnv });
     const { text } = await lab.run('uninstall --yes');
-    expect(adviceIn(text)).toContain(join('xerv-private', copy));
-    expect(await read(lab, join('xerv-private', copy))).not.toContain('unpullable');
+    expect(adviceIn(text)).toContain(join(copy));
+    expect(await read(lab, copy)).not.toContain('unpullable');
     expectNoSecret(text, 'hunter22');
     expectNoSecret(await read(lab, 'xerv-values.yaml'), 'hunter22');
     expect(await filesOf(lab)).toEqual(['xerv-private', 'xerv-values.yaml']);
@@ -109,14 +113,14 @@ describe('an uninstall after a failed upgrade', () => {
     expect(await filesOf(lab)).toEqual(['xerv-values.yaml']);
   });
 
-  test('saves nothing beside the team’s file in the wizard, and warns of that file', async () => {
+  test('saves only private files beside the team’s file in the wizard', async () => {
     const lab = await openTrustingLab();
     await writeFile(join(lab.directory, 'prod.yaml'), 'persistence: {enabled: true}');
     for (const line of ['install -f prod.yaml --yes', upgrade])
       await lab.run(`${line} --values-out /dev/null`);
     const { text, last } = await lab.wizard(['Uninstall', 'Keep 1 volume', 'y'], '--context lab');
-    for (const shown of [last?.text, text]) expect(shown).toMatch(/prod\.yaml may hold its/);
-    expect(await filesOf(lab)).toEqual(['prod.yaml']);
+    for (const shown of [last?.text, text]) expect(shown).toMatch(warning);
+    expect(await filesOf(lab)).toEqual(['prod.yaml', 'xerv-private']);
   });
 
   test('calls no revision failed whose pods have started since', async () => {
@@ -125,15 +129,15 @@ describe('an uninstall after a failed upgrade', () => {
     const { labels } = (await failed()).api.find('Secret', name)?.metadata ?? {};
     Object.assign(lab.api.find('Secret', name)?.metadata, { labels });
     expect((await lab.run('uninstall --yes')).text).not.toContain('failed');
-    expect(await filesOf(lab)).toEqual(['xerv-values.yaml']);
+    expect(await read(lab, copy)).toContain('warn');
   });
 
-  test('does not advise a copy that it could not write', async () => {
+  test('removes nothing if it cannot write a promised copy', async () => {
     const lab = await failed();
-    lab.onPrompt(() => mkdirSync(join(lab.directory, copy)));
-    const { text } = await lab.run('uninstall --keep-data', ['y']);
-    expect(text).toContain('The values of revision 1 are not saved.');
-    expect(adviceIn(text)).toContain('xerv-values.yaml');
+    lab.onPrompt(() => mkdirSync(join(lab.directory, copy), { recursive: true }));
+    const { code, text, writes } = await lab.run('uninstall --keep-data', ['y']);
+    expect({ code, writes }, text).toEqual({ code: 3, writes: [] });
+    expect(adviceIn(text)).toBe('no advice');
   });
 
   test('keeps the copy if the next install fails, too', async () => {
@@ -171,26 +175,6 @@ describe('an uninstall after a failed upgrade', () => {
       expect(adviceIn((await lab.run('status')).text)).toContain(`${copy} --pipeline ${file}`);
     },
   );
-});
-
-test('the wizard’s uninstall names only the values that the files still lack', {
-  tags: 'slow',
-}, async () => {
-  const { directory, run, wizard } = await openLab();
-  const save = (rest: string) =>
-    writeFile(join(directory, 'prod.yaml'), `persistence: {enabled: true}\n${rest}`);
-  await save('podLabels: {removed: a}');
-  for (const line of [
-    'install -f prod.yaml',
-    'upgrade --set podLabels.removed=null,podLabels.copied=a,podLabels.lacking=b',
-    'upgrade --set podLabels.undone=c',
-    'rollback',
-  ])
-    await run(`${line} --yes --values-out /dev/null`);
-  await save('podLabels: {removed: a, copied: a}');
-
-  const { last } = await wizard(['Uninstall', 'Keep 1 volume', 'y'], '--context lab');
-  expect(last?.text).toContain('your files lack podLabels.lacking.');
 });
 
 test.each([

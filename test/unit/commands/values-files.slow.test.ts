@@ -1,5 +1,5 @@
 // @module-tag slow
-import { appendFile, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { appendFile, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { deployedValues, recordsOf } from '../../support/memory/helm.ts';
@@ -29,7 +29,7 @@ test('an edit in an outdated file stays, and the wizard applies it without undoi
 
   await outputOf(lab, 'upgrade --set=podLabels.newer=work --values-out=/dev/null --yes');
   expect(await outputOf(lab, 'plan -f xerv-values.yaml')).toContain(
-    'takes back what a flag or the wizard has set: podLabels.newer',
+    'takes back what a flag, the wizard or helm has set: podLabels.newer',
   );
 
   const { code, screens, last } = await lab.wizard(['enter', 'y', 'esc'], '--context lab');
@@ -73,16 +73,16 @@ test('an upgrade merges the user’s files, and its advice drops a deleted line 
 
 test('an uninstall that keeps data saves the values, and the wizard reinstalls with them', async () => {
   const lab = await openLab();
-  const file = join(lab.directory, 'xerv-values.yaml');
+  const kept = 'xerv-private/xerv-values-lab-xerv-xerv-kept.yaml';
+  const file = join(lab.directory, kept);
   await writeFile(join(lab.directory, 'base.yaml'), 'dispatch: {backend: raft}\n');
   await writeFile(join(lab.directory, 'staging.yaml'), 'replicaCount: 3\n');
   expect(await outputOf(lab, 'install -f base.yaml -f staging.yaml --yes')).toMatch(
     /After an edit.* install -f base\.yaml -f staging\.yaml /,
   );
-  await rm(file);
 
   expect(await outputOf(lab, 'uninstall --keep-data --yes')).toContain(
-    'kept data: create-xerv-deploy install -f ./xerv-values.yaml',
+    `kept data: create-xerv-deploy install -f ./${kept}`,
   );
   const saved = await readFile(file, 'utf8');
   expect(JSON.parse(await outputOf(lab, 'list -o json'))).toMatchObject({
@@ -95,7 +95,7 @@ test('an uninstall that keeps data saves the values, and the wizard reinstalls w
   expect(screens[0]?.text).toContain('left 3 volumes');
   expect([code, text]).toEqual([0, expect.stringContaining('3 of 3 ready')]);
   expect(await readFile(file, 'utf8')).toBe(saved);
-  expect(await readdir(lab.directory)).not.toContain('xerv-values.yaml.1');
+  expect(await readdir(lab.directory)).not.toContain('xerv-values.yaml');
 });
 
 describe('a values file of another release', () => {

@@ -1,4 +1,4 @@
-import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { chmod, realpath, rename, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -215,14 +215,15 @@ test.each([
   expect(read('.1')).toContain(label);
 });
 
-describe('an install from other files', () => {
+describe('an install from other files into a file that --values-out names', () => {
+  const named = `--values-out ${file}`;
   const level = 'monitoring: {logging: {level: warn}}\n';
 
   /** Installs from files with these texts, and lets every other value go. */
   async function deploy({ run, directory }: Lab, files: Record<string, string>) {
     for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
     const given = Object.keys(files).map((name) => `-f ${name}`);
-    const { code, text } = await run(`install ${given.join(' ')} --reset-values --yes`);
+    const { code, text } = await run(`install ${given.join(' ')} --reset-values ${named} --yes`);
     expect(code, text).toBe(0);
     return text;
   }
@@ -239,13 +240,13 @@ describe('an install from other files', () => {
     const lab = await withEdit('', 'install');
     await deploy(lab, { 'team.yaml': level });
     appendFileSync(lab.path, label);
-    await lab.run(`install -f ${file} --yes`);
+    await lab.run(`install -f ${file} --reset-values --yes`);
     expect(await deploy(lab, { 'team.yaml': level })).toContain(inReview());
     expect(lab.read('.1')).toContain(label);
   });
 
   const toleration = (key: string) => `tolerations: [{key: ${key}, operator: Exists}]\n`;
-  const install = 'install -f team.yaml --reset-values --yes';
+  const install = `install -f team.yaml --reset-values ${named} --yes`;
   const merge = 'upgrade -f team.yaml --yes';
   const reset = [
     'plan --reset-values --log-level info --out plan.json',
@@ -286,7 +287,7 @@ describe('an install from other files', () => {
       await deploy(lab, { 'team.yaml': variable(name) + toleration(name) });
     writeFileSync(join(lab.directory, 'team.yaml'), toleration('LAST'));
     await lab.run('plan -f team.yaml --out plan.json');
-    await lab.run('install --plan plan.json --yes');
+    await lab.run(`install --plan plan.json ${named} --yes`);
     expect(lab.read()).toContain('LAST');
     expect(lab.copies()).toEqual([]);
   });
@@ -333,7 +334,8 @@ test('an install from the values file makes no copy for a list that a flag short
 
 test.each(['text', 'json'])('an uninstall names its copy, as %s', async (format) => {
   const { run, directory } = await withEdit(label, raft);
-  writeFileSync(join(directory, 'xerv-values-lab-xerv-xerv-kept.yaml'), label);
+  mkdirSync(join(directory, 'xerv-private'));
+  writeFileSync(join(directory, 'xerv-private/xerv-values-lab-xerv-xerv-kept.yaml'), label);
   const { stdout } = await run(`uninstall --yes -o ${format}`);
   expect(stdout).toMatch(
     /(?:backup goes to|stays in) \S+-kept\.yaml\.1\b.*is kept in \S+-kept\.yaml\.1\./s,

@@ -291,7 +291,11 @@ test.each([
 
 test('an uninstall patches no StatefulSet that keeps its PVCs anyway', async () => {
   const { writes } = await (await openLab(raft)).run('uninstall --yes');
-  expect(withoutClaims(writes)).toEqual(['helm uninstall xerv', 'DELETE secrets/xerv-api-key']);
+  expect(withoutClaims(writes)).toEqual([
+    'helm uninstall xerv',
+    'DELETE secrets/create-xerv-deploy.last-deploy.xerv',
+    'DELETE secrets/xerv-api-key',
+  ]);
 });
 
 describe('a posted pipeline', () => {
@@ -326,7 +330,7 @@ describe('a posted pipeline', () => {
     expect(stdout).toMatch(/"target".*\n.*"warning".*hello@v1.*\n.*"uninstall-plan"/);
     const saved = [
       /hello[^"]*\.yaml/.test(stdout),
-      (await readdir(directory)).includes('xerv-values.yaml'),
+      (await readdir(directory, { recursive: true })).some((name) => name.endsWith('-kept.yaml')),
     ];
     expect(saved.filter(Boolean)).toHaveLength(files);
   });

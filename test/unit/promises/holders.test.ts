@@ -275,6 +275,7 @@ describe('--delete-data', () => {
       'DELETE persistentvolumeclaims/store',
       'DELETE persistentvolumeclaims/db-1',
       'DELETE namespaces/jobs',
+      'DELETE secrets/create-xerv-deploy.last-deploy.xerv',
       'DELETE secrets/xerv-api-key',
     ]);
     expect(api.names('Namespace')).toContain('xerv');

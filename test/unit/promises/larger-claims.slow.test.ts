@@ -54,7 +54,7 @@ describe('XERV’s PVC', () => {
 
   test('keeps its size in an automatic rollback, and the values file still works', async () => {
     const lab = await open(install);
-    await lab.run('upgrade --yes');
+    await lab.run('upgrade --values-out xerv-values.yaml --yes');
     const { text } = await lab.run(`${grow} ${broken} --rollback-on-failure --yes`);
     expect(text).toContain('The change failed, and is rolled back.');
     expect(text).toContain('asks for 20Gi by now');

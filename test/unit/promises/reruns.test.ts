@@ -31,7 +31,8 @@ const finishUndo = /(?:Roll back to revision \d|[Ff]inish the rollback).*: creat
 const finishChange = /Finish the stopped change: create-xerv-deploy (.*)/;
 
 const savePlan = (flags: string) => (lab: Lab) => lab.run(`plan ${flags} --out plan.json`);
-const withOwnFile = (lab: Lab) => lab.run('upgrade --log-level warn --yes');
+const withOwnFile = (lab: Lab) =>
+  lab.run('upgrade --log-level warn --values-out xerv-values.yaml --yes');
 
 const jobs: Record<string, Job> = {
   'an install': { line: 'install --require-api-key' },
@@ -144,6 +145,11 @@ for (const [name, job] of Object.entries(jobs))
         const third = await lab.run(`${command} --confirm=xerv`);
         expect(third.code, about + third.text).toBe(0);
       }
-      expect(await readEnd(lab), about).toEqual(expected);
+      // The command that finishes a first install is no deploy, so only the next deploy writes the record.
+      const secrets =
+        second.code === 3 && !job.after
+          ? expected.secrets.filter((secret) => !secret.includes('last-deploy'))
+          : expected.secrets;
+      expect(await readEnd(lab), about).toEqual({ ...expected, secrets });
     }
   });

@@ -14,7 +14,7 @@ const label = (pairs: string) => `upgrade --yes --set ${pairs.replace(/\w+=/g, '
 async function openWithFile() {
   const lab = await openLab('install --set podLabels.a=old');
   const path = join(lab.directory, 'xerv-values.yaml');
-  await lab.run('upgrade --yes');
+  await lab.run('upgrade --values-out xerv-values.yaml --yes');
   const read = () => readFileSync(path, 'utf8');
   const edit = (from: string | RegExp, to: string) => writeFileSync(path, read().replace(from, to));
   return { ...lab, path, read, edit };
@@ -48,7 +48,7 @@ describe('a command that loses a race', () => {
   test('removes a file that it has created', async () => {
     const lab = await openLab('install --set podLabels.a=old');
     loseTo(lab, { b: 'theirs' });
-    await lab.run(label('c=mine'));
+    await lab.run(`${label('c=mine')} --values-out xerv-values.yaml`);
     expect(existsSync(join(lab.directory, 'xerv-values.yaml'))).toBe(false);
   });
 

@@ -54,8 +54,8 @@ describe('a values file', () => {
     'a cluster of the same name': (text: string) => text.replace(/\w{8}-\w{4}-/, '00000000-0000-'),
   };
   const openSaved = cacheLab(async () => {
-    const lab = await openLab('install');
-    await lab.run('upgrade');
+    const lab = await openLab();
+    await lab.run('install --yes');
     return lab;
   });
   async function openWithFile(of: keyof typeof edits) {

@@ -69,7 +69,7 @@ describe('without -n, a change does not guess', () => {
     'helm’s variable': async ({ env }: Lab) =>
       void Object.assign(env, { HELM_NAMESPACE: 'staging' }),
     'the folder': async (lab: Lab) => {
-      await succeed(lab, 'upgrade --memory 3Gi --yes');
+      await succeed(lab, `upgrade --memory 3Gi --values-out ${usual} --yes`);
       const text = (await read(lab, usual)).replace('namespace: xerv', 'namespace: staging');
       await writeFile(join(lab.directory, usual), text);
     },
@@ -108,7 +108,7 @@ describe('without -n, a change does not guess', () => {
     await useStaging(lab);
 
     lab.env.HELM_NAMESPACE = 'xerv';
-    await succeed(lab, 'upgrade --memory 3Gi --yes');
+    await succeed(lab, `upgrade --memory 3Gi --values-out ${usual} --yes`);
   });
 
   test('and the wizard asks', async () => {
@@ -153,13 +153,14 @@ describe('without -n, a change does not guess', () => {
     const text = await refuse(production, 'uninstall --delete-data --confirm=xerv');
 
     expect(commandAfter('on lab:', text)).toBe('uninstall --delete-data --context lab -n xerv');
-    await succeed(production, 'upgrade --memory 3Gi --context prod --yes');
+    const saving = '--values-out xerv-values-prod.yaml';
+    await succeed(production, `upgrade --memory 3Gi --context prod ${saving} --yes`);
     await succeed(production, 'upgrade --memory 4Gi --yes');
   });
 
   test('but a file with the release’s header names it, as in a CI job', async () => {
     const lab = await openBoth();
-    await succeed(lab, 'upgrade --memory 3Gi --yes');
+    await succeed(lab, `upgrade --memory 3Gi --values-out ${usual} --yes`);
     await useStaging(lab);
 
     await succeed(lab, `install -f ${usual} --yes`);
@@ -167,7 +168,7 @@ describe('without -n, a change does not guess', () => {
 
   test('and a second file does not outweigh the usual one', slow, async () => {
     const lab = await openBoth();
-    await succeed(lab, 'upgrade --memory 3Gi --yes');
+    await succeed(lab, `upgrade --memory 3Gi --values-out ${usual} --yes`);
     await succeed(lab, 'install --release two --yes');
 
     await succeed(lab, 'restart --yes');

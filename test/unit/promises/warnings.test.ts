@@ -147,10 +147,11 @@ test.each(situations)('plan has every warning of a dry run: $name', async (situa
   );
 });
 
-test.each(['plan', 'plan --reset-values', 'plan --reuse-values --memory 2Gi'])(
+test.each(['plan', 'plan --reset-values -f xerv-values.yaml', 'plan --reuse-values --memory 2Gi'])(
   '%s has no warning for a healthy release',
   async (line) => {
-    const { run } = await openLab('install --log-level warn');
+    const { run } = await openLab();
+    await run('install --log-level warn --yes');
     expect(JSON.parse((await run(`${line} -o json`)).stdout).warnings).toEqual([]);
   },
 );

@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { openLabWithAddOns } from '../../support/memory/add-on-lab.ts';
@@ -6,34 +6,33 @@ import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
 import { postPipeline } from '../../support/memory/others.ts';
 
 const here = '--context lab';
-const unsaved = 'The values are not saved.';
+const unnoted = 'Could not note XERV 0.1.0 on the volumes.';
 
-/** Uninstalls in the wizard. A folder takes the place of the values file while the review is open. */
-async function uninstallUnsaved({ helmFails = false } = {}) {
-  const { api, wizard, directory } = await openLab(raft);
-  if (helmFails) api.refuse(/^helm uninstall/);
+/** Uninstalls in the wizard, which cannot annotate the volumes. */
+async function uninstallUnnoted({ helmFails = false } = {}) {
+  const { api, wizard } = await openLab(raft);
+  api.refuse(
+    helmFails ? /^PATCH persistentvolumeclaims|^helm uninstall/ : /^PATCH persistentvolumeclaims/,
+  );
   const keys = ['Uninstall', 'enter', 'y', 'esc', 'esc'];
-  return wizard(({ verb }) => {
-    if (verb) mkdirSync(join(directory, 'xerv-values.yaml'));
-    return keys.shift();
-  }, here);
+  return wizard(() => keys.shift(), here);
 }
 
 test('a success keeps the warnings of its change', async () => {
-  expect(await uninstallUnsaved()).toMatchObject({
+  expect(await uninstallUnnoted()).toMatchObject({
     code: 0,
-    stdout: expect.stringContaining(`! ${unsaved}`),
+    stdout: expect.stringContaining(`! ${unnoted}`),
   });
 });
 
 test('a failure keeps them on its screen, on the home screen and at the end', async () => {
-  const { screens, last, stdout } = await uninstallUnsaved({ helmFails: true });
-  expect(screens.at(-2)?.text).toContain(unsaved);
+  const { screens, last, stdout } = await uninstallUnnoted({ helmFails: true });
+  expect(screens.at(-2)?.text).toContain(unnoted);
   expect(last?.panel?.notes).toContainEqual({
     sign: 'warning',
-    text: expect.stringContaining(unsaved),
+    text: expect.stringContaining(unnoted),
   });
-  expect(stdout).toContain(unsaved);
+  expect(stdout).toContain(unnoted);
 });
 
 test('a warning about files outlasts a later change', async () => {

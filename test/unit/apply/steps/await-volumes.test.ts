@@ -81,7 +81,8 @@ async function wait(
   for (;;) {
     const next = await run.next();
     if (next.done) return { end: next.value, events, evicted, seconds: (time - started) / 1000 };
-    events.push(next.value);
+    // The countdown is no news.
+    if (next.value.type !== 'progress') events.push(next.value);
   }
 }
 

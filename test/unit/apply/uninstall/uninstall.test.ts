@@ -191,7 +191,7 @@ describe('if the data is kept', () => {
   test.each([
     { file: 'posted.yaml', says: 'Nothing was removed', writes: [] },
     { file: 'own-pipeline.yaml', says: 'Not saved: own', writes: [helm, deleteSecret] },
-    { file: 'values.yaml', says: 'The values are not saved', writes: [helm, deleteSecret] },
+    { file: 'values.yaml', says: 'The values are not saved', writes: [] },
   ])('a failure to write $file is reported with $says', async ({ file, says, writes }) => {
     const { folder, uninstall } = await review();
     mkdirSync(join(folder, file));

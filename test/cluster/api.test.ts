@@ -29,7 +29,7 @@ import { expectNoSecret } from '../support/secrets.ts';
 const modes = [
   ['the proxy', tmpdir()],
   // There is no place for a socket, as on Windows.
-  ['a kubectl for each request', '/no-such-folder'],
+  ['a kubectl for each request', '/dev/null/no-such-folder'],
 ] as const;
 
 /** A credential plugin that runs a shell script. */

@@ -11,7 +11,7 @@ import { connect, value } from '../support/cluster-connection.ts';
 import { findingsOf, openWorkplace } from '../support/on-cluster.ts';
 
 /** Without a place for a socket, each request starts a kubectl, as on Windows. */
-const noSocket = '/no-such-folder';
+const noSocket = '/dev/null/no-such-folder';
 
 const reasonOf = ({ result }: DryRunAnswer) =>
   result.ok ? undefined : classify(result.failure).reason;

@@ -133,7 +133,7 @@ describe('the live values', () => {
     ['upgrade a xerv/xerv', true],
     ['upgrade a xerv/xerv --set replicaCount=1', false],
     ['upgrade -i a xerv/xerv --preset evaluation', false],
-    ['upgrade a xerv/xerv -f /dev/null', true],
+    ['upgrade a xerv/xerv -f /dev/null', false],
     ['upgrade a xerv/xerv --log-level debug', true],
     ['upgrade a xerv/xerv --set replicaCount=1 --reuse-values', true],
     ['upgrade a xerv/xerv --set replicaCount=1 --reuse-values=false', false],

@@ -27,7 +27,8 @@ test('the value of a mistyped flag does not hide that flag', async () => {
 test.each([false, true])(
   'status repeats the install that the uninstall advised (usual file taken: %s)',
   async (isTaken) => {
-    const { run, directory, moveTo } = await openLab(raft);
+    const { run, directory, moveTo } = await openLab();
+    await run(`${raft} --yes`);
     if (isTaken) await writeFile(join(directory, 'xerv-values.yaml'), 'replicaCount: 1\n');
     const [advice] =
       /Install again on the kept data: .*/.exec((await run('uninstall --yes')).text) ?? [];

@@ -18,8 +18,9 @@ test('render does not overwrite the values file of another release', async () =>
   await run('install --yes --values-out theirs.yaml');
   const read = () => readFileSync(join(directory, 'theirs.yaml'), 'utf8');
   const theirs = read();
-  const { stderr } = await run('render --release other --values-out theirs.yaml');
-  expect([stderr, read()]).toEqual([expect.stringContaining('It stays as it is'), theirs]);
+  const { code, stderr } = await run('render --release other --values-out theirs.yaml');
+  expect([code, read()]).toEqual([2, theirs]);
+  expect(stderr).toContain('holds the values of another release');
 });
 
 test('render escapes the marks that reverse the writing direction, and keeps the values', async () => {

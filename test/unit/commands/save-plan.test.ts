@@ -26,7 +26,11 @@ test.each([
     edit: (plan: string) => plan.replace('"version": 1', '"version": 2'),
     copies: [],
   },
-  { old: 'other JSON', edit: () => '{"format": "mine", "version": 1}', copies: ['plan.json.1'] },
+  {
+    old: 'other JSON',
+    edit: () => '{"format": "mine", "version": 1}',
+    copies: ['xerv-private/plan.json.1'],
+  },
 ])('a plan that replaces $old leaves the copies $copies', async ({ edit, copies }) => {
   const { run, directory } = await openLab();
   const path = join(directory, 'plan.json');
@@ -36,7 +40,10 @@ test.each([
   await run('plan --set podLabels.team=billing --out plan.json');
 
   expect(readFileSync(path, 'utf8')).toContain('billing');
-  expect(readdirSync(directory).sort()).toEqual(['home', 'plan.json', ...copies]);
+  const numbered = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    /\.\d+$/.test(name),
+  );
+  expect(numbered).toEqual(copies.map((copy) => join(copy)));
 });
 
 test.each([

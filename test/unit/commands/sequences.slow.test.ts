@@ -34,7 +34,8 @@ test('the user’s own files list the hotfix that they take back after a saved p
   const undoes = 'has set: podLabels.tier: new → old';
   const confirmed = `install ${files} --confirm=xerv:hotfix`;
   expect(await run(`${confirmed} ${unpullable} --atomic`, 4)).toContain(undoes);
-  expect(await run(`${confirmed} -o json`)).toContain(undoes);
+  // The fix for a failed deploy may repeat what that deploy was allowed to do.
+  expect(await run(`install ${files} --yes`)).toContain('podLabels.tier: new → old');
   expect(await run('rollback --dry-run')).toMatch(
     /prod\.yaml lacks.*\n( +)podLabels:\n\1 {2}tier: new/,
   );

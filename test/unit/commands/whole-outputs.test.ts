@@ -39,7 +39,8 @@ test.each([
   { name: 'status-after-failure', before: [brokenInstall], line: 'status' },
   { name: 'history', before: [raft, upgrade], line: 'history' },
 ])('the output of $name', async ({ name, before, line }) => {
-  const lab = await openLab(...before);
+  const lab = await openLab();
+  for (const earlier of before) await lab.run(`${earlier} --yes`);
   lab.streams.sharesStderr = true;
   const { text, code } = await lab.run(line);
   await expectOutput(name, `$ create-xerv-deploy ${line}\n${text}[exit code ${code}]\n`);

@@ -12,7 +12,7 @@ test('references reach a saved plan and the values file without a warning', asyn
   const planned = await run(
     `plan -f team.yaml --set extraEnv[0].name=DB,extraEnv[0].value=${url} --out plan.json`,
   );
-  const installed = await run('install --plan plan.json --yes');
+  const installed = await run('install --plan plan.json --values-out xerv-values.yaml --yes');
 
   for (const { code, text } of [planned, installed]) {
     expect(code, text).toBe(0);

@@ -13,7 +13,7 @@ async function warningsAfter(history: readonly string[], flags: string): Promise
   const resources = 'resources: {requests: {memory: 2Gi}, limits: {memory: 2Gi}}\n';
   await writeFile(join(directory, 'more.yaml'), resources);
   const { stdout } = await run(`plan --reuse-values ${flags} -o json`);
-  return JSON.parse(stdout).warnings.filter((text: string) => text.includes('memory'));
+  return JSON.parse(stdout).warnings.filter((text: string) => text.includes('memory request'));
 }
 
 test.each([

@@ -12,7 +12,9 @@ const files = [
     'src/main.ts',
     'charts/xerv/Chart.yaml',
   ],
-  ...['build', 'bundled-packages', 'licences', 'sbom'].map((name) => `scripts/${name}.mjs`),
+  ...['build', 'bundled-packages', 'licences', 'sbom', 'segmenter'].map(
+    (name) => `scripts/${name}.mjs`,
+  ),
   ...['dist/main.js', 'charts/xerv.tgz'],
 ];
 

@@ -122,7 +122,7 @@ describe.skipIf(process.platform === 'win32')('the connection', () => {
     );
     const api = await connect(kubectl, {
       server: 'https://rancher/k8s/clusters/c-1',
-      temporaryDirectory: '/no-such-folder',
+      temporaryDirectory: '/dev/null/no-such-folder',
     });
     expect(await api.get('/api/v1/pods', anything)).toMatchObject({
       value: { url: '/k8s/clusters/c-1/api/v1/pods' },
@@ -298,6 +298,8 @@ describe.skipIf(process.platform === 'win32')('the connection', () => {
     const parent = join(temporaryDirectory, folder);
     await mkdir(parent, { recursive: true });
     const api = await connect(kubectl, { temporaryDirectory: parent });
+    // The connection has chosen its mode by now. On Windows, execa would start the script through cmd.exe.
+    original.mockRestore();
     expect(await api.get('/version', anything)).toMatchObject({ value: { ok: true } });
     expect(await readFile(log, 'utf8')).toBe('get --raw /version -v=9 --context=work\n');
     expect(await readdir(parent)).toEqual([]);

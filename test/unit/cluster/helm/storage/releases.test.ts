@@ -43,6 +43,7 @@ describe('decoding', () => {
       hooks: [],
       notes: '',
       chartValues: { replicas: 1 },
+      installed: '2026-01-01T00:00:00Z',
     };
     const plain = record('xerv', 2, 'deployed');
     expect(await decodeRelease(encode(plain))).toEqual(release);

@@ -32,4 +32,6 @@ annotations:
       url: https://www.npmjs.com/package/create-xerv-deploy
   artifacthub.io/changes: |
     - kind: changed
-      description: "The chart keeps callers without the API key from making a pod unready. An upgrade from chart 0.23.0 restarts only pods with the key."
+      description: "The chart's proxy keeps room for the readiness probe, so stalled callers no longer make a pod unready. An upgrade from chart 0.23.0 restarts only pods with the API key."
+    - kind: changed
+      description: "The chart leaves xerv-private/ out of helm package."

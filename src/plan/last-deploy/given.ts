@@ -126,6 +126,11 @@ function describeFileValues(draft: Draft, files: readonly GivenFile[]): Deploy['
 function buildOn(last: Deploy, deploy: Deploy): Deploy {
   const earlierFiles = findMissing(last.files, deploy.files);
   const isUntouched = (name: string) => !(name in deploy.ofFiles);
+  const merged = Object.entries(deploy.ofFiles).map(([name, entry]) => {
+    const { source, checksum, replaced } = last.ofFiles[name] ?? {};
+    const below = source === entry.source ? replaced : checksum;
+    return [name, { ...entry, ...(below && { replaced: below }) }];
+  });
   return {
     ...deploy,
     files: [...earlierFiles, ...deploy.files],
@@ -133,7 +138,7 @@ function buildOn(last: Deploy, deploy: Deploy): Deploy {
     needsSavedFile: last.needsSavedFile || deploy.needsSavedFile,
     ...(last.savedFile && { savedFile: last.savedFile }),
     atTerminal: deploy.atTerminal || (last.atTerminal && earlierFiles.length > 0),
-    ofFiles: { ...last.ofFiles, ...deploy.ofFiles },
+    ofFiles: { ...last.ofFiles, ...Object.fromEntries(merged) },
     ofFlags: { ...pick(last.ofFlags, isUntouched), ...deploy.ofFlags },
     ofJob: { ...pick(last.ofJob, isUntouched), ...deploy.ofJob },
   };

@@ -219,9 +219,9 @@ function takesBackHotfix(judged: Judged, change: Difference): boolean {
   const isOwnFlag = !given.deploy.atTerminal && running === last.ofJob[name];
   if (isOwnFlag && !choosesImage(change.path)) return false;
 
-  const ofFiles = last.ofFiles[name]?.checksum ?? '';
+  const { checksum: ofFiles = '', replaced } = last.ofFiles[name] ?? {};
   if (next === ofFiles || next === last.ofFlags[name] || ofFiles === unknownChecksum) return true;
-  // Leaving a file out says nothing about the hotfix of one of its values.
-  const isHotfix = running !== (last.ofFlags[name] ?? ofFiles);
+  // Leaving a file out says nothing about a hotfix of its value, or about the one that an upgrade made with it.
+  const isHotfix = running !== (last.ofFlags[name] ?? ofFiles) || next === replaced;
   return isHotfix && hasLostSource(judged, change) && !isOfNewFile(judged, change);
 }

@@ -436,6 +436,16 @@ describe('6. a hotfix', () => {
     await outputOf(lab, 'install -f xerv-values.yaml --yes');
   });
 
+  test('may come from a file that an upgrade has merged', slow, async () => {
+    const lab = await openTeam();
+    await save(lab, 'hot.yaml', 'podLabels: {tier: hot}');
+    await outputOf(lab, 'upgrade -f hot.yaml --yes');
+    await remove(lab, 'hot.yaml');
+    await expectHotfix(lab, job);
+    await save(lab, 'prod.yaml', 'podLabels: {tier: newer}');
+    await outputOf(lab, job);
+  });
+
   test('may be a rotated password', slow, async () => {
     const lab = await openLab();
     const withPassword = (password: string) =>

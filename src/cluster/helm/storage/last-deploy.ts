@@ -23,8 +23,17 @@ export const deploy = z.object({
   atTerminal: z.boolean(),
   /** The checksum of all values together. */
   checksum: z.string(),
-  /** The values of the files and presets. `source` names the one that gave the value, if that is known. */
-  ofFiles: z.record(z.string(), z.object({ checksum: z.string(), source: z.optional(z.string()) })),
+  /** The values of the files and presets. */
+  ofFiles: z.record(
+    z.string(),
+    z.object({
+      checksum: z.string(),
+      /** The file or preset that gave the value, if that is known. */
+      source: z.optional(z.string()),
+      /** What the other files gave, if an upgrade has merged this one on top of them. */
+      replaced: z.optional(z.string()),
+    }),
+  ),
   /** The values that flags have set on top, with the Secrets that the program has made. */
   ofFlags: checksumsByPath,
   /** The flags of the last job. They outlast the deploy of a person who overrides them. */

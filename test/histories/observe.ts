@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
+import { lastDeployOf } from '../support/last-deploy.ts';
 import { neighbour, type World } from './world.ts';
 
 /** The kinds that a release has on this cluster. */
@@ -168,7 +169,9 @@ export async function observe(world: World, end = Date.now() + 300_000): Promise
   const key = generatedKeyIn(all);
   if (key && !world.apiKeys.includes(key)) world.apiKeys.push(key);
   const isRecord = ({ type }: LiveObject) => type === 'helm.sh/release.v1';
-  const objects = all.filter((one) => !isRecord(one) && !isTrialPod(one));
+  const objects = all.filter(
+    (one) => !isRecord(one) && one.name !== lastDeployOf() && !isTrialPod(one),
+  );
   const workloads = workloadsOf(all);
   return {
     objects,

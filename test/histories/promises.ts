@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { basename, join, relative } from 'node:path';
+import { lastDeployOf } from '../support/last-deploy.ts';
 import { wrongApiKeys } from './api-key.ts';
 import type { Write } from './audited-cluster.ts';
 import { deletedSecrets } from './deleted-secrets.ts';
@@ -113,7 +114,9 @@ const promises: Readonly<Record<number, Rule>> = {
       const hasLostRace = run.output.includes('release: already exists');
       for (const write of run.writes()) {
         const prunes = write.verb === 'delete' && write.name?.startsWith('sh.helm.release.');
-        if (!(hasLostRace && prunes)) yield describe(write);
+        // A deploy that is already up to date still becomes the last deploy.
+        const records = run.code === 0 && write.name === lastDeployOf();
+        if (!(hasLostRace && prunes) && !records) yield describe(write);
       }
     },
   },

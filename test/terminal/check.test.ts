@@ -60,7 +60,10 @@ describeCluster('check', (cluster) => {
     );
     const input = 'extraEnv: [{name: API_TOKEN, value: hunter2}]';
     const unwritten = await run(['check', '-f', 'values.yaml', '-f', '-', '--fix'], { input });
-    expect(unwritten).toMatchObject({ code: 3, stderr: expect.stringContaining('is not written') });
+    expect(unwritten).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining('No file is written'),
+    });
     const fixed = await run(['check', '-f', '-', '-f', 'values.yaml', '--fix'], { input });
     expect(fixed).toMatchObject({ code: 0 });
     expect(fixed.stderr).toMatch(/storage\.accessMode.*ReadWriteOnce.*\(XV-302\)/);
@@ -69,7 +72,9 @@ describeCluster('check', (cluster) => {
     expectNoSecret(text, 'hunter2');
     expect(text).toContain('backend: raft # ours');
     expect(text).toContain('accessMode: ReadWriteOnce');
-    expect(await readFile(`${file}.1`, 'utf8')).toContain('ReadOnlyMany');
+    expect(await readFile(join(directory, 'xerv-private/values.yaml.1'), 'utf8')).toContain(
+      'ReadOnlyMany',
+    );
     const missing = ['--set', 'imagePullSecrets[0].name=nowhere'];
     const nothing = await run(['check', ...missing, '--fix']);
     expect(nothing).toMatchObject({ code: 3 });

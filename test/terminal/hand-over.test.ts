@@ -1,6 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { ownLabels } from '../../src/base/labels.ts';
 import { describeCluster, kubectl, makeNamespace } from '../support/cluster.ts';
 import {
   applyAsArgoCd,
@@ -8,6 +9,7 @@ import {
   applyAsKustomization,
   type InGit,
 } from '../support/gitops.ts';
+import { lastDeployOf } from '../support/last-deploy.ts';
 import { type HelmName, openWorkplace, outcomeOf } from '../support/on-cluster.ts';
 import { bundledChart, plainHelm } from '../support/plain-helm.ts';
 import { runCommand } from '../support/run-command.ts';
@@ -64,7 +66,10 @@ describeCluster('hand-over', (cluster) => {
         ),
       annotated: () =>
         namesOf(({ annotations = {} }) => 'meta.helm.sh/release-name' in annotations),
-      records: () => namesOf(({ name }) => name.startsWith('sh.helm.release.v1.xerv.')),
+      records: () =>
+        namesOf(
+          ({ name }) => name.startsWith('sh.helm.release.v1.xerv.') || name === lastDeployOf(),
+        ),
     };
   }
 
@@ -78,7 +83,11 @@ describeCluster('hand-over', (cluster) => {
     expect(installed).toMatchObject({ code: 0 });
     const values = JSON.parse((await run(['get', 'values', '-o=json'])).stdout);
     const survivors = () =>
-      get('pods,pvc,secrets', '-l=!owner', '-o=jsonpath={.items[*].metadata.uid}');
+      get(
+        'pods,pvc,secrets',
+        `-l=!owner,!${ownLabels.lastDeployOf}`,
+        '-o=jsonpath={.items[*].metadata.uid}',
+      );
     const before = await survivors();
 
     const early = await handOver(3, '--yes');

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { applyAsKustomization } from '../support/gitops.ts';
+import { lastDeployOf } from '../support/last-deploy.ts';
 import { readPage, stepsOf } from '../support/manual.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
 import { expectNoSecret } from '../support/secrets.ts';
@@ -67,7 +68,8 @@ describeCluster('the manual', (cluster) => {
     const left = await kubectl('get', 'statefulsets,pvc,secrets', '-o', 'name');
     const names = left.stdout.trim().split('\n');
     expect(names).toEqual([
-      // The second release keeps its API key, and both of its passwords and revisions.
+      // The second release keeps its records, its API key, and both of its passwords.
+      `secret/${lastDeployOf('jobs')}`,
       'secret/jobs-api-key',
       expect.stringMatching(/^secret\/jobs-.*redis/),
       expect.stringMatching(/^secret\/jobs-.*redis/),

@@ -97,7 +97,7 @@ describeCluster('pipelines', (cluster) => {
     const finished = outcomeOf(await run(['upgrade', '--yes', '-o', 'json']));
 
     expect(finished).toMatchObject({ outcome: 'done', xerv: [{ pipelines: ['orders@v1'] }] });
-    expect(await readdir(directory)).toEqual(['xerv-values.yaml']);
+    expect(await readdir(directory)).toEqual([]);
     expect(await run(['plan', '--detailed-exitcode'])).toMatchObject({ code: 0 });
   });
 

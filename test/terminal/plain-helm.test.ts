@@ -63,7 +63,14 @@ describeCluster('a release made with plain helm', (cluster) => {
       release: { revision: 1 },
     });
 
-    const upgraded = await run(['upgrade', '--replicas', '5', '--yes']);
+    const upgraded = await run([
+      'upgrade',
+      '--replicas',
+      '5',
+      '--values-out',
+      'xerv-values.yaml',
+      '--yes',
+    ]);
     expect(upgraded).toMatchObject({ code: 0, stderr: '' });
     expect(upgraded.stdout).toContain('5 of 5 ready');
 

@@ -170,7 +170,7 @@ describeCluster('a release that an earlier version installed', (cluster) => {
       await writeFile(`${directory}/${file}`, values);
       const plan = await run(['plan', '-f', file]);
       expect((plan.stdout + plan.stderr).replaceAll(/\s+/g, ' ')).toMatch(
-        /takes back what a flag or the wizard has set: .*monitoring/,
+        /takes back what a flag, the wizard or helm has set: .*monitoring/,
       );
 
       // The last upgrade failed before it touched XERV, so there is nothing to undo.

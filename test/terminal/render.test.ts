@@ -91,7 +91,7 @@ describeCluster('values that another tool applies', (cluster) => {
     );
     await writeFiles(place, { 'prod.yaml': others });
     expect(await render('--values-out', 'prod.yaml')).toMatchObject({
-      code: 0,
+      code: 2,
       stderr: expect.stringContaining('holds the values of another release'),
     });
     expect(await readFile(join(directory, 'prod.yaml'), 'utf8')).toBe(others);
@@ -100,13 +100,11 @@ describeCluster('values that another tool applies', (cluster) => {
   test('the review saves values without a password, and installs nothing', async () => {
     const place = await newPlace(cluster);
     const { run, kubectl, directory } = place;
-    await writeFiles(place, {
-      'hello.yaml': hello,
-      'token.yaml': 'extraEnv: [{name: API_TOKEN, value: hunter2}]\n',
-    });
+    await writeFiles(place, { 'hello.yaml': hello });
     const args = ['--plain', '--preset', 'evaluation', '--backend', 'redis', '--fresh'];
     const env = { XERV_DEPLOY_REDIS_URL: 'redis://:hunter2@cache.example.com:6379' };
-    const refused = runWizard(place, [...args, '-f', 'token.yaml'], { env, rows: 60 });
+    const token = 'extraEnv[0].name=API_TOKEN,extraEnv[0].value=hunter2';
+    const refused = runWizard(place, [...args, '--set', token], { env, rows: 60 });
     await refused.on(/w: save/, 'w', 'enter');
     await refused.on(/hold a password at extraEnv\[0\]\.value/, 'y', 'enter');
     await refused.on(/cannot be saved/, 'ctrl-c');

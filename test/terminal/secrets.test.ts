@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { describeCluster, kubectlJson, makeNamespace } from '../support/cluster.ts';
+import { lastDeployOf } from '../support/last-deploy.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
 import { bundledChart, plainHelm } from '../support/plain-helm.ts';
 import { apply } from '../support/pods.ts';
@@ -44,11 +45,13 @@ describeCluster('a password in the connection URL', (cluster) => {
       expect(manifest.stdout).toContain('kind: Deployment');
       return [...texts, values.stdout, manifest.stdout].join('\n');
     };
-    /** Name and decoded content of the Secrets, except helm's. */
+    /** Name and decoded content of the Secrets, except the records. */
     const secrets = async () => {
       const { items } = await kubectlJson<Secrets>(cluster, ['get', 'secret', '-n', namespace]);
       return items
-        .filter(({ type }) => !type.startsWith('helm.sh/'))
+        .filter(
+          ({ type, metadata }) => !type.startsWith('helm.sh/') && metadata.name !== lastDeployOf(),
+        )
         .map(({ metadata: { name }, data }) => ({
           name,
           url: Buffer.from(data?.url ?? '', 'base64').toString(),

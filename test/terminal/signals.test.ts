@@ -43,7 +43,8 @@ describeCluster('a signal', (cluster) => {
 
   async function expectNothingLeft(temporary: string): Promise<void> {
     await untilNoneRuns(temporary);
-    expect(await readdir(temporary)).toEqual([]);
+    // Node keeps its compiled code there for the next start.
+    expect((await readdir(temporary)).filter((name) => name !== 'node-compile-cache')).toEqual([]);
   }
 
   it('SIGTERM during the rollout ends the program with code 143', async () => {

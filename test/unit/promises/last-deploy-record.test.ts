@@ -3,6 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { withoutHeaders } from '../../../src/values/file/header.ts';
+import { lastDeployOf } from '../../support/last-deploy.ts';
 import { recordsOf } from '../../support/memory/helm.ts';
 import { type Lab, openLab } from '../../support/memory/lab.ts';
 import { runHelmTest, syncWithFlux, upgradeAsColleague } from '../../support/memory/others.ts';
@@ -10,7 +11,7 @@ import { outputOf } from '../../support/memory/output-of.ts';
 import { both, job, openTeam, read, save } from '../../support/memory/team.ts';
 
 const slow = { tags: 'slow' };
-const name = 'create-xerv-deploy.last-deploy.xerv';
+const name = lastDeployOf();
 const textOf = ({ api }: Lab): string => atob(api.find('Secret', name)?.data.record ?? '');
 const push = (lab: Lab, tier: string) => save(lab, 'prod.yaml', `podLabels: {tier: ${tier}}`);
 

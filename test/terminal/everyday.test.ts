@@ -95,7 +95,7 @@ describeCluster('the week after an install', (cluster) => {
     const logs = `'${process.execPath}' '${program}' logs`;
 
     // Without a folder for the proxy's socket, each request starts a kubectl.
-    for (const start of ['', 'TMPDIR=/no-such-folder']) {
+    for (const start of ['', 'TMPDIR=/dev/null/no-such-folder']) {
       const slowly = '(read -r first; sleep 4; cat)';
       const { stdout, stderr } = await paste(
         `(${start} ${logs} --request-timeout 3s; echo "code $?" >&2) | ${slowly}`,

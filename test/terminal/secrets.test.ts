@@ -228,7 +228,7 @@ describeCluster('a password in the connection URL', (cluster) => {
       ...['install', 'xerv', bundledChart, '--set', 'dispatch.backend=redis'],
       ...['--set', `dispatch.redis.url=${withPassword(first)}`],
     ]);
-    const upgraded = await run(['upgrade', '--yes', '--debug']);
+    const upgraded = await run(['upgrade', '--yes', '--debug', '--values-out=xerv-values.yaml']);
     expectQuiet(upgraded, 0);
     expect(upgraded.stdout + upgraded.stderr).toContain("helm's older revisions still hold it");
     expectNoSecret(await leaks(), ...canaries);

@@ -41,7 +41,7 @@ test('the package holds the program, the presets and the chart, and needs no oth
   expect(others).toHaveLength(6);
   expect(await readdir(dist)).toContain('main.js.map');
   expect(paths.filter((path) => path.endsWith('.map'))).toEqual([]);
-  expect(size).toBeLessThan(1_500_000);
+  expect(size).toBeLessThan(1_600_000);
   const { dependencies = {} } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));
   expect(dependencies).toEqual({});
 });

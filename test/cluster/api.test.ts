@@ -24,12 +24,13 @@ import {
   type SharedCluster,
 } from '../support/cluster.ts';
 import { connect, makeDirectory, value } from '../support/cluster-connection.ts';
+import { noSocket } from '../support/no-socket.ts';
 import { expectNoSecret } from '../support/secrets.ts';
 
 const modes = [
   ['the proxy', tmpdir()],
   // There is no place for a socket, as on Windows.
-  ['a kubectl for each request', '/dev/null/no-such-folder'],
+  ['a kubectl for each request', noSocket],
 ] as const;
 
 /** A credential plugin that runs a shell script. */

@@ -8,10 +8,8 @@ import type { Api, DryRunAnswer } from '../../src/cluster/types.ts';
 import { classify } from '../../src/plan/dry-run/classify.ts';
 import { clientOf, describeCluster, eventually, makeNamespace } from '../support/cluster.ts';
 import { connect, value } from '../support/cluster-connection.ts';
+import { noSocket } from '../support/no-socket.ts';
 import { findingsOf, openWorkplace } from '../support/on-cluster.ts';
-
-/** Without a place for a socket, each request starts a kubectl, as on Windows. */
-const noSocket = '/dev/null/no-such-folder';
 
 const reasonOf = ({ result }: DryRunAnswer) =>
   result.ok ? undefined : classify(result.failure).reason;

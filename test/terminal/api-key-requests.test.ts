@@ -1,7 +1,7 @@
-import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { allowProxyOnly, pasteRequest } from '../support/api-key-requests.ts';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
+import { noSocket } from '../support/no-socket.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
 import { deployPipeline } from '../support/pipeline.ts';
 import { expectNoSecret } from '../support/secrets.ts';
@@ -10,9 +10,9 @@ describeCluster('our own requests with an API key', (cluster) => {
   test('keep a pipeline while the key is turned on, replaced and turned off', async () => {
     const namespace = await makeNamespace(cluster);
     const place = await openWorkplace(cluster, namespace);
-    const { directory, kubectl, paste } = place;
+    const { kubectl, paste } = place;
     // Without a folder for its socket, the program takes the transport of Windows.
-    const windows = { TMPDIR: join(directory, 'missing') };
+    const windows = { TMPDIR: noSocket };
     const noExec = await allowProxyOnly(place);
     let shown = '';
     const run = async (args: readonly string[], env = {}) => {

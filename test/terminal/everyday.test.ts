@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
+import { noSocket } from '../support/no-socket.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
 import { endPod } from '../support/pods.ts';
 import { untilNoneRuns } from '../support/processes.ts';
@@ -95,7 +96,7 @@ describeCluster('the week after an install', (cluster) => {
     const logs = `'${process.execPath}' '${program}' logs`;
 
     // Without a folder for the proxy's socket, each request starts a kubectl.
-    for (const start of ['', 'TMPDIR=/dev/null/no-such-folder']) {
+    for (const start of ['', `TMPDIR=${noSocket}`]) {
       const slowly = '(read -r first; sleep 4; cat)';
       const { stdout, stderr } = await paste(
         `(${start} ${logs} --request-timeout 3s; echo "code $?" >&2) | ${slowly}`,

@@ -1,8 +1,8 @@
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'vitest';
 import { describeCluster, kubectl } from '../support/cluster.ts';
 import { argsOf, openScenario, scenarios } from '../support/hiccups/scenarios.ts';
+import { noSocket } from '../support/no-socket.ts';
 import { bundledChart, plainHelm } from '../support/plain-helm.ts';
 import { helms } from '../support/release.ts';
 
@@ -126,7 +126,7 @@ describeCluster('hiccups of the API server', (cluster) => {
     async ({ expect, onTestFinished }) => {
       const place = await openScenario(cluster, scenarios.version, 'helm4', onTestFinished);
       // Without a temporary directory, there is no socket for kubectl's proxy.
-      const env = { TMPDIR: join(place.directory, 'missing') };
+      const env = { TMPDIR: noSocket };
       const { code, text } = await place.disturb({ way: 'outage', at: createsRecord }, env);
       expect(code, text).toBe(0);
       expect(await place.readState()).toMatchObject({ pipelines: ['hello@v1'] });

@@ -4,6 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { describeCluster, kubectlJson, makeNamespace } from '../support/cluster.ts';
 import { lastDeployOf } from '../support/last-deploy.ts';
+import { noSocket } from '../support/no-socket.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
 import { bundledChart, plainHelm } from '../support/plain-helm.ts';
 import { apply } from '../support/pods.ts';
@@ -103,7 +104,7 @@ describeCluster('a password in the connection URL', (cluster) => {
     for (const part of ['values', 'manifest']) expectQuiet(await run(['get', part]), 0);
     expectQuiet(await run(['status', '-o', 'json']), 0);
     // Without a socket, kubectl gets each request, and logs the Secrets that it reads.
-    const direct = { TMPDIR: join(directory, 'missing'), XERV_DEPLOY_DEBUG: '1' };
+    const direct = { TMPDIR: noSocket, XERV_DEPLOY_DEBUG: '1' };
     const status = await run(['status', '-o', 'json'], { env: direct });
     expectQuiet(status, 0);
     expect(() => JSON.parse(status.stdout)).not.toThrow();

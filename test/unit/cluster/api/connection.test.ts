@@ -9,6 +9,7 @@ import { createExec } from '../../../../src/cluster/process/exec.ts';
 import type { Api, ClusterAccess } from '../../../../src/cluster/types.ts';
 import { stopTimers } from '../../../support/clock.ts';
 import { eventually } from '../../../support/cluster.ts';
+import { noSocket } from '../../../support/no-socket.ts';
 import { findProcesses } from '../../../support/processes.ts';
 import { writeFakeKubectl, writeFakeProxy } from '../fake-kubectl.ts';
 
@@ -122,7 +123,7 @@ describe.skipIf(process.platform === 'win32')('the connection', () => {
     );
     const api = await connect(kubectl, {
       server: 'https://rancher/k8s/clusters/c-1',
-      temporaryDirectory: '/dev/null/no-such-folder',
+      temporaryDirectory: noSocket,
     });
     expect(await api.get('/api/v1/pods', anything)).toMatchObject({
       value: { url: '/k8s/clusters/c-1/api/v1/pods' },

@@ -136,7 +136,7 @@ describeCluster('helm', (cluster) => {
 
       const byCommands = await setting.commands.history({ namespace, name: 'one' });
       if (!byCommands.ok || !byCommands.value || !read) throw new Error('nothing read');
-      const { notes: _, chartValues, applyMethod, hooks, ...comparable } = read.newest;
+      const { notes: _, chartValues, applyMethod, hooks, installed, ...comparable } = read.newest;
       expect(byCommands.value.revisions).toEqual(read.revisions);
       expect(byCommands.value.deployedRevision).toBe(2);
       const { updated, ...rest } = comparable;

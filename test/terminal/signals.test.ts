@@ -41,10 +41,13 @@ describeCluster('a signal', (cluster) => {
     return { child, exit, until, output: () => output };
   }
 
+  /** Node keeps its compiled code there for the next start. */
+  const leftIn = async (temporary: string) =>
+    (await readdir(temporary)).filter((name) => name !== 'node-compile-cache');
+
   async function expectNothingLeft(temporary: string): Promise<void> {
     await untilNoneRuns(temporary);
-    // Node keeps its compiled code there for the next start.
-    expect((await readdir(temporary)).filter((name) => name !== 'node-compile-cache')).toEqual([]);
+    expect(await leftIn(temporary)).toEqual([]);
   }
 
   it('SIGTERM during the rollout ends the program with code 143', async () => {
@@ -180,7 +183,7 @@ describeCluster('a signal', (cluster) => {
     child.kill('SIGKILL');
     await exit;
     await untilNoneRuns(temporary);
-    await eventually(async () => ((await readdir(temporary)).length === 0 ? true : undefined));
+    await eventually(async () => ((await leftIn(temporary)).length === 0 ? true : undefined));
   });
 
   it('Ctrl+C on a terminal stops only the watching, and says so', async () => {

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { root } from '../../scripts/setup.mjs';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
+import { lastDeployOf } from '../support/last-deploy.ts';
 import { type HelmName, openWorkplace } from '../support/on-cluster.ts';
 import { runCommand } from '../support/run-command.ts';
 import { expectNoSecret } from '../support/secrets.ts';
@@ -41,7 +42,7 @@ describeCluster('the revision, lookup and a pre-hook', (cluster) => {
 
   async function compare(helm: HelmName) {
     const [ours, plain] = await Promise.all([deployTwice(helm, true), deployTwice(helm, false)]);
-    expect(ours.objects).toEqual(plain.objects);
+    expect(ours.objects.replace(`secret/${lastDeployOf()}\n`, '')).toEqual(plain.objects);
     expect(ours.output).toContain('Job/migrate-2');
 
     const rollback = await ours.run(['rollback', '1', '--dry-run', '-o', 'json']);

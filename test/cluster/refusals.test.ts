@@ -31,12 +31,13 @@ describeCluster('conditions that can stop helm', (cluster) => {
         apiVersion: 'v1',
         kind: 'ResourceQuota',
         metadata: { namespace, name: 'few' },
-        spec: { hard: { 'count/secrets': '1' } },
+        // These are helm's record and that of the last deploy.
+        spec: { hard: { 'count/secrets': '2' } },
       },
     ]);
     await eventually(async () => {
       const used = await kubectl('get', 'resourcequota', 'few', '-o', 'jsonpath={.status.used}');
-      return used.stdout.includes('"1"') ? true : undefined;
+      return used.stdout.includes('"2"') ? true : undefined;
     });
     const change = ['--log-level', 'debug'];
     const findings = findingsOf(await run(['check', '--reuse-values', ...change, '-o', 'json']));

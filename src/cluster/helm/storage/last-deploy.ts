@@ -1,5 +1,5 @@
 // helm erases our notes on its own records, so the last deploy has an object of its own. That object is of
-// the same kind as helm's records, so only someone who may read the values may read their checksums.
+// the same kind as helm's records, so reading the checksums needs the same permission as reading the values.
 
 import * as z from 'zod/mini';
 import { ownLabels } from '../../../base/labels.ts';

@@ -28,30 +28,30 @@ export type FlagGroup =
   | 'file'
   | 'chart'
   | 'questions'
-  | 'apply'
+  | 'consent'
   | 'rollout'
   | 'jobs'
   | 'hooks'
   | 'failure'
-  | 'upgrading'
-  | 'rotating'
+  | 'helm-upgrade'
+  | 'new-api-key'
   | 'revisions'
-  | 'missing'
+  | 'ignore-not-found'
   | 'uninstall'
-  | 'structured'
+  | 'output-format'
   | 'render'
   | 'checks'
-  | 'skipping'
-  | 'judging'
-  | 'findings'
-  | 'base'
-  | 'planning'
-  | 'planned'
-  | 'probing'
-  | 'listing'
+  | 'skip-check'
+  | 'facts-and-fixes'
+  | 'check-output'
+  | 'reuse-values'
+  | 'plan-output'
+  | 'saved-plan'
+  | 'probe'
+  | 'all-namespaces'
   | 'logs'
-  | 'getting'
-  | 'describing'
+  | 'get-output'
+  | 'description'
   | 'wizard'
   | 'screen';
 
@@ -71,15 +71,15 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
       'values',
       'questions',
       'checks',
-      'planned',
-      'describing',
-      'apply',
+      'saved-plan',
+      'description',
+      'consent',
       'rollout',
       'jobs',
       'hooks',
       'failure',
       'revisions',
-      'structured',
+      'output-format',
       'wizard',
       'screen',
     ],
@@ -95,19 +95,19 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
     summary: 'change a release: its live values, plus the ones you pass',
     groups: [
       'target',
-      'upgrading',
+      'helm-upgrade',
       'values',
       'questions',
-      'rotating',
+      'new-api-key',
       'checks',
-      'describing',
-      'apply',
+      'description',
+      'consent',
       'rollout',
       'jobs',
       'hooks',
       'failure',
       'revisions',
-      'structured',
+      'output-format',
       'screen',
     ],
     examples: [
@@ -125,13 +125,13 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
       'target',
       'file',
       'checks',
-      'describing',
-      'apply',
+      'description',
+      'consent',
       'rollout',
       'jobs',
       'hooks',
       'revisions',
-      'structured',
+      'output-format',
       'screen',
     ],
     examples: [
@@ -144,7 +144,7 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
     name: 'restart',
     task: 'change',
     summary: 'replace the pods, so they read changed Secrets and ConfigMaps',
-    groups: ['target', 'skipping', 'apply', 'rollout', 'structured', 'screen'],
+    groups: ['target', 'skip-check', 'consent', 'rollout', 'output-format', 'screen'],
     examples: ['create-xerv-deploy restart', 'create-xerv-deploy restart -o json'],
   },
   uninstall: {
@@ -153,12 +153,12 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
     summary: 'remove the release; lists its data and asks what to do with it',
     groups: [
       'target',
-      'apply',
+      'consent',
       'uninstall',
-      'missing',
+      'ignore-not-found',
       'rollout',
       'hooks',
-      'structured',
+      'output-format',
       'wizard',
       'screen',
     ],
@@ -172,7 +172,7 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
     name: 'hand-over',
     task: 'change',
     summary: 'make helm let go of a release that Flux or Argo CD has applied; stops no pod',
-    groups: ['target', 'apply', 'structured', 'screen'],
+    groups: ['target', 'consent', 'output-format', 'screen'],
     examples: [
       'create-xerv-deploy hand-over -n prod --dry-run',
       'create-xerv-deploy hand-over -n prod -o json',
@@ -182,7 +182,16 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
     name: 'check',
     task: 'prepare',
     summary: 'report what will not work on this cluster, and how to fix it',
-    groups: ['target', 'values', 'base', 'questions', 'judging', 'checks', 'findings', 'screen'],
+    groups: [
+      'target',
+      'values',
+      'reuse-values',
+      'questions',
+      'facts-and-fixes',
+      'checks',
+      'check-output',
+      'screen',
+    ],
     examples: [
       'create-xerv-deploy check --preset production-raft --preset istio',
       'create-xerv-deploy check -f xerv-values.yaml -o junit > checks.xml',
@@ -196,14 +205,14 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
     groups: [
       'target',
       'values',
-      'base',
+      'reuse-values',
       'questions',
-      'rotating',
+      'new-api-key',
       'checks',
       'jobs',
       'hooks',
-      'planning',
-      'structured',
+      'plan-output',
+      'output-format',
       'screen',
     ],
     examples: [
@@ -219,28 +228,28 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
     task: 'prepare',
     summary: 'explain what a check reads, why it matters and how to fix it',
     operand: '[ID]',
-    groups: ['structured', 'screen'],
+    groups: ['output-format', 'screen'],
     examples: ['create-xerv-deploy explain', 'create-xerv-deploy explain XV-301'],
   },
   status: {
     name: 'status',
     task: 'inspect',
     summary: 'show the release, its pods and volumes, and what is wrong',
-    groups: ['probing', 'target', 'structured', 'screen'],
+    groups: ['probe', 'target', 'output-format', 'screen'],
     examples: ['create-xerv-deploy status -n xerv', 'create-xerv-deploy status -o json'],
   },
   list: {
     name: 'list',
     task: 'inspect',
     summary: 'list the releases and kept data in all namespaces you may see',
-    groups: ['listing', 'target', 'structured', 'screen'],
+    groups: ['all-namespaces', 'target', 'output-format', 'screen'],
     examples: ['create-xerv-deploy list', 'create-xerv-deploy list -n shop -o json'],
   },
   history: {
     name: 'history',
     task: 'inspect',
     summary: 'list the revisions, whether they ran, and what they changed',
-    groups: ['target', 'structured', 'screen'],
+    groups: ['target', 'output-format', 'screen'],
     examples: ['create-xerv-deploy history', 'create-xerv-deploy history -n shop -o json'],
   },
   get: {
@@ -248,7 +257,7 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
     task: 'inspect',
     summary: "print the release's values, manifest or pipeline",
     operand: 'values|manifest|pipeline',
-    groups: ['getting', 'target', 'screen'],
+    groups: ['get-output', 'target', 'screen'],
     examples: [
       'create-xerv-deploy get values --all -o json',
       'create-xerv-deploy get manifest --revision 3',
@@ -259,7 +268,7 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
     name: 'api-key',
     task: 'use',
     summary: 'print the key that callers of the API need, and nothing else',
-    groups: ['target', 'structured', 'screen'],
+    groups: ['target', 'output-format', 'screen'],
     examples: ['create-xerv-deploy api-key', 'create-xerv-deploy api-key -n shop -o json'],
   },
   logs: {
@@ -304,7 +313,7 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
     task: 'print',
     summary: 'list the presets, or print one with its comments',
     operand: '[NAME]',
-    groups: ['structured', 'screen'],
+    groups: ['output-format', 'screen'],
     examples: ['create-xerv-deploy presets', 'create-xerv-deploy presets production-raft'],
   },
   dockerfile: {
@@ -353,7 +362,7 @@ export const releaseParts = {
 
 /** Whether a command can change the cluster. */
 export function changesCluster(command: CommandName): boolean {
-  return commandTable[command].groups.includes('apply');
+  return commandTable[command].groups.includes('consent');
 }
 
 export const defaultCommand = 'install';

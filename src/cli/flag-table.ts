@@ -21,7 +21,7 @@ export const flagTable: readonly Flag[] = [
   ...valuesFlags.filter(isChart).map((flag) => ({ ...flag, group: 'chart' }) as const),
   ...changeFlags,
   ...checkFlags,
-  ...checkFlags.filter(isSkip).map((flag) => ({ ...flag, group: 'skipping' }) as const),
+  ...checkFlags.filter(isSkip).map((flag) => ({ ...flag, group: 'skip-check' }) as const),
   ...targetFlags.filter(isRendered).map((flag) => ({ ...flag, group: 'render' }) as const),
   ...readingFlags,
   ...screenFlags,

@@ -5,28 +5,28 @@ export const readingFlags = [
   {
     name: 'probe',
     kind: 'boolean',
-    group: 'probing',
+    group: 'probe',
     help: 'also ask the outside address from this machine, without credentials',
   },
   {
     name: 'all-namespaces',
     short: 'A',
     kind: 'boolean',
-    group: 'listing',
+    group: 'all-namespaces',
     help: 'look in all namespaces (the default, unless --namespace names one)',
   },
   {
     name: 'revision',
     kind: 'text',
     placeholder: 'NUMBER',
-    group: 'getting',
+    group: 'get-output',
     help: 'a revision that history lists (default: the newest)',
   },
   {
     name: 'all',
     short: 'a',
     kind: 'boolean',
-    group: 'getting',
+    group: 'get-output',
     help: "with values: the chart's defaults too",
   },
   {
@@ -36,7 +36,7 @@ export const readingFlags = [
     placeholder: 'yaml|json',
     // XERV_DEPLOY_OUTPUT may say text, the default of the other commands.
     choices: ['yaml', 'json', 'text'],
-    group: 'getting',
+    group: 'get-output',
     help: 'json: one document; for the manifest, a List',
   },
   {

@@ -95,7 +95,7 @@ export const valuesFlags = [
   {
     name: 'reuse-values',
     kind: 'boolean',
-    group: 'base',
+    group: 'reuse-values',
     help: 'start from the live values, as upgrade does (the default if you give no values)',
   },
   {

@@ -5,7 +5,7 @@ import { isPortablePath } from '../../cluster/helm/storage/files-note.ts';
 import type { Deploy } from '../../cluster/helm/storage/last-deploy.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { portablePath } from '../../files/stored-path.ts';
-import { checksumOf, flatten } from '../../values/file/drift.ts';
+import { checksumOf, checksumsByPath, flatten } from '../../values/file/drift.ts';
 import { isFileLayer, type Origin, originOf, presetNamesOf } from '../../values/layers.ts';
 import type { Draft } from '../draft.ts';
 import type { PlanRequest } from '../input/request.ts';
@@ -55,7 +55,7 @@ export async function describeDeploy(
   const written = command.files.written.file?.shown;
   const savedFile = written && !isStream(written) && posix.normalize(portablePath(written));
   const atTerminal = context.terminal.interactive;
-  const flags = leavesFrom(draft, ['flag', 'set', 'secret']);
+  const flags = checksumsFrom(draft, ['flag', 'set', 'secret']);
   const deploy: Deploy = {
     files: counted.filter(({ kind }) => kind !== 'foreign').map(({ path }) => path),
     presets: presetNamesOf(draft.layers),
@@ -67,7 +67,7 @@ export async function describeDeploy(
     ofFlags: flags,
     ofJob: atTerminal
       ? pick(last?.ofJob ?? {}, (name) => name in flags)
-      : leavesFrom(draft, ['flag', 'set']),
+      : checksumsFrom(draft, ['flag', 'set']),
   };
   return { files, deploy: request.startsFromLive && last ? buildOn(last, deploy) : deploy };
 }
@@ -94,12 +94,8 @@ async function readGivenFiles(
 }
 
 /** Returns the checksums of the values that these kinds of layers decide. */
-function leavesFrom({ values, layers }: Draft, kinds: readonly Origin['kind'][]) {
-  const decided = [...flatten(values)].filter(([, { path }]) =>
-    kinds.some((kind) => kind === originOf(layers, path)?.kind),
-  );
-  return Object.fromEntries(decided.map(([name, { node }]) => [name, checksumOf(node)]));
-}
+const checksumsFrom = ({ values, layers }: Draft, kinds: readonly Origin['kind'][]) =>
+  checksumsByPath(values, (path) => kinds.some((kind) => kind === originOf(layers, path)?.kind));
 
 function describeFileValues(draft: Draft, files: readonly GivenFile[]): Deploy['ofFiles'] {
   // Without a file, the flags went into the saved file, which a later deploy may give in their place.

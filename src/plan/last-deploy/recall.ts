@@ -7,8 +7,7 @@ import type { CommandContext } from '../../command-context.ts';
 import { restoredRevision } from '../../release/record/description.ts';
 import { stateOf } from '../../release/record/working-revisions.ts';
 import type { DeployRecords } from '../../release/types.ts';
-import { checksumOf, flatten } from '../../values/file/drift.ts';
-import type { Tree } from '../../values/tree.ts';
+import { checksumOf, checksumsByPath } from '../../values/file/drift.ts';
 import type { Draft } from '../draft.ts';
 import { filesOf } from '../values-file/given-files.ts';
 import { repeatableNote } from '../values-file/others-files.ts';
@@ -103,6 +102,3 @@ function withRollback(record: LastDeploy, working: StoredRelease): LastDeploy {
   const isUndone = destination < record.revision && record.revision < working.revision;
   return isUndone ? { ...record, restored: checksumsByPath(working.values) } : record;
 }
-
-export const checksumsByPath = (values: Tree): Record<string, string> =>
-  Object.fromEntries([...flatten(values)].map(([name, { node }]) => [name, checksumOf(node)]));

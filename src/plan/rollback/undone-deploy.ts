@@ -1,9 +1,9 @@
 import type { LastDeploy } from '../../cluster/helm/storage/last-deploy.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { currentRevision, readRevision } from '../../release/record/working-revisions.ts';
-import { checksumOf } from '../../values/file/drift.ts';
+import { checksumOf, checksumsByPath } from '../../values/file/drift.ts';
 import type { Tree } from '../../values/tree.ts';
-import { checksumsByPath, readStoredDeploy, recallLastDeploy } from '../last-deploy/recall.ts';
+import { readStoredDeploy, recallLastDeploy } from '../last-deploy/recall.ts';
 import type { RollbackDraft } from './rollback-draft.ts';
 
 /** Returns the record that a rollback must keep, and says whether it undoes the last deploy. */

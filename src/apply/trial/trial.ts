@@ -87,14 +87,16 @@ async function* runPod(
 /** How many seconds a quota gets to release the share of an earlier trial pod. */
 const quotaSeconds = 10;
 
+/** Creates the pod, and tries again while a quota is full or the API server is busy. */
 async function createPod({ deps, change, signal }: Attempt, trial: Trial): Promise<Admission> {
   const { namespace, release } = change.target;
   const create = (pod: object) => deps.api.post(paths.pods(namespace), pod, anyObject);
-  const rounds = poll(deps, { pauseMilliseconds: 1000, limit: quotaSeconds, signal });
-  await rounds.next();
-  let admission: Admission;
-  do admission = await admitTrial(release, trial, create, deps.typedTimeoutSeconds);
-  while (mayFindRoom(admission) && !(await rounds.next()).done);
+  // There is always a first round, which assigns this.
+  let admission!: Admission;
+  for await (const _ of poll(deps, { pauseMilliseconds: 1000, limit: quotaSeconds, signal })) {
+    admission = await admitTrial(release, trial, create, deps.typedTimeoutSeconds);
+    if (!mayFindRoom(admission)) break;
+  }
   return admission;
 }
 

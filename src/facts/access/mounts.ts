@@ -30,14 +30,17 @@ export function mountsOf(
     path: rule.path,
     ...followPath(rule),
   }));
-  // A rule for /xerv often accompanies the one for /xerv/, which does the work.
-  const isCompanion = ({ host, base, reaches }: Mount) =>
-    reaches !== 'api' &&
-    mounts.some(
-      (one) => one.reaches === 'api' && one.host === host && one.base === (base ?? one.base),
-    );
-  return mounts.filter((mount) => !isCompanion(mount));
+  const working = mounts.filter(({ reaches }) => reaches === 'api');
+  // A rule for /xerv often accompanies the rule for /xerv/, which does the work. So a rule that
+  // does not reach the API is left out if a working rule has the same address.
+  return mounts.filter(
+    (mount) => working.includes(mount) || !working.some((one) => mayShareAddress(mount, one)),
+  );
 }
+
+/** An unknown base may be the same as any other. */
+const mayShareAddress = (mount: Mount, other: Mount): boolean =>
+  mount.host === other.host && (mount.base === undefined || mount.base === other.base);
 
 const isApiPort = (api: ApiService, port: unknown): boolean =>
   port === undefined || port === api.port || port === 'http';

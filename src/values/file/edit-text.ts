@@ -1,3 +1,10 @@
+// Changes the values in a YAML text, and keeps its comments and layout. The yaml package would reformat
+// the whole text, so it only tells us the positions. Each function compares a node with its wanted
+// value, and returns splices, which replace the characters between two positions.
+//
+// YAML has two notations, and most edits have a function for each. In *flow* notation, a map or list
+// stands in brackets, as in `[a, b]`. In *block* notation, each key or item has its own line.
+
 import { isDeepStrictEqual } from 'node:util';
 import {
   type CST,
@@ -20,8 +27,11 @@ import { formatYaml, lineBreakOf, type Style, styleOf } from './format.ts';
 import {
   applySplices,
   endOf,
+  insert,
   lineStart,
   nextLine,
+  remove,
+  replace,
   type Splice,
   startOf,
   startsLine,
@@ -38,11 +48,7 @@ interface Source {
 /** One pass may not be enough: a later pass edits moved list items and aliases of changed anchors. */
 const maxPasses = 20;
 
-/**
- * Changes the values of a YAML text. The yaml package would reformat the whole text, so this function
- * only takes positions from the package, and replaces the characters of the values that differ.
- * @returns undefined unless the result parses to exactly these values
- */
+/** Edits the text until it parses to exactly these values. Returns undefined if that fails. */
 export function editText(original: string, wanted: Tree): string | undefined {
   const style = styleOf(original);
   const lineBreak = lineBreakOf(original);
@@ -80,17 +86,17 @@ function editRoot(source: Source, wanted: Tree): Splice[] {
   const { text, document, style, lineBreak } = source;
   const root = document.contents;
   if (isMap(root) && root.items.length > 0) return editMap(source, root, wanted);
+
   const lines = indent(source, formatYaml(wanted, style), 0);
   if (!root) {
     const endsWithComment = /#.*\r?\n$/.test(text);
-    return [[text.length, text.length, endsWithComment ? lineBreak + lines : lines]];
+    return [insert(text.length, endsWithComment ? lineBreak + lines : lines)];
   }
+
+  // The text holds a placeholder such as `{}`, which gives way to the new lines.
   const below = nextLine(text, endOf(root));
   const isAlone = startsLine(text, startOf(root)) && !text.slice(endOf(root), below).trim();
-  return [
-    [startOf(root), isAlone ? below : endOf(root), ''],
-    [below, below, lines],
-  ];
+  return [remove(startOf(root), isAlone ? below : endOf(root)), insert(below, lines)];
 }
 
 /** Indents new lines to the column of an offset. */
@@ -136,27 +142,32 @@ function replaceInFlow({ style }: Source, placed: PlacedNode, wanted: TreeNode):
   const { node } = placed;
   const item = formatYaml([wanted], style, { flow: true, quotes: quotesToKeep(node, wanted) });
   const gap = isOmitted(node) ? ' ' : '';
-  return [startWithTag(placed), endOf(node), gap + withoutBrackets(item)];
+  return replace(startWithTag(placed), endOf(node), gap + withoutBrackets(item));
 }
 
 /** Replaces a node that stands outside brackets, and keeps the comment on its first line. */
 function replaceInBlock(source: Source, placed: PlacedNode, wanted: TreeNode): Splice {
   const { text, lineBreak } = source;
-  const { node, tokens } = placed;
+  const { node } = placed;
   const { firstLine, linesBelow } = formatInBlock(source, placed, wanted);
-  // The yaml package calls a colon or a dash an indicator.
-  const afterIndicator = (tokens?.find((token) => token.type.endsWith('-ind'))?.offset ?? 0) + 1;
+  const start = afterColonOrDash(placed);
   const end = endOf(node);
   const below = nextLine(text, end);
+
+  // The old value has lines of its own, so its comment stands before it.
   if (isBlock(node)) {
-    const oldFirstLine = text.slice(afterIndicator, nextLine(text, afterIndicator));
+    const oldFirstLine = text.slice(start, nextLine(text, start));
     const comment = /\s+#.*/.exec(oldFirstLine)?.[0] ?? '';
-    return [afterIndicator, below, firstLine + comment + lineBreak + linesBelow];
+    return replace(start, below, firstLine + comment + lineBreak + linesBelow);
   }
+
+  // The new value fits into the place of the old one.
   if (linesBelow === '' && !isOmitted(node))
-    return [startWithTag(placed), end, firstLine.trimStart()];
+    return replace(startWithTag(placed), end, firstLine.trimStart());
+
+  // The rest of the old line, with any comment, stays between the first line and the lines below.
   const gap = text[end] === '#' ? ' ' : '';
-  return [afterIndicator, below, firstLine + gap + text.slice(end, below) + linesBelow];
+  return replace(start, below, firstLine + gap + text.slice(end, below) + linesBelow);
 }
 
 /** Formats a value as the text that follows its colon or dash. */
@@ -182,26 +193,39 @@ function isBlock(node: unknown): boolean {
 /** Whether the node has no characters, as the value in `key:`. */
 const isOmitted = (node: unknown): boolean => startOf(node) === endOf(node);
 
+/** The yaml package calls a colon or a dash an indicator, and ends its token's type with `-ind`. */
+function afterColonOrDash({ tokens }: PlacedNode): number {
+  return (tokens?.find((token) => token.type.endsWith('-ind'))?.offset ?? 0) + 1;
+}
+
 /** A tag such as `!!str` describes the old value, so a replacement covers the tag too. */
 function startWithTag({ node, tokens }: PlacedNode): number {
   return tokens?.find((token) => token.type === 'tag')?.offset ?? startOf(node);
 }
 
 const withoutBrackets = (flow: string): string => flow.trim().slice(1, -1).trim();
-/** Whether the key is `<<`, which the yaml package reads as a symbol. */
+
+/** Whether the key is `<<`, which copies the keys of other maps. The yaml package reads it as a symbol. */
 const isMerge = ({ key }: Pair): boolean => isScalar(key) && typeof key.value === 'symbol';
 
-function editMap(source: Source, map: YAMLMap, wanted: Tree): Splice[] {
-  const { text, style } = source;
-  const isWanted = (key: unknown) => Object.hasOwn(wanted, String(key));
-  const mergedBy = (pair: Pair) => [read(source, pair.value)].flat();
-  const kept = map.items.filter((pair) =>
-    isMerge(pair)
-      ? mergedBy(pair).every((merged) => isTree(merged) && Object.keys(merged).every(isWanted))
-      : isWanted(pair.key),
-  );
+/** Returns the maps whose keys a `<<` copies. */
+const mergedMaps = (source: Source, merge: Pair) => [read(source, merge.value)].flat();
 
-  const inherited: Tree = Object.assign({}, ...kept.filter(isMerge).flatMap(mergedBy).reverse());
+/** A `<<` stays only if all the keys that it copies are wanted. */
+function keepsPair(source: Source, pair: Pair, wanted: Tree): boolean {
+  const isWanted = (key: unknown) => Object.hasOwn(wanted, String(key));
+  if (!isMerge(pair)) return isWanted(pair.key);
+  return mergedMaps(source, pair).every((map) => isTree(map) && Object.keys(map).every(isWanted));
+}
+
+/** Returns the values that the `<<` among these pairs copy. The first map that has a key wins. */
+function inheritedBy(source: Source, pairs: readonly Pair[]): Tree {
+  const maps = pairs.filter(isMerge).flatMap((merge) => mergedMaps(source, merge));
+  return Object.assign({}, ...maps.reverse());
+}
+
+function editMap(source: Source, map: YAMLMap, wanted: Tree): Splice[] {
+  const kept = map.items.filter((pair) => keepsPair(source, pair, wanted));
   const ownPairs = new Map(
     kept.filter((pair) => !isMerge(pair)).map((pair) => [String(pair.key), pair]),
   );
@@ -209,20 +233,25 @@ function editMap(source: Source, map: YAMLMap, wanted: Tree): Splice[] {
     editValue(source, { node: value, parent: map, tokens: srcToken?.sep }, wanted[key] ?? null),
   );
 
+  const inherited = inheritedBy(source, kept);
   const missing = Object.entries(wanted).filter(
     ([key, value]) => !ownPairs.has(key) && !isDeepStrictEqual(getNode(inherited, [key]), value),
   );
-  // This pass adds keys and the next pass removes keys, so that the map is never empty.
-  if (missing.length > 0) {
-    const added = Object.fromEntries(missing);
-    if (map.flow) return [...changes, ...appendInFlow(source, map, added)];
-    const below = nextLine(text, endOf(map));
-    return [...changes, [below, below, indent(source, formatYaml(added, style), startOf(map))]];
-  }
+  // One pass adds keys and the next pass removes keys, so that the map is never empty.
+  if (missing.length > 0) return [...changes, ...addKeys(source, map, Object.fromEntries(missing))];
+  return [...changes, ...removeKeys(source, map, kept)];
+}
 
-  if (map.flow) return [...changes, ...removeInFlow(source, map, kept)];
+function addKeys(source: Source, map: YAMLMap, added: Tree): Splice[] {
+  if (map.flow) return appendInFlow(source, map, added);
+  const lines = indent(source, formatYaml(added, source.style), startOf(map));
+  return [insert(nextLine(source.text, endOf(map)), lines)];
+}
+
+function removeKeys(source: Source, map: YAMLMap, kept: readonly Pair[]): Splice[] {
+  if (map.flow) return removeInFlow(source, map, kept);
   const removed = map.items.filter((pair) => !kept.includes(pair));
-  return [...changes, ...removed.map((pair) => removeInBlock(source, pair, kept))];
+  return removed.map((pair) => removeInBlock(source, pair, kept));
 }
 
 /** Removes a key with its value and the comments above it. */
@@ -230,7 +259,7 @@ function removeInBlock(source: Source, pair: Pair, kept: readonly Pair[]): Splic
   const { text, document, lineBreak } = source;
   const start = startOf(pair);
   // The first key of a list item leaves its dash to the first key that stays.
-  if (!startsLine(text, start)) return [start, Math.max(start, startOf(kept[0])), ''];
+  if (!startsLine(text, start)) return remove(start, Math.max(start, startOf(kept[0])));
 
   const above = withCommentsAbove(text, start);
   const below = nextLine(text, endOf(pair));
@@ -241,38 +270,19 @@ function removeInBlock(source: Source, pair: Pair, kept: readonly Pair[]): Splic
   // A blank line sets them apart from the next key.
   const usersComments = comments.filter((comment) => !isDescription(comment)).join('');
   if (start === startOf(document.contents) && usersComments !== '')
-    return [above, below, isFollowedDirectly ? usersComments + lineBreak : usersComments];
+    return replace(above, below, isFollowedDirectly ? usersComments + lineBreak : usersComments);
 
   // A block that we have described takes its blank line along, so that blank lines do not pile up.
   const takesBlankLine =
     comments.some(isDescription) && !isFollowedDirectly && text.endsWith(`\n${lineBreak}`, above);
-  return [takesBlankLine ? above - lineBreak.length : above, below, ''];
-}
-
-/**
- * Returns for each wanted item the index of its old item, or -1 if it is new. An equal value matches
- * before an equal name, and an item at the same position matches before an item that would move.
- */
-function matchItems(source: Source, list: YAMLSeq, wanted: readonly TreeNode[]): number[] {
-  const oldItems = list.items.map((item) => read(source, item));
-  const matches = wanted.map(() => -1);
-  const taken = new Set<number>();
-  for (const { fits, mayMove } of matchRules)
-    for (const [position, value] of wanted.entries()) {
-      if (matches[position] !== -1) continue;
-      const match = oldItems.findIndex(
-        (item, index) => (mayMove || index === position) && !taken.has(index) && fits(item, value),
-      );
-      matches[position] = match;
-      taken.add(match);
-    }
-  return matches;
+  return remove(takesBlankLine ? above - lineBreak.length : above, below);
 }
 
 /** Two items without a name also count as having the same name. */
 const hasSameName = (a: unknown, b: unknown): boolean =>
   isDeepStrictEqual(getNode(a, ['name']), getNode(b, ['name']));
 
+/** The ways in which an old item of a list can stand for a wanted item. The best way comes first. */
 const matchRules = [
   { fits: isDeepStrictEqual, mayMove: false },
   { fits: isDeepStrictEqual, mayMove: true },
@@ -280,25 +290,40 @@ const matchRules = [
   { fits: hasSameName, mayMove: true },
 ];
 
+/** Returns for each wanted item the index of its old item, or undefined if it is new. */
+function matchItems(source: Source, list: YAMLSeq, wanted: readonly TreeNode[]) {
+  const unmatched = new Map(list.items.map((item, index) => [index, read(source, item)]));
+  const matches = wanted.map((): number | undefined => undefined);
+  for (const { fits, mayMove } of matchRules)
+    for (const [position, value] of wanted.entries()) {
+      const candidates = unmatched.keys().filter((index) => mayMove || index === position);
+      matches[position] ??= candidates.find((index) => fits(unmatched.get(index), value));
+      if (matches[position] !== undefined) unmatched.delete(matches[position]);
+    }
+  return matches;
+}
+
 function editBlockList(source: Source, list: YAMLSeq, wanted: readonly TreeNode[]): Splice[] {
   const { text, style } = source;
   const { items, srcToken } = list;
   const matches = matchItems(source, list, wanted);
-  if (isDeepStrictEqual(matches, [...items.keys()])) {
+  const keepsPositions = isDeepStrictEqual(matches, [...items.keys()]);
+  if (keepsPositions) {
     const tokens = srcToken?.type === 'block-seq' ? srcToken.items : [];
     return wanted.flatMap((value, index) =>
       editValue(source, { node: items[index], parent: list, tokens: tokens[index]?.start }, value),
     );
   }
-  // An item moves with the comments above it.
+
+  // This pass only adds, removes and moves items, each with the comments above it. The next pass edits them.
   const start = withCommentsAbove(text, startOf(list));
   const borders = [start, ...items.map((item) => nextLine(text, endOf(item)))];
-  const parts = matches.map((index, place) =>
-    index === -1
-      ? indent(source, formatYaml([wanted[place] ?? null], style), startOf(list))
-      : text.slice(borders[index], borders[index + 1]),
+  const parts = matches.map((oldIndex, position) =>
+    oldIndex === undefined
+      ? indent(source, formatYaml([wanted[position] ?? null], style), startOf(list))
+      : text.slice(borders[oldIndex], borders[oldIndex + 1]),
   );
-  return [[start, nextLine(text, endOf(list)), parts.join('')]];
+  return [replace(start, nextLine(text, endOf(list)), parts.join(''))];
 }
 
 function editFlowList(source: Source, list: YAMLSeq, wanted: readonly TreeNode[]): Splice[] {
@@ -309,43 +334,50 @@ function editFlowList(source: Source, list: YAMLSeq, wanted: readonly TreeNode[]
       editValue(source, { node: items[index], parent: list }, value),
     );
   const matches = matchItems(source, list, wanted);
-  return removeInFlow(
-    source,
-    list,
-    items.filter((_, index) => matches.includes(index)),
-  );
+  const kept = items.filter((_, index) => matches.includes(index));
+  return removeInFlow(source, list, kept);
 }
 
 function appendInFlow(source: Source, collection: Collection, added: TreeNode): Splice[] {
-  const { text, style } = source;
+  const { text, style, document } = source;
+  const isJson = /^\s*\{\s*"/.test(text.slice(startOf(document.contents)));
+  const formatted = isJson ? helmJson(added) : formatYaml(added, style, { flow: true });
+  const items = withoutBrackets(formatted);
+
   const last = collection.items.at(-1);
-  const isJson = /^\s*\{\s*"/.test(text.slice(startOf(source.document.contents)));
-  const items = withoutBrackets(
-    isJson ? helmJson(added) : formatYaml(added, style, { flow: true }),
-  );
   const end = endOf(last);
   const below = nextLine(text, end);
-  if (endOf(collection) <= below || !startsLine(text, startOf(last)))
-    return [[end, end, `, ${items}`]];
+  const lastHasOwnLine = startsLine(text, startOf(last)) && endOf(collection) > below;
+  if (!lastHasOwnLine) return [insert(end, `, ${items}`)];
+
+  // The new items get their own line, too, which ends with a comma if the line above did.
   const hasComma = /^\s*,/.test(text.slice(end, below));
-  return [
-    [end, end, hasComma ? '' : ','],
-    [below, below, indent(source, `${items}${hasComma ? ',' : ''}\n`, startOf(last))],
-  ];
+  const line = indent(source, `${items}${hasComma ? ',' : ''}\n`, startOf(last));
+  return [insert(end, hasComma ? '' : ','), insert(below, line)];
 }
 
 function removeInFlow({ text }: Source, { items }: Collection, kept: readonly unknown[]): Splice[] {
-  const afterComma = (item: unknown) =>
-    endOf(item) + (/^\s*,(?: +(?=[^ #]))?/.exec(text.slice(endOf(item)))?.[0].length ?? 0);
-  const removals = items.flatMap((item): Splice[] => {
-    if (kept.includes(item)) return [];
-    const start = startOf(item);
-    const end = afterComma(item);
-    const below = nextLine(text, end);
-    const isAlone = startsLine(text, start) && /^\s*(?:#|$)/.test(text.slice(end, below));
-    return [isAlone ? [lineStart(text, start), below, ''] : [start, end, '']];
-  });
-  const last = kept.at(-1);
-  const endsWithComma = afterComma(items.at(-1)) > endOf(items.at(-1));
-  return last && !endsWithComma ? [...removals, [endOf(last), afterComma(last), '']] : removals;
+  const removed = items.filter((item) => !kept.includes(item));
+  const removals = removed.map((item) => removeWithComma(text, item));
+
+  // The item that becomes the last one loses its comma, unless the old last item had a comma, too.
+  const [oldLast, newLast] = [items.at(-1), kept.at(-1)];
+  const endsWithComma = afterComma(text, oldLast) > endOf(oldLast);
+  if (!newLast || endsWithComma) return removals;
+  return [...removals, remove(endOf(newLast), afterComma(text, newLast))];
+}
+
+/** An item that has a line to itself takes that line along, with any comment on it. */
+function removeWithComma(text: string, item: unknown): Splice {
+  const start = startOf(item);
+  const end = afterComma(text, item);
+  const below = nextLine(text, end);
+  const isAlone = startsLine(text, start) && /^\s*(?:#|$)/.test(text.slice(end, below));
+  return isAlone ? remove(lineStart(text, start), below) : remove(start, end);
+}
+
+/** Returns the end of an item with its comma, if it has one. Spaces before a comment do not count. */
+function afterComma(text: string, item: unknown): number {
+  const comma = /^\s*,(?: +(?=[^ #]))?/.exec(text.slice(endOf(item)))?.[0] ?? '';
+  return endOf(item) + comma.length;
 }

@@ -4,6 +4,10 @@ import { maskUrl } from '../../base/url-credentials.ts';
 /** Replaces the characters from `start` up to `end`. */
 export type Splice = readonly [start: number, end: number, text: string];
 
+export const replace = (start: number, end: number, text: string): Splice => [start, end, text];
+export const insert = (offset: number, text: string): Splice => [offset, offset, text];
+export const remove = (start: number, end: number): Splice => [start, end, ''];
+
 /** Applies the splices from left to right, and skips any splice that overlaps an earlier one. */
 export function applySplices(text: string, splices: readonly Splice[]): string {
   let result = '';

@@ -32,6 +32,8 @@ annotations:
       url: https://www.npmjs.com/package/create-xerv-deploy
   artifacthub.io/changes: |
     - kind: changed
-      description: "The chart's proxy keeps room for the readiness probe, so stalled callers no longer make a pod unready. An upgrade from chart 0.23.0 restarts only pods with the API key."
+      description: "The chart's proxy reserves connections for the readiness probe, so stalled callers no longer make a pod unready."
     - kind: changed
       description: "The chart leaves xerv-private/ out of helm package."
+    - kind: changed
+      description: "The chart's upgrade from 0.23.0 restarts only pods that require the API key."

@@ -2,6 +2,7 @@
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { ownLabels } from '../../src/base/labels.ts';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { stepsDone } from '../support/guided.ts';
 import { openWorkplace, outcomeOf } from '../support/on-cluster.ts';
@@ -169,8 +170,10 @@ describeCluster('a saved plan', (cluster) => {
     const env = backend.includes('--backend=nats') ? { XERV_DEPLOY_NATS_URL: natsUrl } : {};
     const flags = [...backend, '--pipeline=hello.yaml', '--require-api-key', '--out=plan.json'];
     expect(await run(['plan', ...flags], { env })).toMatchObject({ code: 0 });
+    // Only the second run gets as far as helm's record and the record of the last deploy.
+    const withoutRecords = `owner!=helm,!${ownLabels.lastDeployOf}`;
     const secrets = async () =>
-      (await kubectl('get', 'secrets', '-l', 'owner!=helm', '-o', 'jsonpath={..uid}')).stdout;
+      (await kubectl('get', 'secrets', '-l', withoutRecords, '-o', 'jsonpath={..uid}')).stdout;
 
     const install = ['install', '--plan', 'plan.json', '--yes', '-o', 'json'];
     await run(install, { env: { ...env, ...(await killBeforeHelm(directory)) } });

@@ -1,7 +1,9 @@
 // Keeps the record of the last deploy. Trouble with it fails no change.
 
 import { isDeepStrictEqual } from 'node:util';
+import type * as z from 'zod/mini';
 import { paths } from '../cluster/api/paths.ts';
+import type { RecordKind } from '../cluster/helm/storage/labels.ts';
 import {
   deleteLastDeploy,
   type LastDeploy,
@@ -15,10 +17,13 @@ import { parseQuantity } from '../values/quantity.ts';
 import { ownRevision } from './own-revision.ts';
 import type { Attempt } from './steps/step.ts';
 
+type ResourceQuota = z.infer<typeof resourceQuota>;
+
 /** A new revision hides the notes or the rollback from which the plan has learnt of the last deploy, so this stores them. */
 export async function keepLastDeploy(attempt: Attempt): Promise<void> {
   const { toKeep } = attempt.change.deploys ?? {};
-  if (toKeep && !attempt.progress.storedDeploy) await store(attempt, toKeep);
+  if (toKeep && !attempt.progress.storedDeploy)
+    await store(attempt, toKeep, await readQuotas(attempt));
 }
 
 /**
@@ -26,7 +31,10 @@ export async function keepLastDeploy(attempt: Attempt): Promise<void> {
  * room for helm's next one.
  * @returns the warnings
  */
-export async function recordDeploy(attempt: Attempt): Promise<string[]> {
+export async function recordDeploy(
+  attempt: Attempt,
+  quotas: readonly ResourceQuota[],
+): Promise<string[]> {
   const { deps, change, progress } = attempt;
   const { next, stored } = change.deploys ?? {};
   const own = ownRevision(attempt);
@@ -38,7 +46,7 @@ export async function recordDeploy(attempt: Attempt): Promise<string[]> {
     ? { ...next, revision: own.revision, installed }
     : (progress.storedDeploy ?? stored);
   const isNew = progress.createdRevision !== undefined || !isDeepStrictEqual(record, stored);
-  const problem = record && isNew && (await store(attempt, record));
+  const problem = record && isNew && (await store(attempt, record, quotas));
   return problem
     ? [
         `This deploy is not recorded, so the next one may drop a value or take back a hotfix unasked. ${problem}`,
@@ -50,6 +58,7 @@ export async function recordDeploy(attempt: Attempt): Promise<string[]> {
 async function store(
   { deps, change, progress }: Attempt,
   record: LastDeploy,
+  quotas: readonly ResourceQuota[],
 ): Promise<string | undefined> {
   const { api, releases } = deps;
   const { kind } = releases;
@@ -57,10 +66,10 @@ async function store(
   const release = helmNameOf(change.target);
   const before = progress.storedDeploy ?? change.deploys?.stored;
 
-  const quota = await findFullQuota(deps, change.target, before ? 0 : 1);
+  const quota = quotas.find((one) => isFull(one, kind, before ? 0 : 1));
   if (quota) {
     if (before) await forgetLastDeploy(deps, change.target);
-    return `Its record would use up the ${kind} of ResourceQuota ${quota}, which helm needs for the next revision.`;
+    return `Its record would use up the ${kind} of ResourceQuota ${quota.metadata.name}, which helm needs for the next revision.`;
   }
 
   if (isDeepStrictEqual(record, before)) return undefined;
@@ -70,20 +79,18 @@ async function store(
   return undefined;
 }
 
-/** Names a quota that would have no room left for helm's next record. One that cannot be read is no reason to give up. */
-async function findFullQuota(
-  { api, releases: { kind } }: ReleaseWriter,
-  { namespace }: Target,
-  added: number,
-): Promise<string | undefined> {
-  const quotas = await api.list(paths.quotas(namespace), resourceQuota);
+/** A quota that cannot be read is no reason to give up the record. */
+export async function readQuotas({ deps, change }: Attempt): Promise<readonly ResourceQuota[]> {
+  const read = await deps.api.list(paths.quotas(change.target.namespace), resourceQuota);
+  return read.ok ? read.value : [];
+}
+
+/** Whether the quota would have no room left for helm's next record. */
+function isFull({ spec, status }: ResourceQuota, kind: RecordKind, added: number): boolean {
   const count = (amount: string | number | undefined) => parseQuantity(amount ?? '');
-  const full = (quotas.ok ? quotas.value : []).find(({ spec, status }) =>
-    [`${kind}`, `count/${kind}`].some(
-      (key) => count(status.used[key]) + added >= count(spec.hard[key]),
-    ),
+  return [kind, `count/${kind}`].some(
+    (key) => count(status.used[key]) + added >= count(spec.hard[key]),
   );
-  return full?.metadata.name;
 }
 
 /** A record that stays is harmless, because a later install ignores it. */

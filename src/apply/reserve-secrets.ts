@@ -58,6 +58,7 @@ export async function reserveSecrets(
 
 export async function endReservations(attempt: Attempt): Promise<void> {
   const names = [...attempt.progress.reservedSecrets];
+  attempt.progress.reservedSecrets.clear();
   await Promise.all(names.map((name) => annotate(attempt, name, { [attempt.reservation]: null })));
 }
 

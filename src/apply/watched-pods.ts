@@ -138,9 +138,7 @@ async function readValues({ deps, change, signal }: Attempt): Promise<FailingVal
   const { live, notes } = change;
   if (change.action === 'restart') return live && { values: live.values, ran: live };
   const ran = await readRevision(deps, live, change.workingRevision, signal);
-  if (change.action !== 'rollback') return { values: change.values, layers: notes.layers, ran };
-  const restored = await readRevision(deps, live, change.revision, signal);
-  return restored && { values: restored.values, ran };
+  return { values: change.values, layers: notes.layers, ran };
 }
 
 /** Such as ", after 2 restarts of container helper". It is empty if no new pod has restarted. */

@@ -18,7 +18,12 @@ import { locateRelease } from '../../release/record/context-namespace.ts';
 import { restoredRevision, usersDescription } from '../../release/record/description.ts';
 import type { HistoryEntry } from '../../release/record/history-entry.ts';
 import { noRecordProblem } from '../../release/record/unrecorded.ts';
-import { isHalfway, readRevisions, stateOf } from '../../release/record/working-revisions.ts';
+import {
+  isHalfway,
+  readRevision,
+  readRevisions,
+  stateOf,
+} from '../../release/record/working-revisions.ts';
 import type { ReleaseReader } from '../../release/types.ts';
 import { versionIn } from '../../release/xerv-version.ts';
 import { typedValues, withoutOtherShapes } from '../../values/chart-values.ts';
@@ -29,25 +34,19 @@ import { type Queue, readQueue, withQueue } from '../summary/queue.ts';
 import { settingsOf } from '../summary/settings.ts';
 import { otherValues } from '../values/other-values.ts';
 
-/** How many records or Secrets to read at a time. */
-const parallelReads = 5;
+/** How many records or Secrets to read at a time. helm keeps ten revisions by default. */
+const parallelReads = 10;
 
 type Reader = Pick<ReleaseReader, 'api' | 'releases' | 'now'>;
 
 /** Returns every revision that helm keeps, oldest first, with its record if that can be read. */
 export async function readRecords(deps: Reader, history: ReleaseHistory, signal: AbortSignal) {
-  const { namespace, name } = history.newest;
   const kept = history.revisions.toReversed();
   const [revisions, records] = await Promise.all([
     readRevisions(deps, history, signal),
-    pMap(
-      kept,
-      async ({ revision }) => {
-        const read = await deps.releases.revision({ namespace, name, revision }, signal);
-        return read.ok ? read.value : undefined;
-      },
-      { concurrency: parallelReads },
-    ),
+    pMap(kept, ({ revision }) => readRevision(deps, history.newest, revision, signal), {
+      concurrency: parallelReads,
+    }),
   ]);
   return kept.map(({ revision, status }, index) => ({
     revision,

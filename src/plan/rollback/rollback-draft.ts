@@ -16,6 +16,7 @@ import type { Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import type { Skips } from '../input/skips.ts';
 import type { Plan } from '../plan.ts';
+import { prefetchDraft } from '../prefetch.ts';
 import type { Session } from '../session.ts';
 import { type LiveState, readLiveState } from '../target/live-state.ts';
 import { notInstalledProblem } from '../target/record-problems.ts';
@@ -176,7 +177,7 @@ export async function readSettled(
   onWait: RollbackRequest['onWait'],
 ): Promise<LiveState> {
   for (let isFirst = true; ; isFirst = false) {
-    const liveState = await readLiveState(session, signal);
+    const liveState = await readLiveState(session, signal, prefetchDraft(session, signal));
     const newest = liveState.state.history?.newest;
     const age = session.now() - Date.parse(newest?.updated ?? '');
     if (!newest || !isPending(newest.status) || !(age < maxOrphanAge)) return liveState;

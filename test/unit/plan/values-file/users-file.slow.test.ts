@@ -80,7 +80,7 @@ function openSite(env: Record<string, string> = {}) {
     edit: (values: Tree) => writeFileSync(path, document().with(values).toString()),
     compare: () => compareOwnFile(context, { target, releases }),
     status: async () =>
-      printCommands((await describeOwnFile(context, { target, releases })).join()),
+      printCommands((await describeOwnFile(context, { target, releases }, undefined)).join()),
     /** @returns the warnings of its review */
     async run(values: Tree, { isGiven, fails, hasNewChart, duringReview }: Command = {}) {
       const live = newest() && comparedReleaseOf(releases, newest() as never, signal);

@@ -1,6 +1,5 @@
 // Installs, upgrades and inspects the preset production-raft on a far API server, in turn with a baseline.
 import { join } from 'node:path';
-import { buildCommit } from '../scripts/build-commit.mjs';
 import { root } from '../scripts/setup.mjs';
 import { compare, runQuietly } from './measure.mjs';
 
@@ -19,8 +18,9 @@ const helmInstall = [
   ...['upgrade', '--install', 'xerv', chart, '-f', join(root, 'presets/production-raft.yaml')],
   ...['--create-namespace', '--wait'],
 ];
-// helm installs no API key either, so both make the same objects.
-const ownInstall = ['install', '--preset', 'production-raft', '--no-require-api-key'];
+// The default API key stays on, because new users get it. Each question to a pod then needs `kubectl exec`.
+const ownInstall = ['install', '--preset', 'production-raft'];
+const threeMembers = ['--set', 'replicaCount=3'];
 
 /** @param {Setting} setting @param {string} namespace @param {string[]} args */
 function runOwn({ program, directory, farEnv }, namespace, args, env = farEnv) {
@@ -72,22 +72,36 @@ export async function compareUpgrades(setting, times) {
   return compare(byHelm, [byUs], times);
 }
 
-/** The last release whose `status` ran no checks. */
-const withoutChecks = { version: '0.13.0', commit: 'a5dc1f55' };
+/**
+ * Deploys the same file again, as a CI job does after a commit that has changed something else.
+ * @param {Setting} setting @param {{rounds: number}} times
+ */
+export async function compareIdleDeploys(setting, times) {
+  const { helm, directory, farEnv, nearEnv } = setting;
+  await runQuietly(helm, [...helmInstall, ...threeMembers, '-n', 'by-helm'], nearEnv);
+  await runOwn(setting, 'by-us', [...ownInstall, ...threeMembers], nearEnv);
+  const byHelm = {
+    name: 'helm upgrade --install --wait',
+    run: () => runQuietly(helm, [...helmInstall, ...threeMembers, '-n', 'by-helm'], farEnv),
+  };
+  const byUs = {
+    name: 'a deploy that changes nothing on three Raft members, API server 100 ms away',
+    run: () => runOwn(setting, 'by-us', ['install', '-f', join(directory, 'by-us.yaml')]),
+  };
+  return compare(byHelm, [byUs], times);
+}
 
 /** @param {Setting} setting @param {{rounds: number}} times */
 export async function compareStatus(setting, times) {
-  const { program, directory, farEnv, nearEnv } = setting;
-  const source = join(directory, 'earlier');
-  await buildCommit(withoutChecks.commit, source);
-  await runOwn(setting, 'xerv', ownInstall, nearEnv);
-  const statusOf = (/** @type {string} */ name, /** @type {string} */ file) => ({
-    name,
-    run: () => runQuietly(process.execPath, [file, 'status'], farEnv),
-  });
-  const earlier = statusOf(
-    `status of ${withoutChecks.version}`,
-    join(source, 'bin/create-xerv-deploy.js'),
-  );
-  return compare(earlier, [statusOf('`status`, API server 100 ms away', program)], times);
+  const { program, helm, farEnv, nearEnv } = setting;
+  await runOwn(setting, 'xerv', [...ownInstall, ...threeMembers], nearEnv);
+  const byHelm = {
+    name: 'helm status',
+    run: () => runQuietly(helm, ['status', 'xerv', '-n', 'xerv'], farEnv),
+  };
+  const byUs = {
+    name: '`status` of three Raft members, API server 100 ms away',
+    run: () => runQuietly(process.execPath, [program, 'status'], farEnv),
+  };
+  return compare(byHelm, [byUs], times);
 }

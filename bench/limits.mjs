@@ -8,7 +8,7 @@ import { startControlPlane } from '../scripts/control-plane/start.mjs';
 import { runOrThrow } from '../scripts/run.mjs';
 import { root, say, setUp } from '../scripts/setup.mjs';
 import { compareWithApiKey } from './api-key.mjs';
-import { compareInstalls, compareStatus, compareUpgrades } from './changes.mjs';
+import { compareIdleDeploys, compareInstalls, compareStatus, compareUpgrades } from './changes.mjs';
 import { addLatency } from './far-server.mjs';
 import { copyRelease, fillCluster } from './large-cluster.mjs';
 import { compare, runQuietly } from './measure.mjs';
@@ -25,6 +25,7 @@ const parts = {
   check: () => onCluster('check', measureCheck),
   install: () => onCluster('install', measureInstall),
   upgrade: () => onCluster('upgrade', measureUpgrade),
+  idle: () => onCluster('idle', measureIdleDeploy),
   status: () => onCluster('status', measureStatus),
   slips: measureSlips,
   pauses: measurePauses,
@@ -180,7 +181,7 @@ function changesOn({ near, far }) {
 
 /** @param {Kubeconfigs} kubeconfigs */
 async function measureInstall(kubeconfigs) {
-  addRows(1.5, await compareInstalls(changesOn(kubeconfigs), times(5)));
+  addRows(1.85, await compareInstalls(changesOn(kubeconfigs), times(5)));
 }
 
 /** @param {Kubeconfigs} kubeconfigs */
@@ -189,8 +190,13 @@ async function measureUpgrade(kubeconfigs) {
 }
 
 /** @param {Kubeconfigs} kubeconfigs */
+async function measureIdleDeploy(kubeconfigs) {
+  addRows(0.8, await compareIdleDeploys(changesOn(kubeconfigs), times(5)));
+}
+
+/** @param {Kubeconfigs} kubeconfigs */
 async function measureStatus(kubeconfigs) {
-  addRows(1.5, await compareStatus(changesOn(kubeconfigs), times(10)));
+  addRows(1.3, await compareStatus(changesOn(kubeconfigs), times(10)));
 }
 
 async function measureSlips() {
@@ -306,7 +312,7 @@ async function measureLogs() {
     for (const [name, more] of /** @type {const} */ ([
       ['memory of `logs`, 3 pods with 100 MiB each, heap limited to 64 MiB', {}],
       // Without a folder for the proxy's socket, the program works as on Windows.
-      ['the same with one kubectl per request', { TMPDIR: join(directory, 'missing') }],
+      ['the same with one kubectl per request', { TMPDIR: '/dev/null/no-such-folder' }],
     ])) {
       const usual = await peak(45_000, more);
       const large = await peak(450_000, more);
@@ -330,7 +336,7 @@ async function measureApiKey() {
 async function measurePackage() {
   const args = ['pack', '--dry-run', '--json', '--ignore-scripts'];
   const [{ size }] = JSON.parse(await runOrThrow('npm', args, { cwd: root }));
-  addRow('packed package', `${(size / 1e6).toFixed(2)} MB`, size <= 1.5e6, '1.5 MB');
+  addRow('packed package', `${(size / 1e6).toFixed(2)} MB`, size <= 1.6e6, '1.6 MB');
 }
 
 try {

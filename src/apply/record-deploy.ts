@@ -81,6 +81,7 @@ async function store(
 
 /** A quota that cannot be read is no reason to give up the record. */
 export async function readQuotas({ deps, change }: Attempt): Promise<readonly ResourceQuota[]> {
+  if (!change.deploys) return [];
   const read = await deps.api.list(paths.quotas(change.target.namespace), resourceQuota);
   return read.ok ? read.value : [];
 }

@@ -1,9 +1,5 @@
 import { expect, test } from 'vitest';
-import {
-  createRunInPod,
-  type RunInPod,
-  shareCommands,
-} from '../../../../src/cluster/process/run-in-pod.ts';
+import { type RunInPod, shareCommands } from '../../../../src/cluster/process/run-in-pod.ts';
 
 const command = { namespace: 'xerv', pod: 'xerv-0', container: 'xerv', command: ['df'] };
 

@@ -1,6 +1,5 @@
 // A review can stay open for hours. Meanwhile, a Secret may go or a Raft member may fail.
 
-import type { Danger } from '../base/dangers.ts';
 import type { Problem } from '../base/errors.ts';
 import { collect } from '../base/refuse.ts';
 import { byCause } from '../checks/causes.ts';
@@ -8,7 +7,7 @@ import { paths } from '../cluster/api/paths.ts';
 import { refuseGaps } from '../cluster/hiccups/complete-reads.ts';
 import { findingProblems } from '../plan/findings/finding-problems.ts';
 import type { Plan } from '../plan/plan.ts';
-import { effectsOf, findDangers } from '../plan/summary/typed-name.ts';
+import { dangersOf, reasonOf } from '../plan/summary/dangers.ts';
 import type { PlannedSecret } from '../values/secrets.ts';
 
 const freshMilliseconds = 60_000;
@@ -37,12 +36,12 @@ export async function findObjection(reviewed: Plan): Promise<Objection | undefin
   );
 
   // The consent covers only the dangers that the review has shown.
-  const seen = dangersOf(reviewed).map(({ name }) => name);
-  const unseen = dangersOf(current).filter(({ name }) => !seen.includes(name));
+  const seen = dangersOf(reviewed).map(({ level }) => level.danger);
+  const unseen = dangersOf(current).filter(({ level }) => !seen.includes(level.danger));
   const failures = findingProblems(byCause(current.findings));
 
   problems.push(
-    ...(failures.length > 0 ? failures : unseen.map(({ why }) => ({ message: why }))),
+    ...(failures.length > 0 ? failures : unseen.map((one) => ({ message: reasonOf(one) }))),
     ...(loss ? [{ message: loss.message }] : []),
     ...goneSecrets.map(({ name }) => ({ message: `Secret ${name} no longer exists.` })),
   );
@@ -56,8 +55,6 @@ async function checkAgain({ session, planAgain }: Plan): Promise<Plan> {
   await refuseGaps(session, ({ api }) => api.text(paths.version));
   return current;
 }
-
-const dangersOf = (plan: Plan): Danger[] => findDangers(plan.findings, effectsOf(plan));
 
 const newSecretsOf = ({ change }: Plan): PlannedSecret[] =>
   change.secrets.filter(({ exists }) => !exists);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Finding } from '../../src/checks/types.ts';
-import { typedNameFor } from '../../src/plan/summary/typed-name.ts';
+import { dangersOf, typedNameFor } from '../../src/plan/summary/dangers.ts';
 import type { Preview } from '../../src/release/preview.ts';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
@@ -50,7 +50,11 @@ const effectsOf = ({ data, disruption, opensApi, untried, steps, findings }: Pla
   access: findings.find(({ check }) => check === 'XV-701')?.status,
 });
 
-const needsName = (plan: Planned) => typedNameFor(plan.findings, plan.target, plan) !== undefined;
+const needsName = (plan: Planned) =>
+  typedNameFor(
+    plan.target,
+    dangersOf({ findings: plan.findings, preview: plan, review: { notices: [] } }),
+  ) !== undefined;
 
 describeCluster('with and without helm’s record', (cluster) => {
   for (const { helm, installed, changes } of releases)

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { applyRelease } from '../../src/apply/apply.ts';
-import { typedNameFor } from '../../src/plan/summary/typed-name.ts';
+import { dangersOf, typedNameFor } from '../../src/plan/summary/dangers.ts';
 import type { ReleaseWriter } from '../../src/release/types.ts';
 import type { Tree } from '../../src/values/tree.ts';
 import { describeCluster, kubectl, kubectlJson, makeNamespace } from '../support/cluster.ts';
@@ -52,12 +52,11 @@ describeCluster('rollback', (cluster) => {
     // A helm that has just started may still finish, so nothing is planned yet.
     const later = { ...deps, now: () => Date.now() + 120_000 };
     const plan = await planRollback(later, target);
-    const { findings, preview } = plan;
-    expect(findings.find(({ check }) => check === 'XV-901')).toMatchObject({
+    expect(plan.findings.find(({ check }) => check === 'XV-901')).toMatchObject({
       status: 'warn',
       message: expect.stringMatching(/helm upgrade of release xerv started 2 minutes ago/),
     });
-    expect(typedNameFor(findings, target, preview)).toMatchObject({ yesIsEnough: false });
+    expect(typedNameFor(target, dangersOf(plan))).toMatchObject({ yesIsEnough: false });
     const { events } = await run(applyRelease(deps, plan.change, new AbortController().signal));
     expect(outcomeOf(events)).toMatchObject({ outcome: 'done' });
     const read = await deps.releases.history({ namespace: target.namespace, name: target.release });

@@ -13,7 +13,7 @@ import { printPath } from '../../values/path.ts';
 import { isPipelineSecret } from '../../values/pipeline.ts';
 import { getNode, type Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
-import type { Warning } from '../summary/notice.ts';
+import { danger, type Warning } from '../summary/notice.ts';
 import type { Planned } from '../summary/planned.ts';
 import { changesOf, isFrom, isSetByFlag } from '../values/changed-values.ts';
 import { choosesImage } from '../values-file/user-files.ts';
@@ -82,7 +82,7 @@ export function findLostValues(context: CommandContext, planned: Planned): LostV
 }
 
 const refuse = (text: string): LostValues => ({
-  warnings: [{ text, kind: 'reset', isMistake: true }],
+  warnings: [{ text, kind: 'reset', level: 'mistake' }],
   takenBack: [],
 });
 
@@ -95,7 +95,10 @@ function demandConsent(
   const warning = { text: describeHotfixes(hotfixes, repeatsUndone), kind: 'reset' } as const;
   return onlyWarns
     ? { warnings: [warning], takenBack: [] }
-    : { warnings: [{ ...warning, danger: 'hotfix' }], takenBack: hotfixes.map(nameOf) };
+    : {
+        warnings: [{ ...warning, ...danger('hotfix', warning.text) }],
+        takenBack: hotfixes.map(nameOf),
+      };
 }
 
 const nameOf = ({ path }: Difference): string => printPath(path);

@@ -9,7 +9,7 @@ import { notedVersion } from '../../release/preview.ts';
 import type { Change } from '../../release/types.ts';
 import { versionIn, versionThatRan } from '../../release/xerv-version.ts';
 import type { Comparison } from '../compare/compare.ts';
-import type { Warning } from './notice.ts';
+import { danger, type Warning } from './notice.ts';
 
 type Objects = readonly ManifestObject[];
 
@@ -39,7 +39,7 @@ export function warnOfData(
   const used = versionOnVolume({ ran: proven, running, wanted }, compared);
   if (isNewerXerv(used, older)) {
     const text = `${describe(used)}\nBack up the volumes first. ${backupGuide}`;
-    return [...warnings, { text, danger: 'downgrade' }];
+    return [...warnings, danger('downgrade', text)];
   }
 
   // A pod that crashed may have written something, and Redis or NATS may hold work. Neither is certain.
@@ -64,7 +64,7 @@ function warnOfLeftData(ran: Objects, wanted: Objects, takesValues: boolean): Wa
     takesValues && hasSinglePvc && to.claim && to.folder === from.folder
       ? `\nTo keep the data, set persistence.existingClaim to ${from.claim}.`
       : '';
-  return [{ text: text + advice, danger: 'data' }];
+  return [danger('data', text + advice)];
 }
 
 function describePlace({ path, claim, folder, isScratch }: DataPlace): string {

@@ -7,8 +7,8 @@ import type { Preview } from '../../release/preview.ts';
 import { versionIn } from '../../release/xerv-version.ts';
 import { checkDraft } from '../check-draft.ts';
 import type { Draft } from '../draft.ts';
+import { dangerIn } from './dangers.ts';
 import { liveSide, type Rendered } from './settings.ts';
-import { dangerIn } from './typed-name.ts';
 
 /** These warnings only matter when a pod stops or starts. */
 const aboutNewPods: readonly CheckId[] = [

@@ -1,6 +1,6 @@
 import { cut, joinWithAnd, unique } from '../../base/text.ts';
 import { type Patch, wholeObject } from '../compare/patches.ts';
-import type { Warning } from './notice.ts';
+import { danger, type Warning } from './notice.ts';
 
 /** A patch such as a common label reaches every object. */
 const maxObjectsOfField = 2;
@@ -19,5 +19,5 @@ export function warnOfLostPatches(patches: readonly Patch[]): Warning[] {
     ...fields.map((field) => `  ${field}`),
     'To keep them, add them to your values, or upgrade with the tool that set them.',
   ];
-  return [{ text: lines.join('\n'), danger: 'patches' }];
+  return [danger('patches', lines.join('\n'))];
 }

@@ -1,6 +1,6 @@
 import { typedCommand } from '../../cli/own-command.ts';
 import { toKeepChart, withNotedChart } from '../../cluster/helm/storage/chart-note.ts';
-import type { Warning } from './notice.ts';
+import { danger, type Warning } from './notice.ts';
 import type { Planned } from './planned.ts';
 
 /** Warns if the new revision puts the bundled chart in the place of the user's. */
@@ -12,5 +12,5 @@ export function warnOfReplacedChart({ draft, request }: Planned): Warning[] {
     ? `plan again with --chart ${reference}${version ? ` --chart-version ${version}` : ''}`
     : `run this instead: ${typedCommand(withNotedChart(draft.session.target, note))}`;
   const text = `This replaces the chart ${reference} with the bundled chart.\n${toKeepChart(note)}${advice}`;
-  return [{ text, danger: 'patches' }];
+  return [danger('patches', text)];
 }

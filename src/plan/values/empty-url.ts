@@ -32,5 +32,5 @@ export function findEmptyUrl(
     `${variable} is empty, so it sets no ${servers[server].product} URL.`,
     advise('Unset it to use the URL that the values name, or give it the new one', command),
   ].join('\n');
-  return [{ text, kind: 'values', isMistake: true }];
+  return [{ text, kind: 'values', level: 'mistake' }];
 }

@@ -130,7 +130,7 @@ export function reviewIgnoredChoices(
   return groups.map((group) => ({
     text: group === mistakes.at(-1) ? `${group.text}\n${correction}` : group.text,
     kind: 'values',
-    isMistake: mistakes.includes(group),
+    level: mistakes.includes(group) ? 'mistake' : 'warning',
   }));
 }
 

@@ -1,7 +1,7 @@
 import { applyRelease } from '../../apply/apply.ts';
 import { byCause } from '../../checks/causes.ts';
 import { makeRestartPlan } from '../../plan/restart/restart.ts';
-import { effectsOf, typedNameFor } from '../../plan/summary/typed-name.ts';
+import { dangersOf, typedNameFor } from '../../plan/summary/dangers.ts';
 import { consentGiven } from '../../review/consent.ts';
 import { reviewScreen } from '../../review/layout.ts';
 import { follow } from '../follow.ts';
@@ -39,7 +39,7 @@ export async function restartFlow(
 
   const failed = byCause(plan.findings).filter(({ status }) => status === 'fail');
   const actions = actionsFor(failed);
-  const typed = typedNameFor(plan.findings, session.target, effectsOf(plan));
+  const typed = typedNameFor(session.target, dangersOf(plan));
   const shownAt = session.now();
   const reply = await ui.review({
     ...heading,

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import type { StoredRelease } from '../../../src/cluster/helm/storage/types.ts';
 import { withLeftObjects } from '../../../src/plan/rollback/rollback-revision.ts';
-import * as typedName from '../../../src/plan/summary/typed-name.ts';
+import * as dangers from '../../../src/plan/summary/dangers.ts';
+import { danger } from '../../../src/plan/summary/notice.ts';
 import type { ReleaseReader } from '../../../src/release/types.ts';
 import type { MemoryApi } from '../../support/memory/api.ts';
 import { editRecord, loseRecord, recordsOf } from '../../support/memory/helm.ts';
@@ -274,8 +275,9 @@ describe('--rollback-on-failure', () => {
       after: [],
       line: install,
       arrange: () => {
-        const effects = { data: [{ fate: 'deleted' as const }], objects: [] };
-        vi.spyOn(typedName, 'uninstallEffects').mockReturnValue(effects);
+        vi.spyOn(dangers, 'uninstallDangers').mockReturnValue([
+          danger('data', 'This deletes data.'),
+        ]);
       },
       result: 'skipped',
     },

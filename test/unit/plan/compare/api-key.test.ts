@@ -5,7 +5,7 @@ import type { Release } from '../../../../src/cluster/types.ts';
 import { compareApiKey } from '../../../../src/plan/compare/api-key.ts';
 import { findPasswordRestarts } from '../../../../src/plan/compare/new-password.ts';
 import type { WorkloadChange } from '../../../../src/plan/compare/stopping-pods.ts';
-import { typedNameFor } from '../../../../src/plan/summary/typed-name.ts';
+import { dangersOf, typedNameFor } from '../../../../src/plan/summary/dangers.ts';
 import { planGeneratedSecrets } from '../../../../src/plan/values/generated-secrets.ts';
 import type { Target } from '../../../../src/release/target.ts';
 import type { PlannedSecret } from '../../../../src/values/secrets.ts';
@@ -108,7 +108,7 @@ function change(from: string | undefined, to: string | undefined, options: Optio
     recorded: live.manifest.objects,
   };
   return [
-    { target, manifest: manifestWith(to, type), live, ...current, secrets },
+    { target, manifest: manifestWith(to, type), live, ...current, action: 'upgrade', secrets },
     [workload],
   ] as const;
 }
@@ -158,8 +158,9 @@ test.each<[string, boolean, ReturnType<typeof change>]>([
   ['that was off before', false, change(undefined, undefined, { type: 'NodePort' })],
   ['for another one', false, change(generated, 'mine', { type: 'NodePort' })],
 ])('removing a key %s needs the typed name: %s', (_, needsName, compared) => {
-  const opensApi = compareApiKey(...compared).opensApi || undefined;
-  const typed = typedNameFor([], target, { data: [], opensApi });
+  const { opensApi, notices } = compareApiKey(...compared);
+  const preview = { data: [], ...(opensApi && { opensApi }) };
+  const typed = typedNameFor(target, dangersOf({ findings: [], preview, review: { notices } }));
   expect(typed?.yesIsEnough).toBe(needsName ? false : undefined);
 });
 

@@ -5,9 +5,11 @@ import type { Check, CheckId, Finding, Status } from '../../../../src/checks/typ
 import { ingressClasses } from '../../../../src/facts/reads/ingress-classes.ts';
 import {
   dangerIn,
+  dangersOf,
   typedNameFor,
-  uninstallEffects,
-} from '../../../../src/plan/summary/typed-name.ts';
+  uninstallDangers,
+} from '../../../../src/plan/summary/dangers.ts';
+import type { Preview } from '../../../../src/release/preview.ts';
 import type { Target } from '../../../../src/release/target.ts';
 import { checkInput, clusterOf } from '../../../support/check-input.ts';
 
@@ -31,14 +33,18 @@ const opening = { data: [], opens: ['This opens it.'] };
 const change = finding('XV-206', 'warn');
 const open = finding('XV-701', 'warn');
 
+const demandOf = (
+  findings: Finding[],
+  on: Target,
+  preview: Pick<Preview, 'data' | 'opens'> = { data: [] },
+) => typedNameFor(on, dangersOf({ findings, preview, review: { notices: [] } }));
+
 test('y is enough by default', () => {
-  expect(typedNameFor([finding('XV-210', 'warn'), finding('XV-206', 'pass')], target)).toBe(
-    undefined,
-  );
+  expect(demandOf([finding('XV-210', 'warn'), finding('XV-206', 'pass')], target)).toBe(undefined);
 });
 
 test('a production-like cluster requires the context’s name', () => {
-  expect(typedNameFor([], production)).toEqual({
+  expect(demandOf([], production)).toEqual({
     reasons: ['This looks like production.'],
     word: 'eu-prod',
     what: "the context's name",
@@ -46,7 +52,7 @@ test('a production-like cluster requires the context’s name', () => {
     yesIsEnough: true,
     dangerNames: [],
   });
-  expect(typedNameFor([], { ...target, namespace: 'live' })?.word).toBe('kind-dev');
+  expect(demandOf([], { ...target, namespace: 'live' })?.word).toBe('kind-dev');
 });
 
 test.each([
@@ -55,9 +61,7 @@ test.each([
   ['an older chart', [finding('XV-904', 'warn')], 'XV-904 says so.'],
   ['both', [change, open], 'This opens it. XV-206 says so. XV-701 says so.'],
 ])('%s requires the release’s name', (_, findings, why) => {
-  expect(
-    typedNameFor(findings, target, findings.includes(open) ? opening : undefined),
-  ).toMatchObject({
+  expect(demandOf(findings, target, findings.includes(open) ? opening : undefined)).toMatchObject({
     word: 'flows',
     what: "the release's name",
     why,
@@ -66,14 +70,14 @@ test.each([
 });
 
 test('an exposed API whose addresses stay requires no name', () => {
-  expect(typedNameFor([open], target)).toBe(undefined);
+  expect(demandOf([open], target)).toBe(undefined);
 });
 
 test('deleting data requires the release’s name', () => {
   const claim = { claim: 'data-xerv-0', size: '1Gi', message: 'goes' };
   const going = (fate: 'kept' | 'deleted') => ({ data: [{ ...claim, fate }] });
-  expect(typedNameFor([], target, going('kept'))).toBe(undefined);
-  expect(typedNameFor([], target, going('deleted'))).toMatchObject({
+  expect(demandOf([], target, going('kept'))).toBe(undefined);
+  expect(demandOf([], target, going('deleted'))).toMatchObject({
     word: 'flows',
     why: 'This deletes data.',
     yesIsEnough: false,
@@ -81,7 +85,7 @@ test('deleting data requires the release’s name', () => {
 });
 
 test('one typed name covers all reasons', () => {
-  expect(typedNameFor([open], production, opening)).toEqual({
+  expect(demandOf([open], production, opening)).toEqual({
     reasons: ['This looks like production.', 'This opens it.', 'XV-701 says so.'],
     word: 'eu-prod',
     what: "the context's name",
@@ -94,7 +98,7 @@ test('one typed name covers all reasons', () => {
 test('each check that requires a typed name has its danger', () => {
   const named = catalogue.flatMap(({ id }) => {
     const danger = dangerIn(finding(id, 'warn'), opening.opens);
-    return danger ? `${id} ${danger.name}` : [];
+    return danger ? `${id} ${danger.level.danger}` : [];
   });
   expect(named.sort()).toEqual([
     'XV-206 backend',
@@ -112,7 +116,7 @@ async function demandsOf(run: Check['run']) {
   const cluster = clusterOf({ unknown: ['ingressClasses'] });
   const findings = await runChecks(checks, checkInput({}), cluster);
   expect(new Set(findings.map(({ status }) => status))).toEqual(new Set(['unknown']));
-  return findings.flatMap((one) => dangerIn(one, opening.opens)?.why ?? []);
+  return findings.flatMap((one) => dangerIn(one, opening.opens)?.text ?? []);
 }
 
 test('a check that can demand the name demands it when it crashes', async () => {
@@ -141,9 +145,8 @@ test.each([
   const atRisk = { unsaved: [{ pipeline: 'orders', isWithheld }] } as never;
   expect(
     typedNameFor(
-      [],
       target,
-      uninstallEffects({ atRisk, release: undefined, claims: [], namespaceEnds: false }, false),
+      uninstallDangers({ atRisk, release: undefined, claims: [], namespaceEnds: false }, false),
     )?.why,
   ).toEqual(why);
 });

@@ -1,22 +1,19 @@
 // A terminal gets short names for contexts and commits. Pipes and JSON keep all names whole.
 
-export const shortContext = Symbol('shortContext');
-export const countsNodes = Symbol('countsNodes');
-
 /** The part of a target that decides how texts name things. */
 export interface ShownTarget {
   readonly context: string;
   /** The context's short name. A session sets it only at a terminal. */
-  readonly [shortContext]?: string;
+  readonly shortContext?: string;
   /** Whether a sentence counts the nodes that its command names. Never with `--plain`. */
-  readonly [countsNodes]?: boolean;
+  readonly countsNodes?: boolean;
 }
 
 /** Whether the texts about a target go to a terminal, which gets short names. */
-export const hasShortNames = (target: ShownTarget): boolean => target[shortContext] !== undefined;
+export const hasShortNames = (target: ShownTarget): boolean => target.shortContext !== undefined;
 
 /** The context's name for a text. A printed command needs the full name instead. */
-export const shownContext = (target: ShownTarget): string => target[shortContext] ?? target.context;
+export const shownContext = (target: ShownTarget): string => target.shortContext ?? target.context;
 
 /** Shortens the commits in a text that goes to a terminal. */
 export const shownCommits = (

@@ -1,6 +1,6 @@
 import { emptyClaimsSubject } from './shared/empty-claims.ts';
 import { podResources } from './shared/unit-slips.ts';
-import { type CheckId, type Finding, subjects } from './types.ts';
+import type { CheckId, Finding } from './types.ts';
 
 /** The checks that this file mentions, named after what they look at. */
 const checks = {
@@ -181,7 +181,7 @@ function matches(finding: Finding, { check, quotes, about }: Pattern): boolean {
 }
 
 const hasSubject = (finding: Finding, name: string): boolean =>
-  (finding[subjects] ?? []).some((subject) => subject === name || subject.endsWith(`.${name}`));
+  (finding.subjects ?? []).some((subject) => subject === name || subject.endsWith(`.${name}`));
 
 const limitChecks: readonly CheckId[] = [
   checks.metricsSeries,

@@ -2,14 +2,7 @@ import { joinWithAnd } from '../base/text.ts';
 import { commandOf } from '../shell/command.ts';
 import { printPath } from '../values/path.ts';
 import { setFlag } from '../values/set-flag.ts';
-import {
-  dropsByNull,
-  type Finding,
-  idleFlags,
-  needsReuse,
-  type Remedy,
-  type ValueChange,
-} from './types.ts';
+import type { Finding, Remedy, ValueChange } from './types.ts';
 
 /**
  * A fix as lines: what to do, and indented below it the commands and flags for it.
@@ -24,9 +17,9 @@ export function describeRemedy(
     command,
     flags,
     changes = [],
-    [needsReuse]: reuses,
-    [dropsByNull]: byNull,
-    [idleFlags]: idle = [],
+    needsReuse: reuses,
+    dropsByNull: byNull,
+    idleFlags: idle = [],
   }: Remedy,
   emphasise = (line: string) => line,
 ): string[] {
@@ -46,7 +39,7 @@ export function describeRemedy(
 
 /** Makes the fixes keep the live values: see `needsReuse`. */
 export function withReuse(finding: Finding): Finding {
-  const remedies = finding.remedies?.map((one): Remedy => ({ ...one, [needsReuse]: true }));
+  const remedies = finding.remedies?.map((one): Remedy => ({ ...one, needsReuse: true }));
   return { ...finding, ...(remedies && { remedies }) };
 }
 

@@ -1,12 +1,6 @@
 import { capitalise } from '../base/text.ts';
 import { deleteNode, setNode, type Tree, type TreeNode } from '../values/tree.ts';
-import {
-  type CheckResult,
-  type Finding,
-  type Remedy,
-  standaloneText,
-  type ValueChange,
-} from './types.ts';
+import type { CheckResult, Finding, Remedy, ValueChange } from './types.ts';
 
 /** A change of a value, with the finding that it fixes. */
 export interface Fix extends ValueChange {
@@ -47,6 +41,6 @@ export function mapRemedies<T extends CheckResult>(
   if (!result.remedies) return result;
   const [first, ...others] = result.remedies.flatMap(change);
   // The first fix may have been an alternative to one that is gone.
-  const opening = first && { ...first, text: capitalise(first[standaloneText] ?? first.text) };
+  const opening = first && { ...first, text: capitalise(first.standaloneText ?? first.text) };
   return { ...result, remedies: opening ? [opening, ...others] : [] };
 }

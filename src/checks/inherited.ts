@@ -1,7 +1,7 @@
 import { joinWithAnd } from '../base/text.ts';
 import { overlap, printPath } from '../values/path.ts';
 import { getNode, type Path, type Tree } from '../values/tree.ts';
-import { dropsByNull, type Finding, type Remedy } from './types.ts';
+import type { Finding, Remedy } from './types.ts';
 
 /**
  * Says which values of a failed check come from the live release. The user would search the files for
@@ -12,7 +12,7 @@ export function withInherited(finding: Finding, inherited: readonly Path[], valu
   const remedies = finding.remedies?.map(
     (remedy): Remedy =>
       inherited.some((path) => changesValue(remedy, path))
-        ? { ...remedy, [dropsByNull]: true }
+        ? { ...remedy, dropsByNull: true }
         : remedy,
   );
   const paths = inherited.filter(

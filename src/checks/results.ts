@@ -2,13 +2,7 @@ import type { Problem } from '../base/errors.ts';
 import { asClause, capitalise } from '../base/text.ts';
 import type { ApiResult } from '../cluster/types.ts';
 import { ReadError, toReadError } from '../facts/reads.ts';
-import {
-  type CheckResult,
-  lacksPermission,
-  type Remedy,
-  type Status,
-  standaloneText,
-} from './types.ts';
+import type { CheckResult, Remedy, Status } from './types.ts';
 
 type Details = Omit<CheckResult, 'status' | 'message'>;
 
@@ -25,12 +19,12 @@ export const unknown = result('unknown');
 export const describeAbsent = (addOn: string): string => `${capitalise(addOn)} is not installed.`;
 
 /** The text of a fix that follows another one: `orElse('add a node.')`. It can also stand alone, without its "Or". */
-export const orElse = (text: string): Remedy => ({ text: `Or ${text}`, [standaloneText]: text });
+export const orElse = (text: string): Remedy => ({ text: `Or ${text}`, standaloneText: text });
 
 /** Like `orElse`, for a fix with a condition: `orIf('it is unused, delete it.')`. */
 export const orIf = (text: string): Remedy => ({
   text: `Or, if ${text}`,
-  [standaloneText]: `if ${text}`,
+  standaloneText: `if ${text}`,
 });
 
 /** The text of a fix that only sometimes follows another one. */
@@ -45,7 +39,7 @@ export function unread(error: unknown): CheckResult {
   if (!(error instanceof ReadError)) throw error;
   return unknown(error.message, {
     ...(error.detail && { evidence: [error.detail] }),
-    ...(error.reason === 'forbidden' && { [lacksPermission]: true }),
+    ...(error.reason === 'forbidden' && { lacksPermission: true }),
   });
 }
 
@@ -83,4 +77,4 @@ export const withCause = (result: CheckResult, clause: string, fix: Remedy): Che
 });
 
 const asAlternative = (fix: Remedy): Remedy =>
-  fix.changes && !fix[standaloneText] ? { ...fix, ...orElse(`${asClause(fix.text)}.`) } : fix;
+  fix.changes && !fix.standaloneText ? { ...fix, ...orElse(`${asClause(fix.text)}.`) } : fix;

@@ -6,7 +6,7 @@ import { type Command, cmd, inTurn, unpack } from '../shell/command.ts';
 import { withoutLookedUp } from '../values/looked-up.ts';
 import { redact } from '../values/redact.ts';
 import { unknown, unread } from './results.ts';
-import { type Check, type CheckResult, crashed, type Finding, type Remedy } from './types.ts';
+import type { Check, CheckResult, Finding, Remedy } from './types.ts';
 
 /** Runs the applicable checks in parallel. They share their reads. */
 export async function runChecks(
@@ -104,7 +104,7 @@ export async function runCheck(
     const { message, stack = message } =
       error instanceof Error ? error : { message: String(error) };
     survivedCrashes.publish(redact(`${check.id} crashed: ${stack}`));
-    return [unknown(`The check itself crashed: ${redact(message)}.`, { [crashed]: true })];
+    return [unknown(`The check itself crashed: ${redact(message)}.`, { crashed: true })];
   }
 }
 

@@ -1,15 +1,9 @@
-import {
-  containerLog,
-  crashedEarlier,
-  type Diagnosis,
-  manualFix,
-  nodeName,
-} from '../release/events.ts';
+import type { Diagnosis } from '../release/events.ts';
 import { describeValues, withFirstChanges } from '../release/rollout/name-values.ts';
 
 /** Returns the evidence for people, in which a failed pull does not repeat its image. JSON keeps the node's exact words. */
 export function briefEvidence(diagnosis: Diagnosis): readonly string[] {
-  const { cause, image, message, evidence, [nodeName]: node } = diagnosis;
+  const { cause, image, message, evidence, nodeName: node } = diagnosis;
   if (cause !== 'image-pull' || !image) return evidence;
   // The first line names the image and the node. The others quote the kubelet.
   const [place = '', ...quotes] = evidence;
@@ -20,7 +14,7 @@ export function briefEvidence(diagnosis: Diagnosis): readonly string[] {
 }
 
 /** Returns the evidence for a note. Of a container, that is only its last event and the last line of its log. */
-export function latestEvidence({ evidence, [containerLog]: log }: Diagnosis): readonly string[] {
+export function latestEvidence({ evidence, containerLog: log }: Diagnosis): readonly string[] {
   if (!log) return evidence;
   return [evidence.slice(0, log.start), evidence.slice(log.start)].flatMap((part) =>
     part.slice(-1),
@@ -32,8 +26,8 @@ export function latestEvidence({ evidence, [containerLog]: log }: Diagnosis): re
  * It cuts the changes, which on a first install are all values of a preset.
  */
 export function briefAdvice(diagnosis: Diagnosis): string[] {
-  if (diagnosis[crashedEarlier]) return [diagnosis.next];
-  if (diagnosis[manualFix]) return [`If it stays: ${diagnosis[manualFix]}`];
+  if (diagnosis.crashedEarlier) return [diagnosis.next];
+  if (diagnosis.manualFix) return [`If it stays: ${diagnosis.manualFix}`];
   return describeValues(withFirstChanges(diagnosis, 3, 'your values'));
 }
 

@@ -1,5 +1,5 @@
 import { describeRemedy } from '../checks/describe-remedy.ts';
-import { type Finding, lacksPermission, type Status, statuses } from '../checks/types.ts';
+import { type Finding, type Status, statuses } from '../checks/types.ts';
 import { printCommands } from '../shell/print.ts';
 
 /**
@@ -29,7 +29,7 @@ export function formatJunit(
   ].join('\n');
 }
 
-const statusOf = (finding: Finding): Status => (finding[lacksPermission] ? 'skip' : finding.status);
+const statusOf = (finding: Finding): Status => (finding.lacksPermission ? 'skip' : finding.status);
 
 function counts(findings: readonly Finding[]): string {
   const count = Object.fromEntries(

@@ -8,7 +8,7 @@ import type {
   SlowNote,
   Wait,
 } from '../release/events.ts';
-import { describeReason, isOutdated, type PodState } from '../release/rollout/pod-state.ts';
+import { describeReason, type PodState } from '../release/rollout/pod-state.ts';
 
 /** How far a running change has come. Times are milliseconds by `timeAwake`. */
 export interface LiveProgress {
@@ -91,7 +91,7 @@ export function findAwaitedPod({ pods }: LiveProgress): PodState | undefined {
   const unready = pods
     .filter(({ state }) => state !== 'ready')
     .toSorted((one, other) => other.ageSeconds - one.ageSeconds);
-  return unready.find((pod) => !pod[isOutdated] && pod.state !== 'terminating') ?? unready[0];
+  return unready.find((pod) => !pod.isOutdated && pod.state !== 'terminating') ?? unready[0];
 }
 
 /** What the running step waits for, in a few words. */

@@ -1,5 +1,5 @@
 import type { ClaimState, ReleaseEvent } from '../release/events.ts';
-import { isOutdated, type PodState } from '../release/rollout/pod-state.ts';
+import type { PodState } from '../release/rollout/pod-state.ts';
 import type { Palette } from './palette.ts';
 import { formatPods } from './pod-rows.ts';
 
@@ -48,7 +48,7 @@ function hasClaimChanged(claim: ClaimState, before: ClaimState | undefined): boo
 function hasPodChanged(pod: PodState, before: PodState | undefined, seconds: number): boolean {
   const isReady = pod.state === 'ready';
   // Kubernetes rounds the time of creation down, so a pod can seem a second older.
-  if (!before) return !isReady || (!pod[isOutdated] && pod.ageSeconds <= seconds + 1);
+  if (!before) return !isReady || (!pod.isOutdated && pod.ageSeconds <= seconds + 1);
   // A StatefulSet gives a new pod the name of the old one.
   if (pod.ageSeconds < before.ageSeconds) return true;
   if (pod.state !== before.state || pod.restarts !== before.restarts) return true;

@@ -1,7 +1,6 @@
 import { clock } from '../base/clock.ts';
 import { DeployError, type Problem } from '../base/errors.ts';
 import { exitCodes } from '../base/exit-codes.ts';
-import { countsNodes, shortContext } from '../base/short-names.ts';
 import { oldestHelm } from '../base/versions.ts';
 import { defaultNamespace } from '../cli/flag-table/target.ts';
 import { findOtherServer } from '../cli/helm/variables.ts';
@@ -36,7 +35,7 @@ import {
 } from '../cluster/writes.ts';
 import { type CommandContext, isAtTerminal } from '../command-context.ts';
 import type { ContextNamespace } from '../facts/check-input.ts';
-import { fileContexts, type Target } from '../release/target.ts';
+import type { Target } from '../release/target.ts';
 import type { ReleaseReader, ReleaseWriter } from '../release/types.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { explainBadName } from '../values/target-names.ts';
@@ -110,10 +109,10 @@ export async function openSession(
     const place = { ...printedTarget, server: access.server ?? 'unknown address', ...identity };
     const target: Target = {
       ...place,
-      [fileContexts]: await readFileContexts(context, place),
+      fileContexts: await readFileContexts(context, place),
       ...(isAtTerminal(context) && {
-        [shortContext]: shortContextNames(contexts).get(contextName) ?? contextName,
-        [countsNodes]: context.terminal.draws,
+        shortContext: shortContextNames(contexts).get(contextName) ?? contextName,
+        countsNodes: context.terminal.draws,
       }),
     };
 

@@ -2,9 +2,6 @@ import type { ShownTarget } from '../base/short-names.ts';
 import type { ClusterIdentity } from '../cluster/kubeconfig/identity.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
 
-/** A symbol keeps the field out of JSON. */
-export const fileContexts = Symbol('fileContexts');
-
 /**
  * The cluster, namespace and release to work on. Shown before every change and whenever the user
  * must confirm.
@@ -12,7 +9,7 @@ export const fileContexts = Symbol('fileContexts');
 export interface Target extends CommandTarget, ClusterIdentity, ShownTarget {
   readonly server: string;
   /** What the release's own values files call the context. A colleague's name may reveal production. */
-  readonly [fileContexts]?: readonly string[];
+  readonly fileContexts?: readonly string[];
 }
 
 /** What distinguishes a release from others in its cluster. */

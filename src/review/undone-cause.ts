@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { commandTable } from '../cli/command-table.ts';
 import type { Plan } from '../plan/plan.ts';
-import { containerLog, type Diagnosis, isPulling } from '../release/events.ts';
+import type { Diagnosis } from '../release/events.ts';
 import type { OutcomeEvent } from '../release/outcome.ts';
 import { quoteLog } from '../release/rollout/causes/possible-cause.ts';
 import { describeValues, withCurrentLines } from '../release/rollout/name-values.ts';
@@ -11,7 +11,7 @@ import { type Call, unpack } from '../shell/command.ts';
 
 /** Drops the advice to inspect or delete a failed pod, or to read its log. The evidence stays. */
 export function withoutPodAdvice(diagnosis: Diagnosis): Diagnosis {
-  if (diagnosis[isPulling])
+  if (diagnosis.isPulling)
     return { ...diagnosis, next: 'Run your command again with a longer --timeout.' };
   const lines = diagnosis.next.split('\n').filter((line) => line !== '' && !needsPod(line));
   return { ...diagnosis, next: lines.join('\n') || 'Fix the cause, then run your command again.' };
@@ -61,7 +61,7 @@ export function causeLines({ message, diagnoses, problems }: OutcomeEvent): stri
   const [cause] = [...diagnoses, ...problems];
   const details = cause && !message.includes(cause.message) ? [cause.message] : [];
   // The last line of a crashed container's log usually names the error.
-  const logged = diagnoses[0]?.[containerLog]?.lines.slice(-1).map(quoteLog) ?? [];
+  const logged = diagnoses[0]?.containerLog?.lines.slice(-1).map(quoteLog) ?? [];
   const values = diagnoses.slice(0, 1).flatMap(describeValues);
   return [`Cause: ${message}`, ...[...details, ...logged, ...values].map((line) => `  ${line}`)];
 }

@@ -13,7 +13,7 @@ import { inNamespace } from '../cluster/objects/identity.ts';
 import { workloadsOf } from '../cluster/objects/manifest.ts';
 import { apiKeySourceOf } from '../cluster/objects/xerv-workloads.ts';
 import { type Line, labelled } from '../plain/line.ts';
-import { mayKeepFiles, type ReleaseClaim } from '../release/volumes/claims.ts';
+import type { ReleaseClaim } from '../release/volumes/claims.ts';
 import { describeHolder } from '../release/volumes/holders.ts';
 import { apiKeySecretName } from '../values/api-key.ts';
 import { hookLines } from './rows.ts';
@@ -66,7 +66,7 @@ const leavesNoData = (plan: UninstallPlan, others: readonly ReleaseClaim[]): boo
   listsAllClaims(plan) && others.every(({ volume }) => volume.kind === 'none');
 
 function describeErased(erased: readonly ReleaseClaim[], isAllData: boolean): string[] {
-  const shares = erased.filter(({ volume }) => volume.kind === 'known' && volume[mayKeepFiles]);
+  const shares = erased.filter(({ volume }) => volume.kind === 'known' && volume.mayKeepFiles);
   const disks = erased.filter((claim) => !shares.includes(claim));
   const start = isAllData && shares.length === 0 ? 'all data:' : 'the data of';
   return [

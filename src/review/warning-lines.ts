@@ -2,7 +2,7 @@ import { counted, cut } from '../base/text.ts';
 import { byCause, isLimit } from '../checks/causes.ts';
 import { sumUpDenied } from '../checks/denied.ts';
 import { describeRemedy } from '../checks/describe-remedy.ts';
-import { type Finding, type Remedy, suggestsBackend } from '../checks/types.ts';
+import type { Finding, Remedy } from '../checks/types.ts';
 import type { Line } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Warning } from '../plan/summary/notice.ts';
@@ -125,6 +125,6 @@ export function evidenceLines(finding: Finding, max?: number): readonly Line[] {
   return texts.flatMap((text) => (text ? { text, tone: 'faint' } : []));
 }
 
-export function remedyLine({ text, command, [suggestsBackend]: backend }: Remedy): Line {
+export function remedyLine({ text, command, suggestsBackend: backend }: Remedy): Line {
   return { text: command && !backend ? `${text}\n${command}` : text };
 }

@@ -12,7 +12,7 @@ export interface CommandTarget {
   readonly flags: RepeatedFlags | undefined;
   /** How the user starts this program, if not by its plain name: a {@link Command}. */
   readonly program?: string | undefined;
-  /** What the user typed. A function, because JSON output has the target and must not have this. */
+  /** What the user typed. It may hold a password, so it is a function, which no JSON can contain. */
   readonly typed?: (() => TypedCommand) | undefined;
   /** Set by `--no-hooks`, from a flag, a variable or a saved plan. */
   readonly skipsHooks?: boolean;

@@ -21,12 +21,15 @@ export function maskLookedUpFields(node: TreeNode, key = ''): TreeNode {
 const ownKeys = new Set([
   'action',
   'cause',
+  'containerValues',
+  'deadNode',
   'event',
   'fate',
   'health',
   'kind',
   'level',
   'outcome',
+  'readyFix',
   'state',
   'status',
   'target',
@@ -49,9 +52,5 @@ export function withoutLookedUp<T>(report: T): T {
   if (after.every(([key, part]) => key in report && Object.is(part, Reflect.get(report, key))))
     return report;
   if (Array.isArray(report)) return after.map(([, part]) => part) as T;
-  const symbols = Object.getOwnPropertySymbols(report).map((key) => [
-    key,
-    Reflect.get(report, key),
-  ]);
-  return Object.fromEntries([...after, ...symbols]);
+  return Object.fromEntries(after) as T;
 }

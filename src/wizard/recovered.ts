@@ -1,8 +1,7 @@
 // Pods may become ready after their change has given up. The last screen must not advise undoing that change.
 
 import { ownCommand } from '../cli/own-command.ts';
-import { isOutdated } from '../release/rollout/pod-state.ts';
-import { isUnderWay, type ReleaseStatus } from '../release/status/release-status.ts';
+import type { ReleaseStatus } from '../release/status/release-status.ts';
 import type { Followed } from './ui.ts';
 
 /** Rewrites a failed rollout whose revision the home screen last saw healthy. Its exit code stays. */
@@ -36,9 +35,8 @@ export function withRecovery(followed: Followed): Followed {
 function runsWell(status: ReleaseStatus, revision: number): boolean {
   const { release, health, problems, pods } = status;
   // The steps that are left keep a release "progressing", and are then its only problems.
-  const hasStepsLeft = problems.length > 0 || status[isUnderWay] === true;
+  const hasStepsLeft = problems.length > 0 || status.isUnderWay === true;
   const isSound = health === 'healthy' || (health === 'progressing' && hasStepsLeft);
-  const areReady =
-    pods.length > 0 && pods.every((pod) => pod.state === 'ready' && !pod[isOutdated]);
+  const areReady = pods.length > 0 && pods.every((pod) => pod.state === 'ready' && !pod.isOutdated);
   return release?.revision === revision && isSound && areReady;
 }

@@ -104,7 +104,7 @@ export function clusterOf(situation: CheckSituation): ClusterReader {
   return { ...saved, ask };
 }
 
-/** One check's results with their symbols, or none if it does not apply. @throws if there is no such check */
+/** One check's results with their commands as data, or none if it does not apply. @throws if there is no such check */
 export async function runUnprinted(
   id: CheckId,
   situation: CheckSituation,

@@ -5,7 +5,7 @@ import { paths } from '../../cluster/api/paths.ts';
 import { type ContainerStatus, type Pod, pod as podSchema } from '../../cluster/objects/objects.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
 import type { ApiFailure } from '../../cluster/types.ts';
-import { type Diagnosis, type ReleaseEvent, rejectedPipeline } from '../../release/events.ts';
+import type { Diagnosis, ReleaseEvent } from '../../release/events.ts';
 import { endReason, hasEnded } from '../../release/pods/leftovers.ts';
 import { readEvents } from '../../release/read-events.ts';
 import { findContainerCauses } from '../../release/rollout/causes/container.ts';
@@ -251,7 +251,7 @@ function findRejection(pod: Pod, trial: Trial, context: CauseContext): Diagnosis
       object: `Pod ${pod.metadata.name}`,
       message: `XERV rejected the pipeline${reason && `: ${reason}`}`,
       evidence: ['xerv validate exited with 1', ...report],
-      [rejectedPipeline]: nameDefinition(context),
+      rejectedPipeline: nameDefinition(context),
       next: `Correct ${nameDefinition(context)}, then try again.`,
     },
   ];

@@ -5,7 +5,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { addressPaths, isBundled } from '../../values/bundled-server.ts';
 import { originOf, presetNamesOf } from '../../values/layers.ts';
 import type { Path } from '../../values/tree.ts';
-import { type Remedy, suggestsBackend } from '../types.ts';
+import type { Remedy } from '../types.ts';
 
 export type BackendInput = Pick<CheckInput, 'target' | 'values' | 'given' | 'layers' | 'live'>;
 
@@ -51,6 +51,6 @@ export function offerAnotherBackend(
   const text = `Use a backend for several replicas, such as ${product}.${loss}`;
   // On a release, another backend is a danger that the typed consent did not mean.
   const withBackend = live ? suggestedCommand(target, changes) : typedCommand(target, changes);
-  const offer = { text, command: withBackend, [suggestsBackend]: server };
+  const offer = { text, command: withBackend, suggestsBackend: server };
   return named ? [offer] : [offer, own];
 }

@@ -17,7 +17,7 @@ import { fail, pass, skip, unknown, warn } from '../results.ts';
 import { runCheck } from '../run.ts';
 import { externalAutoscalers, scalesMain } from '../scaling/external-autoscalers.ts';
 import { objectShortages, type Quota, shortageText } from '../shared/quotas.ts';
-import { type Check, type CheckResult, subjects } from '../types.ts';
+import type { Check, CheckResult } from '../types.ts';
 import { namespaceCheck } from './namespace.ts';
 import { permissionCheck } from './permissions.ts';
 import {
@@ -120,7 +120,7 @@ async function checkDryRun(
     if (input.isRestart) return false;
     const found = (checksForReason[reason] ?? []).map(async (check) =>
       (await runCheck(check, input, cluster)).some(
-        ({ status, [subjects]: objects }) =>
+        ({ status, subjects: objects }) =>
           status === 'fail' && (!aboutObjects.has(check) || objects?.includes(object)),
       ),
     );

@@ -34,7 +34,7 @@ import {
   whyNotScalable,
 } from '../scaling/external-autoscalers.ts';
 import { deletesWhenScaled } from '../shared/scaling-down.ts';
-import { type CheckResult, type Remedy, subjects } from '../types.ts';
+import type { CheckResult, Remedy } from '../types.ts';
 import { adviseOnImmutable, findExtraObject } from './extra-objects.ts';
 
 /** The API server's answer to one object of the dry run. */
@@ -138,7 +138,7 @@ export function describeRefusal(
 
   return fail(`${object}: ${asClause(why)}.`, {
     evidence,
-    ...(reason === 'not-served' && { [subjects]: groups }),
+    ...(reason === 'not-served' && { subjects: groups }),
     remedies: [
       ...(isReplicaConflict(result) ? replicaRemedies(id, input, live) : []),
       ...probeRemedies(message, input),

@@ -4,7 +4,7 @@ import type { CheckInput } from '../../facts/check-input.ts';
 import { locateValue, nameValue } from '../../values/name-value.ts';
 import { fail } from '../results.ts';
 import { findExtraIndex } from '../shared/find-value.ts';
-import { type CheckResult, subjects } from '../types.ts';
+import type { CheckResult } from '../types.ts';
 import { findExtraObject } from './extra-objects.ts';
 import type { DryRunResult } from './refusals.ts';
 
@@ -19,7 +19,7 @@ export function describeOtherVersion(
     fail(`${name}: the cluster serves this kind as ${servedAs}, not as ${object.apiVersion}.`, {
       evidence: [message],
       remedies: [{ text }],
-      [subjects]: about,
+      subjects: about,
     });
 
   if (input.isRollback)

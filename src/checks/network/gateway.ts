@@ -13,7 +13,7 @@ import { getNode } from '../../values/tree.ts';
 import { providerOf } from '../mesh/selected-mesh.ts';
 import { fail, orElse, pass, skip, unknown, warn } from '../results.ts';
 import { installGatewayApi } from '../shared/gateway-api.ts';
-import { type Check, type CheckResult, type Remedy, subjects } from '../types.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 import {
   awsGatewayController,
   gkeGatewayController,
@@ -227,7 +227,7 @@ function judgeParent(found: Gateway, route: Route): CheckResult | undefined {
       return warn(`No listener of Gateway ${gateway} matches ${hostnames.join(', ')}.`, {
         evidence,
         remedies: [{ text: 'Use a host name that a listener matches in httpRoute.hostnames.' }],
-        [subjects]: ['httpRoute.hostnames'],
+        subjects: ['httpRoute.hostnames'],
       });
     case 'namespace':
       return warn(`Gateway ${gateway} accepts no routes from namespace ${namespace}.`, {

@@ -20,7 +20,7 @@ import { containsRange } from '../../values/address-ranges.ts';
 import { getNode, leaves } from '../../values/tree.ts';
 import { setFlagsOf } from '../describe-remedy.ts';
 import { fail, pass } from '../results.ts';
-import { type Check, firstStep, type Remedy } from '../types.ts';
+import type { Check, Remedy } from '../types.ts';
 
 export const keyFirstCheck: Check = {
   id: 'XV-720',
@@ -141,6 +141,6 @@ function describeFirstStep(input: CheckInput, hasUnreadyPod: boolean): Remedy {
   return {
     text: 'Add only the key first, then repeat this change.',
     command: ownCommand(target, 'upgrade', questionFlag('require-api-key'), ...args),
-    [firstStep]: [{ path: ['auth', 'enabled'], value: true }, ...others],
+    firstStep: [{ path: ['auth', 'enabled'], value: true }, ...others],
   };
 }

@@ -15,7 +15,7 @@ import { gateways } from '../../facts/reads/gateways.ts';
 import type { ClusterReader } from '../../facts/reads.ts';
 import { getNode } from '../../values/tree.ts';
 import { pass, skip, warn } from '../results.ts';
-import { type Check, type Remedy, subjects } from '../types.ts';
+import type { Check, Remedy } from '../types.ts';
 import { controllerOf } from './ingress.ts';
 
 export const keyInTransitCheck: Check = {
@@ -34,7 +34,7 @@ export const keyInTransitCheck: Check = {
     if (plain.length > 0)
       return warn('Without TLS, the API key can be read in transit.', {
         evidence: plain.map(({ text }) => `${text}: no TLS`),
-        [subjects]: plain.map(({ kind }) => kind),
+        subjects: plain.map(({ kind }) => kind),
         remedies: await fixesFor(plain, cluster),
       });
 

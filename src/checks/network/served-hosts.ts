@@ -9,7 +9,7 @@ import { servedVersion } from '../../facts/reads/served.ts';
 import { defineRead, type ReadContext, unwrapOptional } from '../../facts/reads.ts';
 import { readForCheck } from '../../facts/unreadable.ts';
 import { pass, unknown, warn } from '../results.ts';
-import { type Check, lacksPermission } from '../types.ts';
+import type { Check } from '../types.ts';
 
 /** Whether the host names lead to XERV alone. */
 export const servedHostsCheck: Check = {
@@ -49,7 +49,7 @@ export const servedHostsCheck: Check = {
       return isComplete
         ? pass('None does.')
         : unknown(`You may only see what namespace ${target.namespace} serves.`, {
-            [lacksPermission]: true,
+            lacksPermission: true,
           });
 
     const hosts = [

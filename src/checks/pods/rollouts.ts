@@ -4,7 +4,7 @@ import { rollouts } from '../../facts/reads/change.ts';
 import type { ClusterReader, ValueOf } from '../../facts/reads.ts';
 import type { PodSpec } from '../../facts/scheduling/pods.ts';
 import type { ScheduledWorkload } from '../../facts/scheduling/workloads.ts';
-import { type Remedy, standaloneText, type ValueChange } from '../types.ts';
+import type { Remedy, ValueChange } from '../types.ts';
 
 export type Rollouts = ValueOf<typeof rollouts>;
 
@@ -85,14 +85,14 @@ const downtimeOf = (main: ScheduledWorkload | undefined): string =>
  * @param main XERV's workload after the fix
  */
 export function withStopFirst(
-  { text, changes = [], [standaloneText]: alone }: Remedy,
+  { text, changes = [], standaloneText: alone }: Remedy,
   main: ScheduledWorkload | undefined,
 ) {
   const extend = (words: string) =>
     `${withoutFullStop(words)}, and stop a pod before its replacement starts.${downtimeOf(main)}`;
   return {
     text: extend(text),
-    ...(alone && { [standaloneText]: extend(alone) }),
+    ...(alone && { standaloneText: extend(alone) }),
     changes: [...changes, ...stopFirstChanges],
   };
 }

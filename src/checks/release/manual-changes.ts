@@ -7,7 +7,7 @@ import { isDataOfSecret, maskField } from '../../values/mask-field.ts';
 import type { TreeNode } from '../../values/tree.ts';
 import { stuckPortsSubject } from '../causes.ts';
 import { fail, orElse, pass, warn } from '../results.ts';
-import { type Check, type CheckResult, type Finding, type Remedy, subjects } from '../types.ts';
+import type { Check, CheckResult, Finding, Remedy } from '../types.ts';
 
 export const manualChangesCheck: Check = {
   id: 'XV-907',
@@ -35,7 +35,7 @@ function refuseStuckPorts(changes: readonly ManualChange[]): CheckResult {
   return fail(`A Service’s port was set ${byWhom(ports)}, and helm cannot replace it.`, {
     evidence: changes.map(describeManualChange),
     remedies: adviseOnPorts(ports, 'Set the ports with kubectl, then try again'),
-    [subjects]: [stuckPortsSubject],
+    subjects: [stuckPortsSubject],
   });
 }
 
@@ -52,7 +52,7 @@ export function adviseOnPorts(
 
 /** Whether a finding is about ports that only a patch repairs, so that no screen offers a choice. */
 export const hasStuckPorts = (finding: Finding): boolean =>
-  finding[subjects]?.includes(stuckPortsSubject) === true;
+  finding.subjects?.includes(stuckPortsSubject) === true;
 
 function checkManualChanges(
   changes: readonly ManualChange[],

@@ -17,8 +17,7 @@ import { runningXerv } from '../../facts/reads/change.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { getNode, type Path } from '../../values/tree.ts';
 import { orPass, pass, report } from '../results.ts';
-import type { Remedy } from '../types.ts';
-import { type Check, type CheckResult, subjects } from '../types.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 import { type ExistingObject, findForeignObjects } from './foreign-objects.ts';
 import { takeOverCheck } from './take-over.ts';
 
@@ -54,7 +53,7 @@ function ownershipFailures(
         return {
           ...result,
           remedies: [...useExisting(one, input), ...remedies],
-          [subjects]: [describeObject(one.object, target.namespace)],
+          subjects: [describeObject(one.object, target.namespace)],
         };
       }),
   ];

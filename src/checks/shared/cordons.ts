@@ -1,9 +1,9 @@
-import { countsNodes, type ShownTarget } from '../../base/short-names.ts';
+import type { ShownTarget } from '../../base/short-names.ts';
 import { joinWithAnd } from '../../base/text.ts';
 import { type NodeFact, uncordoned } from '../../facts/scheduling/nodes.ts';
 import { cmd } from '../../shell/command.ts';
 import { withCause } from '../results.ts';
-import { type CheckResult, subjects } from '../types.ts';
+import type { CheckResult } from '../types.ts';
 import { findHelpfulNodes, type Place } from './helpful-nodes.ts';
 
 /** The subject of a finding that cordoned nodes explain. */
@@ -22,7 +22,7 @@ export function findCordoned(nodes: readonly NodeFact[], place: Place): string[]
 /** Such as `node a is cordoned`. A cloud's names would fill a screen, and the command has them anyway. */
 export function describeCordoned(names: readonly string[], target: ShownTarget): string {
   if (names.length === 1) return `node ${names[0]} is cordoned`;
-  return target[countsNodes]
+  return target.countsNodes
     ? `${names.length} suitable nodes are cordoned`
     : `nodes ${joinWithAnd(names)} are cordoned`;
 }
@@ -40,5 +40,5 @@ export function withCordons(
 ): CheckResult {
   if (names.length === 0) return result;
   const explained = withCause(result, describeCordoned(names, target), adviseUncordon(names));
-  return { ...explained, [subjects]: [cordons] };
+  return { ...explained, subjects: [cordons] };
 }

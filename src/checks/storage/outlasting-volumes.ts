@@ -11,7 +11,7 @@ import {
   rescueRemedies,
   type TerminatingClaim,
 } from '../shared/describe-terminating.ts';
-import { type Check, type CheckResult, withoutTypedName } from '../types.ts';
+import type { Check, CheckResult } from '../types.ts';
 import { newClaims } from './claims.ts';
 
 /** The command supplies this read, because it knows which PVCs belong to the release. */
@@ -66,7 +66,7 @@ export function judgeTerminating(
     results.push(
       warn(`${nameTerminating(staying)}. ${describeRisk(staying)}`, {
         ...detailsOf(staying),
-        [withoutTypedName]: true,
+        withoutTypedName: true,
       }),
     );
   return orPass(results, 'No PVC is being deleted.');

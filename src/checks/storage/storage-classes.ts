@@ -34,7 +34,7 @@ import {
   requestedSize,
   type StaticClaim,
 } from '../shared/released-volumes.ts';
-import { type Check, type CheckResult, type Remedy, subjects } from '../types.ts';
+import type { Check, CheckResult, Remedy } from '../types.ts';
 import { storageClassPath } from './claims.ts';
 import { type WantedClaim, withoutFreeVolume } from './free-volumes.ts';
 import { liveVolume } from './possible-volumes.ts';
@@ -237,7 +237,7 @@ async function stuckProblems(
       restoring ??
       `Make room for new PVCs, then run this again with a class that works.\n${adviseDeleting(input.target, empty)}`,
   });
-  return [restoring ? failure : { ...failure, [subjects]: [emptyClaimsSubject] }];
+  return [restoring ? failure : { ...failure, subjects: [emptyClaimsSubject] }];
 }
 
 /** Nothing, if a provisioner makes its volume. */

@@ -5,7 +5,7 @@ import { parseQuantity } from '../../values/quantity.ts';
 import { getNode, type Path } from '../../values/tree.ts';
 import { fail, pass } from '../results.ts';
 import { findUnitSlip, podResources } from '../shared/unit-slips.ts';
-import { type Check, type CheckResult, subjects } from '../types.ts';
+import type { Check, CheckResult } from '../types.ts';
 import { isWithin, liveVolume, possibleSizes } from './possible-volumes.ts';
 import { dataVolume } from './volume-size.ts';
 
@@ -56,7 +56,7 @@ function judgeAmount({ effective, live }: CheckInput, path: Path): CheckResult[]
     fail(`${printPath(path)} is ${slip.says}.`, {
       evidence: [`${printPath(path)}: ${amount}`],
       remedies: [slip.fix],
-      [subjects]: [String(path.at(-1))],
+      subjects: [String(path.at(-1))],
     }),
   ];
 }

@@ -159,8 +159,6 @@ export const pod = z.looseObject({
   ),
 });
 
-export const nodeState = Symbol('nodeState');
-
 export type Pod = z.infer<typeof pod> & {
   /**
    * `classifyNodes` sets this if something is wrong with the pod's node.
@@ -170,6 +168,6 @@ export type Pod = z.infer<typeof pod> & {
    * - `deleted`: the Node is gone, and Kubernetes removes the pod in about a minute.
    * - `returned`: the node answers again, but the pod is still marked as unready.
    */
-  readonly [nodeState]?: 'dead' | 'presumed-dead' | 'doubtful' | 'deleted' | 'returned';
+  readonly nodeState?: 'dead' | 'presumed-dead' | 'doubtful' | 'deleted' | 'returned';
 };
 export type ContainerStatus = z.infer<typeof containerStatus>;

@@ -1,5 +1,5 @@
 import { clock } from '../../base/clock.ts';
-import { nodeState, type Pod, type Workload } from '../../cluster/objects/objects.ts';
+import type { Pod, Workload } from '../../cluster/objects/objects.ts';
 import type { BlockedRecreate } from '../../facts/reads/change.ts';
 import { cannotStop, describeDeadNode, isOnDeadNode } from '../../release/pods/dead-node.ts';
 import { isPodReady, wantedReplicas } from '../../release/rollout/snapshot.ts';
@@ -20,7 +20,7 @@ export function findBlockedRecreate(
   return {
     workload: next.metadata.name,
     nodes: [...new Set(blocking.flatMap(({ spec }) => spec.nodeName ?? []))],
-    isPresumed: blocking.every((pod) => pod[nodeState] === 'presumed-dead'),
+    isPresumed: blocking.every((pod) => pod.nodeState === 'presumed-dead'),
     evidence: blocking.map((pod) =>
       isOnDeadNode(pod)
         ? describeDeadNode(pod, now)

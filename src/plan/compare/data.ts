@@ -1,7 +1,7 @@
 import { isRetained, type TerminatingClaim } from '../../checks/shared/describe-terminating.ts';
 import type { Finding } from '../../checks/types.ts';
 import { allWorkloadsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
-import { fixedSize, type PlannedData, staysSmall } from '../../release/preview.ts';
+import type { PlannedData } from '../../release/preview.ts';
 import {
   type ClaimSize,
   chartClaims,
@@ -14,7 +14,7 @@ import { isSmaller } from '../../values/quantity.ts';
 import { asWorkload } from './disruption.ts';
 import type { WorkloadChange } from './stopping-pods.ts';
 
-type KnownClaim = Pick<ReleaseClaim, 'name' | 'size' | 'owner' | 'volume' | typeof fixedSize>;
+type KnownClaim = Pick<ReleaseClaim, 'name' | 'size' | 'owner' | 'volume' | 'fixedSize'>;
 
 export interface DataInput {
   readonly wanted: readonly ManifestObject[];
@@ -51,14 +51,14 @@ export function planData(input: DataInput): PlannedData[] {
     });
     const wantedSize = sizes.get(claim);
     const isLeftSmall = isSmaller(size, wantedSize ?? size) && awaited?.includes(claim) === false;
-    if (isLeftSmall && !entry[fixedSize]) {
+    if (isLeftSmall && !entry.fixedSize) {
       const use = describeUse(entry, size, usedBefore.has(claim));
-      return { ...planned('used', `${use}; has not grown to ${wantedSize}`), [staysSmall]: true };
+      return { ...planned('used', `${use}; has not grown to ${wantedSize}`), staysSmall: true };
     }
     if (wantedSize !== undefined)
       return {
         ...planned('used', describeUse(entry, wantedSize, usedBefore.has(claim))),
-        ...(entry[fixedSize] && isSmaller(size, wantedSize) && { [fixedSize]: true }),
+        ...(entry.fixedSize && isSmaller(size, wantedSize) && { fixedSize: true }),
       };
 
     // A retention policy deletes a PVC whoever made it, and even if the new pods name it.
@@ -141,13 +141,13 @@ function describeUse(claim: KnownClaim, wanted: string, wasUsed: boolean): strin
   const use = wasUsed ? 'stays in use, with its data' : 'is used again, with its old data';
   if (isSmaller(wanted, size)) return `${use}; keeps its ${size}, as volumes cannot shrink`;
   if (!isSmaller(size, wanted)) return use;
-  if (claim[fixedSize]) return `${use}; keeps its ${size}, as its provisioner cannot resize it`;
+  if (claim.fixedSize) return `${use}; keeps its ${size}, as its provisioner cannot resize it`;
   return `${use}; grows to ${wanted}, and cannot shrink again`;
 }
 
 /** Says which volumes stay smaller than the values ask for. The review and the outcome both show it. */
 export function describeFixedSizes(data: readonly PlannedData[]): string[] {
-  const fixed = data.filter((entry) => entry[fixedSize]);
+  const fixed = data.filter((entry) => entry.fixedSize);
   const sizes = [...new Set(fixed.map(({ size }) => size))].join(' or ');
   if (fixed.length === 0) return [];
   return fixed.length === 1

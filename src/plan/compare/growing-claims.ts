@@ -3,7 +3,7 @@
 import type { AwaitedClaim } from '../../apply/steps/await-volumes.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import { needsRequest } from '../../cluster/objects/resizing.ts';
-import { fixedSize, openGrowth, type PlannedObject } from '../../release/preview.ts';
+import type { PlannedObject } from '../../release/preview.ts';
 import { claimsOfPod } from '../../release/rollout/pod-state.ts';
 import { dataSizes, templateClaims, wantedSizes } from '../../release/volumes/claim-sizes.ts';
 import type { ReleaseClaim } from '../../release/volumes/claims.ts';
@@ -35,9 +35,9 @@ export function findAwaitedClaims(
   const recorded = wantedSizes(live?.manifest.objects ?? []);
 
   return claims.flatMap((claim) => {
-    const { name, size, [openGrowth]: growth } = claim;
+    const { name, size, openGrowth: growth } = claim;
     const wanted = sizes.get(name);
-    if (wanted === undefined || claim[fixedSize] || !isSmaller(size, wanted)) return [];
+    if (wanted === undefined || claim.fixedSize || !isSmaller(size, wanted)) return [];
     const request = growth?.request ?? size;
     const isDamaged = growth?.state === 'damaged';
     // Someone else may have asked for the size. If that growth has failed, the change only records it.
@@ -79,7 +79,7 @@ export function warnOfVolumes(
   const staysAsItIs = ({ name }: ReleaseClaim) => !smallClaims.some((one) => one.name === name);
   const unmounted = stoppingPods.flatMap(claimsOfPod);
   const needsWarning = (claim: ReleaseClaim) => {
-    const state = claim[openGrowth]?.state;
+    const state = claim.openGrowth?.state;
     const stops = unmounted.includes(claim.name);
     // XV-312 says more about a damaged volume whose pod stops.
     if (state === 'damaged') return !stops;

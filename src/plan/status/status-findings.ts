@@ -1,9 +1,9 @@
 import { counted, joinWithAnd } from '../../base/text.ts';
 import { findMeshCutOff } from '../../checks/network/network-policy-mesh.ts';
-import { type Finding, type Remedy, subjects } from '../../checks/types.ts';
+import type { Finding, Remedy } from '../../checks/types.ts';
 import { adviceFor } from '../../release/record/advice-under-tool.ts';
 import type { LocatedRelease } from '../../release/record/context-namespace.ts';
-import { type ReleaseStatus, reported } from '../../release/status/release-status.ts';
+import type { ReleaseStatus } from '../../release/status/release-status.ts';
 import { skipsCheck } from '../findings/finding-problems.ts';
 import { withUpgradeFixes } from '../findings/without-values.ts';
 import type { RunningChecks } from './check-running.ts';
@@ -19,7 +19,7 @@ export function addWarningsToStatus(
   const { target } = found;
   // The status and each finding list what they are about, so no texts are compared.
   const isNew = (finding: Finding): boolean =>
-    !finding[subjects]?.some((subject) => status[reported]?.includes(subject));
+    !finding.subjects?.some((subject) => status.reported?.includes(subject));
   const nextPod = status.health === 'progressing' ? [] : (checks.nextPod ?? []);
   const cutOff = findMeshCutOff(checks.paths);
 

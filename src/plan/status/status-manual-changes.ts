@@ -11,12 +11,7 @@ import type { Finding } from '../../checks/types.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import type { ManualChoice } from '../../facts/check-input.ts';
 import type { ManualChange } from '../../facts/reads/change.ts';
-import {
-  faults,
-  otherWorkload,
-  type ReleaseStatus,
-  reported,
-} from '../../release/status/release-status.ts';
+import type { ReleaseStatus } from '../../release/status/release-status.ts';
 import { onCluster } from '../../shell/cluster-commands.ts';
 import { coalesce } from '../../values/merge.ts';
 import { valuesToKeep } from '../values/manual-values.ts';
@@ -24,8 +19,8 @@ import type { RunningChecks } from './check-running.ts';
 
 /** Whether the status explains a manual change already: as a fault, or by another workload. */
 function isExplained(status: ReleaseStatus, { object, path }: ManualChange): boolean {
-  const ofFaults = status[reported] ?? [];
-  const ofOtherWorkload = status[otherWorkload]?.fields ?? [];
+  const ofFaults = status.reported ?? [];
+  const ofOtherWorkload = status.otherWorkload?.fields ?? [];
   const changed = `${object} ${path}`;
   // A field such as `Service/xerv spec.selector` covers the fields below it, too.
   return [...ofFaults, ...ofOtherWorkload].some(
@@ -45,9 +40,9 @@ export function manualChoicesOf(
   checks: RunningChecks | undefined,
 ): ManualChoice[] {
   // An upgrade takes all changes or none, so it would include the replicas and the selector.
-  if (status[otherWorkload]) return [];
+  if (status.otherWorkload) return [];
   // This needs no check, so the home screen can open with its cursor on the repair.
-  if (status[faults]?.some(({ isUndoable }) => isUndoable)) return ['overwrite'];
+  if (status.faults?.some(({ isUndoable }) => isUndoable)) return ['overwrite'];
   if (!checks?.record || checks.manualChanges.length === 0) return [];
   if (checks.manualChanges.some(({ portsPatch }) => portsPatch)) return [];
   if (!canUndoAny(checks.manualChanges)) return ['keep'];
@@ -74,7 +69,7 @@ export function warnOfManualChanges(status: ReleaseStatus, checks: RunningChecks
     ...advice[choice],
     command: ownCommand(status.target, 'upgrade', '--manual-changes', choice),
   }));
-  const ports = status[otherWorkload]
+  const ports = status.otherWorkload
     ? []
     : adviseOnPorts(
         checks.manualChanges,

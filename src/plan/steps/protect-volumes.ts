@@ -20,7 +20,7 @@ import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import type { ApiResult } from '../../cluster/types.ts';
-import { openGrowth, type PlannedData } from '../../release/preview.ts';
+import type { PlannedData } from '../../release/preview.ts';
 import { oneLine } from '../../release/rollout/causes/possible-cause.ts';
 import { claimsOfPod } from '../../release/rollout/pod-state.ts';
 import type { Target } from '../../release/target.ts';
@@ -72,7 +72,7 @@ export function planTerminatingClaims(input: TerminatingInput): TerminatingPlan 
   const stopping = terminating.filter(({ name }) => unmounted.includes(name));
   const planned = withTerminating(data, terminating, stopping);
 
-  const damaged = claims.value.flatMap(({ name, [openGrowth]: growth }) =>
+  const damaged = claims.value.flatMap(({ name, openGrowth: growth }) =>
     growth?.state === 'damaged' && unmounted.includes(name)
       ? [{ name, error: oneLine(growth.error) }]
       : [],

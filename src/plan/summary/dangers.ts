@@ -4,10 +4,10 @@ import { hasShortNames, shownContext } from '../../base/short-names.ts';
 import { catalogue } from '../../checks/catalogue.ts';
 import { describeRisk, nameTerminating } from '../../checks/shared/describe-terminating.ts';
 import { looksLikeProduction } from '../../checks/shared/production.ts';
-import { crashed, type Finding, withoutTypedName } from '../../checks/types.ts';
+import type { Finding } from '../../checks/types.ts';
 import type { ExpectedWord } from '../../plain/ask.ts';
 import type { Preview } from '../../release/preview.ts';
-import { fileContexts, type Target } from '../../release/target.ts';
+import type { Target } from '../../release/target.ts';
 import { turnsKeyOff } from '../compare/api-key.ts';
 import { shortContextNames } from '../target/short-context.ts';
 import { type Danger, danger, isDanger, type Notice } from './notice.ts';
@@ -76,10 +76,10 @@ const lossOf = ({ pipeline }: { readonly pipeline: string }): Danger =>
 
 /** A check that crashed may have missed its danger. A failed read is ordinary, and demands nothing. */
 export function dangerIn(finding: Finding, opens: Preview['opens'] = []): Danger | undefined {
-  const { check, status, message, [crashed]: hasCrashed } = finding;
+  const { check, status, message, crashed: hasCrashed } = finding;
   const declared = catalogue.find(({ id }) => id === check)?.danger;
   const isFound = status === 'warn' || status === 'fail' || hasCrashed;
-  if (!declared || !isFound || finding[withoutTypedName]) return undefined;
+  if (!declared || !isFound || finding.withoutTypedName) return undefined;
   if (declared.onlyIfOpens && opens.length === 0) return undefined;
 
   const crash = `Check ${check} crashed, so it cannot rule out a dangerous change.`;
@@ -98,7 +98,7 @@ export function typedNameFor(target: Target, dangers: readonly Danger[]): TypedN
   const { context, server, namespace, release } = target;
   const inFile = looksLikeProduction([context])
     ? undefined
-    : target[fileContexts]?.find((name) => looksLikeProduction([name]));
+    : target.fileContexts?.find((name) => looksLikeProduction([name]));
   const isProduction = inFile !== undefined || looksLikeProduction([context, server, namespace]);
   if (!isProduction && dangers.length === 0) return undefined;
   const reasons = [

@@ -5,7 +5,6 @@ import { isNewerXerv, newestXerv } from '../../base/versions.ts';
 import { type DataPlace, dataPlacesOf } from '../../cluster/objects/data-place.ts';
 import { backendOf, type ManifestObject, workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { Release } from '../../cluster/types.ts';
-import { notedVersion } from '../../release/preview.ts';
 import type { Change } from '../../release/types.ts';
 import { versionIn, versionThatRan } from '../../release/xerv-version.ts';
 import type { Comparison } from '../compare/compare.ts';
@@ -84,6 +83,6 @@ function versionOnVolume(
   const pods = workloads.flatMap(({ pods = [] }) => pods);
   const current = versionThatRan(workloadsOf(running)[0], pods, ran);
   // A note dates from an uninstall. It is outdated once XERV has run on that PVC again.
-  const noted = claims.find(({ name }) => name === claim && name !== formerClaim)?.[notedVersion];
+  const noted = claims.find(({ name }) => name === claim && name !== formerClaim)?.notedVersion;
   return newestXerv([current, noted]);
 }

@@ -1,6 +1,5 @@
 import { opensWizard } from '../../cli/opens-wizard.ts';
 import type { CommandContext } from '../../command-context.ts';
-import { notedVersion } from '../../release/preview.ts';
 import type { ReleaseClaim } from '../../release/volumes/claims.ts';
 import { originOf } from '../../values/layers.ts';
 import { getNode } from '../../values/tree.ts';
@@ -19,7 +18,7 @@ export async function warnOfKeptData(context: CommandContext, planned: Planned):
   if (mounted.length === 0) return [];
 
   const warnings = [
-    ...(mounted.some((claim) => claim[notedVersion]) ? [] : warnOfVersion(context, planned)),
+    ...(mounted.some((claim) => claim.notedVersion) ? [] : warnOfVersion(context, planned)),
     ...(mounted.some(isOfMember) ? warnOfMembers(planned, kept.filter(isOfMember).length) : []),
   ];
   const isKnown =

@@ -3,7 +3,7 @@ import { environmentVariable } from '../../base/environment-variable.ts';
 import { questionFlag } from '../../base/question-id.ts';
 import { joinWithAnd } from '../../base/text.ts';
 import { applyChanges } from '../../checks/fixes.ts';
-import { type Finding, idleFlags, type Remedy } from '../../checks/types.ts';
+import type { Finding, Remedy } from '../../checks/types.ts';
 import { advise, suggestedCommand, typedCommand } from '../../cli/own-command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { questions } from '../../questions/catalogue.ts';
@@ -151,7 +151,7 @@ export function withIdleFlags(
     const idle = findIdleAnswers([...layers, fix], fixed)
       .map(({ question }) => question.flag)
       .filter((flag) => session.target.typed?.().flags.has(flag));
-    return { ...remedy, ...(idle[0] && { [idleFlags]: [...new Set(idle.map(questionFlag))] }) };
+    return { ...remedy, ...(idle[0] && { idleFlags: [...new Set(idle.map(questionFlag))] }) };
   };
   return { ...finding, remedies: finding.remedies.map(withFlags) };
 }

@@ -2,13 +2,7 @@
 
 import { describeTime, unique } from '../../base/text.ts';
 import { paths } from '../../cluster/api/paths.ts';
-import {
-  conditionOf,
-  type Node,
-  node,
-  nodeState,
-  type Pod,
-} from '../../cluster/objects/objects.ts';
+import { conditionOf, type Node, node, type Pod } from '../../cluster/objects/objects.ts';
 import type { ApiResult, ReadApi } from '../../cluster/types.ts';
 import { hasEnded } from './leftovers.ts';
 
@@ -27,7 +21,7 @@ export async function classifyNodes(
     pods.map(async (pod) => {
       const read = suspects.includes(pod) && (await reads.get(pod.spec.nodeName ?? ''));
       const state = read && judgeNode(pod, read);
-      return state ? { ...pod, [nodeState]: state } : pod;
+      return state ? { ...pod, nodeState: state } : pod;
     }),
   );
 }
@@ -44,7 +38,7 @@ function isMarked({ status }: Pod): boolean {
 const isEvicted = ({ status }: Pod): boolean =>
   conditionOf(status, 'DisruptionTarget')?.reason === 'DeletionByTaintManager';
 
-function judgeNode(pod: Pod, read: ApiResult<Node>): Pod[typeof nodeState] {
+function judgeNode(pod: Pod, read: ApiResult<Node>): Pod['nodeState'] {
   if (!read.ok && read.failure.kind === 'not-found') return 'deleted';
   // A kubelet that returns can leave the mark on a pod (Kubernetes issues 80968 and 120256).
   if (read.ok && conditionOf(read.value.status, 'Ready', 'True'))
@@ -54,7 +48,7 @@ function judgeNode(pod: Pod, read: ApiResult<Node>): Pod[typeof nodeState] {
 }
 
 export const isOnDeadNode = (pod: Pod): boolean =>
-  pod[nodeState] === 'dead' || pod[nodeState] === 'presumed-dead';
+  pod.nodeState === 'dead' || pod.nodeState === 'presumed-dead';
 
 /** Says in a pod's row why it is not ready, and why it gives no answer. */
 export const deadNodeReason = 'its node does not answer';
@@ -78,4 +72,4 @@ export const isStopping = (pod: Pod, now: number): boolean =>
 
 /** Whether a pod stays listed until its node returns or is removed. */
 export const cannotStop = (pod: Pod, now: number): boolean =>
-  isOnDeadNode(pod) || (pod[nodeState] === 'doubtful' && isOverdue(pod, now));
+  isOnDeadNode(pod) || (pod.nodeState === 'doubtful' && isOverdue(pod, now));

@@ -4,7 +4,7 @@
 import { slowClusterSeconds } from '../../base/time-limit.ts';
 import type { ContainerStatus, Pod } from '../../cluster/objects/objects.ts';
 import type { Release } from '../../cluster/types.ts';
-import { crashedEarlier, type Diagnosis } from '../events.ts';
+import type { Diagnosis } from '../events.ts';
 import { containersOf, hasEarlierRun, secondsSince } from './pod-state.ts';
 import { isBetweenCrashes } from './staying-up.ts';
 
@@ -58,4 +58,4 @@ export const crashedBeforeRevision =
 
 /** Whether all that is wrong is older than the change, so that nothing has failed. */
 export const onlyEarlierCrashes = (diagnoses: readonly Diagnosis[]): boolean =>
-  diagnoses.length > 0 && diagnoses.every((diagnosis) => crashedEarlier in diagnosis);
+  diagnoses.length > 0 && diagnoses.every(({ crashedEarlier }) => crashedEarlier);

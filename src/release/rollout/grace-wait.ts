@@ -1,5 +1,5 @@
 import { describeLimit, lowerFirst, withoutFullStop } from '../../base/text.ts';
-import { type Diagnosis, type NoticeEvent, type ReleaseEvent, uncordon } from '../events.ts';
+import type { Diagnosis, NoticeEvent, ReleaseEvent } from '../events.ts';
 import { notice, progressNews, waitNotice } from '../outcome.ts';
 import type { CauseContext, GracePeriods, PossibleCause } from './causes/possible-cause.ts';
 import { completeCause } from './diagnose.ts';
@@ -188,7 +188,7 @@ export function createGraceWait(timeLimit: TimeLimit, announced: AnnouncedWaits)
 }
 
 /** Most troubles pass by themselves, but a cordon waits for a person. */
-export function adviseOnTrouble({ next, [uncordon]: fix }: Diagnosis): string {
+export function adviseOnTrouble({ next, uncordon: fix }: Diagnosis): string {
   return fix ? `To fix: ${lowerFirst(next)}` : next && `If it stays: ${next}`;
 }
 

@@ -8,7 +8,7 @@ import {
   workloadsOf,
 } from '../../cluster/objects/manifest.ts';
 import { getNode, type Path } from '../../values/tree.ts';
-import { type Diagnosis, isClusterFault } from '../events.ts';
+import type { Diagnosis } from '../events.ts';
 import type { AdviceContext, PossibleCause } from './causes/possible-cause.ts';
 import { changesAmong, namesChangedValue, type ValuesContext } from './name-values.ts';
 import { allContainersOf } from './pod-state.ts';
@@ -81,7 +81,7 @@ export function findAwaitedTrouble(
   if (!main || causes.some((cause) => !cause.isTrouble || blamesChange(cause, context)))
     return undefined;
   const candidates = causes
-    .filter(({ diagnosis }) => !diagnosis[isClusterFault])
+    .filter(({ diagnosis }) => !diagnosis.isClusterFault)
     .flatMap((cause) => valuesThatCanCause(cause, objects));
   return { diagnosis: main.diagnosis, suspects: changesAmong(context.failing, candidates) };
 }

@@ -2,7 +2,7 @@
 // Users must not wait that long for the reason, so a note gives it early.
 
 import { withoutFullStop } from '../../base/text.ts';
-import { crashedEarlier, type ReleaseEvent } from '../events.ts';
+import type { ReleaseEvent } from '../events.ts';
 import { progressNews } from '../outcome.ts';
 import type { CauseContext, PossibleCause } from './causes/possible-cause.ts';
 import { completeCause } from './diagnose.ts';
@@ -23,7 +23,7 @@ const stageOf = ({ key, group }: PossibleCause): string => `${key} ${group}`;
 
 /** A pod that shows its crashes looks like a failure, so that wait needs its reason at once. */
 const delayOf = ({ diagnosis }: PossibleCause): number =>
-  diagnosis[crashedEarlier] ? noticeMilliseconds : slowMilliseconds;
+  diagnosis.crashedEarlier ? noticeMilliseconds : slowMilliseconds;
 
 /** Keeps the note on the screens current. Each kind of cause is news only once in a change. */
 export function createSlowNotes(announced: AnnouncedWaits): SlowNotes {
@@ -67,7 +67,7 @@ const wordsOf = (cause: PossibleCause | undefined): string | undefined =>
 
 function noteOn(cause: PossibleCause, context: CauseContext, isNews: boolean): ReleaseEvent {
   const { diagnosis } = completeCause(cause, context);
-  const outlook = diagnosis[crashedEarlier]
+  const outlook = diagnosis.crashedEarlier
     ? 'Waiting to see how it runs.'
     : 'This may pass by itself.';
   const text = `${withoutFullStop(diagnosis.message)}. ${outlook}`;

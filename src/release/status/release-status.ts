@@ -14,15 +14,6 @@ import type { OutsideAccess } from './outside-access.ts';
 import type { WorkloadStatus } from './status-pods.ts';
 import type { RevisionStatus } from './status-revision.ts';
 
-// These keys are symbols, so that their fields stay out of the JSON. `ReleaseStatus` explains each.
-export const otherWorkload = Symbol('otherWorkload');
-export const faults = Symbol('faults');
-export const isInDoubt = Symbol('isInDoubt');
-export const isUnderWay = Symbol('isUnderWay');
-export const onlyWaits = Symbol('onlyWaits');
-export const reported = Symbol('reported');
-export const podSummary = Symbol('podSummary');
-
 /** Everything that `status` shows. */
 export interface ReleaseStatus {
   readonly target: Target;
@@ -31,7 +22,7 @@ export interface ReleaseStatus {
   /** The headline. That of a failing release names the fault, and may be the message of its first problem. */
   readonly summary: string;
   /** The summary's part about the pods, if the rest says only that the revision is deployed. */
-  readonly [podSummary]?: string | undefined;
+  readonly podSummary?: string | undefined;
   readonly release: ReleaseSummary | undefined;
   /** The tool that manages the release, such as Flux or `kubectl apply`. */
   readonly managedBy?: string | undefined;
@@ -76,17 +67,17 @@ export interface ReleaseStatus {
    * What the problems and notices already cover, so that no finding repeats it: the subjects of findings,
    * and fields that someone has changed, such as `Deployment/xerv spec.replicas`.
    */
-  readonly [reported]?: readonly string[];
+  readonly reported?: readonly string[];
   /** Those of the problems that no second try of a change would repair. */
-  readonly [faults]?: readonly Fault[];
+  readonly faults?: readonly Fault[];
   /** Set if a release without a record has a fault that may be intended. It keeps its exit code, but gets no tick. */
-  readonly [isInDoubt]?: boolean;
+  readonly isInDoubt?: boolean;
   /** Set if another command may still be at work on an unfinished change. That change is then a notice, and no problem. */
-  readonly [isUnderWay]?: boolean | undefined;
+  readonly isUnderWay?: boolean | undefined;
   /** Set if the newest revision only waits for a pull or a trouble of the cluster. It keeps its exit code, but is not shown as failed. */
-  readonly [onlyWaits]?: boolean | undefined;
+  readonly onlyWaits?: boolean | undefined;
   /** Set if another workload serves in XERV's place. */
-  readonly [otherWorkload]?: OtherWorkload | undefined;
+  readonly otherWorkload?: OtherWorkload | undefined;
 }
 
 export type ReleaseSummary = Pick<

@@ -5,7 +5,6 @@ import type { Callers } from '../addresses/callers.ts';
 import { describeMeshRefusals } from '../addresses/mesh-refusals.ts';
 import { commandsToTry, describeAddresses, row } from '../addresses/next-steps.ts';
 import type { Addresses } from '../addresses/read-addresses.ts';
-import { uncordon } from '../events.ts';
 import { describeMissingProxies } from '../pods/missing-proxies.ts';
 import { describeTimedOutGates } from '../pods/timed-out-gates.ts';
 import type { PossibleCause } from '../rollout/causes/possible-cause.ts';
@@ -16,7 +15,7 @@ import { isPodReady, type Snapshot } from '../rollout/snapshot.ts';
 import type { Target } from '../target.ts';
 import { runningVersion, versionIn } from '../xerv-version.ts';
 import { outsideAccessOf } from './outside-access.ts';
-import { type ReleaseStatus, reported } from './release-status.ts';
+import type { ReleaseStatus } from './release-status.ts';
 import { leftoverNotices, podsOf, toWorkloadStatus } from './status-pods.ts';
 import { imagesOf, meshOfPods } from './status-setup.ts';
 
@@ -36,7 +35,7 @@ interface Seen {
 /** The part of a status about what runs, and how to reach it. */
 export type Running = Pick<ReleaseStatus, 'workloads' | 'pods' | 'claims' | 'diagnoses'> &
   Pick<ReleaseStatus, 'version' | 'images' | 'mesh' | 'callers' | 'outside'> &
-  Required<Pick<ReleaseStatus, 'notices' | 'next' | typeof reported>>;
+  Required<Pick<ReleaseStatus, 'notices' | 'next' | 'reported'>>;
 
 export function describeRunning(
   target: Target,
@@ -57,9 +56,9 @@ export function describeRunning(
   const mesh = meshOfPods(podsOf(snapshot)) ?? (missingProxies.length > 0 ? 'none' : undefined);
   return {
     ...(mesh && { mesh }),
-    [reported]: [
+    reported: [
       ...([...addresses.values()].some(({ meshRefusal }) => meshRefusal) ? [strictMtls] : []),
-      ...(possibleCauses.some(({ diagnosis }) => diagnosis[uncordon]) ? [cordons] : []),
+      ...(possibleCauses.some(({ diagnosis }) => diagnosis.uncordon) ? [cordons] : []),
     ],
     callers: callers.protection,
     outside: outsideAccessOf(objects, target.namespace, addresses, snapshot),

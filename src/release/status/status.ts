@@ -13,7 +13,7 @@ import { adviseChange, describeUnrecorded } from '../record/unrecorded.ts';
 import type { Target } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
 import { namespaceEnding, type ReleaseClaim } from '../volumes/claims.ts';
-import { faults, type ReleaseStatus } from './release-status.ts';
+import type { ReleaseStatus } from './release-status.ts';
 import { readInstalledRelease } from './status-installed.ts';
 
 /**
@@ -145,7 +145,7 @@ async function readUnrecordedRelease(
   const read = await readInstalledRelease(deps, empty, { ...state, history: undefined }, signal);
   const seen = { ...read, problems: [...read.problems, ...empty.problems] };
   const origin = describeUnrecorded(state, empty.target);
-  const [fault] = seen[faults] ?? [];
+  const [fault] = seen.faults ?? [];
   return fault
     ? { ...seen, summary: fault.problem.message, notices: [...seen.notices, origin] }
     : { ...seen, summary: `${origin} ${seen.summary}` };

@@ -8,7 +8,6 @@ import type { Growth } from '../../cluster/objects/resizing.ts';
 import { type CommandTarget, kubectlCommand } from '../../shell/cluster-commands.ts';
 import { beyondSync, type Command } from '../../shell/command.ts';
 import { isSmaller } from '../../values/quantity.ts';
-import { fixedSize, openGrowth } from '../preview.ts';
 import { upgradeWithFlag } from '../rollout/causes/container-values.ts';
 import { oneLine } from '../rollout/causes/possible-cause.ts';
 import { chartClaims, claimsInUse, dataSizes, templateClaims, wantedSizes } from './claim-sizes.ts';
@@ -118,7 +117,7 @@ export function growthNotices(context: VolumeContext, all: readonly ReleaseClaim
   const claims = all.filter(({ name }) => isStopped(context) || used.has(name));
 
   // `upgrade` finishes a member's growth, unless that has failed, or the values ask for less.
-  const open = claims.filter(({ name, [openGrowth]: growth }) => {
+  const open = claims.filter(({ name, openGrowth: growth }) => {
     if (!growth) return false;
     const wanted = ofMembers.get(name);
     const isStuck = growth.error !== undefined || growth.state === 'looping';
@@ -127,7 +126,7 @@ export function growthNotices(context: VolumeContext, all: readonly ReleaseClaim
   const small = claims.filter(
     (claim) =>
       !open.includes(claim) &&
-      !claim[fixedSize] &&
+      !claim.fixedSize &&
       isSmaller(claim.size, ofMembers.get(claim.name) ?? claim.size),
   );
   return [...describeOpen(context, open), ...describeSmall(context.target, small, ofMembers)];
@@ -136,8 +135,8 @@ export function growthNotices(context: VolumeContext, all: readonly ReleaseClaim
 /** All PVCs usually get the same answer, so this quotes one for each state. */
 function describeOpen(context: VolumeContext, claims: readonly ReleaseClaim[]): string[] {
   return claims.flatMap((claim) => {
-    const { name, mountedBy, [openGrowth]: growth } = claim;
-    const alike = claims.filter((other) => other[openGrowth]?.state === growth?.state);
+    const { name, mountedBy, openGrowth: growth } = claim;
+    const alike = claims.filter((other) => other.openGrowth?.state === growth?.state);
     if (!growth || alike[0] !== claim) return [];
 
     const { size, request, error } = growth;

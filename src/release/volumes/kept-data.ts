@@ -7,7 +7,6 @@ import { persistentVolumeClaim } from '../../cluster/objects/objects.ts';
 import { listWorkloads, releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
 import type { ApiResult, ObjectMetadata } from '../../cluster/types.ts';
 import { getNode } from '../../values/tree.ts';
-import { notedVersion } from '../preview.ts';
 import { isInstalled } from '../record/release-state.ts';
 import type { Target } from '../target.ts';
 import type { ReleaseReader } from '../types.ts';
@@ -20,7 +19,7 @@ export interface KeptData {
   readonly name: string;
   readonly volumes: readonly Pick<
     ReleaseClaim,
-    'name' | 'size' | 'storageClass' | typeof notedVersion
+    'name' | 'size' | 'storageClass' | 'notedVersion'
   >[];
 }
 
@@ -56,11 +55,11 @@ export async function listKeptData(
         volumes: new Map(),
       })
         .filter(({ owner, volume }) => owner !== 'user' && volume.kind !== 'none')
-        .map(({ name, size, storageClass, [notedVersion]: version }) => ({
+        .map(({ name, size, storageClass, notedVersion: version }) => ({
           name,
           size,
           storageClass,
-          ...(version && { [notedVersion]: version }),
+          ...(version && { notedVersion: version }),
         }));
       if (volumes.length === 0) return [];
 

@@ -1,4 +1,4 @@
-import { containerValues, type Diagnosis } from '../../release/events.ts';
+import type { Diagnosis } from '../../release/events.ts';
 import {
   hasXervImage,
   hasXervResources,
@@ -19,7 +19,7 @@ export async function changeImage(
   start: WizardState,
   diagnosis: Diagnosis | undefined,
 ): Promise<WizardState | undefined> {
-  const values = diagnosis?.[containerValues];
+  const values = diagnosis?.containerValues;
   const state = withEdits(start, toEdits(policyAssignments(values)));
   if (!values || hasXervImage(values)) return askSetting(state, 'image');
   const reply = await state.ui.type({
@@ -39,7 +39,7 @@ export async function changeMemory(
   state: WizardState,
   diagnosis: Diagnosis | undefined,
 ): Promise<WizardState | undefined> {
-  const values = diagnosis?.[containerValues];
+  const values = diagnosis?.containerValues;
   if (!values || hasXervResources(values)) return askSetting(state, 'memory');
   const reply = await state.ui.type({
     title: `Which memory limit for ${printPath(values.resources.slice(0, -1))}?`,

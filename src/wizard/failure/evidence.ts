@@ -4,7 +4,7 @@ import type { Line } from '../../plain/line.ts';
 import { formatLogText } from '../../plain/log-lines.ts';
 import { charactersIn, countRows } from '../../plain/measure.ts';
 import { createPalette } from '../../plain/palette.ts';
-import { containerLog, type Diagnosis, refusal } from '../../release/events.ts';
+import type { Diagnosis } from '../../release/events.ts';
 import { unpack } from '../../shell/command.ts';
 
 /** The palette for texts on a screen, which adds the colours itself. */
@@ -19,7 +19,7 @@ const errorPatterns = [
 ];
 
 function readLog(diagnosis: Diagnosis) {
-  const log = (diagnosis[containerLog]?.lines ?? [])
+  const log = (diagnosis.containerLog?.lines ?? [])
     .map((line) => formatLogText(line, noColors))
     // Timestamps are removed: the crash is recent, and they would take a third of the row.
     .map((line) => line.replace(/^\d{4}-\d\d-\d\dT\S+ +/, '').replaceAll(/\s+/g, ' '));
@@ -32,7 +32,7 @@ function readLog(diagnosis: Diagnosis) {
 /** The last line of the log that reports an error, or a provisioner's refusal. */
 export function errorLineOf(diagnosis: Diagnosis): string | undefined {
   const { log, errorAt } = readLog(diagnosis);
-  return errorAt === undefined ? diagnosis[refusal] : log[errorAt];
+  return errorAt === undefined ? diagnosis.refusal : log[errorAt];
 }
 
 /**
@@ -41,7 +41,7 @@ export function errorLineOf(diagnosis: Diagnosis): string | undefined {
  */
 export function evidenceLines(diagnosis: Diagnosis, rows: number): readonly Line[] {
   const { log, errorAt } = readLog(diagnosis);
-  const logStart = diagnosis[containerLog]?.start ?? 0;
+  const logStart = diagnosis.containerLog?.start ?? 0;
   const status = briefEvidence(diagnosis).toSpliced(logStart, log.length);
   if (log.length === 0) return firstLines(status, rows);
 

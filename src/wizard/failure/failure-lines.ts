@@ -2,15 +2,7 @@ import type { Problem } from '../../base/errors.ts';
 import { adviceForKeys } from '../../cli/own-command.ts';
 import type { Line } from '../../plain/line.ts';
 import { countRows } from '../../plain/measure.ts';
-import {
-  crashedEarlier,
-  type Diagnosis,
-  imageLoad,
-  isPulling,
-  manualFix,
-  rejectedPipeline,
-  uncordon,
-} from '../../release/events.ts';
+import type { Diagnosis } from '../../release/events.ts';
 import { describeCopies } from '../../release/file-copies.ts';
 import { isAboutImage } from '../../release/rollout/causes/image.ts';
 import {
@@ -86,14 +78,14 @@ function onlyOnce(): (text: string) => boolean {
 
 /** The advice that no option of the menu carries out. */
 function manualAdvice(diagnosis: Diagnosis): string[] {
-  if (diagnosis[uncordon]) return [diagnosis[uncordon]];
-  if (diagnosis[manualFix]) return [diagnosis[manualFix]];
-  if (diagnosis[isPulling]) return [diagnosis.next];
-  if (diagnosis[crashedEarlier]) return [adviceForKeys(diagnosis.next)];
-  const definition = diagnosis[rejectedPipeline];
+  if (diagnosis.uncordon) return [diagnosis.uncordon];
+  if (diagnosis.manualFix) return [diagnosis.manualFix];
+  if (diagnosis.isPulling) return [diagnosis.next];
+  if (diagnosis.crashedEarlier) return [adviceForKeys(diagnosis.next)];
+  const definition = diagnosis.rejectedPipeline;
   if (definition) return [`Correct ${definition}, then try again.`];
   const values = describeValues(diagnosis);
-  if (diagnosis[imageLoad]) return [...diagnosis[imageLoad].map(adviceForKeys), ...values];
+  if (diagnosis.imageLoad) return [...diagnosis.imageLoad.map(adviceForKeys), ...values];
   if (isAboutImage(diagnosis) || isOutOfMemory(diagnosis))
     return isChangeable(diagnosis) ? values : [adviceForKeys(diagnosis.next)];
   // The advice begins with the values. The options stand for its commands.

@@ -2,7 +2,6 @@ import type { Answers } from '../../base/question-id.ts';
 import { newestXerv } from '../../base/versions.ts';
 import { findKeptValues } from '../../plan/values-file/kept-values.ts';
 import { nameRelease } from '../../plan/values-file/values-owner.ts';
-import { notedVersion } from '../../release/preview.ts';
 import { answersToMount, describeVolumes, type KeptData } from '../../release/volumes/kept-data.ts';
 import type { WizardState } from '../state.ts';
 
@@ -23,7 +22,7 @@ const findOwnVolumes = (state: WizardState): KeptData | undefined =>
 
 /** Returns the version of XERV that an uninstall has noted on the kept volumes. */
 export const findNotedVersion = (state: WizardState): string | undefined =>
-  newestXerv(findOwnVolumes(state)?.volumes.map((volume) => volume[notedVersion]) ?? []);
+  newestXerv(findOwnVolumes(state)?.volumes.map((volume) => volume.notedVersion) ?? []);
 
 export async function findOwnData(state: WizardState): Promise<OwnData | undefined> {
   const { cluster, context } = state;

@@ -1,4 +1,4 @@
-import { type Finding, firstStep } from '../../checks/types.ts';
+import type { Finding } from '../../checks/types.ts';
 import { toEdits } from '../choices/edits.ts';
 import { withCurrentHistory } from '../failure/failure-menu.ts';
 import type { Back, Ending, ReviewResult } from '../results.ts';
@@ -14,7 +14,7 @@ export async function takeFirstStep(
   [finding]: readonly Finding[],
   review: (state: WizardState) => Promise<ReviewResult>,
 ): Promise<Ending | Back> {
-  const changes = finding?.remedies?.flatMap((remedy) => remedy[firstStep] ?? []) ?? [];
+  const changes = finding?.remedies?.flatMap((remedy) => remedy.firstStep ?? []) ?? [];
   const edits = toEdits(changes.map(({ path, value }) => [path, value]));
   const { skips } = state.choices;
   const earlier = state.ended.length;

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { byCause } from '../../../src/checks/causes.ts';
 import { orElse } from '../../../src/checks/results.ts';
-import { type CheckId, type Finding, subjects } from '../../../src/checks/types.ts';
+import type { CheckId, Finding } from '../../../src/checks/types.ts';
+import { toJson } from '../../../src/plain/json.ts';
 import { actionsFor } from '../../../src/wizard/review/check-fixes.ts';
 import { runUnprinted } from '../../support/check-input.ts';
 
@@ -16,8 +17,8 @@ const failure = (check: CheckId, fields: Partial<Finding> = {}): Finding => ({
 
 test('a missing add-on explains only the refusals of its own API groups', () => {
   const cause = failure('XV-501');
-  const own = failure('XV-102', { [subjects]: ['networking.istio.io'] });
-  const other = failure('XV-102', { [subjects]: ['keda.sh'] });
+  const own = failure('XV-102', { subjects: ['networking.istio.io'] });
+  const other = failure('XV-102', { subjects: ['keda.sh'] });
   expect(byCause([own, other, cause])).toEqual([other, cause]);
 });
 
@@ -42,8 +43,8 @@ test.each([
   const found = byCause([
     failure('XV-102', { evidence: [`${field}: Invalid value`] }),
     failure('XV-703'),
-    failure('XV-719', { [subjects]: ['Ingress'], status: 'warn' }),
-    failure('XV-704', { [subjects]: ['httpRoute.hostnames'] }),
+    failure('XV-719', { subjects: ['Ingress'], status: 'warn' }),
+    failure('XV-704', { subjects: ['httpRoute.hostnames'] }),
   ]);
   expect(found.map(({ check }) => check)).toEqual(['XV-102', ...left]);
 });
@@ -52,5 +53,7 @@ test('an alternative names its key without "Or", and adds nothing to JSON', () =
   const changes = [{ path: ['keda', 'enabled'], value: false }];
   const fix = { ...orElse('turn KEDA off.'), changes };
   expect(actionsFor([failure('XV-405', { remedies: [fix] })])[0]?.fix?.text).toBe('turn KEDA off.');
-  expect(JSON.parse(JSON.stringify(fix))).toEqual({ text: 'Or turn KEDA off.', changes });
+  expect(JSON.parse(toJson({ findings: [{ remedies: [fix] }] }))).toEqual({
+    findings: [{ remedies: [{ text: 'Or turn KEDA off.', changes }] }],
+  });
 });

@@ -7,7 +7,7 @@ import {
 import { createPalette } from '../../../src/plain/palette.ts';
 import { createJsonReporter } from '../../../src/plain/reporter.ts';
 import type { ReleaseEvent } from '../../../src/release/events.ts';
-import { isOutdated, type PodState } from '../../../src/release/rollout/pod-state.ts';
+import type { PodState } from '../../../src/release/rollout/pod-state.ts';
 
 const palette = createPalette({ colors: false, unicode: true });
 const pod = (state: PodState['state'], ageSeconds = 1): PodState => ({
@@ -81,7 +81,7 @@ describe('createEventFormatter', () => {
   it('leaves out bound PVCs and old pods until they change', () => {
     const format = createEventFormatter(palette);
     expect(format(rollout(pod('ready', 500)))).toEqual([]);
-    expect(format(rollout({ ...pod('ready', 501), [isOutdated]: true }))).toEqual([]);
+    expect(format(rollout({ ...pod('ready', 501), isOutdated: true }))).toEqual([]);
     expect(format(rollout(pod('ready', 1)))).toEqual([expect.stringMatching(/xerv-0 +ready/)]);
     expect(format({ ...rollout(), claims: [{ ...claim, size: '2Gi' }] })).toHaveLength(1);
   });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { exitCodes } from '../../../src/base/exit-codes.ts';
 import { ownCommand } from '../../../src/cli/own-command.ts';
-import { containerLog, type Diagnosis } from '../../../src/release/events.ts';
+import type { Diagnosis } from '../../../src/release/events.ts';
 import type { HeldOutcome, OutcomeEvent } from '../../../src/release/outcome.ts';
 import { afterUndo } from '../../../src/review/rollback-outcome.ts';
 import { kubectlCommand } from '../../../src/shell/cluster-commands.ts';
@@ -45,7 +45,7 @@ const crash: Diagnosis = {
   object: 'Pod xerv-2',
   message: 'xerv-2 keeps restarting',
   evidence: ['log: starting', 'log: Permission denied', 'the same with xerv-1'],
-  [containerLog]: { start: 0, lines: ['starting', 'Permission denied'] },
+  containerLog: { start: 0, lines: ['starting', 'Permission denied'] },
   next: '',
 };
 const restored = failure({ outcome: 'done', message: 'Revision 1 is restored.' });

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { isOutdated } from '../../../src/release/rollout/pod-state.ts';
 import { withRecovery } from '../../../src/wizard/recovered.ts';
 import type { Followed } from '../../../src/wizard/ui.ts';
 
@@ -18,7 +17,7 @@ test.each([
   ['that revision is healthy', {}, true],
   ['a colleague’s later revision is healthy', { release: { revision: 3 } }, false],
   ['XERV is failing beside ready pods', { health: 'failing' }, false],
-  ['an old pod still serves', { pods: [{ state: 'ready', [isOutdated]: true }] }, false],
+  ['an old pod still serves', { pods: [{ state: 'ready', isOutdated: true }] }, false],
   ['no pod runs', { pods: [] }, false],
 ])('a failed rollout, once %s', (_, status, hasRecovered) => {
   const followed = { ...failure, since: { last: { ...healthy, ...status } } };

@@ -16,7 +16,7 @@ import { splitImage } from '../../../values/image-name.ts';
 import { printPath } from '../../../values/path.ts';
 import { type SetKind, setKinds } from '../../../values/set.ts';
 import { getNode, isTree, type Path } from '../../../values/tree.ts';
-import { type Assignment, type ContainerValues, type Diagnosis, readyFix } from '../../events.ts';
+import type { Assignment, ContainerValues, Diagnosis } from '../../events.ts';
 import { adviseOnInjected, isInjectedContainer } from '../injected.ts';
 import { containerField, valueOfField } from '../pod-fields.ts';
 import { containersOf } from '../pod-state.ts';
@@ -174,9 +174,9 @@ export const withFix = (
   context: AdviceContext,
   step: string,
   assignments: readonly Assignment[],
-): Pick<Diagnosis, 'next' | typeof readyFix> => ({
+): Pick<Diagnosis, 'next' | 'readyFix'> => ({
   next: advise(step, upgradeWithValues(context, assignments)),
-  [readyFix]: { step, assignments },
+  readyFix: { step, assignments },
 });
 
 export function adviseMoreMemory(pod: Pod, container: string, context: CauseContext): string {

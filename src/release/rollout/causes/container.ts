@@ -1,7 +1,6 @@
 import { advise, ownCommand } from '../../../cli/own-command.ts';
 import type { ContainerStatus, Pod } from '../../../cluster/objects/objects.ts';
 import { isAuthContainer } from '../../../cluster/objects/xerv-workloads.ts';
-import { containerValues, crashedEarlier, hasWrongArchitecture } from '../../events.ts';
 import { nameContainer } from '../name-container.ts';
 import { containerField, isUsersSidecar } from '../pod-fields.ts';
 import { allContainersOf, containersOf, countRestarts, isInitContainer } from '../pod-state.ts';
@@ -76,7 +75,7 @@ function earlierCrashCause(
       next: state.running
         ? advise('See how it starts', ownCommand(context.target, 'logs', ...containerFlag(name)))
         : restart,
-      [crashedEarlier]: true,
+      crashedEarlier: true,
     },
   };
 }
@@ -100,8 +99,8 @@ function withArchitecture(
     diagnosis: {
       ...diagnosis,
       message: `${nameContainer(pod, status.name, context.snapshot)} cannot start: ${message(image ?? status.name)}`,
-      [containerValues]: valuesOfContainer(pod, status.name, context),
-      [hasWrongArchitecture]: true,
+      containerValues: valuesOfContainer(pod, status.name, context),
+      hasWrongArchitecture: true,
       next: next(context),
     },
   };
@@ -127,7 +126,7 @@ function memoryCause(
       object: `Pod ${pod.metadata.name}`,
       message: `${nameContainer(pod, name, context.snapshot)} was killed because it needed more memory than its limit${limit ? ` (${limit})` : ''}`,
       ...endEvidence(pod, status, context),
-      [containerValues]: valuesOfContainer(pod, name, context),
+      containerValues: valuesOfContainer(pod, name, context),
       next: adviseMoreMemory(pod, name, context),
     },
   };

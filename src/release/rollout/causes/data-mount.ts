@@ -7,7 +7,7 @@ import type { Pod } from '../../../cluster/objects/objects.ts';
 import { valueBehind } from '../../../cluster/objects/value-behind.ts';
 import { xervContainer } from '../../../cluster/objects/xerv-workloads.ts';
 import { getNode, type Path } from '../../../values/tree.ts';
-import type { Diagnosis, readyFix } from '../../events.ts';
+import type { Diagnosis } from '../../events.ts';
 import { adviseOnValue } from '../name-values.ts';
 import { upgradeWithValues, withFix } from './container-values.ts';
 import type { AdviceContext } from './possible-cause.ts';
@@ -24,7 +24,7 @@ export interface DataMount {
   readonly usersVolume: Path | undefined;
 }
 
-type Advice = Pick<Diagnosis, 'next' | 'values' | typeof readyFix>;
+type Advice = Pick<Diagnosis, 'next' | 'values' | 'readyFix'>;
 
 /** Kubernetes mounts these read-only, whatever the mount says. */
 const readOnlySources = ['configMap', 'secret', 'projected', 'downwardAPI', 'image'];

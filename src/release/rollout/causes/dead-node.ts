@@ -3,9 +3,9 @@
 import { describeLimit } from '../../../base/text.ts';
 import { adviseRemovingNode, unreachableTaint } from '../../../checks/shared/dead-nodes.ts';
 import { advise, ownCommand } from '../../../cli/own-command.ts';
-import { nodeState, type Pod } from '../../../cluster/objects/objects.ts';
+import type { Pod } from '../../../cluster/objects/objects.ts';
 import { tolerates } from '../../../facts/scheduling/nodes.ts';
-import { type Diagnosis, deadNode, isClusterFault, manualFix } from '../../events.ts';
+import type { Diagnosis } from '../../events.ts';
 import { describeDeadNode, isOnDeadNode } from '../../pods/dead-node.ts';
 import { ordinalOfPod } from '../../pods/running-pods.ts';
 import { claimsOfPod } from '../pod-state.ts';
@@ -45,8 +45,8 @@ function findDeadNodes(workload: WorkloadSnapshot, context: CauseContext): Possi
         adviseRemovingNode(pod.spec.nodeName ?? ''),
         ...adviseOnReturn(workload, pod, context),
       ].join('\n'),
-      [manualFix]: outlook,
-      ...(!isRemovedMember(workload, pod) && { [deadNode]: helps }),
+      manualFix: outlook,
+      ...(!isRemovedMember(workload, pod) && { deadNode: helps }),
     });
   });
 }
@@ -55,8 +55,8 @@ function findDeadNodes(workload: WorkloadSnapshot, context: CauseContext): Possi
 function findPastOutages(workload: WorkloadSnapshot, context: CauseContext): PossibleCause[] {
   return workload.pods.flatMap((pod) => {
     const { name, deletionTimestamp } = pod.metadata;
-    const isDeleted = pod[nodeState] === 'deleted';
-    if (deletionTimestamp || !(isDeleted || pod[nodeState] === 'returned')) return [];
+    const isDeleted = pod.nodeState === 'deleted';
+    if (deletionTimestamp || !(isDeleted || pod.nodeState === 'returned')) return [];
 
     const next = isDeleted
       ? 'Kubernetes replaces the pod in about a minute.'
@@ -66,8 +66,8 @@ function findPastOutages(workload: WorkloadSnapshot, context: CauseContext): Pos
     return outageOf(workload, pod, wait, {
       message: `Node ${pod.spec.nodeName} of pod ${name} ${end}`,
       next,
-      [manualFix]: next,
-      [deadNode]: isDeleted || workload.server ? 'nothing' : 'restart',
+      manualFix: next,
+      deadNode: isDeleted || workload.server ? 'nothing' : 'restart',
     });
   });
 }
@@ -79,14 +79,14 @@ function outageOf(
   workload: WorkloadSnapshot,
   { metadata, spec }: Pod,
   wait: Wait,
-  words: Pick<Diagnosis, 'message' | 'next' | typeof manualFix | typeof deadNode>,
+  words: Pick<Diagnosis, 'message' | 'next' | 'manualFix' | 'deadNode'>,
 ): PossibleCause {
   const object = `Pod ${metadata.name}`;
   return {
     key: `${metadata.uid}/node`,
     group: `node ${spec.nodeName} ${workload.name}`,
     ...wait,
-    diagnosis: { cause: 'not-ready', object, evidence: [], [isClusterFault]: true, ...words },
+    diagnosis: { cause: 'not-ready', object, evidence: [], isClusterFault: true, ...words },
   };
 }
 
@@ -98,7 +98,7 @@ interface Outlook extends Wait {
   /** What Kubernetes does next. */
   readonly outlook: string;
   readonly advice?: readonly string[];
-  readonly helps?: Diagnosis[typeof deadNode];
+  readonly helps?: Diagnosis['deadNode'];
 }
 
 function foretell(
@@ -141,7 +141,7 @@ const isRestartHarmless = ({ pods }: WorkloadSnapshot, { workloads }: Snapshot):
 
 /** The mark can outlast the outage. */
 function adviseOnReturn(workload: WorkloadSnapshot, pod: Pod, context: CauseContext): string[] {
-  if (pod[nodeState] !== 'presumed-dead' || pod.metadata.deletionTimestamp) return [];
+  if (pod.nodeState !== 'presumed-dead' || pod.metadata.deletionTimestamp) return [];
   const text = 'Could not read the Node. If it has returned, replace the pod';
   return [adviseReplacing(text, workload, pod, context)];
 }

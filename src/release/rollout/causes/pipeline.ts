@@ -2,7 +2,6 @@ import * as z from 'zod/mini';
 import { advise } from '../../../cli/own-command.ts';
 import type { ContainerStatus, Pod } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand } from '../../../shell/cluster-commands.ts';
-import { rejectedPipeline } from '../../events.ts';
 import { upgradeWithFlag } from './container-values.ts';
 import { adviseWritableData, findDataMount } from './data-mount.ts';
 import { type CauseContext, finalRestarts, oneLine, type PossibleCause } from './possible-cause.ts';
@@ -65,7 +64,7 @@ export function pipelineCause(
       object: `Pod ${name}`,
       message: `${name} ${answer.isRejection ? 'rejected' : 'could not load'} the pipeline: ${said}`,
       evidence: [`container ${status.name} was stopped because its postStart hook failed`],
-      ...(answer.isRejection && { [rejectedPipeline]: nameDefinition(context) }),
+      ...(answer.isRejection && { rejectedPipeline: nameDefinition(context) }),
       ...(isUnwritable ? adviseWritableData(data, context) : { next: nextStep() }),
     },
   };

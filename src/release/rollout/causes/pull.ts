@@ -1,7 +1,7 @@
 // While a node pulls an image, the container's status says only that it waits. The events tell more.
 
 import type { Event, Pod } from '../../../cluster/objects/objects.ts';
-import { type Diagnosis, isPulling } from '../../events.ts';
+import type { Diagnosis } from '../../events.ts';
 import { containerField } from '../pod-fields.ts';
 import { allContainersOf, containersOf } from '../pod-state.ts';
 import type { Snapshot } from '../snapshot.ts';
@@ -59,11 +59,11 @@ export function pullCause(pod: Pod, snapshot: Snapshot): PossibleCause | undefin
       message: `${name} is not ready: ${why}`,
       evidence: [quoteEvent(event)],
       next: hasFailed ? '' : 'The pull goes on. If it succeeds, the pod starts by itself.',
-      ...(!hasFailed && { [isPulling]: true }),
+      ...(!hasFailed && { isPulling: true }),
     },
   };
 }
 
 /** Whether the pods only wait for images that are on their way, so that nothing has failed. */
 export const onlyPulls = (diagnoses: readonly Diagnosis[]): boolean =>
-  diagnoses.length > 0 && diagnoses.every((diagnosis) => isPulling in diagnosis);
+  diagnoses.length > 0 && diagnoses.every(({ isPulling }) => isPulling);

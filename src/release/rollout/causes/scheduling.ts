@@ -8,7 +8,6 @@ import {
 import { conditionOf, type Event, type Pod } from '../../../cluster/objects/objects.ts';
 import { kubectlCommand, onCluster } from '../../../shell/cluster-commands.ts';
 import type { Path } from '../../../values/tree.ts';
-import { deadNode, isClusterFault, manualFix, uncordon } from '../../events.ts';
 import { lacksVolumeNode } from '../../volumes/read-lost-volumes.ts';
 import { templateOf } from '../pod-fields.ts';
 import { claimsOfPod } from '../pod-state.ts';
@@ -130,8 +129,8 @@ export function findSchedulingCauses(
           : `${name} fits on no node${why ? `: ${why}` : ''}`,
         evidence: [oneLine(said), ...answers.map(quoteEvent)],
         next,
-        ...(cordonAdvice && { [uncordon]: cordonAdvice }),
-        ...(awaitsDeadNode && { [manualFix]: next, [isClusterFault]: true, [deadNode]: 'nothing' }),
+        ...(cordonAdvice && { uncordon: cordonAdvice }),
+        ...(awaitsDeadNode && { manualFix: next, isClusterFault: true, deadNode: 'nothing' }),
       },
     },
   ];

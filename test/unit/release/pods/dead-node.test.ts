@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { createApi } from '../../../../src/cluster/api/api.ts';
-import { nodeState } from '../../../../src/cluster/objects/objects.ts';
 import { readHeld } from '../../../../src/release/pipelines/held.ts';
 import { askXerv } from '../../../../src/release/pods/ask-xerv.ts';
 import { classifyNodes, isOnDeadNode } from '../../../../src/release/pods/dead-node.ts';
@@ -66,9 +65,9 @@ test.each([
   ['is ready', nodeWith('True'), 'returned', undefined],
   ['is gone', refusal(404), 'deleted', 'deleted'],
 ])('the Node has the last word if it %s', async (_, answer, ofMarked, ofEvicted) => {
-  expect((await classify({ conditions: marked }, answer))[nodeState]).toBe(ofMarked);
+  expect((await classify({ conditions: marked }, answer)).nodeState).toBe(ofMarked);
   const conditions = [...unready, evicted];
-  expect((await classify({ conditions, deleted }, answer))[nodeState]).toBe(ofEvicted);
+  expect((await classify({ conditions, deleted }, answer)).nodeState).toBe(ofEvicted);
 });
 
 test('only a change asks such a pod for its pipelines, and without the kubelet', async () => {

@@ -2,7 +2,6 @@ import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
 import { createApi } from '../../../../src/cluster/api/api.ts';
 import type { Pod } from '../../../../src/cluster/objects/objects.ts';
-import { nodeState } from '../../../../src/cluster/objects/objects.ts';
 import { readCrashes } from '../../../../src/release/pods/crashes.ts';
 import type { ReleasePods } from '../../../../src/release/pods/find-pods.ts';
 import { readLogs, streamLogs } from '../../../../src/release/pods/logs.ts';
@@ -38,7 +37,7 @@ test('merges by time, and prints the other logs when one cannot be read', async 
 });
 
 test('names a dead node without asking it, and prints the other logs', async () => {
-  const dead = { ...makePod('b'), [nodeState]: 'dead' as const };
+  const dead = { ...makePod('b'), nodeState: 'dead' as const };
   const release = releaseOf([makePod('a'), dead], {
     a: () => [at(1, 'a1')],
   });

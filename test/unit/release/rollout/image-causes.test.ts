@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { nodeArchitecture } from '../../../../src/release/events.ts';
 import {
   findImageCauses,
   lacksDefaultImage,
@@ -221,7 +220,7 @@ describe('images', () => {
     const next = printed(found?.diagnosis.next);
     expect(next).toContain('docker build --platform linux/s390x');
     expect(next).toContain('upgrade --set replicaCount=2 --image REPOSITORY:0.1.0');
-    expect(found?.diagnosis[nodeArchitecture]).toBe('s390x');
+    expect(found?.diagnosis.nodeArchitecture).toBe('s390x');
   });
 
   test('takes the cause from the events if the back-off hides it', () => {

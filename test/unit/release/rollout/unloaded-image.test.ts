@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { imageLoad } from '../../../../src/release/events.ts';
 import { defaultImage, findImageCauses } from '../../../../src/release/rollout/causes/image.ts';
 import { failureLines } from '../../../../src/wizard/failure/failure-lines.ts';
 import { printed } from '../../../support/printed.ts';
@@ -41,7 +40,7 @@ function pullOf(context: string, image: string, situation: Situation = {}) {
     now: 0,
   });
   if (!found) throw new Error('nothing was found');
-  const { message, next, [imageLoad]: load } = found.diagnosis;
+  const { message, next, imageLoad: load } = found.diagnosis;
   return {
     diagnosis: found.diagnosis,
     settles: found.settles,

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { imageLoad } from '../../../../src/release/events.ts';
 import type { Health } from '../../../../src/release/status/health.ts';
 import type { ReleaseStatus } from '../../../../src/release/status/release-status.ts';
 import type { ReleaseOverview } from '../../../../src/wizard/home/overview.ts';
@@ -38,7 +37,7 @@ test('the home says "no pods" only of a release that it has found', () => {
 });
 
 test('the home says how to load an image that a local cluster lacks', () => {
-  const diagnosis = { message: 'No image', evidence: [], next: '', [imageLoad]: ['Load it.'] };
+  const diagnosis = { message: 'No image', evidence: [], next: '', imageLoad: ['Load it.'] };
   const status = { ...statusOf('failing', 1), diagnoses: [diagnosis], next: [] };
   const overview = { status, outside: [], found: { state: {} } };
 

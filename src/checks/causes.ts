@@ -47,13 +47,13 @@ interface Pattern {
 }
 
 /** One problem that several checks report. The cause has the fix. */
-interface Explanation {
+interface SharedProblem {
   readonly cause: Pattern;
   readonly symptoms: readonly Pattern[];
 }
 
 /** A missing add-on explains why the API server refuses the kinds of its API groups. */
-const missingAddOn = (check: CheckId, ...apiGroups: readonly string[]): Explanation => ({
+const missingAddOn = (check: CheckId, ...apiGroups: readonly string[]): SharedProblem => ({
   cause: { check },
   symptoms: [{ check: checks.dryRun, about: apiGroups }],
 });
@@ -64,7 +64,7 @@ const meshInitRefusal = /^(?!.*containers? ("[^"]+", )*"xerv").*"(istio|linkerd)
 /** Marks a failure of XV-907 about a Service's port that helm cannot replace. */
 export const stuckPortsSubject = 'stuckPorts';
 
-const explanations: readonly Explanation[] = [
+const sharedProblems: readonly SharedProblem[] = [
   {
     cause: { check: checks.webhooks },
     symptoms: [{ check: checks.dryRun, quotes: /failed calling webhook/ }],
@@ -167,7 +167,7 @@ export function byCause(findings: readonly Finding[]): readonly Finding[] {
 }
 
 function explains(origin: Finding, effect: Finding): boolean {
-  return explanations.some(
+  return sharedProblems.some(
     ({ cause, symptoms }) =>
       matches(origin, cause) && symptoms.some((symptom) => matches(effect, symptom)),
   );

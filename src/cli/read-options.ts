@@ -27,7 +27,7 @@ export function readOptions(
   notices: string[],
 ): Map<string, readonly (string | boolean)[]> {
   const values = new Map<string, readonly (string | boolean)[]>();
-  const warnings: Warning[] = [];
+  const warnings: FlagWarning[] = [];
   for (const typed of options) {
     const option = translate(typed, known, problems, warnings);
     const read = option && readOption(option, known, problems);
@@ -45,7 +45,7 @@ export function findWaitFlag(options: readonly FlagToken[]): string | undefined 
     .find(({ value }) => readBoolean(value) ?? value?.toLowerCase() !== 'hookonly')?.rawName;
 }
 
-interface Warning {
+interface FlagWarning {
   readonly text: string;
   readonly coveredBy: string | undefined;
 }
@@ -55,7 +55,7 @@ function translate(
   option: FlagToken,
   known: CommandScope,
   problems: Problem[],
-  warnings: Warning[],
+  warnings: FlagWarning[],
 ): FlagToken | undefined {
   const { name, rawName, value } = option;
   const isOurs = known.flags.some((flag) => flag.name === name);

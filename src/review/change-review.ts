@@ -55,7 +55,7 @@ export function changeScreen(
     ...changes,
     ...labelled(changes.length > 0 ? 'Also' : 'Changes', otherSteps(plan)),
     ...hookLines(plan.change.target, plan.preview.steps),
-    ...noteLines(plan.review.notices),
+    ...noteLines(plan.review.remarks),
     ...podLines(plan, { showsSteps: false }),
     ...undoLines(plan, (revision) => `roll back to revision ${revision}`),
     blank,
@@ -74,13 +74,13 @@ export function changeLines(plan: Plan, warnings: readonly Line[]): readonly Lin
     ? [
         ...settingLines(plan),
         ...objectLines(plan),
-        ...noteLines(plan.review.notices),
+        ...noteLines(plan.review.remarks),
         ...podLines(plan, { showsSteps: true }),
         ...undoLines(plan, (revision) => ownCommand(target, 'rollback', String(revision))),
         ...onFailureLines(plan),
         ...stepLines(preview.steps),
       ]
-    : [{ text: 'Nothing would change.' }, ...noteLines(plan.review.notices)];
+    : [{ text: 'Nothing would change.' }, ...noteLines(plan.review.remarks)];
   return [
     ...rows,
     blank,

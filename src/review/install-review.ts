@@ -53,7 +53,7 @@ export function installScreen(
       ...choices.map(withEmphasis).toSpliced(afterVolumes, 0, ...(isAllNew ? [] : dataLines(plan))),
       ...pipelineLines(plan),
       ...valueLines(plan, maxOnScreen),
-      ...noteLines(review.notices),
+      ...noteLines(review.remarks),
     ],
     [...totalLines('Needs', plan), ...review.choices.filter(isResources)],
     [
@@ -177,7 +177,7 @@ export function installLines(plan: Plan, warnings: readonly Line[]): readonly Li
     blank,
     ...objectLines(plan),
     ...dataLines(plan),
-    ...noteLines(plan.review.notices),
+    ...noteLines(plan.review.remarks),
     ...stepLines(plan.preview.steps),
     ...onFailureLines(plan),
     ...effectLines(plan),

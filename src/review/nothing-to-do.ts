@@ -15,7 +15,7 @@ const isNew = (finding: Finding, { review }: Plan): boolean =>
 export function newWarningLines(plan: Plan): readonly Line[] {
   const findings = plan.findings.filter((finding) => isNew(finding, plan)).map(withFlagRemedies);
   return [
-    ...noteLines(plan.review.notices),
+    ...noteLines(plan.review.remarks),
     ...warningsOf(plan).map(warningLine),
     ...checkLines({ findings }),
   ];

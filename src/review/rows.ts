@@ -3,7 +3,7 @@ import { counted, cut } from '../base/text.ts';
 import { describeName } from '../cluster/objects/identity.ts';
 import { type Line, labelled } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
-import { type Notice, notesIn } from '../plan/summary/notice.ts';
+import { notesIn, type Remark } from '../plan/summary/remark.ts';
 import { pipelineSourceOf } from '../release/pipelines/own.ts';
 import type { ObjectAction, PlannedData, PlanStep } from '../release/preview.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
@@ -70,8 +70,8 @@ export function describeVolumeFates(data: readonly PlannedData[]): string[] {
 }
 
 /** Returns the notes as rows, grouped by label. */
-export function noteLines(notices: readonly Notice[]): readonly Line[] {
-  const notes = notesIn(notices);
+export function noteLines(remarks: readonly Remark[]): readonly Line[] {
+  const notes = notesIn(remarks);
   return [...new Set(notes.map(({ label }) => label))].flatMap((label) =>
     labelled(
       label,

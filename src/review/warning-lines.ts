@@ -5,7 +5,7 @@ import { describeRemedy } from '../checks/describe-remedy.ts';
 import type { Finding, Remedy } from '../checks/types.ts';
 import type { Line } from '../plain/line.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { Warning } from '../plan/summary/notice.ts';
+import type { Warning } from '../plan/summary/remark.ts';
 import { blank, cutForScreen, keepsPipeline } from './rows.ts';
 import { opensReview } from './warnings.ts';
 

@@ -1,5 +1,5 @@
 import type { Plan } from '../plan/plan.ts';
-import { type Warning, warningsIn } from '../plan/summary/notice.ts';
+import { type Warning, warningsIn } from '../plan/summary/remark.ts';
 import { describeAtRisk } from '../release/pipelines/forgotten.ts';
 import { describeVolumeFates } from './rows.ts';
 
@@ -9,13 +9,13 @@ import { describeVolumeFates } from './rows.ts';
  */
 export function warningsOf({ preview, review }: Plan): readonly Warning[] {
   const { lostMajority, data, forgotten, disruption } = preview;
-  const noticed = warningsIn(review.notices);
+  const remarkd = warningsIn(review.remarks);
   return warningsIn([
-    ...noticed.filter(opensReview),
+    ...remarkd.filter(opensReview),
     ...(lostMajority ? [{ text: lostMajority.message, kind: 'outage' } as const] : []),
     ...describeVolumeFates(data.filter(({ fate }) => fate === 'deleted')),
     ...(forgotten ? [describeAtRisk(forgotten, disruption)] : []),
-    ...noticed.filter((warning) => !opensReview(warning)),
+    ...remarkd.filter((warning) => !opensReview(warning)),
   ]);
 }
 

@@ -5,7 +5,7 @@ import { wrap } from '../plain/wrap.ts';
 import type { PodState } from '../release/rollout/pod-state.ts';
 import type { Shell } from '../shell/dialects.ts';
 import { printCommands } from '../shell/print.ts';
-import type { Note, Panel, PodRow } from '../wizard/ui.ts';
+import type { Panel, PanelNote, PodRow } from '../wizard/ui.ts';
 import { addressesIn } from './cut-addresses.ts';
 
 /** A panel in which each line takes one row. */
@@ -85,7 +85,7 @@ export function fitPanel(
 
 const isWarning = ({ sign }: Line) => sign === 'warning';
 
-const giveWay = (note: Note, columns: number, shell: Shell): Note =>
+const giveWay = (note: PanelNote, columns: number, shell: Shell): PanelNote =>
   note.givesWay
     ? { ...note, text: truncate(printCommands(note.text, shell), columns - signWidth) }
     : note;

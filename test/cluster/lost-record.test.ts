@@ -53,7 +53,7 @@ const effectsOf = ({ data, disruption, opensApi, untried, steps, findings }: Pla
 const needsName = (plan: Planned) =>
   typedNameFor(
     plan.target,
-    dangersOf({ findings: plan.findings, preview: plan, review: { notices: [] } }),
+    dangersOf({ findings: plan.findings, preview: plan, review: { remarks: [] } }),
   ) !== undefined;
 
 describeCluster('with and without helm’s record', (cluster) => {

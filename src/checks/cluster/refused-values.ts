@@ -26,7 +26,7 @@ interface RefusedValue extends RefusedField {
   readonly path: Path;
 }
 
-interface Explanation {
+interface RefusalDetails {
   readonly why?: string;
   readonly remedies?: readonly Remedy[];
   /** The part of the API server's words to show. By default, all of them. */
@@ -146,10 +146,10 @@ function describeAmbiguous({ object, message }: DryRunResult): CheckResult {
 
 function describeValue(refused: RefusedValue, input: CheckInput): CheckResult {
   const { result, path, said, exceeded } = refused;
-  const explanation: Explanation = exceeded
+  const details: RefusalDetails = exceeded
     ? explainExceededLimit(path, exceeded, input)
     : (explainHost(refused, input) ?? explainValue(refused, input));
-  const { why, remedies, quote = said } = explanation;
+  const { why, remedies, quote = said } = details;
   const name = (one: Path) => nameValue(locateValue(one, input.layers ?? []));
   const changes = isAboutFields(result) && !exceeded ? changesBehind(path, input).map(name) : [];
   const noun = changes.length > 1 ? 'changes' : 'change';
@@ -179,7 +179,7 @@ function changesBehind(path: Path, { live, given, layers = [] }: CheckInput): Pa
 function explainHost(
   { path, said }: RefusedValue,
   { given, values }: CheckInput,
-): Explanation | undefined {
+): RefusalDetails | undefined {
   const value = getNode(given, path);
   const isHost = /\.(?:host|(?:hosts|hostnames)\[\d+\]): /.test(said);
   if (!isHost || typeof value !== 'string') return undefined;
@@ -226,7 +226,7 @@ const securityKeys = {
 function explainValue(
   { result, path, field, said, isUnknown }: RefusedValue,
   { given, target }: CheckInput,
-): Explanation {
+): RefusalDetails {
   const value = getNode(given, path);
   // The wizard removes a value with null, which stays in a list item or in a map of the user's.
   const isDropped = isInSecurityContext(path) || hasNode(chartDefaults, path);

@@ -12,7 +12,6 @@ import {
   hasApiKey,
   isWeaker,
   judgeProtection,
-  noProtection,
   type Protection,
   podTemplatesOf,
 } from '../../facts/access/protection.ts';
@@ -25,8 +24,8 @@ import type { ClusterState, CompareInput } from './read-cluster.ts';
 export interface AccessChange {
   /** One sentence for each outside address without the API key that the change adds, changes or weakens. */
   readonly opens: readonly string[];
-  /** Notices about lost hosts. */
-  readonly notices: readonly string[];
+  /** Remarks about lost hosts. */
+  readonly remarks: readonly string[];
 }
 
 /**
@@ -44,10 +43,10 @@ export function compareAccess(
     change,
     objects.wanted.map((object) => afterChange(object, objects)),
   );
-  const notices = after.flatMap((object) =>
+  const remarks = after.flatMap((object) =>
     describeLostHosts(object, findById(before, idOf(object, namespace), namespace), after),
   );
-  if (hasApiKey(after)) return { opens: [], notices };
+  if (hasApiKey(after)) return { opens: [], remarks };
 
   const pods = workloads.flatMap(({ pods = [] }) => pods.map(({ spec }) => spec));
   const hadKey = allRequireApiKey([...podTemplatesOf(before), ...pods]);
@@ -76,7 +75,7 @@ export function compareAccess(
       ? `This changes Istio’s policy for ${now.exposure.text}, and the API asks for no key.`
       : [];
   });
-  return { opens, notices };
+  return { opens, remarks };
 }
 
 /**
@@ -117,8 +116,8 @@ function afterChange(object: ManifestObject, objects: ObjectsInput): ManifestObj
   );
 }
 
-const describeOpening = ({ exposure, text }: Protection): string =>
-  `This opens the API at ${exposure.text}, without a key${text === noProtection ? '' : `: ${text}`}.`;
+const describeOpening = ({ exposure, text, hasGuard }: Protection): string =>
+  `This opens the API at ${exposure.text}, without a key${hasGuard ? `: ${text}` : ''}.`;
 
 const hostsOf = (ingress: ManifestObject): string[] =>
   listAt(ingress, 'spec', 'rules').map((rule) => textAt(rule, 'host'));

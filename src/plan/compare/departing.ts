@@ -13,7 +13,7 @@ import {
   holderKindOf,
   ownsItsClaims,
 } from '../../release/volumes/holders.ts';
-import type { Note } from '../summary/notice.ts';
+import type { Note } from '../summary/remark.ts';
 import { isMarkedToKeep, type ObjectsInput } from './objects.ts';
 
 /** The objects that leave the manifest in an upgrade or a rollback. */

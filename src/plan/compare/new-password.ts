@@ -16,7 +16,7 @@ import type { WorkloadChange } from './stopping-pods.ts';
 export interface PasswordRestarts {
   /** The workloads that helm would leave with the old password or API key. The bundled server is first. */
   readonly restarts: readonly RunningWorkload[];
-  readonly notices: readonly string[];
+  readonly remarks: readonly string[];
 }
 
 export interface ComparedChange extends Pick<Change, 'target' | 'live' | 'secrets'> {
@@ -30,7 +30,7 @@ interface SharedSecret {
   readonly isNew: boolean;
   /** Whether a change of the Secret after the pods started is a rotation, which needs a restart. */
   readonly isRotated: boolean;
-  /** Returns the notices, given the name of the Secret. */
+  /** Returns the remarks, given the name of the Secret. */
   readonly describe: (name: string) => string[];
 }
 
@@ -48,7 +48,7 @@ export async function findPasswordRestarts(
 ): Promise<PasswordRestarts> {
   const { target, manifest, live, secrets } = change;
   const shared = sharedSecrets(change);
-  if (shared.length === 0 || !live) return { restarts: [], notices: [] };
+  if (shared.length === 0 || !live) return { restarts: [], remarks: [] };
 
   const workloads = allWorkloadsOf(manifest.objects)
     .toReversed()
@@ -75,7 +75,7 @@ export async function findPasswordRestarts(
     const stale = uses.filter(({ state }) => isNew || state === 'changed' || state === 'touched');
     const has = (wanted: string) => uses.some(({ state }) => state === wanted);
     const isDue = isNew || isRotated || startsPods || (has('changed') && has('current'));
-    return stale[0] && isDue ? [{ stale, notices: describe(stale[0].name) }] : [];
+    return stale[0] && isDue ? [{ stale, remarks: describe(stale[0].name) }] : [];
   });
 
   const stale = found.flatMap((secret) => secret.stale);
@@ -84,7 +84,7 @@ export async function findPasswordRestarts(
       ({ staying, hasUnknownPods }) =>
         hasUnknownPods || stale.some(({ pod }) => staying.includes(pod)),
     ),
-    notices: found.flatMap(({ notices }) => notices),
+    remarks: found.flatMap(({ remarks }) => remarks),
   };
 }
 

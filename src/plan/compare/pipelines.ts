@@ -26,9 +26,9 @@ export interface PipelinePlan extends PipelineInput {
   readonly atRisk: AtRiskPipelines | undefined;
   /** A sentence on what happens to the release's own pipeline. */
   readonly change: string | undefined;
-  /** A notice if the pipeline's file has an edit that this change does not deploy. */
+  /** A remark if the pipeline's file has an edit that this change does not deploy. */
   readonly edited: readonly string[];
-  readonly notices: readonly string[];
+  readonly remarks: readonly string[];
   readonly precondition: NonNullable<Step['precondition']>;
 }
 
@@ -107,7 +107,7 @@ export async function planPipelines(
     answered,
     change: describePipelineChange(before, ownPipeline, workloadsOf(change.running).length > 0),
     edited,
-    notices: [...edited, ...describeUnreadable(target, stash)],
+    remarks: [...edited, ...describeUnreadable(target, stash)],
     precondition: (deps) => findNewPipeline(deps, input, atRisk),
   };
 }

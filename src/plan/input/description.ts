@@ -9,14 +9,14 @@ export function readDescription(flags: FlagValues): string | undefined {
   return maskUrl(flags.text('description') ?? '').trim() || undefined;
 }
 
-/** Returns the review's row or notice about a description, which only a new revision can store. */
+/** Returns the review's row or warning about a description, which only a new revision can store. */
 export function reviewDescription(text: string | undefined, makesRevision: boolean) {
   return {
     rows:
       text && makesRevision
         ? [{ label: 'Description', text: maskMessage(text).replace(/\s+/g, ' ') }]
         : [],
-    notices:
+    remarks:
       text && !makesRevision
         ? [{ label: 'Description', text: 'There is no new revision to store the description in.' }]
         : [],

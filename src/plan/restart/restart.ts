@@ -181,7 +181,7 @@ function writeRestartReview(
   const { manifest } = live;
   return {
     choices: [{ label: 'Revision', text: `${live.revision} stays as it is` }],
-    notices: [
+    remarks: [
       ...fullNotices({ target, objects: manifest.objects }, volumeUse),
       ...secrets.map(describeRegenerated),
       ...warnOfDeadMembers(restarting.flatMap(({ pods }) => pods)),
@@ -190,7 +190,7 @@ function writeRestartReview(
       ...workloadsElsewhere(manifest.objects).map(
         (one) => `${describeObject(one, target.namespace)} does not restart.`,
       ),
-      ...pipelines.notices,
+      ...pipelines.remarks,
     ],
   };
 }

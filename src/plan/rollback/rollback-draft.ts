@@ -128,7 +128,7 @@ function toDraft(
     effective: coalesce(chartValues, values),
     secrets: [],
     movedPasswords: [],
-    overrides: { values: {}, notices: [] },
+    overrides: { values: {}, remarks: [] },
   };
 }
 

@@ -10,7 +10,7 @@ import type { Preview } from '../../release/preview.ts';
 import type { Target } from '../../release/target.ts';
 import { turnsKeyOff } from '../compare/api-key.ts';
 import { shortContextNames } from '../target/short-context.ts';
-import { type Danger, danger, isDanger, type Notice } from './notice.ts';
+import { type Danger, danger, isDanger, type Remark } from './remark.ts';
 
 /** A word that the user must type to confirm a change. */
 export interface TypedName extends ExpectedWord {
@@ -33,7 +33,7 @@ export interface TypedName extends ExpectedWord {
 interface Reviewed {
   readonly findings: readonly Finding[];
   readonly preview: Pick<Preview, 'data' | 'forgotten' | 'opensApi' | 'opens'>;
-  readonly review: { readonly notices: readonly Notice[] };
+  readonly review: { readonly remarks: readonly Remark[] };
 }
 
 /** Returns every danger of an install, upgrade, rollback or restart. */
@@ -43,7 +43,7 @@ export function dangersOf({ findings, preview, review }: Reviewed): Danger[] {
   const openings = opensApi ? [turnsKeyOff, 'The API has an outside address.'] : opens;
   return [
     ...(data.some(({ fate }) => fate === 'deleted') ? [deletion] : []),
-    ...review.notices.filter(isDanger),
+    ...review.remarks.filter(isDanger),
     ...openings.map((text) => danger('access', text)),
     ...(forgotten?.unsaved ?? []).map(lossOf),
     ...findings.flatMap((finding) => dangerIn(finding, opensApi ? [] : opens) ?? []),

@@ -8,7 +8,7 @@ import type { Release } from '../../cluster/types.ts';
 import type { Change } from '../../release/types.ts';
 import { versionIn, versionThatRan } from '../../release/xerv-version.ts';
 import type { Comparison } from '../compare/compare.ts';
-import { danger, type Warning } from './notice.ts';
+import { danger, type Warning } from './remark.ts';
 
 type Objects = readonly ManifestObject[];
 

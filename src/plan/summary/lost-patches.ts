@@ -1,6 +1,6 @@
 import { cut, joinWithAnd, unique } from '../../base/text.ts';
 import { type Patch, wholeObject } from '../compare/patches.ts';
-import { danger, type Warning } from './notice.ts';
+import { danger, type Warning } from './remark.ts';
 
 /** A patch such as a common label reaches every object. */
 const maxObjectsOfField = 2;

@@ -9,14 +9,14 @@ import type { Values } from '../../values/schema/index.ts';
 import { getNode } from '../../values/tree.ts';
 import { isOfParentChart } from '../values/values-in-effect.ts';
 import { describeDefaultClass, describeUnguardedMembers, findDefaultClass } from './install.ts';
-import type { Notice } from './notice.ts';
 import type { Planned } from './planned.ts';
+import type { Remark } from './remark.ts';
 import { settingsOf } from './settings.ts';
 
 /** Says what the members get when a release begins to use Raft. Their class cannot be changed later. */
 export async function describeNewRaft(
   planned: Planned,
-): Promise<{ readonly raftClass?: string; readonly notices: readonly Notice[] }> {
+): Promise<{ readonly raftClass?: string; readonly remarks: readonly Remark[] }> {
   const { chart, effective, live } = planned.draft;
   const {
     target,
@@ -24,7 +24,7 @@ export async function describeNewRaft(
   } = planned.withoutSteps;
   const { cluster } = planned.report;
   const isNew = backendOf(objects) === 'raft' && backendOf(live?.manifest.objects ?? []) !== 'raft';
-  if (!isNew || isOfParentChart(effective)) return { notices: [] };
+  if (!isNew || isOfParentChart(effective)) return { remarks: [] };
 
   const { values } = settingsOf(chart, { effective, objects });
   // A first install says this in its row for the replicas.
@@ -37,13 +37,13 @@ export async function describeNewRaft(
   if (kept)
     return {
       raftClass: kept.storageClass ? `class ${kept.storageClass}` : 'no class',
-      notices: drain,
+      remarks: drain,
     };
 
   const className = values.storage.class || (await findDefaultClass(cluster));
   return {
     ...(!values.storage.class && { raftClass: describeDefaultClass(className) }),
-    notices: [...drain, ...(chart.bundled ? warnOfPersistence(planned, values, className) : [])],
+    remarks: [...drain, ...(chart.bundled ? warnOfPersistence(planned, values, className) : [])],
   };
 }
 

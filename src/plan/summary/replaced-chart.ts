@@ -1,7 +1,7 @@
 import { typedCommand } from '../../cli/own-command.ts';
 import { toKeepChart, withNotedChart } from '../../cluster/helm/storage/chart-note.ts';
-import { danger, type Warning } from './notice.ts';
 import type { Planned } from './planned.ts';
+import { danger, type Warning } from './remark.ts';
 
 /** Warns if the new revision puts the bundled chart in the place of the user's. */
 export function warnOfReplacedChart({ draft, request }: Planned): Warning[] {

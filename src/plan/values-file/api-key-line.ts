@@ -8,7 +8,7 @@ import { apiKeyPath } from '../../values/api-key.ts';
 import { filePathsOf, isFileLayer, type Layers, userValues } from '../../values/layers.ts';
 import { getNode, type TreeNode } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
-import type { Note } from '../summary/notice.ts';
+import type { Note } from '../summary/remark.ts';
 import { isApiKeyByDefault, isSilentOnApiKey } from '../values/default-api-key.ts';
 import { includesFile } from './given-files.ts';
 import { isWrittenName } from './values-path.ts';

@@ -12,7 +12,7 @@ import { overlap } from '../../values/path.ts';
 import type { Tree } from '../../values/tree.ts';
 import { removeRefusedNulls } from '../../values/validate.ts';
 import type { ValuesInput } from '../input/values-input.ts';
-import type { Notice } from '../summary/notice.ts';
+import type { Remark } from '../summary/remark.ts';
 import { compareFile, describeEdits, editsLeft, type LiveValues } from './edits.ts';
 import { describePasswordComments, fileText, headerFor } from './file-text.ts';
 import { listPaths } from './list-paths.ts';
@@ -30,7 +30,7 @@ export interface WantedChange
   readonly isBundledChart: boolean;
 }
 
-/** @returns the file's text, the `values` that it will hold, and the notices about it */
+/** @returns the file's text, the `values` that it will hold, and the remarks about it */
 export async function planText(context: CommandContext, change: WantedChange) {
   const { old, policy, isTopmostFile, values } = change;
   const inFile = old.document?.toTree();
@@ -50,7 +50,7 @@ function planReplacement(wanted: WantedChange) {
     recordAsApplied: (text: string, revision: number) =>
       recordAsApplied(text, { ...wanted, checksums }, revision),
   };
-  return { values, notices: [], file };
+  return { values, remarks: [], file };
 }
 
 /** A new file starts from the topmost given file, unless that may be one of the user's own. */
@@ -66,7 +66,7 @@ function planNewFile(context: CommandContext, wanted: WantedChange) {
   const before = wanted.old.text;
   const text = newText(wanted, values, checksumsOf(live?.values ?? values, live?.revision));
   const change = { ...wanted, checksums: parseChecksums(before) ?? noChecksums };
-  return { values, notices: [], file: { text, before, ...laterUpdates(context, change) } };
+  return { values, remarks: [], file: { text, before, ...laterUpdates(context, change) } };
 }
 
 /** An existing file is edited in place. */
@@ -82,14 +82,14 @@ async function planEdit(context: CommandContext, wanted: WantedChange, document:
   const pendingEdits = compared
     ? editsLeft(compared, values, replaced)
     : findUnapplied(rewritten.values, values);
-  const notices = [
+  const remarks = [
     ...describeEdits(compared ?? { shown, edits: pendingEdits, newer: [] }, pendingEdits, target),
     ...describeLosses(wanted, document.toTree(), replaced, pendingEdits),
     ...(text === before ? [] : describePasswordComments(shown, text)),
   ];
   const kind: PlannedFile['kind'] = removes ? 'removal' : 'edit';
   const file = { text, before, kind, keepsOld, hasEdits: pendingEdits.length > 0 };
-  return { values: rewritten.values, notices, file: { ...file, ...laterUpdates(context, change) } };
+  return { values: rewritten.values, remarks, file: { ...file, ...laterUpdates(context, change) } };
 }
 
 /** Names what the user had in the file, and what the change replaces or leaves out. */
@@ -98,7 +98,7 @@ function describeLosses(
   inFile: Tree,
   replaced: readonly Difference[],
   pendingEdits: readonly Difference[],
-): Notice[] {
+): Remark[] {
   // The user knows a file that the command has read.
   if (isTopmostFile) return [];
   // A failed command leaves the name of its Secret in the file. That name is not the user's edit.

@@ -7,7 +7,7 @@ import { bundledServerIn } from '../../values/bundled-server.ts';
 import { backendOfSecret, connectionPaths } from '../../values/secrets.ts';
 import { getNode } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
-import type { Warning } from '../summary/notice.ts';
+import type { Warning } from '../summary/remark.ts';
 
 /**
  * A CI job gets an empty variable for a secret that it lacks, and would then rotate no password. One job may serve

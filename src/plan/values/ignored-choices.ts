@@ -19,7 +19,7 @@ import { replicaRange, scalerOf } from '../../values/scale.ts';
 import type { Values } from '../../values/schema/index.ts';
 import { getNode, leaves, type Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
-import type { Warning } from '../summary/notice.ts';
+import type { Warning } from '../summary/remark.ts';
 
 // These warnings name flags and paths, but never a value, which could hold a password.
 

@@ -26,7 +26,7 @@ import type { FormerAuth } from './default-api-key.ts';
 export interface ReleaseAuth {
   readonly auth: FormerAuth;
   /** Set if the key no longer runs, and a deploy restores it. */
-  readonly notice?: string;
+  readonly remark?: string;
   /** Set if a failed read makes `auth` a guess. */
   readonly problem?: Problem;
 }
@@ -67,7 +67,7 @@ export async function readReleaseAuth(
   if (!dropped.value) return { auth };
   return {
     auth: recordedAuth(dropped.value),
-    notice: `Revision ${dropped.value.revision} required the API key, and another tool has dropped it since. This restores it. To run without it, set auth.enabled to false.`,
+    remark: `Revision ${dropped.value.revision} required the API key, and another tool has dropped it since. This restores it. To run without it, set auth.enabled to false.`,
   };
 }
 

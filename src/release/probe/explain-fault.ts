@@ -6,7 +6,7 @@ import type { Reply } from './get.ts';
 import { identify } from './identify.ts';
 
 /** Why XERV cannot be reached at an address. */
-export interface Fault {
+export interface ProbeFailure {
   readonly cause:
     | 'name'
     | 'connection'
@@ -25,7 +25,7 @@ export function explainFault(
   reply: Reply,
   target: CommandTarget,
   hasReadyPod: boolean,
-): Fault {
+): ProbeFailure {
   if (reply.kind === 'error') return explainError(base, reply, target);
   const { status, location } = reply;
   const check = `Check the route’s settings: ${ownCommand(target, 'check', '--reuse-values')}`;
@@ -86,8 +86,8 @@ function explainError(
   { hostname, host }: URL,
   { code, message }: Extract<Reply, { kind: 'error' }>,
   target: CommandTarget,
-): Fault {
-  const certificate = (what: string, next: string): Fault => ({
+): ProbeFailure {
+  const certificate = (what: string, next: string): ProbeFailure => ({
     cause: 'certificate',
     message: `The certificate ${what}.`,
     next,

@@ -6,7 +6,7 @@ import { withTimeLimit } from '../../base/time-limit.ts';
 import { advise, ownCommand } from '../../cli/own-command.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import type { OutsideAccess } from '../status/outside-access.ts';
-import { explainFault, type Fault } from './explain-fault.ts';
+import { explainFault, type ProbeFailure } from './explain-fault.ts';
 import { get, type Reply } from './get.ts';
 import { identify } from './identify.ts';
 
@@ -17,7 +17,7 @@ export interface ProbeResult {
   readonly xerv: 'answers' | 'unreachable' | 'unknown';
   /** What a caller without credentials meets. A 403 counts as `login`. */
   readonly access: 'open' | 'key' | 'login' | 'unknown';
-  readonly cause?: Fault['cause'];
+  readonly cause?: ProbeFailure['cause'];
   readonly message: string;
   readonly next?: string;
   /** Whether XERV cannot be reached, or lets callers in although its pods require the key. */

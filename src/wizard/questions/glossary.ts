@@ -29,13 +29,13 @@ const glossary: readonly (readonly [RegExp, string, string])[] = [
 ];
 
 /** A word with its meaning. */
-export interface Explanation {
+export interface Definition {
   readonly label: string;
   readonly text: string;
 }
 
 /** The words of a text that need an explanation, and why its checks matter. */
-export function explainWords(screen: string): readonly Explanation[] {
+export function explainWords(screen: string): readonly Definition[] {
   const text = replaceCommands(screen, () => '');
   return [
     ...glossary.flatMap(([pattern, label, meaning]) =>

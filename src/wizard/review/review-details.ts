@@ -3,7 +3,7 @@ import { formatFindings } from '../../plain/finding-lines.ts';
 import { createPalette } from '../../plain/palette.ts';
 import { formatPreview } from '../../plain/preview-lines.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { notesIn, noticeText } from '../../plan/summary/notice.ts';
+import { notesIn, remarkText } from '../../plan/summary/remark.ts';
 import { warningsOf } from '../../review/warnings.ts';
 import { formatChanges } from '../../values/diff.ts';
 import { maskManifest } from '../../values/masked-manifest.ts';
@@ -35,7 +35,7 @@ export function describeDetails(
 ): string {
   const { findings, preview, review } = plan;
   const { live, manifest } = plan.change;
-  const { notices, valueChanges = [], otherValues = [] } = review;
+  const { remarks, valueChanges = [], otherValues = [] } = review;
   const values = live ? formatChanges(valueChanges) : otherValues;
   // Details are wrapped as plain text, which colours would break.
   const palette = createPalette({ colors: false, unicode });
@@ -43,7 +43,7 @@ export function describeDetails(
     ...(values.length > 0 ? ['Values:', ...values, ''] : []),
     ...formatPreview(preview, [], palette),
     '',
-    ...notesIn(notices).map(noticeText),
+    ...notesIn(remarks).map(remarkText),
     ...warningsOf(plan).map(({ text }) => `${palette.signs.warning} ${text}`),
     ...formatFindings(findings, palette, false),
     '',

@@ -4,7 +4,7 @@ import { describe, expect, test, vi } from 'vitest';
 import type { StoredRelease } from '../../../src/cluster/helm/storage/types.ts';
 import { withLeftObjects } from '../../../src/plan/rollback/rollback-revision.ts';
 import * as dangers from '../../../src/plan/summary/dangers.ts';
-import { danger } from '../../../src/plan/summary/notice.ts';
+import { danger } from '../../../src/plan/summary/remark.ts';
 import type { ReleaseReader } from '../../../src/release/types.ts';
 import type { MemoryApi } from '../../support/memory/api.ts';
 import { editRecord, loseRecord, recordsOf } from '../../support/memory/helm.ts';

@@ -41,7 +41,7 @@ test('the screen of a change ends with every new risk, and names the earlier war
     review: {
       choices: [],
       otherValues: [],
-      notices: ['Volumes cannot shrink again.'],
+      remarks: ['Volumes cannot shrink again.'],
       summary: [{ label: 'Volumes', before: '50Gi', after: '80Gi' }],
       earlierWarnings: [earlier],
     },
@@ -58,7 +58,7 @@ test('the screen of a change ends with every new risk, and names the earlier war
 test('the screen of a change does not open with "Also"', () => {
   const plan = {
     change,
-    review: { choices: [], notices: [] },
+    review: { choices: [], remarks: [] },
     findings: [],
     preview: { ...preview, objects: [] },
   } as unknown as Plan;
@@ -69,7 +69,7 @@ test('the loss of Raft’s majority opens the screen and the review of a command
   const lostMajority = { unready: [], stops: [], ready: 1, members: 3, message: 'No majority.' };
   const plan = {
     change: { ...change, action: 'restart' },
-    review: { choices: [], summary: [], otherValues: [], notices: [] },
+    review: { choices: [], summary: [], otherValues: [], remarks: [] },
     findings: [],
     preview: { ...preview, lostMajority },
   } as unknown as Plan;

@@ -15,7 +15,7 @@ const plan = {
   review: {
     choices: [{ label: 'Backend', text: 'Raft' }],
     otherValues: lines,
-    notices: ['a notice'],
+    remarks: ['a notice'],
   },
   findings: [
     ...['XV-1', 'XV-2', 'XV-3', 'XV-4', 'XV-5'].map((check) => finding(check, 'warn')),
@@ -88,11 +88,11 @@ test('the wizard’s review folds the topics that are off, and names new volumes
 });
 
 test('the wizard’s review gives advice without the commands that its keys and options replace', () => {
-  const notices = [advise('To start over, roll back', startedAs(undefined, 'rollback', '2'))];
+  const remarks = [advise('To start over, roll back', startedAs(undefined, 'rollback', '2'))];
   const shown = (lines: typeof reviewLines) =>
-    lines(withReview({ notices })).map((one) => one.text);
+    lines(withReview({ remarks })).map((one) => one.text);
   expect(shown(reviewScreen)).toContain('To start over, roll back.');
-  expect(shown(reviewLines)).toContain(notices[0]);
+  expect(shown(reviewLines)).toContain(remarks[0]);
 });
 
 test('a command’s review is complete, and ends with what to know before answering', () => {

@@ -158,9 +158,9 @@ test.each<[string, boolean, ReturnType<typeof change>]>([
   ['that was off before', false, change(undefined, undefined, { type: 'NodePort' })],
   ['for another one', false, change(generated, 'mine', { type: 'NodePort' })],
 ])('removing a key %s needs the typed name: %s', (_, needsName, compared) => {
-  const { opensApi, notices } = compareApiKey(...compared);
+  const { opensApi, remarks } = compareApiKey(...compared);
   const preview = { data: [], ...(opensApi && { opensApi }) };
-  const typed = typedNameFor(target, dangersOf({ findings: [], preview, review: { notices } }));
+  const typed = typedNameFor(target, dangersOf({ findings: [], preview, review: { remarks } }));
   expect(typed?.yesIsEnough).toBe(needsName ? false : undefined);
 });
 
@@ -178,7 +178,7 @@ test.each<[string, RegExp, ReturnType<typeof change>]>([
   ['a new key', /^This replaces[^|]*$/, change(generated, generated, { secrets: replaced })],
   ['OnDelete', /ask for no API key.* restart/, change(undefined, 'mine', { outdated: [] })],
 ])('the review tells callers of %s', (_, expected, compared) => {
-  expect(printed(compareApiKey(...compared).notices.join('|'))).toMatch(expected);
+  expect(printed(compareApiKey(...compared).remarks.join('|'))).toMatch(expected);
 });
 
 const rolled = [podWith(generated)];

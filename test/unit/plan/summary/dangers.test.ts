@@ -37,7 +37,7 @@ const demandOf = (
   findings: Finding[],
   on: Target,
   preview: Pick<Preview, 'data' | 'opens'> = { data: [] },
-) => typedNameFor(on, dangersOf({ findings, preview, review: { notices: [] } }));
+) => typedNameFor(on, dangersOf({ findings, preview, review: { remarks: [] } }));
 
 test('y is enough by default', () => {
   expect(demandOf([finding('XV-210', 'warn'), finding('XV-206', 'pass')], target)).toBe(undefined);

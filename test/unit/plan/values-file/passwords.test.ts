@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parseInvocation } from '../../../../src/cli/parse.ts';
 import type { CommandContext } from '../../../../src/command-context.ts';
-import { noticeText } from '../../../../src/plan/summary/notice.ts';
+import { remarkText } from '../../../../src/plan/summary/remark.ts';
 import { compareFile, describeEdits } from '../../../../src/plan/values-file/edits.ts';
 import { findCompleteFiles, isStream } from '../../../../src/plan/values-file/given-files.ts';
 import { planKeptValues } from '../../../../src/plan/values-file/kept-values.ts';
@@ -60,8 +60,8 @@ async function plan(
     completeFiles: await findCompleteFiles(context, { layers, values, movedPasswords: [] }, input),
     live: live && { revision: 1, values: live, valuesOf: async () => undefined },
   });
-  if (planned.notices.length > 0) expectNoSecret(planned.notices, 'hunter2');
-  return { ...planned, text: printed(planned.notices.map(noticeText).join('\n')) };
+  if (planned.remarks.length > 0) expectNoSecret(planned.remarks, 'hunter2');
+  return { ...planned, text: printed(planned.remarks.map(remarkText).join('\n')) };
 }
 
 describe('an object in extraObjects', () => {

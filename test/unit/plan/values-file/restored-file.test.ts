@@ -10,7 +10,7 @@ const failed = {
 };
 const usual = (before: string) => ({
   file: { ...place, before, text: 'rolled back', keepsOld: false },
-  notices: [],
+  remarks: [],
   editFiles: [],
 });
 

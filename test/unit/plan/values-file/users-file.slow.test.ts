@@ -95,7 +95,7 @@ function openSite(env: Record<string, string> = {}) {
         const made = { revision: revisions.push(values) };
         await recordValuesAsApplied({ deps, change, progress: { createdRevision: made } });
       }
-      return printCommands(planned.notices.join('\n'));
+      return printCommands(planned.remarks.join('\n'));
     },
   };
 }
@@ -217,10 +217,10 @@ describe.skipIf(onWindows)('a values file beside its release', () => {
     const site = openSite();
     await site.run({ replicaCount: 3 });
     site.edit({ replicaCount: 3, podLabels: { team: 'a' } });
-    const notice =
+    const remark =
       './xerv-values.yaml has 1 edit that does not run yet: podLabels.team. Apply it: create-xerv-deploy install -f ./xerv-values.yaml --context lab -n xerv';
-    expect(await site.run({ replicaCount: 5 })).toBe(notice);
-    expect(await site.status()).toBe(notice);
+    expect(await site.run({ replicaCount: 5 })).toBe(remark);
+    expect(await site.status()).toBe(remark);
     expect(await site.run(site.values(), { isGiven: true })).toBe('');
     expect([await site.status(), site.files()]).toEqual(['', ['xerv-values.yaml']]);
   });

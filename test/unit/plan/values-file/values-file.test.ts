@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parseInvocation } from '../../../../src/cli/parse.ts';
 import type { CommandContext } from '../../../../src/command-context.ts';
-import { noticeText } from '../../../../src/plan/summary/notice.ts';
+import { remarkText } from '../../../../src/plan/summary/remark.ts';
 import { planValuesFile } from '../../../../src/plan/values-file/values-file.ts';
 import type { Target } from '../../../../src/release/target.ts';
 import { cmd } from '../../../../src/shell/command.ts';
@@ -74,14 +74,14 @@ describe('the values file', () => {
     const before = await plan({ replicaCount: 3 });
     write('xerv-values.yaml', before.file?.text);
     const live = { replicaCount: 3 };
-    expect((await plan({ replicaCount: 5 }, { live })).notices).toEqual([]);
+    expect((await plan({ replicaCount: 5 }, { live })).remarks).toEqual([]);
     write('xerv-values.yaml', before.file?.text.replace('Count: 3', 'Count: 7'));
-    const { notices } = await plan({ replicaCount: 5 }, { live });
-    expect(notices).toEqual([
+    const { remarks } = await plan({ replicaCount: 5 }, { live });
+    expect(remarks).toEqual([
       native('This replaces your edits in ./xerv-values.yaml: replicaCount.'),
     ]);
     const given = ['xerv-values.yaml', 'replicaCount: 7\n'] as [string, string];
-    expect((await plan({ replicaCount: 7 }, { live, given })).notices).toEqual([]);
+    expect((await plan({ replicaCount: 7 }, { live, given })).remarks).toEqual([]);
   });
 
   it.each([
@@ -99,7 +99,7 @@ describe('the values file', () => {
     write('xerv-values.yaml', text);
     expect(await plan({ replicaCount: 5 })).toMatchObject({
       file: undefined,
-      notices: [expect.stringContaining('is not updated')],
+      remarks: [expect.stringContaining('is not updated')],
     });
     const named = await plan({ replicaCount: 5 }, { args: '--values-out xerv-values.yaml' });
     expect(named.file?.text).toContain('\nreplicaCount: 5');
@@ -131,9 +131,9 @@ describe('the values file', () => {
     const copied = await plan({ replicaCount: 3 }, { given: ['mine.yaml', text] });
     expect(copied.file?.text).toContain(`${prose}# was redis://:[secret]@old\n`);
     write('xerv-values.yaml', text);
-    const { file, notices } = await plan({ replicaCount: 5 }, { live: { replicaCount: 3 } });
+    const { file, remarks } = await plan({ replicaCount: 5 }, { live: { replicaCount: 3 } });
     expect(file?.text).toContain(text.replace('Count: 3', 'Count: 5'));
-    expect(notices).toEqual([expect.stringContaining('holds a password (line 9)')]);
+    expect(remarks).toEqual([expect.stringContaining('holds a password (line 9)')]);
   });
 
   it('loses a URL whose password has moved to a Secret', async () => {
@@ -143,24 +143,24 @@ describe('the values file', () => {
     });
     write('xerv-values.yaml', text);
     const given: [string, string] = ['xerv-values.yaml', text];
-    const { file, notices } = await plan(withSecret('new'), { given, live: withSecret('old') });
+    const { file, remarks } = await plan(withSecret('new'), { given, live: withSecret('old') });
     expectNoSecret(file?.text, 'hunter2');
-    expect(notices).toEqual([]);
+    expect(remarks).toEqual([]);
   });
 
   it('names the values that a first install does not apply', async () => {
     write('xerv-values.yaml', 'auth: {enabled: true}\nreplicaCount: 3\nunknown: null\n');
-    const { notices } = await plan({ replicaCount: 3, logLevel: 'debug' });
-    expect(notices).toEqual([
+    const { remarks } = await plan({ replicaCount: 3, logLevel: 'debug' });
+    expect(remarks).toEqual([
       expect.stringContaining('has 1 edit that does not run yet: auth.enabled. Apply it'),
     ]);
     const unwritten = await plan({ replicaCount: 3, ...password });
-    expect(unwritten.notices.at(-1)).toMatch(/is now out of date\. It differs in .*auth\.enabled/);
+    expect(unwritten.remarks.at(-1)).toMatch(/is now out of date\. It differs in .*auth\.enabled/);
   });
 
   it('names the values of an uninstalled release that a new install drops', async () => {
     write('xerv-values.yaml', (await plan({ auth: { enabled: true } })).file?.text);
-    expect((await plan({ replicaCount: 3 })).notices).toEqual([
+    expect((await plan({ replicaCount: 3 })).remarks).toEqual([
       {
         label: 'Values file',
         text: native(
@@ -177,15 +177,15 @@ describe('the values file', () => {
     expect((await plan({}, { args })).problems).toMatchObject([{ where: '--values-out' }]);
     const dry = await plan({}, { args: `${args} --dry-run` });
     expect({ problems: dry.problems, file: dry.file }).toEqual({ problems: [], file: undefined });
-    expect(dry.notices.join()).toContain('holds the values of another release: other');
+    expect(dry.remarks.join()).toContain('holds the values of another release: other');
   });
 
   it('belongs to one release of one cluster, and its name says which', async () => {
     const install = async (change: Partial<Target>) => {
-      const { file, notices, problems } = await plan({}, { target: { ...lab, ...change } });
+      const { file, remarks, problems } = await plan({}, { target: { ...lab, ...change } });
       expect(problems).toEqual([]);
       write(file?.shown ?? '', file?.text);
-      return [file?.shown, ...notices.map(noticeText)];
+      return [file?.shown, ...remarks.map(remarkText)];
     };
     const k3s = { context: 'default', identity: 'ca:2' };
     const namesake = { context: 'default', identity: 'ca:3' };

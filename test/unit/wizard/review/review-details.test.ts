@@ -9,7 +9,7 @@ test('the details of a change begin with that change, and end with its command',
     findings: [{ check: 'XV-210', status: 'warn', message: 'an old warning' }],
     review: {
       valueChanges: diffTrees({ replicaCount: 3 }, { replicaCount: 5 }),
-      notices: ['a notice'],
+      remarks: ['a notice'],
     },
     preview: { objects: [], data: [], disruption: [], steps: [] },
   } as unknown as Plan;

@@ -49,23 +49,23 @@ export const danger = (name: DangerName, text: string): Danger => ({
   level: { danger: name },
 });
 
-export const isDanger = (notice: Notice): notice is Danger =>
-  typeof notice !== 'string' && 'level' in notice && typeof notice.level === 'object';
+export const isDanger = (remark: Remark): remark is Danger =>
+  typeof remark !== 'string' && 'level' in remark && typeof remark.level === 'object';
 
-/** A plain string is a warning without a kind. */
-export type Notice = string | Warning | Note;
+/** What a review says beside the plan and the checks. A plain string is a warning without a kind. */
+export type Remark = string | Warning | Note;
 
-const isNote = (notice: Notice): notice is Note => typeof notice !== 'string' && 'label' in notice;
+const isNote = (remark: Remark): remark is Note => typeof remark !== 'string' && 'label' in remark;
 
-export const notesIn = (notices: readonly Notice[]): Note[] => notices.filter(isNote);
+export const notesIn = (remarks: readonly Remark[]): Note[] => remarks.filter(isNote);
 
-export const warningsIn = (notices: readonly Notice[]): Warning[] =>
-  notices
-    .filter((notice) => !isNote(notice))
-    .map((notice) => (typeof notice === 'string' ? { text: notice } : notice));
+export const warningsIn = (remarks: readonly Remark[]): Warning[] =>
+  remarks
+    .filter((remark) => !isNote(remark))
+    .map((remark) => (typeof remark === 'string' ? { text: remark } : remark));
 
-/** Returns the text of a notice for a place without a table. */
-export function noticeText(notice: Notice): string {
-  if (isNote(notice)) return notice.fullText ?? notice.text;
-  return typeof notice === 'string' ? notice : notice.text;
+/** Returns the text of a remark for a place without a table. */
+export function remarkText(remark: Remark): string {
+  if (isNote(remark)) return remark.fullText ?? remark.text;
+  return typeof remark === 'string' ? remark : remark.text;
 }

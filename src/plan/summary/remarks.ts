@@ -1,4 +1,4 @@
-// The notices of an install or upgrade, by subject. `review.ts` puts them in order.
+// The remarks of an install or upgrade, by subject. `review.ts` puts them in order.
 
 import { servers } from '../../base/backends.ts';
 import { isInRange, isNewer } from '../../base/versions.ts';
@@ -14,11 +14,11 @@ import type { Draft } from '../draft.ts';
 import { findEmptyUrl } from '../values/empty-url.ts';
 import { reviewIgnoredChoices } from '../values/ignored-choices.ts';
 import { describeKeptSize } from '../values/manual-values.ts';
-import type { Notice, Warning } from './notice.ts';
 import type { Planned } from './planned.ts';
+import type { Remark, Warning } from './remark.ts';
 
 /** Says where the values differ from what the user typed, or from the user's files. */
-export function valuesNotices(context: CommandContext, planned: Planned): Warning[] {
+export function valuesRemarks(context: CommandContext, planned: Planned): Warning[] {
   const { request, draft, findings, files } = planned;
   const chosen = { ...draft, layers: request.layers ?? [], findings };
   const ofFiles = [...(files.merge?.warning ? [files.merge.warning] : []), ...files.leftBehind];
@@ -30,18 +30,18 @@ export function valuesNotices(context: CommandContext, planned: Planned): Warnin
 }
 
 /** Says what the change inherits from the live release. */
-export function releaseNotices(planned: Planned, makesRevision: boolean): Notice[] {
+export function releaseRemarks(planned: Planned, makesRevision: boolean): Remark[] {
   const { draft, withoutSteps } = planned;
   return [
     ...describeOtherChart(draft, versionIn(withoutSteps.manifest.objects)),
     ...describeBase(planned, makesRevision),
     ...describeUnreadableRecord(draft.current.recorded),
-    ...draft.overrides.notices.map(releaseNote),
+    ...draft.overrides.remarks.map(releaseNote),
     ...describeKeptSize(draft.manualValues),
   ];
 }
 
-const releaseNote = (text: string): Notice => ({ label: 'Release', text });
+const releaseNote = (text: string): Remark => ({ label: 'Release', text });
 
 /** Warns if the values hold XERV back, or of a downgrade to a named chart. XV-904 covers the bundled chart. */
 function describeOtherChart({ chart, chartVersion, appVersion, live }: Draft, version = '') {
@@ -56,7 +56,7 @@ function describeOtherChart({ chart, chartVersion, appVersion, live }: Draft, ve
 }
 
 /** Says if the live revision failed or is unfinished, because its values may be the cause. */
-function describeBase({ revisions, request, draft }: Planned, makesRevision: boolean): Notice[] {
+function describeBase({ revisions, request, draft }: Planned, makesRevision: boolean): Remark[] {
   if (!revisions) return [];
   const { startsFromLive, isRetry } = request;
   const { newest: live, isUnfinished } = revisions;
@@ -94,7 +94,7 @@ export function describeMovedPasswords(movedPasswords: ExtractedSecrets['movedPa
       label: 'Password',
       text: `the ${servers[backend].product} URL goes into a Secret, not into the values`,
     })),
-    notices: recorded.map(
+    remarks: recorded.map(
       ({ backend }) =>
         `The live values hold the ${servers[backend].product} URL with its password. It moves to a Secret now, but helm's older revisions still hold it: change the password when the upgrade is done.`,
     ),

@@ -15,9 +15,16 @@ test.each(['plan', 'upgrade --log-level warn --yes', 'uninstall --yes'])(
     const { run } = await openLab('install');
     const { code, stdout } = await run(`${line} --no-hooks -o json`);
     expect([code, stdout]).toEqual([0, expect.stringContaining('"target"')]);
-    expect(stdout).not.toMatch(/brief|skipsHooks/);
+    expect(stdout).not.toMatch(/brief|skipsHooks|fileContexts|standaloneText|subjects|isOutdated/);
   },
 );
+
+test('the JSON of status has no private field', async () => {
+  const { run } = await openLab('install');
+  const { stdout } = await run('status -o json');
+  expect(stdout).toContain('"health":"healthy"');
+  expect(stdout).not.toMatch(/fileContexts|podSummary|reported|faults|isInDoubt|isUnderWay/);
+});
 
 test.each(['plan --reuse-values', 'get values'])(
   'the JSON of %s keeps a label with the name of a private field',

@@ -51,7 +51,11 @@ test('a changed Secret first gets the advice to update the values, and no offer 
   const [result] = await judge([change]);
   expect(printed(result)?.remedies).toEqual([
     { text: expect.stringMatching(/Secret\/db, update your values.*old content back/) },
-    { text: 'Or overwrite it:', command: expect.stringContaining('--manual-changes overwrite') },
+    {
+      text: 'Or overwrite it:',
+      standaloneText: 'overwrite it:',
+      command: expect.stringContaining('--manual-changes overwrite'),
+    },
   ]);
 });
 

@@ -69,6 +69,8 @@ export interface ChangedRow {
   readonly after: string;
   /** The ids of the questions whose answers differ. */
   readonly ids?: readonly QuestionId[];
+  /** Set if the answers stay, and only their effect ends or starts. */
+  readonly effect?: 'ends' | 'starts';
   /** Set if the row shows another backend, mesh or autoscaler. */
   readonly switched?: Switch;
   /** The new number of replicas, if it differs from the current one and no autoscaler decides it. */
@@ -96,10 +98,10 @@ export function withSwitch(row: ChangedRow, ...sides: readonly [Settings, Settin
 }
 
 /** The text of a row, without its label. */
-export function describeSides({ before, after }: ChangedRow): string {
+export function describeSides({ before, after, effect }: ChangedRow): string {
   if (before === '') return `added: ${after}`;
-  if (after === markNoEffect(before)) return `no longer in effect: ${before}`;
-  if (before === markNoEffect(after)) return `now in effect: ${after}`;
+  if (effect === 'ends') return `no longer in effect: ${before}`;
+  if (effect === 'starts') return `now in effect: ${after}`;
   return after === '' ? `removed: ${before}` : `${before} → ${after}`;
 }
 
@@ -185,24 +187,34 @@ export function changedRows(before: Settings, after: Settings): readonly Changed
     const [was, now] = [answersOf(before, isInTopic), answersOf(after, isInTopic)];
     const [idle, active] = [losingEffect(was, now), losingEffect(now, was)];
     const onlyEffect = [...idle.keys(), ...active.keys()];
-    const differing = (answers: AnswerTexts, others: AnswerTexts, { values }: Settings) =>
+    const differing = (answers: Answers, others: Answers, { values }: Settings) =>
       answers.size === 0
         ? (off?.(values) ?? 'none')
-        : join(only(answers, (id, text) => others.get(id) !== text && !onlyEffect.includes(id)));
+        : join(
+            only(answers, (id, text) => others.get(id)?.text !== text && !onlyEffect.includes(id)),
+          );
 
-    const ids = [...was.keys(), ...now.keys()].filter((id) => was.get(id) !== now.get(id));
+    const ids = [...was.keys(), ...now.keys()].filter(
+      (id) => was.get(id)?.text !== now.get(id)?.text,
+    );
     const changed = isDeepStrictEqual([...was.keys()], [...now.keys()])
       ? [...only(now, (id) => !onlyEffect.includes(id))].map(([id, to]) => ({
           ids: [id],
-          before: was.get(id) ?? '',
-          after: to,
+          before: was.get(id)?.text ?? '',
+          after: to.text,
         }))
       : [{ ids, before: differing(was, now, before), after: differing(now, was, after) }];
-    const ending = { ids: [...idle.keys()], before: join(idle), after: markNoEffect(join(idle)) };
+    const ending = {
+      ids: [...idle.keys()],
+      before: join(idle),
+      after: markNoEffect(join(idle)),
+      effect: 'ends' as const,
+    };
     const starting = {
       ids: [...active.keys()],
       before: markNoEffect(join(active)),
       after: join(active),
+      effect: 'starts' as const,
     };
     return [...changed, ...[ending, starting].filter((row) => row.ids.length > 0)].map((row) => ({
       ...heading,
@@ -213,13 +225,11 @@ export function changedRows(before: Settings, after: Settings): readonly Changed
 }
 
 /** The answers that the other side has, too, but without effect. */
-const losingEffect = (answers: AnswerTexts, others: AnswerTexts): AnswerTexts =>
-  only(answers, (id, text) => isMarkedForm(text, others.get(id)));
+const losingEffect = (answers: Answers, others: Answers): Answers =>
+  only(answers, (id, text) => others.get(id)?.ignored?.text === text);
 
-const only = (
-  answers: AnswerTexts,
-  keeps: (id: QuestionId, text: string) => boolean,
-): AnswerTexts => new Map([...answers].filter(([id, text]) => keeps(id, text)));
+const only = (answers: Answers, keeps: (id: QuestionId, text: string) => boolean): Answers =>
+  new Map([...answers].filter(([id, { text }]) => keeps(id, text)));
 
 const keySource: QuestionId = 'api-key-secret';
 
@@ -237,7 +247,7 @@ function keySourceRows(...sides: readonly [Settings, Settings]): readonly Change
 export function changedChoices(settings: Settings, before: Settings): readonly string[] {
   return summarised(settings.values).flatMap((question) => {
     const [now, was] = [settings, before].map((side) => {
-      const text = textOf(question, side);
+      const text = readAnswer(question, side)?.text;
       // The review's text for the key also says where the API is, which may change on its own.
       return text && question.id === 'require-api-key' ? 'API key' : text;
     });
@@ -289,38 +299,45 @@ function summarised(values: Values): readonly Question[] {
   );
 }
 
-/** The texts of the choices that are on, by question. */
-type AnswerTexts = ReadonlyMap<QuestionId, string>;
+/** A choice that is on. */
+interface Answer {
+  /** The text for the user, which says if the choice has no effect. */
+  readonly text: string;
+  /** Set if the choice has no effect. It has the text without that mark. */
+  readonly ignored?: { readonly text: string; readonly offSwitch: Path | undefined };
+}
 
-function answersOf(settings: Settings, has: Row['has']): AnswerTexts {
+type Answers = ReadonlyMap<QuestionId, Answer>;
+
+function answersOf(settings: Settings, has: Row['has']): Answers {
   return new Map(
     summarised(settings.values)
       .filter(has)
       .flatMap((question) => {
-        const text = textOf(question, settings);
-        return text === undefined ? [] : [[question.id, text] as const];
+        const answer = readAnswer(question, settings);
+        return answer ? [[question.id, answer] as const] : [];
       }),
   );
 }
 
-function textOf(question: Question, { values, texts = {} }: Settings): string | undefined {
+function readAnswer(question: Question, { values, texts = {} }: Settings): Answer | undefined {
   const text = question.id in texts ? texts[question.id] : summaryOf(question, values);
   const isIgnored = question.when?.(values) !== false && question.purpose?.holds(values) === false;
-  if (!text || !isIgnored) return text;
-  return markNoEffect(text, findOffSwitch(pathsOf(question, values), values));
+  if (text === undefined) return undefined;
+  if (!text || !isIgnored) return { text };
+  const offSwitch = findOffSwitch(pathsOf(question, values), values);
+  return { text: markNoEffect(text, offSwitch), ignored: { text, offSwitch } };
 }
 
 export const markNoEffect = (text: string, offSwitch?: Path): string =>
   `${text} (no effect${offSwitch ? `: ${printPath(offSwitch)} is false` : ''})`;
 
-const isMarkedForm = (text: string, other = ''): boolean => other.startsWith(`${text} (no effect`);
-
 /** If none of several answers has an effect, the text says so once. */
-function join(answers: AnswerTexts): string {
-  const [texts, mark] = [[...answers.values()], markNoEffect('')];
-  return texts.length > 1 && texts.every((text) => text.endsWith(mark))
-    ? `no effect: ${texts.map((text) => text.slice(0, -mark.length)).join(', ')}`
-    : texts.join(', ');
+function join(answers: Answers): string {
+  const all = [...answers.values()];
+  return all.length > 1 && all.every(({ ignored }) => ignored && !ignored.offSwitch)
+    ? `no effect: ${all.map(({ ignored }) => ignored?.text).join(', ')}`
+    : all.map(({ text }) => text).join(', ');
 }
 
 /** Undefined if the choice is off, or cannot be described. */

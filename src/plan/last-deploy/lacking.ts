@@ -26,7 +26,7 @@ export interface Lacking {
 }
 
 /**
- * Sentence 3: a blank file counts as lacking. A file does not if it holds `{}` or a comment, if it is
+ * Rule 3: a blank file counts as lacking. A file does not if it holds `{}` or a comment, if it is
  * renamed, or if its successor differs only in its path's version or in the image (`isNewImage`).
  * @returns undefined if nothing is lacking
  */

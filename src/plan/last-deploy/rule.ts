@@ -1,4 +1,4 @@
-// A deploy loses no value by a slip. docs/last-deploy.md states this rule in nine sentences, and each
+// A deploy loses no value by a slip. docs/last-deploy.md states nine rules for that, and each
 // has one place here, apart from the first (`given.ts`) and the third (`lacking.ts`).
 
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
@@ -66,7 +66,7 @@ export function findLostValues(context: CommandContext, planned: Planned): LostV
   const slip = request.startsFromLive ? undefined : findSlip(judged, changes);
   const hotfixes = changes.filter((change) => takesBackHotfix(judged, change));
 
-  // Sentence 5: `--reset-values` turns the refusal of a slip into a warning. Some tools pass it in every run.
+  // Rule 5: `--reset-values` turns the refusal of a slip into a warning. Some tools pass it in every run.
   if (slip && !context.flags.isOn('reset-values'))
     return refuse(withCorrections(draft, slip, hotfixes));
   const warnings = [slip?.problem, failure && describeUnread(failure)].flatMap((text): Warning[] =>
@@ -103,7 +103,7 @@ function demandConsent(
 
 const nameOf = ({ path }: Difference): string => printPath(path);
 
-/** Sentence 8: no command replaces the image's tag with an empty one, which is what an unset variable gives. */
+/** Rule 8: no command replaces the image's tag with an empty one, which is what an unset variable gives. */
 function findEmptyTag(draft: Draft, changes: readonly Difference[]): string | undefined {
   const change = changes.find((one) => nameOf(one) === 'image.tag');
   if (!change || getNode(draft.effective, ['image', 'digest'])) return undefined;
@@ -135,7 +135,7 @@ function isHarmless({ draft, working }: Judged, change: Difference): boolean {
 }
 
 /**
- * Sentence 9: after a rollback, a deploy with any new value is a fix, and may change what the rollback has
+ * Rule 9: after a rollback, a deploy with any new value is a fix, and may change what the rollback has
  * changed. Likewise, the fix for a failed change may repeat what that change was allowed to do.
  */
 function isPartOfFix({ draft, last, failed }: Judged, change: Difference): boolean {
@@ -159,13 +159,13 @@ function findSlip(judged: Judged, changes: readonly Difference[]): Slip | undefi
   // The removal of a null only brings a default back.
   const dropped = unasked.filter((change) => removesValue(change) && valueBefore(change) !== null);
 
-  // Sentence 4: a deploy without a file drops nothing. A file without values counts if the last deploy had it.
+  // Rule 4: a deploy without a file drops nothing. A file without values counts if the last deploy had it.
   const hasFile = given.files.some(
     ({ kind, path }) => kind !== 'blank' && (kind !== 'empty' || last.files.includes(path)),
   );
   if (!hasFile && dropped.length > 0) return describeWithoutFile(judged, dropped);
 
-  // Sentence 2: a deploy that lacks a file or a preset drops none of its values. If it is at hand, it changes none.
+  // Rule 2: a deploy that lacks a file or a preset drops none of its values. If it is at hand, it changes none.
   const lost = (lacking?.isAtHand ? unasked : dropped).filter((change) =>
     followsFromLack(judged, change),
   );
@@ -207,7 +207,7 @@ function hasLostSource({ last, lacking }: Judged, change: Difference): boolean {
   return !isKnown || missing.includes(entry.source ?? '');
 }
 
-/** Sentence 6: a deploy that changes a value without saying anything new about it takes back a hotfix. */
+/** Rule 6: a deploy that changes a value without saying anything new about it takes back a hotfix. */
 function takesBackHotfix(judged: Judged, change: Difference): boolean {
   const { draft, files, working, last, given } = judged;
   const name = nameOf(change);
@@ -218,7 +218,7 @@ function takesBackHotfix(judged: Judged, change: Difference): boolean {
   // A saved file that has followed the release up to now has had each hotfix.
   if (files.savedFile?.checksums.revision === working.revision) return false;
 
-  // Sentence 7: a job with files may leave out its own flags, except those for the image.
+  // Rule 7: a job with files may leave out its own flags, except those for the image.
   const isOwnFlag = !given.deploy.atTerminal && running === last.ofJob[name];
   if (isOwnFlag && !choosesImage(change.path)) return false;
 

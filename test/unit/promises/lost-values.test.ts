@@ -1,4 +1,4 @@
-// A deploy loses no value that the user has not deleted. Each sentence of the rule in docs/last-deploy.md
+// A deploy loses no value that the user has not deleted. Each rule of docs/last-deploy.md
 // has its slips here, beside the good deploys that look like them.
 
 import { join } from 'node:path';

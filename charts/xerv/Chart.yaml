@@ -36,4 +36,4 @@ annotations:
     - kind: changed
       description: "The chart leaves xerv-private/ out of helm package."
     - kind: changed
-      description: "The chart's upgrade from 0.23.0 restarts only pods that require the API key."
+      description: "The chart restarts only pods that require the API key when you upgrade from chart version 0.23.0."

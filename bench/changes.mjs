@@ -79,14 +79,14 @@ export async function compareUpgrades(setting, times) {
 export async function compareIdleDeploys(setting, times) {
   const { helm, directory, farEnv, nearEnv } = setting;
   await runQuietly(helm, [...helmInstall, ...threeMembers, '-n', 'by-helm'], nearEnv);
-  await runOwn(setting, 'by-us', [...ownInstall, ...threeMembers], nearEnv);
+  await runOwn(setting, 'idle', [...ownInstall, ...threeMembers], nearEnv);
   const byHelm = {
     name: 'helm upgrade --install --wait',
     run: () => runQuietly(helm, [...helmInstall, ...threeMembers, '-n', 'by-helm'], farEnv),
   };
   const byUs = {
     name: 'a deploy that changes nothing on three Raft members, API server 100 ms away',
-    run: () => runOwn(setting, 'by-us', ['install', '-f', join(directory, 'by-us.yaml')]),
+    run: () => runOwn(setting, 'idle', ['install', '-f', join(directory, 'idle.yaml')]),
   };
   return compare(byHelm, [byUs], times);
 }

@@ -110,7 +110,7 @@ describe('the comparison', () => {
     ['the labels of a new chart', balancer, balancer, 'Service metadata.labels.helm.sh/chart'],
     ['the affinity for more pods', balancer, balancer, 'Service spec.sessionAffinity'],
   ])('says nothing of %s', (_, ...change) => {
-    expect(compare(...change)).toEqual({ opens: [], notices: [] });
+    expect(compare(...change)).toEqual({ opens: [], remarks: [] });
   });
 });
 

@@ -16,11 +16,21 @@ const records: Readonly<Record<number, object>> = {
 
 test('the list of revisions says when each was made, whether it ran, and what it changed', async () => {
   let shown: ChoiceScreen | undefined;
+  const recordOf = (revision: number) => ({
+    revision,
+    updated: `2024-05-0${revision}T10:00:00Z`,
+    description: '',
+    chartVersion: '0.3.0',
+    appVersion: '0.1.0',
+    chartValues: chartDefaults,
+    manifest: { objects: [] },
+    ...records[revision],
+  });
   const state = {
     context: {},
     cluster: {
       history: {
-        newest: { namespace: 'xerv', name: 'xerv', revision: 6 },
+        newest: { namespace: 'xerv', name: 'xerv', ...recordOf(6) },
         ranRevisions: [6, 4, 2, 1],
         failedRevisions: [3],
         unwritableRevisions: [],
@@ -34,16 +44,7 @@ test('the list of revisions says when each was made, whether it ran, and what it
         releases: {
           revision: async ({ revision }: { revision: number }) => ({
             ok: true,
-            value: {
-              revision,
-              updated: `2024-05-0${revision}T10:00:00Z`,
-              description: '',
-              chartVersion: '0.3.0',
-              appVersion: '0.1.0',
-              chartValues: chartDefaults,
-              manifest: { objects: [] },
-              ...records[revision],
-            },
+            value: recordOf(revision),
           }),
         },
       },

@@ -80,9 +80,11 @@ async function inferLastDeploy(
     ? Object.entries(valuesNote.replaced ?? {}).map(([name, [first = '']]) => [name, first])
     : (filesNote?.changed ?? []).map((name) => [name, unknownChecksum]);
   const ofFiles = [...Object.entries(running), ...beforeHotfixes];
+  // 0.25.0 merged the files of an upgrade into the saved file, unless they might hold a password.
+  const areFilesMerged = valuesNote?.needsSavedFile && !valuesNote.withheld;
 
   return {
-    files: valuesNote?.needsSavedFile ? [] : filesOf(filesNote),
+    files: areFilesMerged ? [] : filesOf(filesNote),
     presets: filesNote?.presets ?? [],
     needsSavedFile: valuesNote?.needsSavedFile ?? false,
     atTerminal: false,

@@ -224,7 +224,9 @@ function takesBackHotfix(judged: Judged, change: Difference): boolean {
 
   const { checksum: ofFiles = '', replaced } = last.ofFiles[name] ?? {};
   if (next === ofFiles || next === last.ofFlags[name] || ofFiles === unknownChecksum) return true;
+  // Without a record, every running value stands for a flag, so only the files tell what was deployed.
+  const deployed = last.isInferred ? ofFiles : (last.ofFlags[name] ?? ofFiles);
   // Leaving a file out says nothing about a hotfix of its value, or about the one that an upgrade made with it.
-  const isHotfix = running !== (last.ofFlags[name] ?? ofFiles) || next === replaced;
+  const isHotfix = running !== deployed || next === replaced;
   return isHotfix && hasLostSource(judged, change) && !isOfNewFile(judged, change);
 }

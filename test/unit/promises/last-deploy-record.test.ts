@@ -179,6 +179,27 @@ describe('without it', () => {
     );
   });
 
+  test('--reset-values does not cover a hotfix of 0.25.0', slow, async () => {
+    const lab = await openEarlier(of025);
+    const withoutFile = 'install -f base.yaml --reset-values --yes';
+    expect(await outputOf(lab, withoutFile, 2)).toContain('xerv:hotfix');
+  });
+
+  test('a file that 0.25.0 has kept out of the saved file is still needed', slow, async () => {
+    const lab = await openLab();
+    await outputOf(lab, 'install --log-level warn --yes');
+    await save(lab, 'extra.yaml', 'extraEnv: [{name: TZ, value: UTC}]');
+    await outputOf(lab, 'upgrade -f extra.yaml --yes');
+    lab.api.remove('Secret', name);
+    const { data } = recordsOf(lab.api).at(-1) ?? {};
+    const note = { replaced: {}, needsSavedFile: true, withheld: ['extraEnv'] };
+    data['create-xerv-deploy.values'] = btoa(JSON.stringify(note));
+
+    const deploy = 'install -f xerv-values.yaml --yes';
+    expect(await outputOf(lab, deploy, 2)).toContain('used extra.yaml');
+    await outputOf(lab, `${deploy} -f extra.yaml`);
+  });
+
   test('the files of 0.25.0’s last deploy are still needed', slow, async () => {
     const lab = await openEarlier(of025);
     expect(await outputOf(lab, 'install -f prod.yaml --yes', 2)).toContain('used base.yaml');

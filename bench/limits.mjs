@@ -214,7 +214,7 @@ async function measurePauses() {
   if (results.length === 0) return say(noRealNodes);
   for (const { name, seconds, baselineSeconds } of results) {
     const ratio = seconds / baselineSeconds;
-    const measured = `${seconds.toFixed(0)} s, ${ratio.toFixed(2)} × the ${baselineSeconds.toFixed(0)} s with \`minReadySeconds: 0\``;
+    const measured = `${seconds.toFixed(0)} s. With \`minReadySeconds: 0\`, it takes ${baselineSeconds.toFixed(0)} s (ratio ${ratio.toFixed(2)})`;
     addRow(`\`upgrade\` of ${name} on real nodes`, measured, ratio <= 3, '3');
   }
 }

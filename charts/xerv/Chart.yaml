@@ -36,4 +36,4 @@ annotations:
     - kind: changed
       description: "The chart leaves xerv-private/ out of helm package."
     - kind: changed
-      description: "The chart restarts the pods only if the release requires the API key. This applies to an upgrade from chart version 0.23.0."
+      description: "The chart's upgrade from its version 0.23.0 restarts the pods only if the release requires the API key."

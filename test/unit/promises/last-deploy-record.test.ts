@@ -247,3 +247,14 @@ describe('without it', () => {
     expect(await outputOf(lab, job, 2)).toContain('xerv:hotfix');
   });
 });
+
+test('the saved file is out of date only in the values that it will lack', slow, async () => {
+  const lab = await openLab();
+  await outputOf(lab, 'install --set podLabels.team=shop --yes');
+  await save(lab, 'mine.yaml', 'podLabels: {tier: hot}');
+  await outputOf(lab, 'upgrade -f mine.yaml --yes');
+  expect(await outputOf(lab, 'rollback --yes')).not.toContain('out of date');
+  expect(await outputOf(lab, 'upgrade -f mine.yaml --set podLabels.team=web --yes')).toContain(
+    'is now out of date. It differs in podLabels.tier.',
+  );
+});

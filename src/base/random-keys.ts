@@ -42,6 +42,8 @@ const publicWord =
 function isPublicName(name: string): boolean {
   // The domain before an annotation's name says nothing about the value.
   const ownName = name.startsWith('checksum/') ? name : name.slice(name.lastIndexOf('/') + 1);
+  // Every pod shows its image, and a job may tag that with a generated id.
+  if (['image', 'tag'].includes(ownName)) return true;
   return !looksRandom(name) && wordsOf(ownName).some((word) => publicWord.test(word));
 }
 

@@ -129,6 +129,13 @@ test.each(
   expect([findCredentials(values), maskValues(values)]).toEqual([[], values]);
 });
 
+test('a random tag of an image is no password', () => {
+  const values = { image: { tag: key }, extraContainers: [{ image: `acme/helper:${key}` }] };
+  expect([findCredentials(values), maskValues(values)]).toEqual([[], values]);
+  expect(maskSet('--set', `image.tag=${key}`)).toContain(key);
+  expect(hasRandomKey('IMAGE_SK', key)).toBe(true);
+});
+
 test('a URL keeps its address if only its password is random', () => {
   const values = { url: `postgres://app:${key}@db/orders` };
   expect(maskValues(values)).toEqual({ url: 'postgres://app:[secret]@db/orders' });

@@ -122,6 +122,8 @@ function isRestOfPassword(
   known: Known,
 ): boolean {
   if (isChartPath(path) || path[0] === last.path[0]) return false;
+  // A name such as automountServiceAccountToken only turns something on or off.
+  if (['true', 'false'].includes(last.text)) return false;
   // The password of a URL shows only together with the `@` after it.
   const isInUrl = last.text.includes('://') && hasPassword(expression.slice(last.start));
   return isInUrl || mayBePassword(last, known);

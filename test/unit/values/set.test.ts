@@ -203,6 +203,7 @@ describe('a password in --set', () => {
     ['extraEnv[0].value=a\\,b,extraEnv[0].name=HOSTS,', 0],
     ['global.password=Qx7v,replicaCount=2', 0],
     ['fork.password=Qx7v,fork.user=app,other=1', 0],
+    ['serviceAccount.automountServiceAccountToken=false,fork.user=app', 0],
   ])('passes in %s, with %i warnings of a change', (expression, count) => {
     const { problems, warnings } = apply('set', expression);
     expect([problems, warnings.length]).toEqual([[], count]);

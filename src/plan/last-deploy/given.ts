@@ -62,6 +62,7 @@ export async function describeDeploy(
     needsSavedFile: counted.length === 0 || counted.some(({ kind }) => kind === 'foreign'),
     ...(savedFile && isPortablePath(savedFile) && { savedFile }),
     atTerminal,
+    ...(request.startsFromLive && { isMerged: true }),
     checksum: checksumOf(draft.values),
     ofFiles: describeFileValues(draft, counted),
     ofFlags: flags,

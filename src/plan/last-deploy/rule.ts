@@ -219,7 +219,9 @@ function takesBackHotfix(judged: Judged, change: Difference): boolean {
   if (files.savedFile?.checksums.revision === working.revision) return false;
 
   // Rule 7: a job with files may leave out its own flags, except those for the image.
-  const isOwnFlag = !given.deploy.atTerminal && running === last.ofJob[name];
+  // A job that runs `install` is not the one that has run `upgrade`.
+  const isSameJob = !given.deploy.atTerminal && (!last.isMerged || given.deploy.isMerged);
+  const isOwnFlag = isSameJob && running === last.ofJob[name];
   if (isOwnFlag && !choosesImage(change.path)) return false;
 
   const { checksum: ofFiles = '', replaced } = last.ofFiles[name] ?? {};

@@ -488,6 +488,18 @@ describe('7. a job with files', () => {
     expect(await expectHotfix(lab, job)).toContain('image.tag');
   });
 
+  test('keeps the flag of an upgrade, even one with its files and no terminal', slow, async () => {
+    const lab = await openTeam();
+    await outputOf(lab, `upgrade ${both} --log-level debug --yes`);
+    await expectHotfix(lab, job);
+  });
+
+  test('may leave out its own flag if it always runs upgrade', slow, async () => {
+    const lab = await openTeam();
+    await outputOf(lab, `upgrade ${both} --set podLabels.tier=canary --yes`);
+    await outputOf(lab, `upgrade ${both} --yes`);
+  });
+
   test('keeps the flag of a person', slow, async () => {
     const lab = await openTeam();
     await runAsPerson(lab, `install ${both} --log-level debug`);

@@ -21,6 +21,8 @@ export const deploy = z.object({
   /** The saved file that the deploy has written. */
   savedFile: z.optional(z.string()),
   atTerminal: z.boolean(),
+  /** Set if an upgrade has merged its files into the live values. */
+  isMerged: z.optional(z.literal(true)),
   /** The checksum of all values together. */
   checksum: z.string(),
   /** The values of the files and presets. */

@@ -1,3 +1,4 @@
+import type { KeptValues } from '../../apply/uninstall/messages.ts';
 import { doomedClaims, type UninstallPlan } from '../../apply/uninstall/uninstall-plan.ts';
 import type { DangerName } from '../../base/dangers.ts';
 import { hasShortNames, shownContext } from '../../base/short-names.ts';
@@ -54,6 +55,7 @@ export function dangersOf({ findings, preview, review }: Reviewed): Danger[] {
 export function uninstallDangers(
   plan: Pick<UninstallPlan, 'atRisk' | 'release' | 'claims' | 'namespaceEnds'>,
   deletesData: boolean,
+  values: KeptValues = {},
 ): Danger[] {
   // Without a release, no pod stops.
   const doomed = plan.release ? doomedClaims(plan) : [];
@@ -65,11 +67,16 @@ export function uninstallDangers(
     ...(doomed.length > 0
       ? [danger('data', `${nameTerminating(doomed)}. ${describeRisk(doomed)}`)]
       : []),
+    ...(values.losesPassword || values.ran?.losesPassword ? [lostPassword] : []),
     ...unsaved.map(lossOf),
   ];
 }
 
 const deletion = danger('data', 'This deletes data.');
+const lostPassword = danger(
+  'data',
+  'The values cannot be saved, and may hold the only copy of a password.',
+);
 
 const lossOf = ({ pipeline }: { readonly pipeline: string }): Danger =>
   danger('pipelines', `This loses pipeline ${pipeline}, which cannot be saved.`);

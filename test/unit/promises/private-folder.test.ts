@@ -153,3 +153,19 @@ describe('an uninstall that cannot save a password', () => {
     expect(readFileSync(join(lab.directory, 'xerv-private', kept), 'utf8')).toContain(password);
   });
 });
+
+test.each([
+  ['DB_PASSWORD', 2],
+  ['TZ', 0],
+])('if the values with %s cannot be saved, uninstall --yes exits with %d', async (name, code) => {
+  const lab = await install(name);
+  // Root may write to any folder, but cannot create one where a file is.
+  writeFileSync(join(lab.directory, 'xerv-private'), '');
+
+  const first = await lab.run('uninstall --yes');
+  expect(first, first.text).toMatchObject({ code });
+  expect(first.text).toContain('cannot be saved');
+  if (code === 0) return;
+  expect(first).toMatchObject({ writes: [], text: expect.stringContaining('--confirm=xerv') });
+  expect(await lab.run('uninstall --confirm=xerv')).toMatchObject({ code: 0 });
+});

@@ -43,6 +43,18 @@ describe('an uninstall after a failed upgrade', () => {
     return lab;
   });
 
+  test('needs the typed name if the password of the values that ran cannot be saved', async () => {
+    const lab = await failed();
+    addValues(lab, 1, { extraEnv });
+    addValues(lab, 2, { podLabels: { team: 'orders' } });
+    await writeFile(join(lab.directory, 'xerv-private'), '');
+    expect(await lab.run('uninstall --yes')).toMatchObject({
+      code: 2,
+      writes: [],
+      text: expect.stringContaining('the only copy of a password'),
+    });
+  });
+
   test('says so in its review and outcome, and leads back to the values that ran', async () => {
     const lab = await failed();
     const { stdout } = await lab.run('uninstall --yes');

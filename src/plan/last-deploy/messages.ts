@@ -127,7 +127,9 @@ function adviseRepeating(judged: Judged, lacking: Lacking): string[] {
 function findLastFiles(judged: Judged, lacking: Lacking): string[] | undefined {
   const { last, given } = judged;
   if (lacking.newFiles.length > 0 && hasLostLines(judged)) return undefined;
-  const noted = last.needsSavedFile ? [...new Set([last.savedFile, ...last.files])] : last.files;
+  // A note of 0.25.0 does not name the saved file.
+  const savedFile = last.savedFile ?? given.files.find(({ kind }) => kind === 'saved')?.path;
+  const noted = last.needsSavedFile ? [...new Set([savedFile, ...last.files])] : last.files;
 
   const paths = noted.map((path) => {
     if (path === undefined || path === unnamedFile) return undefined;

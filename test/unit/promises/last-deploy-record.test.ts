@@ -196,7 +196,9 @@ describe('without it', () => {
     data['create-xerv-deploy.values'] = btoa(JSON.stringify(note));
 
     const deploy = 'install -f xerv-values.yaml --yes';
-    expect(await outputOf(lab, deploy, 2)).toContain('used extra.yaml');
+    const refusal = await outputOf(lab, deploy, 2);
+    expect(refusal).toContain('used extra.yaml');
+    expect(refusal).toContain('install -f xerv-values.yaml -f extra.yaml');
     await outputOf(lab, `${deploy} -f extra.yaml`);
   });
 

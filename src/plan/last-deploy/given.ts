@@ -62,7 +62,6 @@ export async function describeDeploy(
     needsSavedFile: counted.length === 0 || counted.some(({ kind }) => kind === 'foreign'),
     ...(savedFile && isPortablePath(savedFile) && { savedFile }),
     atTerminal,
-    ...(request.startsFromLive && { isMerged: true }),
     checksum: checksumOf(draft.values),
     ofFiles: describeFileValues(draft, counted),
     ofFlags: flags,
@@ -138,6 +137,7 @@ function buildOn(last: Deploy, deploy: Deploy): Deploy {
     ofFiles: { ...last.ofFiles, ...Object.fromEntries(merged) },
     ofFlags: { ...pick(last.ofFlags, isUntouched), ...deploy.ofFlags },
     ofJob: { ...pick(last.ofJob, isUntouched), ...deploy.ofJob },
+    ofInstall: last.ofInstall ?? last.ofJob,
   };
 }
 

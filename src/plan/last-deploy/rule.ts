@@ -212,16 +212,16 @@ function takesBackHotfix(judged: Judged, change: Difference): boolean {
   const { draft, files, working, last, given } = judged;
   const name = nameOf(change);
   const [running, next] = [valueBefore(change), valueAfter(change)].map(checksumOf);
+  // To a job that installs, the flags of an upgrade are someone else's.
+  const ofJob = judged.request.startsFromLive ? last.ofJob : (last.ofInstall ?? last.ofJob);
   if (name in given.deploy.ofFlags || isSetByFlag(draft.layers, change.path))
-    return next === last.ofFlags[name] || next === last.ofJob[name];
+    return next === last.ofFlags[name] || next === ofJob[name];
 
   // A saved file that has followed the release up to now has had each hotfix.
   if (files.savedFile?.checksums.revision === working.revision) return false;
 
   // Rule 7: a job with files may leave out its own flags, except those for the image.
-  // A job that runs `install` is not the one that has run `upgrade`.
-  const isSameJob = !given.deploy.atTerminal && (!last.isMerged || given.deploy.isMerged);
-  const isOwnFlag = isSameJob && running === last.ofJob[name];
+  const isOwnFlag = !given.deploy.atTerminal && running === ofJob[name];
   if (isOwnFlag && !choosesImage(change.path)) return false;
 
   const { checksum: ofFiles = '', replaced } = last.ofFiles[name] ?? {};

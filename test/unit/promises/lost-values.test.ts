@@ -500,6 +500,18 @@ describe('7. a job with files', () => {
     await outputOf(lab, `upgrade ${both} --yes`);
   });
 
+  test('does not overwrite the hotfix of an upgrade with its own flag', slow, async () => {
+    const lab = await openTeam('--log-level warn');
+    await outputOf(lab, `upgrade ${both} --log-level debug --yes`);
+    await expectHotfix(lab, `${job} --log-level warn`);
+  });
+
+  test('may leave out its own flag after an upgrade that has kept it', slow, async () => {
+    const lab = await openTeam('--log-level warn');
+    await outputOf(lab, `upgrade ${both} --yes`);
+    await outputOf(lab, job);
+  });
+
   test('keeps the flag of a person', slow, async () => {
     const lab = await openTeam();
     await runAsPerson(lab, `install ${both} --log-level debug`);

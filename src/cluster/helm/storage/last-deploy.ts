@@ -21,8 +21,6 @@ export const deploy = z.object({
   /** The saved file that the deploy has written. */
   savedFile: z.optional(z.string()),
   atTerminal: z.boolean(),
-  /** Set if an upgrade has merged its files into the live values. */
-  isMerged: z.optional(z.literal(true)),
   /** The checksum of all values together. */
   checksum: z.string(),
   /** The values of the files and presets. */
@@ -40,6 +38,8 @@ export const deploy = z.object({
   ofFlags: checksumsByPath,
   /** The flags of the last job. They outlast the deploy of a person who overrides them. */
   ofJob: checksumsByPath,
+  /** Set once an upgrade has merged its files into the live values: `ofJob` as the last install has left it. */
+  ofInstall: z.optional(checksumsByPath),
 });
 
 export type Deploy = z.infer<typeof deploy>;

@@ -4,6 +4,7 @@ import type { Finding } from '../../src/checks/types.ts';
 import { parseManifest } from '../../src/cluster/objects/manifest.ts';
 import { readScopeOf } from '../../src/facts/read-scope.ts';
 import { known, openClusterReader } from '../../src/facts/reads.ts';
+import { toJson } from '../../src/plain/json.ts';
 import { dryRunObjects } from '../../src/plan/dry-run/dry-run.ts';
 import { isInstalled } from '../../src/release/record/release-state.ts';
 import { readTargetState } from '../../src/release/record/target-state.ts';
@@ -101,7 +102,9 @@ export async function record(
 
 /** The stored form, which is the same on every machine and in every run. */
 export function formatRecording(recording: Recording, cluster: Pick<SharedCluster, 'context'>) {
-  const text = JSON.stringify({ ...recording, facts: inOrder(recording.facts) }, null, 2)
+  // A recording has the keys of a finding that `-o json` prints.
+  const { findings: problems } = JSON.parse(toJson({ findings: recording.problems }));
+  const text = JSON.stringify({ ...recording, facts: inOrder(recording.facts), problems }, null, 2)
     .replaceAll(cluster.context, 'CONTEXT')
     .replace(/https?:\/\/(localhost|127\.0\.0\.1):\d+/g, 'https://SERVER')
     .replace(/dial tcp [\d.:]+/g, 'dial tcp ADDRESS')

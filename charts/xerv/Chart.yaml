@@ -3,7 +3,7 @@ name: xerv
 description: XERV, a workflow orchestration platform
 type: application
 # From src/base/bundled-chart.ts, by `npm run generate`; 0.1.0 is the chart that XERV itself has.
-version: 0.24.0
+version: 0.25.0
 # Version of the XERV server: the image tag where image.tag is empty.
 appVersion: "0.1.0"
 kubeVersion: ">=1.25.0-0"
@@ -32,8 +32,4 @@ annotations:
       url: https://www.npmjs.com/package/create-xerv-deploy
   artifacthub.io/changes: |
     - kind: changed
-      description: "The chart's proxy reserves connections for the readiness probe, so stalled callers no longer make a pod unready."
-    - kind: changed
-      description: "The chart leaves xerv-private/ out of helm package."
-    - kind: changed
-      description: "The chart's upgrade from its version 0.23.0 restarts the pods only if the release requires the API key."
+      description: "The chart's proxy for the API key keeps serving callers while load balancers hold many idle connections."

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 
 /** Version of the chart in this package; `npm run generate` writes it to Chart.yaml. */
-export const bundledChartVersion = '0.24.0';
+export const bundledChartVersion = '0.25.0';
 
 /** XERV version that the chart deploys by default: Chart.yaml's appVersion. */
 export const bundledServerVersion = '0.1.0';

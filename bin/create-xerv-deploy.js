@@ -8,8 +8,9 @@ if (Number.parseInt(process.versions.node, 10) < 26)
 else start();
 
 async function start() {
-  // With this cache, later runs start faster.
-  (await import('node:module')).enableCompileCache();
+  // With this cache, later runs start faster. Deno does not have it.
+  const { enableCompileCache } = await import('node:module');
+  if (enableCompileCache) enableCompileCache();
   // The build makes it: its path in a variable keeps the type checker from looking for it.
   const program = '../dist/main.js';
   await import(program)

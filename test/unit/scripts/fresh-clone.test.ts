@@ -48,6 +48,16 @@ test.each([
   });
 });
 
+test('the program starts without a compile cache, which Deno lacks', async () => {
+  const likeDeno = [
+    "import module from 'node:module'",
+    'delete module.enableCompileCache',
+    'module.syncBuiltinESMExports()',
+  ].join(';');
+  const env = { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(likeDeno)}` };
+  expect(await runProgram(['--version'], { env })).toMatchObject({ code: 0, stderr: '' });
+});
+
 test.each(['bin/create-xerv-deploy.js', 'scripts/check-node.cjs'])(
   '%s has no syntax that an old Node lacks',
   async (file) => {

@@ -53,6 +53,8 @@ export async function runEditor(
   // Unlike our other children, the editor stays in the terminal's process group, to get its keys.
   const result = await execa(file, args, {
     stdio: 'inherit',
+    // By default, execa asks Windows to hide the window, and we would wait for an invisible editor.
+    windowsHide: false,
     env,
     extendEnv: false,
     reject: false,

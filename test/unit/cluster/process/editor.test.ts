@@ -1,7 +1,9 @@
+import childProcess from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { runEditor } from '../../../../src/cluster/process/editor.ts';
 
 /** A folder with a values file, and with editors that record their name and arguments, and add a line. */
@@ -40,6 +42,21 @@ describe.skipIf(process.platform === 'win32')("the user's editor", () => {
     const place = openFolder();
     expect(await place.edit(env)).toEqual({});
     expect(place.call()).toEqual(call);
+  });
+
+  test('Windows is not asked to hide its window', async () => {
+    const spawn = vi.spyOn(childProcess, 'spawn');
+    syncBuiltinESMExports();
+    onTestFinished(() => {
+      spawn.mockRestore();
+      syncBuiltinESMExports();
+    });
+    await openFolder().edit({});
+    expect(spawn).toHaveBeenLastCalledWith(
+      expect.anything(),
+      expect.anything(),
+      expect.objectContaining({ windowsHide: false }),
+    );
   });
 
   test("Debian's editor gets the line if it links to a known one", async () => {

@@ -10,12 +10,14 @@ import { spawn } from 'node:child_process';
  */
 export function run(file, args, { cwd, env, capture = false } = {}) {
   const ended = new Promise((resolve, reject) => {
-    const child = spawn(file, args, {
+    // npm is a .cmd file on Windows, which only a shell can start. A shell takes one command line:
+    // Node.js warns if it also gets a list of arguments.
+    const shell = process.platform === 'win32' && file === 'npm';
+    const child = spawn(shell ? [file, ...args].join(' ') : file, shell ? [] : args, {
       cwd,
       env,
       stdio: capture ? ['ignore', 'pipe', 'pipe'] : 'inherit',
-      // npm is a .cmd file on Windows, which only a shell can start.
-      shell: process.platform === 'win32' && file === 'npm',
+      shell,
     });
     let stdout = '';
     let stderr = '';

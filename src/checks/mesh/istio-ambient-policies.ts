@@ -1,4 +1,5 @@
 // Source: https://istio.io/latest/docs/ambient/usage/l4-policy/
+// and Istio's release note ztunnel-deny-http-fail-closed.yaml.
 
 import { joinWithAnd } from '../../base/text.ts';
 import { listAt, mapAt, textAt } from '../../cluster/objects/rendered.ts';
@@ -39,28 +40,41 @@ export function warnOfWaypoint({ values }: Input, waypoint: string): CheckResult
 const httpField =
   /^(?:not)?(?:hosts|methods|paths|requestPrincipals|remoteIpBlocks)$|^request\.|^remote\.ip$/i;
 
+const fieldsOf = (rule: unknown): string[] => [
+  ...listAt(rule, 'from').flatMap((entry) => Object.keys(mapAt(entry, 'source'))),
+  ...listAt(rule, 'to').flatMap((entry) => Object.keys(mapAt(entry, 'operation'))),
+  ...listAt(rule, 'when').map((entry) => textAt(entry, 'key')),
+];
+
 const httpFieldsOf = (rule: unknown): string[] =>
-  [
-    ...listAt(rule, 'from').flatMap((entry) => Object.keys(mapAt(entry, 'source'))),
-    ...listAt(rule, 'to').flatMap((entry) => Object.keys(mapAt(entry, 'operation'))),
-    ...listAt(rule, 'when').map((entry) => textAt(entry, 'key')),
-  ].filter((field) => httpField.test(field));
+  fieldsOf(rule).filter((field) => httpField.test(field));
+
+/** Whether a rule has HTTP fields, and nothing else that tells one caller from another. */
+const reliesOnHttp = (rule: unknown): boolean =>
+  httpFieldsOf(rule).length > 0 &&
+  fieldsOf(rule).every((field) => httpField.test(field) || /ports?$/i.test(field));
+
+const effectOfDeny = [
+  'Since Istio 1.31.6 and 1.32.2, a DENY rule with only such fields refuses every caller. A rule with other fields, too, refuses all traffic that matches those other fields.',
+  'Before 1.31.6, and in 1.32.0 and 1.32.1, either rule may refuse nobody.',
+];
 
 /** Warns of the policies that select the pods, and so run in ztunnel, but ask about HTTP. */
 export function warnOfHttpFields({ objects }: Input): CheckResult[] {
   return objects
     .filter((object) => isPolicyFor(object, objects))
     .flatMap((policy) => {
-      const fields = [...new Set(listAt(policy, 'spec', 'rules').flatMap(httpFieldsOf))];
+      const rules = listAt(policy, 'spec', 'rules');
+      const fields = [...new Set(rules.flatMap(httpFieldsOf))];
       if (fields.length === 0) return [];
+
+      const denies = textAt(policy, 'spec', 'action') === 'DENY';
       const effect =
-        textAt(policy, 'spec', 'action') === 'DENY'
-          ? 'A DENY rule with only such fields may refuse nobody. One with other fields, too, refuses more than it says.'
-          : 'A rule with such a field never matches.';
+        denies && rules.some(reliesOnHttp) ? 'may refuse every caller' : 'does not work as written';
       return warn(
-        `In ambient mode, the HTTP fields of AuthorizationPolicy ${policy.metadata.name} do not work as written: ${fields.join(', ')}.`,
+        `In ambient mode, AuthorizationPolicy ${policy.metadata.name} ${effect}, because ztunnel cannot read its HTTP fields: ${fields.join(', ')}.`,
         {
-          evidence: [effect],
+          evidence: denies ? effectOfDeny : ['A rule with such a field never matches.'],
           remedies: [
             { text: 'Use only principals, namespaces, ipBlocks and ports in its rules.' },
             { ...orElse('use sidecars, which read HTTP.'), flags: '--istio-mode sidecar' },

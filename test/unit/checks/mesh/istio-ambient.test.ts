@@ -39,4 +39,22 @@ describe('in ambient mode', () => {
     const situation = { ...behindWaypoint(ambientValues()), objects };
     expect(await runCheck('XV-503', situation)).toMatchObject([{ status }]);
   });
+
+  const toAdmin = { to: [{ operation: { paths: ['/admin'] } }] };
+  const fromShop = { from: [{ source: { namespaces: ['shop'] } }] };
+  test.each([
+    ['may refuse every caller', [fromShop, toAdmin]],
+    ['may refuse every caller', [{ to: [{ operation: { paths: ['/admin'], ports: ['8080'] } }] }]],
+    [
+      'does not work as written',
+      [{ ...fromShop, ...toAdmin }, { to: [{ operation: { ports: ['9090'] } }] }],
+    ],
+  ])('XV-503 says that a DENY policy %s with the rules %j', async (effect, rules) => {
+    const objects = [
+      object('AuthorizationPolicy', { action: 'DENY', rules }, 'security.istio.io/v1'),
+    ];
+    const [result] = await runCheck('XV-503', { ...behindWaypoint(ambientValues()), objects });
+    expect(result?.message).toContain(effect);
+    expect(result?.evidence?.join(' ')).toMatch(/1\.31\.6 and 1\.32\.2.*refuses every caller/);
+  });
 });

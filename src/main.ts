@@ -47,7 +47,9 @@ async function main(proc: NodeJS.Process): Promise<void> {
   }
 
   const usesWizard = opensWizard(parsed, output.terminal);
-  const invocation: Invocation = usesWizard ? withWizard(parsed) : withoutWizard(parsed);
+  const invocation: Invocation = usesWizard
+    ? withWizard(parsed)
+    : withoutWizard(parsed, output.terminal);
   // This comes before the signal handlers, so that Ctrl+C during the start ends the process at once.
   const command = usesWizard
     ? (await import('./wizard/wizard.ts')).wizard

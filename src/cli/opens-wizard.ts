@@ -3,7 +3,7 @@ import { flagsOf } from './flag-table.ts';
 import { type FlagValues, withFlags } from './flag-values.ts';
 import { givingValues } from './helm/values.ts';
 import type { Invocation } from './parse.ts';
-import type { Terminal } from './terminal.ts';
+import { pipeAdvice, type Terminal } from './terminal.ts';
 
 /** Flags that make the wizard's questions unnecessary. */
 const answering = ['yes', 'dry-run', 'output', 'plan'];
@@ -33,12 +33,17 @@ export function opensWizard(
  * Prepares an invocation that does not open the wizard, and refuses the wizard's flags. Without a
  * command and without values it is `upgrade --install`, so that an installed release keeps its values.
  */
-export function withoutWizard(invocation: Invocation): Invocation {
+export function withoutWizard(
+  invocation: Invocation,
+  terminal: Pick<Terminal, 'redirected'> = {},
+): Invocation {
   const { commandGiven, flags, typed } = invocation;
+  const why = opensWizard(invocation, { interactive: true }) && pipeAdvice(terminal);
   const refused = wizardOnly
     .filter((name) => flags.isOn(name))
     .map((name) => ({
       message: `--${name} is for the wizard, which opens on a terminal, without a command or for uninstall.`,
+      ...(why && { why }),
       where: `--${name}`,
     }));
   const checked = { ...invocation, problems: [...invocation.problems, ...refused] };

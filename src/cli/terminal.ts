@@ -5,6 +5,8 @@ import type { FlagValues } from './flag-values.ts';
 export interface Terminal {
   /** Whether a user can answer questions. */
   readonly interactive: boolean;
+  /** The side on which a pipe or a file replaces the user's terminal, if only that prevents questions. */
+  readonly redirected?: 'input' | 'output' | undefined;
   /** Whether the program can redraw the screen. */
   readonly draws: boolean;
   /** Whether only the size of the window keeps the program from that. */
@@ -49,6 +51,12 @@ export function detectTerminal(streams: Streams, flags: FlagValues): Terminal {
   const isTooSmall = couldDraw && isBelowMinimum(stdout.columns, stdout.rows);
   return {
     interactive,
+    // A getter, so that help and completion leave stdin closed.
+    get redirected() {
+      if (flags.choice('interactive') !== undefined || isCi(env)) return undefined;
+      if (stdout.isTTY) return streams.stdin.isTTY ? undefined : 'input';
+      return streams.stdin.isTTY ? 'output' : undefined;
+    },
     draws: couldDraw && !isTooSmall,
     isTooSmall,
     colors: stdout.isTTY === true && !isDumb && !plain && !env.NO_COLOR && !flags.isOn('no-color'),
@@ -81,4 +89,14 @@ function isCi({ CI, CONTINUOUS_INTEGRATION }: Streams['env']): boolean {
 export function gitBashAdvice(env: Streams['env']): string | undefined {
   if (!env.MSYSTEM || isCi(env)) return undefined;
   return 'Git Bash does not give this program a terminal: add --interactive, or put "winpty" before the command.';
+}
+
+/** Names the pipe that keeps a user at a terminal from getting questions, and says how to get them. */
+export function pipeAdvice({ redirected }: Pick<Terminal, 'redirected'>): string | undefined {
+  if (redirected === 'input')
+    return 'The input comes from a pipe or a file. To get the questions, do not redirect it.';
+  // After `> FILE`, that flag would ask in the file, and wait unseen.
+  if (redirected === 'output')
+    return 'The output goes to a pipe or a file. To get the questions, do not redirect it, or use tee and add --interactive.';
+  return undefined;
 }

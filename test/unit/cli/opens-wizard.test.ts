@@ -51,3 +51,10 @@ test('the wizard refuses --rollback-on-failure, and says that it ignores the var
   });
   expect(withWizard(parseInvocation([], {}))).toMatchObject({ problems: [], notices: [] });
 });
+
+test('the refusal of --resume names a pipe that keeps the wizard closed', () => {
+  const whyFor = (...args: string[]) =>
+    withoutWizard(parseInvocation(args, {}), { redirected: 'output' }).problems[0]?.why;
+  expect(whyFor('--resume')).toContain('output goes to a pipe');
+  expect(whyFor('install', '--resume')).toBeUndefined();
+});

@@ -33,6 +33,19 @@ describe('gitBashAdvice', () => {
 });
 
 describe('detectTerminal', () => {
+  it.each([
+    { input: true, output: false, redirected: 'output' },
+    { input: false, output: true, redirected: 'input' },
+    { input: false, output: false },
+    { input: true, output: false, env: { CI: 'true' } },
+    { input: true, output: false, interactive: false },
+  ])('blames a pipe only if it alone prevents questions: %j', (row) => {
+    const { input, output, env = {}, interactive } = row;
+    const streams = { stdin: { isTTY: input }, stdout: { isTTY: output }, env, platform: 'linux' };
+    const flags = readFlagValues(new Map(interactive === false ? [['interactive', [false]]] : []));
+    expect(detectTerminal(streams, flags).redirected).toBe(row.redirected);
+  });
+
   it('asks on a terminal', () => {
     expect(detect({})).toEqual({
       interactive: true,

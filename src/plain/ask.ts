@@ -1,8 +1,9 @@
-import type { Key } from 'node:readline';
 import { confirm, input, select } from '@inquirer/prompts';
 import { toAscii, toTerminal } from '../base/printable.ts';
 import type { Terminal } from '../cli/terminal.ts';
 import { type LineInput, type LineReader, openLineReader } from './line-reader.ts';
+import { watchPromptKeys } from './prompt-keys.ts';
+import { suspend } from './suspend.ts';
 import { wrap } from './wrap.ts';
 
 /** A word that the user must type. */
@@ -43,7 +44,6 @@ export function createAsk(
   signal: AbortSignal,
   { shell, unicode }: Pick<Terminal, 'shell' | 'unicode'>,
 ): Ask {
-  const context = { signal };
   const theme = unicode ? {} : asciiTheme;
   const spell = (text: string) => (unicode ? text : toAscii(text));
   // Inquirer neither cleans its text nor wraps it between words.
@@ -51,24 +51,31 @@ export function createAsk(
     wrap(toTerminal(spell(text)), process.stdout.columns - '? '.length, shell);
 
   return {
-    confirm: (question) =>
-      answered(() => confirm({ message: toMessage(question), default: false, theme }, context)),
+    confirm: (question) => {
+      const prompt = { message: toMessage(question), default: false, theme };
+      return answered((context) => confirm(prompt, context), { signal });
+    },
     choose: (question, given) => {
       const choices = given.map((choice) => ({ ...choice, name: spell(choice.name) }));
-      return answered(() => select({ message: toMessage(question), choices, theme }, context));
+      const prompt = { message: toMessage(question), choices, theme };
+      return answered((context) => select(prompt, context), { signal });
     },
     typed: async (question, expected) => {
       const validate = (text: string) =>
         text.trim() === '' || confirms(text, expected) || toMessage(describeWrongWord(expected));
       const clearing = { ...theme, validationFailureMode: 'clear' } as const;
-      const ask = () => input({ message: toMessage(question), validate, theme: clearing }, context);
-      return confirms(await answered(ask), expected);
+      const prompt = { message: toMessage(question), validate, theme: clearing };
+      const text = await answered((context) => input(prompt, context), { signal, takesText: true });
+      return confirms(text, expected);
     },
   };
 }
 
 export const describeWrongWord = ({ word }: ExpectedWord): string =>
   `That is not ${word}. Try again, or press Enter to cancel.`;
+
+/** The reply to a line that has arrived together with others. */
+export const pasteNotice = 'Several lines arrived at once, as from a paste. Type your answer.';
 
 /**
  * Opens the input without the keys that were pressed so far, because nobody can answer a question before it is asked.
@@ -89,21 +96,26 @@ export async function openForQuestion(stdin: LineInput): Promise<LineReader> {
   throw new AskCancelled();
 }
 
-async function answered<T>(ask: () => Promise<T>): Promise<T> {
-  (await openForQuestion(process.stdin)).close();
-  process.stdin.prependListener('keypress', nameKeypadEnter);
-  try {
-    return await ask();
-  } catch (error) {
-    const name = error instanceof Error ? error.name : '';
-    if (name === 'ExitPromptError' || name === 'AbortPromptError') throw new AskCancelled();
-    throw error;
-  } finally {
-    process.stdin.removeListener('keypress', nameKeypadEnter);
+/** Shows a prompt until it has an answer. It starts again when a stopped job continues, because the shell has used the terminal. */
+async function answered<T>(
+  ask: (context: { signal: AbortSignal }) => Promise<T>,
+  { signal, takesText = false }: { signal: AbortSignal; takesText?: boolean },
+): Promise<T> {
+  for (;;) {
+    (await openForQuestion(process.stdin)).close();
+    const left = new AbortController();
+    const onContinue = () => left.abort();
+    process.once('SIGCONT', onContinue);
+    try {
+      using _keys = watchPromptKeys({ takesText, onSuspend: () => left.abort('suspend') });
+      return await ask({ signal: AbortSignal.any([signal, left.signal]) });
+    } catch (error) {
+      const name = error instanceof Error ? error.name : '';
+      if (name !== 'ExitPromptError' && name !== 'AbortPromptError') throw error;
+      if (signal.aborted || !left.signal.aborted) throw new AskCancelled();
+    } finally {
+      process.removeListener('SIGCONT', onContinue);
+    }
+    if (left.signal.reason === 'suspend') await suspend();
   }
-}
-
-/** Node's readline does not know the sequence that the keypad's Enter sends on some terminals. */
-function nameKeypadEnter(_: unknown, key: Key): void {
-  if (key.sequence === '\u001bOM') key.name = 'return';
 }

@@ -1,4 +1,11 @@
-import { type Ask, AskCancelled, confirms, describeWrongWord, openForQuestion } from './ask.ts';
+import {
+  type Ask,
+  AskCancelled,
+  confirms,
+  describeWrongWord,
+  openForQuestion,
+  pasteNotice,
+} from './ask.ts';
 import type { LineInput } from './line-reader.ts';
 
 interface LineAskOptions {
@@ -13,9 +20,12 @@ export function createLineAsk({ stdin, write, signal }: LineAskOptions): Ask {
   const askLine = async (question: string): Promise<string> => {
     const reader = await openForQuestion(stdin);
     try {
-      write(question);
-      const line = await reader.next(false, signal);
-      if (line !== undefined) return line.trim();
+      for (;;) {
+        const line = await reader.next(() => write(question), false, signal);
+        if (line === undefined) break;
+        if (!(await reader.dropTypedAhead())) return line.trim();
+        write(`${pasteNotice}\n`);
+      }
       write('\n');
       throw new AskCancelled();
     } finally {

@@ -13,7 +13,7 @@ import {
   type Reply,
   type TopicRow,
 } from '../wizard/ui.ts';
-import { effectOfKey, type KeyEffect } from './choice-keys.ts';
+import { effectOfKey, isStrayText, type KeyEffect } from './choice-keys.ts';
 import { FieldText } from './FieldText.tsx';
 import { Lines } from './Lines.tsx';
 import { labelColumns } from './label-columns.ts';
@@ -23,9 +23,9 @@ import { Overview } from './Overview.tsx';
 import { Screen, type ScreenProps, useContentSize } from './Screen.tsx';
 import { Text } from './Text.tsx';
 import { Topics, topicWidth } from './Trail.tsx';
-import { actionsBeside, type Field, fieldWith, withStart } from './text-field.ts';
+import { actionsBeside, type Field, fieldWith, typeInto, withStart } from './text-field.ts';
 import { showTyped } from './typed-url.ts';
-import { useKeys } from './use-keys.ts';
+import { useKeys, usePastedText } from './use-keys.ts';
 import { useLiveState } from './use-live-state.ts';
 import { useTickHint } from './use-tick-hint.ts';
 import { useWindow } from './Window.tsx';
@@ -219,7 +219,12 @@ function useChoice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
     }
   };
 
-  useKeys((input, key) => {
+  usePastedText((pasted) => {
+    pendingKeys.current = '';
+    if (takesText) type(typeInto(newestTyped(), pasted.trim(), {}));
+  });
+  useKeys((input, key, piece) => {
+    if (!takesText && isStrayText(piece)) return;
     const shown = optionsFor(newestScreen(), newestText());
     const isMoving = /^[jk]/.test(pendingKeys.current);
     const hasPaused = performance.now() - lastKeyAt.current > restMilliseconds;

@@ -3,6 +3,7 @@ import { useEffect, useState } from 'react';
 import { confirms } from '../plain/ask.ts';
 import { spellKeys } from '../plain/line.ts';
 import { countRows } from '../plain/measure.ts';
+import { looksPasted } from '../plain/paste.ts';
 import { afterPendingInput } from '../plain/pending-input.ts';
 import { linesFor, type Reply, type ReviewScreen } from '../wizard/ui.ts';
 import { Lines } from './Lines.tsx';
@@ -45,10 +46,11 @@ export function Confirmation({ screen, onReply }: ConfirmationProps) {
     const action = actionsBeside(text, actions).find((action) => action.key === input);
     if (action && key.ctrl === isTyping) onReply({ kind: 'action', id: action.id, value: '' });
   };
-  useKeys((input, key) => {
+  useKeys((input, key, piece) => {
     if (key.escape) onReply({ kind: 'back' });
     // Only the field knows whether it held a text at the moment of a key, so it passes the keys on.
     if (isTyping && mayAgree) return;
+    if (looksPasted(piece)) return setNeedsHint(true);
     act(input, key);
     // Esc and a quick y arrive as Alt+Y.
     const isYes = input === 'y' && !key.ctrl && !key.meta;
@@ -57,7 +59,9 @@ export function Confirmation({ screen, onReply }: ConfirmationProps) {
     else if (isYes && mayAgree) onReply({ kind: 'chosen', value: 'y' });
   });
 
-  const submit = (text: string) => {
+  const submit = (text: string, piece: string) => {
+    // A paste may fill in the name, but only the user's own Enter agrees.
+    if (looksPasted(piece)) return;
     if (typed && confirms(text, typed)) onReply({ kind: 'chosen', value: 'y' });
     else setIsWrong(text !== '');
   };

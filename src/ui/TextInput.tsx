@@ -1,10 +1,10 @@
-import { Box, type Key, usePaste } from 'ink';
+import { Box, type Key } from 'ink';
 import { hasPassword } from '../base/url-credentials.ts';
 import { FieldText } from './FieldText.tsx';
 import { Text } from './Text.tsx';
 import { type Field, fieldWith, typeInto, withStart } from './text-field.ts';
 import { showTyped } from './typed-url.ts';
-import { useIsInSight, useKeys } from './use-keys.ts';
+import { useKeys, usePastedText } from './use-keys.ts';
 import { useLiveState } from './use-live-state.ts';
 
 interface TextInputProps {
@@ -27,7 +27,8 @@ interface TextInputProps {
   readonly onChange?: (text: string) => void;
   /** Called for every key, with the text as it was before that key. */
   readonly onKey?: (input: string, key: Key, text: string) => void;
-  readonly onSubmit: (text: string) => void;
+  /** Called for Enter, with the piece of input in which that key has arrived. */
+  readonly onSubmit: (text: string, piece: string) => void;
 }
 
 /** One line to type into; every printable key is text. */
@@ -44,17 +45,16 @@ export function TextInput(props: TextInputProps) {
     setField(next);
     if (isEdited) onChange?.(next.text);
   };
-  useKeys((input, key) => {
+  useKeys((input, key, piece) => {
     if (isHidden) return;
     const { text, cursor } = newest();
     onKey?.(input, key, text);
-    if (key.return) onSubmit(text);
+    if (key.return) onSubmit(text, piece);
     else if (key.tab && onTab) setField(withStart(newest(), onTab(text.slice(0, cursor))));
     else if (!key.escape && !key.upArrow && !key.downArrow) change(typeInto(newest(), input, key));
   });
-  const isInSight = useIsInSight('screen');
-  usePaste((text) => {
-    if (isInSight && !isHidden) change(typeInto(newest(), text, {}));
+  usePastedText((text) => {
+    if (!isHidden) change(typeInto(newest(), text, {}));
   });
 
   if (isHidden) return null;

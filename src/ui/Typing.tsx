@@ -73,7 +73,7 @@ export function Typing({ screen, folders, onReply }: TypingProps) {
           setProblem(undefined);
           setMatches(describeMatches(text));
         }}
-        onSubmit={submit}
+        onSubmit={(text) => submit(text)}
       />
     </Box>
   );

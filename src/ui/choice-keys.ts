@@ -1,4 +1,5 @@
 import type { Key } from 'ink';
+import { looksPasted } from '../plain/paste.ts';
 import { type KeyAction, type Option, type Reply, toggle } from '../wizard/ui.ts';
 import { actionsBeside, type Field, fieldWith, typeInto } from './text-field.ts';
 
@@ -53,6 +54,11 @@ export function effectOfKey(list: List, input: string, key: Key): KeyEffect | un
   // Leaving a secret field clears its text, because any other row would show the password unmasked.
   if (cursor !== undefined) return { kind: 'move', cursor, clearsText: option.isSecret === true };
   return effectOnText(list, input, key);
+}
+
+/** Whether a piece of input is an unmarked paste, and not a quick run of the keys that move and tick. */
+export function isStrayText(piece: string): boolean {
+  return looksPasted(piece) && /[^jk\d\s]/.test(piece);
 }
 
 function isTypingInField({ options, cursor, typed }: List): boolean {

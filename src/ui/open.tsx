@@ -1,4 +1,4 @@
-import { type AppProps, Box, render, useApp } from 'ink';
+import { type AppProps, Box, render, useApp, usePaste } from 'ink';
 import { createRef, type ReactNode, type Ref, useImperativeHandle } from 'react';
 import { clock } from '../base/clock.ts';
 import { timeAwake } from '../base/heartbeat.ts';
@@ -6,6 +6,7 @@ import { advance, type LiveProgress } from '../plain/live-progress.ts';
 import { fitSigns } from '../plain/narrow-signs.ts';
 import { sayOn } from '../plain/output.ts';
 import { untilEnter } from '../plain/pending-input.ts';
+import { canSuspend, suspend } from '../plain/suspend.ts';
 import type { ReleaseEvent } from '../release/events.ts';
 import { notice } from '../release/outcome.ts';
 import type { Shell } from '../shell/dialects.ts';
@@ -195,23 +196,11 @@ interface KeyboardProps {
 function Keyboard({ interrupt, ref }: KeyboardProps) {
   const ink = useApp();
   useImperativeHandle(ref, () => ink, [ink]);
+  // Ink has the terminal mark pastes only while they have a listener. Without one, they arrive as keys.
+  usePaste(() => {});
   useKeys((input, key) => {
     if (key.ctrl && input === 'c') interrupt();
-    if (key.ctrl && input === 'z' && process.platform !== 'win32')
-      void ink.suspendTerminal(untilContinued);
+    if (key.ctrl && input === 'z' && canSuspend) void ink.suspendTerminal(suspend);
   }, 'anywhere');
   return null;
-}
-
-/** Stops the process as Ctrl+Z does in a shell. */
-function untilContinued(): Promise<void> {
-  // Nothing else may keep the process alive once it continues.
-  const alive = setInterval(() => {}, 60_000);
-  return new Promise((resolve) => {
-    process.once('SIGCONT', () => {
-      clearInterval(alive);
-      resolve();
-    });
-    process.kill(0, 'SIGTSTP');
-  });
 }

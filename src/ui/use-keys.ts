@@ -1,4 +1,4 @@
-import { type Key, useInput } from 'ink';
+import { type Key, useInput, usePaste } from 'ink';
 import { useContext } from 'react';
 import { Help } from './Help.tsx';
 import { useWindow } from './Window.tsx';
@@ -6,7 +6,7 @@ import { useWindow } from './Window.tsx';
 /** The keys of the `screen` act only while it is in sight, and so do those of the `help`. */
 type Place = 'screen' | 'help' | 'anywhere';
 
-export function useIsInSight(place: Place): boolean {
+function useIsInSight(place: Place): boolean {
   const { isOpen } = useContext(Help);
   const { isTooSmall } = useWindow();
   return place === 'anywhere' || (!isTooSmall && isOpen === (place === 'help'));
@@ -14,16 +14,26 @@ export function useIsInSight(place: Place): boolean {
 
 /**
  * Ink's `useInput`, one key at a time: keys that were typed while the program was busy arrive as one
- * string, Enter included.
+ * string, Enter included. So does a paste that the terminal does not mark.
+ * @param onKey also gets the `piece` of input in which the key has arrived
  */
-export function useKeys(onKey: (input: string, key: Key) => void, place: Place = 'screen'): void {
+export function useKeys(
+  onKey: (input: string, key: Key, piece: string) => void,
+  place: Place = 'screen',
+): void {
   useInput(
     (input, key) => {
-      if (input === '' || key.return) return onKey(input, key);
-      for (const character of input.replaceAll('\r\n', '\r')) onKey(...keyOf(character, key));
+      if (input === '' || key.return) return onKey(input, key, input);
+      for (const character of input.replaceAll('\r\n', '\r'))
+        onKey(...keyOf(character, key), input);
     },
     { isActive: useIsInSight(place) },
   );
+}
+
+/** Receives a paste that the terminal has marked, while the screen is in sight. */
+export function usePastedText(onPaste: (text: string) => void): void {
+  usePaste(onPaste, { isActive: useIsInSight('screen') });
 }
 
 /** Names the key that sends a character. The keypad's Enter sends a line feed on some terminals. */

@@ -59,7 +59,8 @@ describeCluster('the mission', (cluster) => {
     const uninstall = runWizard(place, ['uninstall', '--release', 'xerv']);
     await uninstall.on(/❯ Keep 5 volumes/, 'down', 'enter');
     await uninstall.on(/Type xerv to uninstall:/, 'y', 'enter');
-    await uninstall.on(/That is not xerv/, 'ctrl-u', 'xerv', 'enter');
+    await uninstall.on(/That is not xerv/, 'ctrl-u', 'xerv');
+    await uninstall.on(/❯ xerv/, 'enter');
     expect(await uninstall.exit, uninstall.screen()).toMatchObject({ code: 0 });
     expect(await uids(everything)).toEqual([]);
     expect(await neighbour()).toEqual(untouched);

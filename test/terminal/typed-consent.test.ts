@@ -18,7 +18,9 @@ describeCluster('install on a terminal', (cluster) => {
 
     const mistyped = runInTerminal(open, options);
     await mistyped.until(/The API has no protection .* type the release's name \(xerv\)/);
-    mistyped.write('yes\r');
+    mistyped.write('yes');
+    await mistyped.until(/\(xerv\): yes/);
+    mistyped.write('\r');
     await mistyped.until(/That is not xerv\. Try again/);
     mistyped.write('\r');
     expect((await mistyped.exit).code).toBe(130);
@@ -27,7 +29,9 @@ describeCluster('install on a terminal', (cluster) => {
 
     const typed = runInTerminal(open, options);
     await typed.until(/type the release's name \(xerv\)/);
-    typed.write(`typo${ctrlW}xerv${keypadEnter}`);
+    typed.write(`typo${ctrlW}xerv`);
+    await typed.until(/\(xerv\): xerv/);
+    typed.write(keypadEnter);
     expect((await typed.exit).code).toBe(0);
     expect(await names()).toContain('ingress.networking.k8s.io/xerv');
 

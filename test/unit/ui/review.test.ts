@@ -215,7 +215,7 @@ test('a review takes the name from the moment that it asks for it, and no earlie
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
     if (!text.includes('Type my-new-app')) return;
     stdout.off('data', type);
-    stdin.write('my-new-app\r');
+    stdin.write(`my-new-app${end}\r`);
   });
   const replied = vi.fn();
   void ui.review({ title: 'Go?', verb: 'go', typed: typedName }).then(replied);

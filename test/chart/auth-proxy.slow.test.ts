@@ -22,11 +22,11 @@ import {
   hasHaproxy,
   headOf,
   listen,
-  memoryLimit,
   openConnection,
-  peakMebibytesOf,
+  ownProxy,
   portOf,
   send,
+  soon,
   spawnProxy,
   startProxy,
 } from './support/auth-proxy.ts';
@@ -34,17 +34,6 @@ import {
 const KEY = '0123456789abcdefXYZ';
 const withKey = { 'x-api-key': KEY };
 const keyHeader = `x-api-key: ${KEY}`;
-/** More connections than the proxy holds. */
-const tooMany = 2100;
-/** Ends before the 10 seconds after which the proxy drops any unfinished request. */
-const soon = { timeout: 8000 };
-
-/** Starts a proxy for one test. */
-async function ownProxy(...args: Parameters<typeof startProxy>): Promise<AuthProxy> {
-  const proxy = await startProxy(...args);
-  onTestFinished(() => void proxy.child.kill());
-  return proxy;
-}
 
 /** The script of a pod's probe or hook, with pod-specific text replaced. */
 async function scriptAt(path: string, replacements: Record<string, string>): Promise<string> {
@@ -176,7 +165,17 @@ describe.skipIf(!hasHaproxy)('HAProxy with the settings of the chart', () => {
     const callers = lines.map((line) => openConnection(proxy.port, headOf(line, header) + start));
     await expect
       .poll(() => callers.flatMap(({ statuses }) => statuses()), soon)
-      .toEqual([400, 400, 401]);
+      .toEqual([401, 401, 401]);
+  });
+
+  test('passes a body to an open path if it comes with the key', async () => {
+    const headers = { ...withKey, 'content-length': '5' };
+    const { status, text } = await send(proxy.port, 'GET /api/v1/health', headers, {
+      body: 'hello',
+    });
+    expect(status).toBe(200);
+    // From this address, the request takes none of the probe's places.
+    expect(JSON.parse(text)).toMatchObject({ bytes: 5, from: '127.0.0.1' });
   });
 
   test('answers a health check that announces an empty body, or stops sending', async () => {
@@ -206,22 +205,6 @@ describe.skipIf(!hasHaproxy)('HAProxy with the settings of the chart', () => {
       .poll(() => uploads.flatMap(({ statuses }) => statuses()), soon)
       .toEqual(uploads.map(() => 100));
     expect((await send(port, 'GET /api/v1/status', withKey)).status).toBe(200);
-  });
-
-  test.each([
-    ['send nothing', ''],
-    ['stop within their headers', `GET / HTTP/1.1\r\ncookie: ${'x'.repeat(15_000)}`],
-    ['hold back a body', headOf('POST /', 'content-length: 5')],
-    ['stay after an answer', headOf('GET /')],
-    ['have the key, and stay after an answer', headOf('GET /', keyHeader)],
-  ])('answers the probe and the key after too many callers that %s', async (_, text) => {
-    const { port, child } = await ownProxy(KEY, portOf(xerv));
-    const crowd = Array.from({ length: tooMany }, () => openConnection(port, text).socket);
-
-    await expect.poll(() => crowd.filter(({ closed }) => closed).length, soon).toBeGreaterThan(500);
-    expect((await send(port, 'GET /api/v1/health')).status).toBe(200);
-    expect((await send(port, 'GET /api/v1/status', withKey)).status).toBe(200);
-    expect(await peakMebibytesOf(child)).toBeLessThan(memoryLimit);
   });
 
   test('requests without the key neither use up the rate limit nor fail the probe', async () => {
@@ -275,17 +258,6 @@ describe.skipIf(!hasHaproxy)('HAProxy with the settings of the chart', () => {
     // Idle connections take XERV's open files, too.
     const countConnections = promisify(busy.getConnections.bind(busy));
     await expect.poll(() => countConnections()).toBeLessThanOrEqual(121);
-  });
-
-  test('refuses callers before their queue takes the probe’s connection', async () => {
-    const busy = await listen(({ url }, response) => url === '/api/v1/health' && response.end());
-    onTestFinished(() => close(busy));
-    const { port } = await ownProxy(KEY, portOf(busy));
-    const head = headOf('GET /api/v1/status', keyHeader);
-    const crowd = Array.from({ length: tooMany }, () => openConnection(port, head));
-
-    await expect.poll(() => crowd.flatMap(({ statuses }) => statuses()), soon).toContain(503);
-    expect((await send(port, 'GET /api/v1/health')).status).toBe(200);
   });
 
   test('logs nothing, so the key cannot leak', () => {

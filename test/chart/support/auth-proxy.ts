@@ -68,6 +68,16 @@ export async function startProxy(...args: Parameters<typeof spawnProxy>): Promis
   return proxy;
 }
 
+/** Starts a proxy for one test. */
+export async function ownProxy(...args: Parameters<typeof startProxy>): Promise<AuthProxy> {
+  const proxy = await startProxy(...args);
+  onTestFinished(() => void proxy.child.kill());
+  return proxy;
+}
+
+/** Ends before the 10 seconds after which the proxy drops a caller with unfinished headers. */
+export const soon = { timeout: 8000 };
+
 /** The default limit in auth.resources, in MiB. */
 export const memoryLimit = 128;
 

@@ -94,10 +94,14 @@ function isFull({ spec, status }: ResourceQuota, kind: RecordKind, added: number
   );
 }
 
-/** A record that stays is harmless, because a later install ignores it. */
+/**
+ * A record that stays does not disturb a later install, which ignores it.
+ * @returns why it stays
+ */
 export async function forgetLastDeploy(
   { api, releases: { kind } }: ReleaseWriter,
   target: Target,
-): Promise<void> {
-  if (kind) await deleteLastDeploy({ api, kind }, helmNameOf(target));
+): Promise<string | undefined> {
+  const deleted = kind && (await deleteLastDeploy({ api, kind }, helmNameOf(target)));
+  return deleted && !deleted.ok ? deleted.failure.message : undefined;
 }

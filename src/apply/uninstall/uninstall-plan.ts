@@ -51,6 +51,8 @@ export interface UninstallPlan {
     | undefined;
   /** Secrets that this program created for the release. The uninstall deletes them. */
   readonly secrets: readonly string[];
+  /** The record of the last deploy, as in `Secret NAME`, if `helm uninstall` has left it behind. */
+  readonly lastDeploy?: string | undefined;
   /** The Secrets' reservations at the review. The uninstall ignores them, since a killed command leaves some. */
   readonly reservations?: readonly string[];
   /** Pipelines that would be lost. They are saved to files if the data is kept. */
@@ -124,9 +126,10 @@ export function sortHolders(
 /** Names every object that goes, besides PVCs and our Secrets. */
 export function nameRemoved(plan: UninstallPlan, deleteData: boolean): string[] {
   const erased = sortHolders(plan, deleteData).erased.map(({ object }) => object);
-  return [...plan.removes, ...erased].map((object) =>
+  const names = [...plan.removes, ...erased].map((object) =>
     nameInSentence(object, plan.target.namespace),
   );
+  return plan.lastDeploy ? [...names, plan.lastDeploy] : names;
 }
 
 /**

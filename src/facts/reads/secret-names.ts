@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { managedByUs } from '../../base/labels.ts';
+import { managedByUs, ownLabels } from '../../base/labels.ts';
 import { byFields, paths } from '../../cluster/api/paths.ts';
 import { managedMetadata } from '../../cluster/objects/parts.ts';
 import type { ObjectMetadata, ReadApi } from '../../cluster/types.ts';
@@ -44,9 +44,7 @@ export const secretNames = defineRead({
       const own = keysOf(one);
       return own.length > 0 ? [[one.name, own] as const] : [];
     });
-    const generated = opaque
-      .filter(({ labels }) => labels?.[managedByUs.key] === managedByUs.value)
-      .map(({ name }) => name);
+    const generated = opaque.filter(isGenerated).map(({ name }) => name);
     return {
       opaque: opaque.map(({ name }) => name),
       keys: Object.fromEntries(keys),
@@ -56,6 +54,11 @@ export const secretNames = defineRead({
     };
   },
 });
+
+/** The records that 0.26.0 and older have stored lack the label `managed-by`. */
+const isGenerated = ({ labels }: ObjectMetadata): boolean =>
+  labels?.[managedByUs.key] === managedByUs.value ||
+  [ownLabels.lastDeployOf, ownLabels.recordOf].some((key) => labels?.[key] !== undefined);
 
 async function metadataOf(api: ReadApi, namespace: string, type: string) {
   const query = byFields(`type=${type}`);

@@ -1,7 +1,11 @@
 // Finds out what the last deploy was given. Trouble with its record stops no command.
 
 import { isDeepStrictEqual } from 'node:util';
-import { type LastDeploy, readLastDeploy } from '../../cluster/helm/storage/last-deploy.ts';
+import {
+  type LastDeploy,
+  readLastDeploy,
+  type StoredRecord,
+} from '../../cluster/helm/storage/last-deploy.ts';
 import type { ApiResult, Release, ReleaseHistory, StoredRelease } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { restoredRevision } from '../../release/record/description.ts';
@@ -12,7 +16,7 @@ import type { Draft } from '../draft.ts';
 import { filesOf } from '../values-file/given-files.ts';
 import { repeatableNote } from '../values-file/others-files.ts';
 
-export type StoredDeploy = ApiResult<LastDeploy | undefined>;
+export type StoredDeploy = ApiResult<StoredRecord | undefined>;
 
 /** Reads the release's record. helm's SQL storage has none, and neither has a new release. */
 export async function readStoredDeploy(
@@ -42,7 +46,7 @@ export async function recallLastDeploy(
   const stored = read.ok ? read.value : undefined;
   if (!history || !working) return { last: undefined, stored };
 
-  const record =
+  const { lacksLabel: _, ...record }: StoredRecord =
     stored && isCurrent(stored, history, working)
       ? stored
       : await inferLastDeploy(context, draft, working);

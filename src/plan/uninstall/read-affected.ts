@@ -4,6 +4,7 @@ import type { Problem } from '../../base/errors.ts';
 import { uninstallPermissionProblems } from '../../checks/cluster/permissions.ts';
 import { describeApiFailure } from '../../cluster/failures/failure-problem.ts';
 import { type Hook, hooksToRun } from '../../cluster/helm/hooks.ts';
+import { findLastDeploy } from '../../cluster/helm/storage/last-deploy.ts';
 import type { CurrentObjects } from '../../cluster/objects/current-objects.ts';
 import { allWorkloadsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
@@ -21,14 +22,17 @@ import { listTrialPods } from '../../release/pods/trial-pods.ts';
 import { readRunning } from '../../release/record/read-running.ts';
 import { isInstalled } from '../../release/record/release-state.ts';
 import type { TargetState } from '../../release/record/target-state.ts';
-import type { Target } from '../../release/target.ts';
+import { helmNameOf, type Target } from '../../release/target.ts';
 import type { ReleaseReader } from '../../release/types.ts';
 import { readReleaseClaims } from '../../release/volumes/claims.ts';
 import { isPipelineSecret, pipelineKey } from '../../values/pipeline.ts';
 
 /** Everything that the removal of a release affects. */
 export interface Affected
-  extends Pick<UninstallPlan, 'manifest' | 'pods' | 'claims' | 'ownPipelines' | 'atRisk'> {
+  extends Pick<
+    UninstallPlan,
+    'manifest' | 'pods' | 'claims' | 'ownPipelines' | 'atRisk' | 'lastDeploy'
+  > {
   /** The newest revision; undefined if nothing is installed. */
   readonly release: StoredRelease | undefined;
   readonly currentObjects: CurrentObjects;
@@ -50,19 +54,22 @@ export async function readAffected(
   signal: AbortSignal,
 ): Promise<Affected> {
   const { api, access } = deps;
+  const { kind } = deps.releases;
   const release = isInstalled(state.history) ? state.history.newest : undefined;
   const manifest = release?.manifest.objects ?? [];
 
   const pods = await readPods(api, target, manifest, signal);
-  const [claims, secrets, stash, posted, forbidden, trialPods, currentObjects] = await Promise.all([
-    state.keptData ?? readReleaseClaims(api, target, release ? manifest : undefined, signal),
-    listOurSecrets(api, target, signal),
-    readStash(api, target, signal),
-    readPosted(deps, { target, pods }, signal),
-    release ? uninstallPermissionProblems(api, target.namespace, manifest, signal) : [],
-    listTrialPods(api, target, signal),
-    readRunning(api, target, state, signal),
-  ]);
+  const [claims, secrets, stash, posted, forbidden, trialPods, currentObjects, lastDeploy] =
+    await Promise.all([
+      state.keptData ?? readReleaseClaims(api, target, release ? manifest : undefined, signal),
+      listOurSecrets(api, target, signal),
+      readStash(api, target, signal),
+      readPosted(deps, { target, pods }, signal),
+      release ? uninstallPermissionProblems(api, target.namespace, manifest, signal) : [],
+      listTrialPods(api, target, signal),
+      readRunning(api, target, state, signal),
+      kind && !release ? findLastDeploy({ api, kind }, helmNameOf(target), signal) : undefined,
+    ]);
 
   const ourSecrets = secrets.ok ? secrets.value : [];
   const secretNames = ourSecrets.map(({ name }) => name);
@@ -78,6 +85,7 @@ export async function readAffected(
     trialPods,
     claims: claims.ok ? claims.value : [],
     secrets: ourSecrets,
+    lastDeploy,
     stash,
     ownPipelines,
     atRisk: findAtRisk(posted, { target, wanted: [], pods }),

@@ -2,6 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
+import { secretEntries } from '../../../src/questions/options.ts';
 import { withoutHeaders } from '../../../src/values/file/header.ts';
 import { lastDeployOf } from '../../support/last-deploy.ts';
 import { recordsOf } from '../../support/memory/helm.ts';
@@ -53,6 +54,61 @@ test('an uninstall deletes it', async () => {
   expect(lab.api.names('Secret')).toEqual([]);
 });
 
+test.each([
+  ['Secret', 'secret', '{}'],
+  ['ConfigMap', 'configmap', 'damaged'],
+])('an uninstall deletes the %s that helm uninstall has left', async (kind, driver, record) => {
+  const lab = await openLab();
+  lab.env.HELM_DRIVER = driver;
+  lab.api.put({ kind, metadata: { name, namespace: 'xerv' }, data: { record: btoa(record) } });
+  expect(await outputOf(lab, 'uninstall --dry-run')).toContain(`${kind} ${name}`);
+  expect(await outputOf(lab, 'uninstall --yes')).toContain('its leftovers are removed');
+  expect(lab.api.names(kind)).toEqual([]);
+  await outputOf(lab, 'uninstall --yes', 3);
+});
+
+test('an uninstall fails if it cannot delete the record that helm has left', async () => {
+  const lab = await openLab();
+  lab.api.put({ kind: 'Secret', metadata: { name, namespace: 'xerv' }, data: {} });
+  lab.api.refuse(/^DELETE .*last-deploy/);
+  const { code, text } = await lab.run('uninstall --yes');
+  expect(code).not.toBe(0);
+  expect(text).not.toContain('leftovers are removed');
+});
+
+describe('its label managed-by', () => {
+  const labelsOf = ({ api }: Lab) => api.find('Secret', name)?.metadata.labels ?? {};
+  const managedBy = 'app.kubernetes.io/managed-by';
+
+  test.each([job, 'upgrade --log-level warn --yes'])('is added by %s', async (line) => {
+    const lab = await openTeam();
+    expect(labelsOf(lab)[managedBy]).toBe('create-xerv-deploy');
+    const record = textOf(lab);
+    delete labelsOf(lab)[managedBy];
+    await outputOf(lab, line);
+    expect(labelsOf(lab)[managedBy]).toBe('create-xerv-deploy');
+    expect(JSON.parse(textOf(lab))).toEqual(JSON.parse(record));
+  });
+
+  test('is not needed to keep our records out of the lists of Secrets', async () => {
+    const lab = await openTeam();
+    delete labelsOf(lab)[managedBy];
+    for (const [name, labels] of [
+      ['backup', { 'create-xerv-deploy/record-of': 'xerv' }],
+      ['mine', {}],
+    ] as const)
+      lab.api.put({
+        kind: 'Secret',
+        type: 'Opaque',
+        metadata: { name, namespace: 'xerv', labels },
+      });
+    Object.assign(lab.api.find('Secret', name) ?? {}, { type: 'Opaque' });
+    await outputOf(lab, 'check --facts-out facts.json');
+    const { facts } = JSON.parse(await read(lab, 'facts.json'));
+    expect(secretEntries(facts, 'url').map((entry) => entry.name)).toEqual(['mine']);
+  });
+});
+
 test('a hand-over deletes it', slow, async () => {
   const lab = await openTeam();
   syncWithFlux(lab.api);
@@ -86,11 +142,11 @@ describe('a deploy passes', () => {
     expect(await outputOf(lab, job)).toContain('Could not read the record of the last deploy');
   });
 
-  test('and replaces it if it makes no sense', slow, async () => {
+  test('with a warning if it makes no sense, and replaces it', async () => {
     const lab = await openTeam();
     lab.api.patch('Secret', name, { stringData: { record: '{"files": 1}' } });
     await push(lab, 'next');
-    await outputOf(lab, job);
+    expect(await outputOf(lab, job)).toContain('is damaged, or comes from a newer version');
     expect(textOf(lab)).toContain('prod.yaml');
   });
 

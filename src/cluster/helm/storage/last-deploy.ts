@@ -2,7 +2,7 @@
 // the same kind as helm's records, so reading the checksums needs the same permission as reading the values.
 
 import * as z from 'zod/mini';
-import { ownLabels } from '../../../base/labels.ts';
+import { managedByUs, ownLabels } from '../../../base/labels.ts';
 import { parseJson } from '../../../base/parse-json.ts';
 import { optional } from '../../api/api-result.ts';
 import { configMap, secret } from '../../objects/objects.ts';
@@ -57,6 +57,9 @@ const lastDeploy = z.extend(deploy, {
 
 export type LastDeploy = z.infer<typeof lastDeploy>;
 
+/** 0.26.0 stored its records without the label `managed-by`. Such a record differs from any new one, so the next change rewrites it. */
+export type StoredRecord = LastDeploy & { readonly lacksLabel?: true };
+
 type ReleaseName = Pick<Release, 'name' | 'namespace'>;
 
 /** Where helm keeps its records. */
@@ -75,17 +78,38 @@ const objects = {
   configmaps: { kind: 'ConfigMap', schema: configMap, encoding: 'utf8' },
 } as const;
 
-/** Returns undefined if there is no record, or if its content makes no sense. */
+const readObject = ({ api, kind }: Store<ReadApi>, release: ReleaseName, signal?: AbortSignal) =>
+  optional(api.get(pathOf(kind, release), objects[kind].schema, signal));
+
+/** Returns undefined if there is no record. A record that makes no sense is a failure, because it is not absent. */
 export async function readLastDeploy(
-  { api, kind }: Store<ReadApi>,
+  store: Store<ReadApi>,
   release: ReleaseName,
   signal?: AbortSignal,
-): Promise<ApiResult<LastDeploy | undefined>> {
-  const { schema, encoding } = objects[kind];
-  const read = await optional(api.get(pathOf(kind, release), schema, signal));
+): Promise<ApiResult<StoredRecord | undefined>> {
+  const read = await readObject(store, release, signal);
   if (!read.ok) return read;
-  const text = Buffer.from(read.value?.data.record ?? '', encoding).toString();
-  return { ok: true, value: parseJson(text, lastDeploy) };
+  if (!read.value) return { ok: true, value: undefined };
+
+  const { kind, encoding } = objects[store.kind];
+  const { data, metadata } = read.value;
+  const record = parseJson(Buffer.from(data.record ?? '', encoding).toString(), lastDeploy);
+  if (!record) {
+    const message = `${kind} ${nameOf(release)} is damaged, or comes from a newer version of this program.`;
+    return { ok: false, failure: { kind: 'other', message } };
+  }
+  const hasLabel = managedByUs.key in metadata.labels;
+  return { ok: true, value: hasLabel ? record : { ...record, lacksLabel: true } };
+}
+
+/** Returns a text such as `Secret NAME` if the record exists, whatever it holds. */
+export async function findLastDeploy(
+  store: Store<ReadApi>,
+  release: ReleaseName,
+  signal?: AbortSignal,
+): Promise<string | undefined> {
+  const read = await readObject(store, release, signal);
+  return read.ok && read.value ? `${objects[store.kind].kind} ${nameOf(release)}` : undefined;
 }
 
 /** @param mayExist whether the release probably has a record. It saves a round trip, and changes no result. */
@@ -98,7 +122,9 @@ export async function writeLastDeploy(
   const { api } = store;
   const { kind, schema, encoding } = objects[store.kind];
   const data = { record: Buffer.from(JSON.stringify(record)).toString(encoding) };
-  const metadata = { name: nameOf(release), labels: { [ownLabels.lastDeployOf]: release.name } };
+  // With the label `instance`, the clean-up would take the record for an unused Secret.
+  const labels = { [ownLabels.lastDeployOf]: release.name, [managedByUs.key]: managedByUs.value };
+  const metadata = { name: nameOf(release), labels };
   const collection = collectionOfKind(store.kind, release.namespace);
   const create = () => api.post(collection, { apiVersion: 'v1', kind, metadata, data }, schema);
 
@@ -106,7 +132,7 @@ export async function writeLastDeploy(
     const created = await create();
     if (created.ok || created.failure.status !== 409) return created;
   }
-  const patched = await api.patch(pathOf(store.kind, release), { data }, schema);
+  const patched = await api.patch(pathOf(store.kind, release), { metadata, data }, schema);
   if (patched.ok || !['forbidden', 'not-found'].includes(patched.failure.kind)) return patched;
   // helm needs no permission to patch, so a job's login may lack it.
   await deleteLastDeploy(store, release);

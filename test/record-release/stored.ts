@@ -4,6 +4,7 @@ import { gunzipSync } from 'node:zlib';
 import { expect } from 'vitest';
 import { stringify } from 'yaml';
 import { eventually, type SharedCluster } from '../support/cluster.ts';
+import { lastDeployOf } from '../support/last-deploy.ts';
 import type { Workplace } from '../support/on-cluster.ts';
 import { deployPipeline } from '../support/pipeline.ts';
 import type { ReleasedRevision } from '../support/released.ts';
@@ -55,6 +56,7 @@ export async function recordStored(
     'release.yaml': await readRecord(place),
     ...(await recordSessions(place, program, file)),
     'revisions.json': await recordRevisions(place),
+    'last-deploy.json': await readSecret(place, lastDeployOf()),
     'kept-claim.json': await recordKeptClaim(place),
   };
 }
@@ -72,7 +74,12 @@ export async function recordSavedPipelines(place: Workplace, cluster: SharedClus
   ]);
   await deployPipeline(cluster, place.namespace, 'pods/xerv-2:8080');
   await runExpecting(4, place, failingRollout);
-  const { stdout } = await place.kubectl('get', 'secret/xerv-saved-pipelines', '--output=json');
+  return readSecret(place, 'xerv-saved-pipelines');
+}
+
+/** Returns a Secret without the metadata that the API server adds. */
+async function readSecret(place: Workplace, secretName: string): Promise<object> {
+  const { stdout } = await place.kubectl('get', `secret/${secretName}`, '--output=json');
   const { metadata, ...secret } = JSON.parse(stdout);
   const { name, labels, annotations } = metadata;
   return { ...secret, metadata: { name, labels, annotations } };

@@ -168,7 +168,7 @@ describeCluster('a release that an earlier version installed', (cluster) => {
       // The header names the release that was recorded, in another namespace.
       const values = withoutHeaders(await readFile(releasedFile(file, version), 'utf8'));
       await writeFile(`${directory}/${file}`, values);
-      const plan = await run(['plan', '-f', file]);
+      const plan = await run(['plan', '-f', file, '--preset', 'production-raft']);
       expect((plan.stdout + plan.stderr).replaceAll(/\s+/g, ' ')).toMatch(
         /takes back what a flag, the wizard or helm has set: .*monitoring/,
       );
@@ -178,6 +178,26 @@ describeCluster('a release that an earlier version installed', (cluster) => {
       expect(back.code, back.stderr).toBe(0);
       expect(await historyOf(place)).toHaveLength(5);
     });
+
+  test.each(releasesWith('last-deploy.json'))(
+    '%s: its record of the last deploy still guards a hotfix',
+    async (version) => {
+      const namespace = await makeNamespace(cluster);
+      const revisions = await readReleased<ReleasedRevision[]>('revisions.json', version);
+      // `helm test` erases the notes, so only the record knows of the hotfix.
+      const withoutNotes = revisions.map((revision) => ({ ...revision, notes: {} }));
+      await restore(version, namespace, withoutNotes);
+      await apply(namespace, [await readReleased('last-deploy.json', version)]);
+      const { run, directory } = await openWorkplace(cluster, namespace);
+      const file = 'written-values.yaml';
+      const values = withoutHeaders(await readFile(releasedFile(file, version), 'utf8'));
+      await writeFile(`${directory}/${file}`, values);
+
+      const { stdout } = await run(['plan', '-f', file, '--preset', 'production-raft']);
+
+      expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(/takes back .*monitoring/);
+    },
+  );
 
   test('0.22.0: a revision that timed out during a pull counts as failed', async () => {
     const namespace = await makeNamespace(cluster);

@@ -10,6 +10,7 @@ import { type Lab, openLab } from '../../support/memory/lab.ts';
 import { runHelmTest, syncWithFlux, upgradeAsColleague } from '../../support/memory/others.ts';
 import { outputOf } from '../../support/memory/output-of.ts';
 import { both, job, openTeam, read, save } from '../../support/memory/team.ts';
+import { releasedFile } from '../../support/released.ts';
 
 const slow = { tags: 'slow' };
 const name = lastDeployOf();
@@ -268,9 +269,8 @@ describe('without it', () => {
     slow,
     async () => {
       const lab = await openLab();
-      const fixture = new URL('../../fixtures/release-0.25.0/written-values.yaml', import.meta.url);
       const uid = lab.api.find('Namespace', 'kube-system')?.metadata.uid;
-      const merged = (await readFile(fixture, 'utf8'))
+      const merged = (await readFile(releasedFile('written-values.yaml'), 'utf8'))
         .replace('context: production', 'context: lab')
         .replace(/cluster: .*/, `cluster: ${uid}`)
         .replace('namespace: flows', 'namespace: xerv');

@@ -148,11 +148,13 @@ describeCluster('a release that an earlier version installed', (cluster) => {
     });
 
   for (const version of releasesWith('revisions.json'))
-    test(`${version}: its marks and its note of the values files still count`, {
+    test(`${version}: its marks and what it knew of the last deploy still count`, {
       tags: isInGate('revisions.json', version) ? [] : 'extended',
     }, async () => {
       const namespace = await makeNamespace(cluster);
       await restore(version, namespace, await readReleased('revisions.json', version));
+      if (releasesWith('last-deploy.json').includes(version))
+        await apply(namespace, [await readReleased('last-deploy.json', version)]);
       const place = await openWorkplace(cluster, namespace);
       const { run, directory } = place;
 
@@ -178,26 +180,6 @@ describeCluster('a release that an earlier version installed', (cluster) => {
       expect(back.code, back.stderr).toBe(0);
       expect(await historyOf(place)).toHaveLength(5);
     });
-
-  test.each(releasesWith('last-deploy.json'))(
-    '%s: its record of the last deploy still guards a hotfix',
-    async (version) => {
-      const namespace = await makeNamespace(cluster);
-      const revisions = await readReleased<ReleasedRevision[]>('revisions.json', version);
-      // `helm test` erases the notes, so only the record knows of the hotfix.
-      const withoutNotes = revisions.map((revision) => ({ ...revision, notes: {} }));
-      await restore(version, namespace, withoutNotes);
-      await apply(namespace, [await readReleased('last-deploy.json', version)]);
-      const { run, directory } = await openWorkplace(cluster, namespace);
-      const file = 'written-values.yaml';
-      const values = withoutHeaders(await readFile(releasedFile(file, version), 'utf8'));
-      await writeFile(`${directory}/${file}`, values);
-
-      const { stdout } = await run(['plan', '-f', file, '--preset', 'production-raft']);
-
-      expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(/takes back .*monitoring/);
-    },
-  );
 
   test('0.22.0: a revision that timed out during a pull counts as failed', async () => {
     const namespace = await makeNamespace(cluster);

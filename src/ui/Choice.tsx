@@ -32,7 +32,7 @@ import { useWindow } from './Window.tsx';
 
 /** How long the cursor must stay on an option before we query the cluster. */
 const debounceMilliseconds = 150;
-/** After this pause on a field, `j` and `k` have only moved there, and begin no text such as `kong`. */
+/** After this pause, a digit, `j` or `k` may have only moved the cursor, and not begun a text such as `kong`. */
 const restMilliseconds = 500;
 const nothing: Advice = { lines: [], actions: [] };
 
@@ -226,18 +226,18 @@ function useChoice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
   useKeys((input, key, piece) => {
     if (!takesText && isStrayText(piece)) return;
     const shown = optionsFor(newestScreen(), newestText());
-    const isMoving = /^[jk]/.test(pendingKeys.current);
+    const isMoving = /[jk]$/.test(pendingKeys.current);
     const hasPaused = performance.now() - lastKeyAt.current > restMilliseconds;
     lastKeyAt.current = performance.now();
-    if (!isMoving) restedOn.current = undefined;
-    else if (hasPaused && shown[newestIndex()]?.isField) {
-      restedOn.current = shown[newestIndex()];
-      pendingKeys.current = '';
-    }
+    const field = shown[newestIndex()]?.isField ? shown[newestIndex()] : undefined;
+    // A slowly typed address or version keeps its first digit, so only a letter ends a pending digit.
+    if (field && hasPaused && (isMoving || /^\p{Letter}/u.test(input))) pendingKeys.current = '';
+    if (pendingKeys.current === '') restedOn.current = field;
 
     const list = {
       options: shown,
       isMoving,
+      hasPaused,
       cursor: newestIndex(),
       typed: newestTyped(),
       pending: pendingKeys.current,

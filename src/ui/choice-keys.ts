@@ -9,10 +9,12 @@ interface List {
   readonly options: readonly Option[];
   readonly cursor: number;
   readonly typed: Field;
-  /** The digit, or the run of `j` and `k`, that has just moved the cursor. It may yet begin a text, such as `kong`. */
+  /** The digits, `j` and `k` that have just moved the cursor. They may yet begin a text, such as `kong`. */
   readonly pending: string;
   /** Whether the last key was a `j` or `k` that moved the cursor. */
   readonly isMoving: boolean;
+  /** Whether the user has paused since the last key. */
+  readonly hasPaused: boolean;
   /** The ticked values, or undefined if the list has nothing to tick. */
   readonly ticked: readonly string[] | undefined;
   readonly actions: readonly KeyAction[];
@@ -95,12 +97,12 @@ function isOutsideText({ options, cursor, typed, pending }: List): boolean {
   return !options[cursor]?.isField && typed.text === '' && pending === '';
 }
 
-/** Where a name can be typed, only a lone digit outside the fields stands for a row. */
+/** Where a name can be typed, only a lone digit stands for a row. A list may open on a field, so that holds there, too. */
 function isRowNumber(list: List, character: string): boolean {
-  const { options, takesText } = list;
+  const { options, takesText, typed, pending, hasPaused } = list;
   if (!/^[1-9]$/.test(character) || Number(character) > options.length) return false;
   if (!takesText) return true;
-  return takesName(list) && isOutsideText(list);
+  return takesName(list) && typed.text === '' && (pending === '' || hasPaused);
 }
 
 /** Returns the row that a key moves to. A run of `j` and `k` passes over fields, or it could not reach the rows behind them. */

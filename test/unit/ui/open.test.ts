@@ -66,7 +66,8 @@ test.each([
     { value: 'other', typed: '34.1.1.2' },
   ],
   ['of names takes a digit without a row as text', servers, '9a', { value: 'other', typed: '9a' }],
-  ['of names takes a digit in a field as text', servers, `${end}1`, { value: 'url', typed: '1' }],
+  ['of names leaves an empty field by a digit', servers, `${end}1`, { value: 'bundled' }],
+  ['of names returns to that field for a text', servers, `${end}1a`, { value: 'url', typed: '1a' }],
   ['of names forgets a digit after a move', servers, `1${end}a`, { value: 'url', typed: 'a' }],
   [
     'of names keeps the row of a digit after Page Down',
@@ -105,6 +106,10 @@ test.each([
   { keys: 'j', later: 'j', expected: { value: 'url' } },
   { keys: 'j', later: 'kong', expected: { value: 'other', typed: 'kong' } },
   { keys: '2', later: '0.0.0.5', expected: { value: 'other', typed: '20.0.0.5' } },
+  { keys: '2', later: '1', expected: { value: 'bundled' } },
+  { keys: '2', later: '1.0.0.5', expected: { value: 'other', typed: '21.0.0.5' } },
+  { keys: '2', later: 'cache', expected: { value: 'other', typed: 'cache' } },
+  { keys: 'j', later: '1', expected: { value: 'bundled' } },
 ])(
   'after $keys and a pause on a field, a list takes $later',
   { tags: 'slow' },
@@ -121,6 +126,16 @@ test.each([
     expect(await reply).toEqual({ kind: 'chosen', ...expected });
   },
 );
+
+test('a digit chooses a row on a list that opens on a field', async () => {
+  const { ui, stdin, untilDrawn } = openScreens();
+  const reply = ui.choose({ title: 'Where?', options: servers, selected: 'url' });
+  await untilDrawn('Where?');
+
+  stdin.write('2\r');
+
+  expect(await reply).toEqual({ kind: 'chosen', value: 'other' });
+});
 
 test('a password stays masked if its URL follows the digit of a row', async () => {
   const { ui, stdin, untilDrawn, rowsDrawn } = openScreens();

@@ -40,7 +40,8 @@ export async function readQueue(
   return { server, place: 'unknown', text: name ? `${product} from Secret ${name}` : product };
 }
 
-async function readUrl(name: string, key: string, source: QueueSource): Promise<string> {
+/** Returns the URL in a Secret, or an empty text if it cannot be read. */
+export async function readUrl(name: string, key: string, source: QueueSource): Promise<string> {
   const { api, namespace, planned = [], signal } = source;
   const pending = planned.find((plannedSecret) => plannedSecret.name === name)?.pending;
   if (pending) return pending.material.reveal();

@@ -88,7 +88,7 @@ export async function askWhetherPassword(
   }
 }
 
-function withLogin(address: string, typed: string, startsWithUser: boolean): string {
+export function withLogin(address: string, typed: string, startsWithUser: boolean): string {
   if (typed === '') return address;
   const encoded = encodeURIComponent(typed);
   const login = startsWithUser ? encoded.replace('%3A', ':') : `:${encoded}`;

@@ -24,8 +24,8 @@ import { checkLines, describePassed, failureLines, withFlagRemedies } from './wa
 
 export interface ScreenOptions {
   readonly keys?: FixKeys;
-  /** Whether the terminal lacks the room for three warnings with their advice. */
-  readonly isSmall?: boolean;
+  /** Whether to leave out the warnings' evidence, and the advice that has no key. */
+  readonly isBrief?: boolean;
   /** Whether an earlier screen has listed XERV's limits. */
   readonly hasSeenLimits?: boolean;
 }
@@ -38,7 +38,7 @@ export interface ScreenOptions {
 export function installScreen(
   plan: Plan,
   planWarnings: readonly Line[],
-  { keys = [], isSmall, hasSeenLimits }: ScreenOptions,
+  { keys = [], isBrief, hasSeenLimits }: ScreenOptions,
 ): readonly Line[] {
   const { review, preview } = plan;
   // The choices name the volumes, which is enough if all of them are new.
@@ -65,7 +65,6 @@ export function installScreen(
 
   const warnings = [...planWarnings, ...checkLines(plan, (one) => findingOnScreen(one, keys))];
   const count = warnings.filter(({ sign }) => sign === 'warning').length;
-  const isBrief = isSmall && count > 2;
   const heading = [`${counted(count, 'warning')} below`, describePassed(plan)].filter(Boolean);
   const text = heading.join(', ') + (isBrief ? '. The details say more.' : '');
 

@@ -1,14 +1,14 @@
 import { Box, type Key, Transform, useApp } from 'ink';
 import { useEffect, useState } from 'react';
 import { confirms } from '../plain/ask.ts';
-import { spellKeys } from '../plain/line.ts';
+import { type Line, spellKeys } from '../plain/line.ts';
 import { countRows } from '../plain/measure.ts';
 import { looksPasted } from '../plain/paste.ts';
 import { afterPendingInput } from '../plain/pending-input.ts';
-import { linesFor, type Reply, type ReviewScreen } from '../wizard/ui.ts';
+import type { Reply, ReviewScreen } from '../wizard/ui.ts';
 import { Lines } from './Lines.tsx';
 import { placeReasons } from './place-reasons.ts';
-import { Screen } from './Screen.tsx';
+import { pinnedRoom, Screen } from './Screen.tsx';
 import { Text } from './Text.tsx';
 import { TextInput } from './TextInput.tsx';
 import { actionsBeside } from './text-field.ts';
@@ -22,6 +22,8 @@ interface ConfirmationProps {
 
 /** The reasons for a typed name leave these rows to the frame, the field and the review. */
 const rowsBesideReasons = 16;
+/** The typed text, and the complaint about a wrong name. */
+const rowsBelowPrompt = 2;
 
 /**
  * Draws a review whose lines `review/layout.ts` has put in order. The user agrees with y, or types a
@@ -38,8 +40,8 @@ export function Confirmation({ screen, onReply }: ConfirmationProps) {
   const [text, setText] = useState('');
 
   const { isLow } = useWindow();
-  const { lines, pinned, aboveField } = useParts(screen, isTyping);
   const isUnread = refusal === undefined && isAtEnd === false;
+  const { lines, pinned, aboveField } = useParts(screen, isTyping, isUnread);
   const mayAgree = refusal === undefined && isAtEnd === true && isShown;
 
   const act = (input: string, key: Key, text = '') => {
@@ -74,7 +76,7 @@ export function Confirmation({ screen, onReply }: ConfirmationProps) {
   const pressY = needsHint && mayAgree ? `Press y to ${verb}.` : undefined;
   const keyHint = isTyping ? undefined : (readOn ?? pressY);
   const wrongName = isWrong ? `That is not ${typed?.word}. Nothing has changed.` : undefined;
-  // The field keeps its height in every state. If it grew, it would push the end of the review out of
+  // The field never grows when the end of the review comes into sight. That would push the end out of
   // sight, which would hide the field, and so bring the end back.
   const field = isTyping && (
     <Box flexDirection="column">
@@ -125,20 +127,33 @@ export function Confirmation({ screen, onReply }: ConfirmationProps) {
 }
 
 /** Splits a review into its text, the warnings that may stay in sight below it, and the reasons for a typed name. */
-function useParts(screen: ReviewScreen, isTyping: boolean) {
+function useParts(screen: ReviewScreen, isTyping: boolean, isUnread: boolean) {
   const { columns, rows, isLow } = useWindow();
-  const { lines, aboveField, endsWithReasons } = placeReasons(
-    spellKeys(linesFor(screen, rows), isTyping),
-    isTyping ? (screen.typed?.reasons ?? []) : [],
-    (reasons) => isLow || countRows(reasons, columns - 2) <= rows - rowsBesideReasons,
-  );
+  const rowsOf = (lines: readonly Line[]) => countRows(lines, columns - 2);
+  const split = (review: readonly Line[] = []) => {
+    const { lines, preview, ...placed } = placeReasons(
+      spellKeys(review, isTyping),
+      isTyping ? (screen.typed?.reasons ?? []) : [],
+      (reasons) => isLow || rowsOf(reasons) <= rows - rowsBesideReasons,
+    );
+    const aboveField = [...placed.aboveField, ...(isUnread ? preview : [])];
 
-  // A failed check needs the room, and the user cannot agree until it is fixed.
-  if (!screen.listsChoices || screen.refusal !== undefined || endsWithReasons)
-    return { lines, aboveField, pinned: undefined };
-  const divider = lines.findIndex(({ isDivider }) => isDivider);
-  const end = divider === -1 ? lines.length : divider;
-  return { lines: lines.slice(0, end), aboveField, pinned: lines.slice(end + 1) };
+    // A failed check needs the room, and the user cannot agree until it is fixed.
+    if (!screen.listsChoices || screen.refusal !== undefined || preview.length > 0)
+      return { lines, aboveField, pinned: undefined, fits: false };
+    const divider = lines.findIndex(({ isDivider }) => isDivider);
+    const end = divider === -1 ? lines.length : divider;
+    const pinned = lines.slice(end + 1);
+    const prompt = { text: `Type ${screen.typed?.word} to ${screen.verb}:` };
+    const bottomRows = isTyping ? rowsOf([...aboveField, prompt]) + rowsBelowPrompt : 0;
+    const fits = !isLow && rowsOf(pinned) <= pinnedRoom(rows, bottomRows);
+    return { lines: lines.slice(0, end), aboveField, pinned, fits };
+  };
+
+  // The room decides, not the number of warnings. Otherwise fixing one could take the offer to agree away.
+  const whole = split(screen.lines);
+  const brief = split(screen.briefLines ?? screen.lines);
+  return !whole.fits && brief.fits ? brief : whole;
 }
 
 /** Whether the screen is drawn, and all keys that the user pressed before that have arrived. */

@@ -117,6 +117,10 @@ const frameRows = 5;
 /** Pinned lines leave room for the main choices of an install. */
 const rowsAbovePinned = 9;
 
+/** The rows that pinned lines may take in a window that is not low. */
+export const pinnedRoom = (rows: number, bottomRows: number): number =>
+  rows - frameRows - rowsAbovePinned - bottomRows;
+
 /**
  * The frame of every screen: the cluster at the top, the keys at the bottom, and between them as much
  * as fits; the rest is scrolled to.
@@ -218,7 +222,7 @@ function usePinning(pinned: ScreenProps['pinned']) {
   const { rows, isLow } = useWindow();
   const pinnedBox = useRef<DOMElement>(null);
   const bottomBox = useRef<DOMElement>(null);
-  const room = rows - frameRows - rowsAbovePinned - useBoxMetrics(bottomBox).height;
+  const room = pinnedRoom(rows, useBoxMetrics(bottomBox).height);
   const { height } = useBoxMetrics(pinnedBox);
   const splitsText = !isLow && height > 0 && height <= room;
   const isPinned = splitsText || (!isLow && pinned?.length === 0);

@@ -7,8 +7,8 @@ interface Placed {
   /** The review without the warnings that have moved. */
   readonly lines: readonly Line[];
   readonly aboveField: readonly Line[];
-  /** Whether some reasons stand at the end of the review instead. */
-  readonly endsWithReasons: boolean;
+  /** Names the reasons that stand at the end of the review instead, for as long as that end is out of sight. */
+  readonly preview: readonly Line[];
 }
 
 /** @param fits whether these lines leave enough room for the review; the other reasons go to its end */
@@ -28,21 +28,23 @@ export function placeReasons(
   );
 
   const shown = [...all];
-  const aboveField = (): Line[] => {
-    const others = all.size - shown.length;
-    const count = counted(others, shown.length > 0 ? 'more reason' : 'reason');
-    const text = `The end of the review has ${count} why you must type a name.`;
-    return [...shown.flat(), ...(others > 0 ? [{ text, sign: 'warning' } as const] : [])];
-  };
-  while (shown.length > 0 && !fits(aboveField())) shown.pop();
+  const others: (readonly Line[])[] = [];
+  const preview = () => previewOf(others, shown.length > 0);
+  while (shown.length > 0 && !fits([...shown.flat(), ...preview()]))
+    others.unshift(...shown.splice(-1));
 
   const stays = paragraphs.filter((paragraph) => !all.has(paragraph));
-  const others = [...all].slice(shown.length);
-  return {
-    lines: [...stays, ...others].flat(),
-    aboveField: aboveField(),
-    endsWithReasons: others.length > 0,
-  };
+  return { lines: [...stays, ...others].flat(), aboveField: shown.flat(), preview: preview() };
+}
+
+/** Counts the reasons, and quotes the first sentence of the first one. */
+function previewOf(reasons: readonly (readonly Line[])[], followsOthers: boolean): readonly Line[] {
+  const first = reasons[0]?.[0];
+  if (!first) return [];
+  const [sentence = ''] = first.text.split(/(?<=\.) |\n/);
+  const count = counted(reasons.length, followsOthers ? 'more danger' : 'danger');
+  const lead = reasons.length > 1 ? `${count}, starting with` : count;
+  return [{ text: `${lead}: ${sentence.replace(/:$/, '.')}`, sign: 'warning' }];
 }
 
 /** Joins each signed line with its details. */

@@ -86,10 +86,9 @@ function failureOf({ lines = [], panel }: Seen): string {
 
 async function judge(screen: Seen, size: Size): Promise<void> {
   const low = await draw(screen, size);
-  const tall = await draw(
-    { ...screen, lines: screen.briefLines ?? screen.lines ?? [] },
-    { ...size, rows: 100 },
-  );
+  // Unlike a list, a review keeps its whole text in a low window.
+  const lines = (!screen.verb && screen.briefLines) || screen.lines || [];
+  const tall = await draw({ ...screen, lines }, { ...size, rows: 100 });
   const expectSound = (text: string) => {
     expect.soft(judgeScreen(text, tall.text, size.columns), text).toEqual([]);
     expect.soft(text.split('\n'), text).toHaveLength(size.rows);

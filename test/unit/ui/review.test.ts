@@ -72,6 +72,26 @@ test.each(consents)(
   },
 );
 
+test.each(consents)(
+  'beside $offer, warnings lose their advice only if that keeps them in sight',
+  async ({ offer, typed, room }) => {
+    const { ui, untilDrawn, settled } = openScreens();
+    const show = async (count: number, advice: number) => {
+      const { lines: briefLines, ...screen } = installWith(count);
+      const title = `${count} and ${advice}?`;
+      const lines = [...briefLines, ...rowsOf('advice', advice)];
+      void ui.review({ ...screen, title, lines, briefLines, typed });
+      await untilDrawn(title);
+      return settled();
+    };
+
+    expect(await show(2, room - 2)).toMatch(new RegExp(`advice 0.*${offer}`, 's'));
+    const brief = await show(2, room - 1);
+    expect(brief).toContain(offer);
+    expect(brief).not.toContain('advice');
+  },
+);
+
 test('a long review that is no list of choices waits for its end', async () => {
   const { ui, untilDrawn, settled } = openScreens();
   void ui.review({ title: 'Uninstall?', verb: 'uninstall', lines: rowsOf('row', 30) });
@@ -148,14 +168,26 @@ test('the warning that demands a typed name stands above the field, with its key
 });
 
 test('reasons that do not fit above the field must be read before the name', async () => {
-  const { ui, stdin, untilDrawn } = openScreens();
+  const { ui, stdin, untilDrawn, settled } = openScreens();
   const reasons = Array.from({ length: 30 }, (_, row) => `Reason ${row}.`);
   void ui.review({ title: 'Install?', verb: 'install', typed: { word: 'xerv', reasons } });
-  await untilDrawn('has 23 more reasons why you must type a name.\n Scroll to the end');
+  await untilDrawn('Scroll to the end');
+  expect(await settled()).toContain('! 23 more dangers, starting with: Reason 7.\n Scroll to');
 
   stdin.write(end);
 
   for (const text of ['Reason 29.', 'Type xerv']) await untilDrawn(text);
+  expect(await settled()).not.toContain('more dangers');
+});
+
+test('a danger whose details do not fit above the field is named there', async () => {
+  const { ui, untilDrawn, settled } = openScreens();
+  const text = 'This undoes a hotfix. It has many values.';
+  const lines = [{ text, sign: 'warning' } as const, ...rowsOf('value', 20)];
+  const typed = { word: 'prod', reasons: ['Production.', text] };
+  void ui.review({ title: 'Upgrade?', verb: 'upgrade', lines, typed });
+  await untilDrawn('Scroll to the end');
+  expect(await settled()).toContain('! Production.\n ! 1 more danger: This undoes a hotfix.\n');
 });
 
 test('keys move closer together where that saves a row', async () => {

@@ -23,6 +23,7 @@ export function withRecovery(followed: Followed): Followed {
       message: `The ${change.action} gave up on its pods, but revision ${revision} has since become healthy.`,
       state: '',
       diagnoses: [],
+      warnings: (event.warnings ?? []).filter((text) => !event.brief?.untilRestart?.includes(text)),
       next: [
         ...(stepsLeft.length > 0 ? finish : []),
         ...event.next.filter((line) => !undoAdvice.includes(line)),

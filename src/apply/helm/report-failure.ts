@@ -29,6 +29,7 @@ export async function* failInHelm(
   helmFailure: HelmFailure,
 ): AsyncGenerator<ReleaseEvent, Outcome> {
   const { deps, change, progress } = attempt;
+  progress.hasHelmFailed = true;
   const release = await readReleaseAfterHelm(attempt, helmFailure);
   const takesValues = change.action === 'install' || change.action === 'upgrade';
   const explained = takesValues ? withRefusedValues(helmFailure, change) : helmFailure;

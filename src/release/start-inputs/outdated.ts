@@ -6,7 +6,7 @@ import { apiKeySecretName } from '../../values/api-key.ts';
 import { passwordSecretName } from '../../values/bundled-server.ts';
 import { splitImage } from '../../values/image-name.ts';
 import { readSnapshot, releaseShape } from '../rollout/read-snapshot.ts';
-import { isCurrentPod, type WorkloadSnapshot } from '../rollout/snapshot.ts';
+import { isCurrentPod, isPodReady, lacksPods, type WorkloadSnapshot } from '../rollout/snapshot.ts';
 import { type ComparedInput, compareInputs, digestsOf } from './compare.ts';
 
 /** How the running pods differ from pods that would start now. */
@@ -15,6 +15,8 @@ export interface Outdated {
   readonly isOutdated: boolean;
   /** What differs or could not be compared, with what to do. */
   readonly notices: readonly string[];
+  /** The lines of the notices about what an unfinished change has overwritten under the old pods. */
+  readonly untilRestart: readonly string[];
   /** Images that may differ. Only the registry knows. */
   readonly movingTags: readonly string[];
   /** The workloads whose pods differ. */
@@ -24,6 +26,8 @@ export interface Outdated {
   readonly digests: InputDigests;
 }
 
+type Recorded = Pick<Release, 'manifest' | 'inputDigests'> & Partial<Pick<Release, 'status'>>;
+
 /**
  * Finds Secrets, ConfigMaps and images that changed behind their names. Writes nothing.
  * @param known the live workloads, if the caller has read them
@@ -31,7 +35,7 @@ export interface Outdated {
 export async function findOutdated(
   api: ReadApi,
   target: CommandTarget,
-  { manifest, inputDigests }: Pick<Release, 'manifest' | 'inputDigests'>,
+  { manifest, inputDigests, status = 'deployed' }: Recorded,
   signal?: AbortSignal,
   known?: readonly WorkloadSnapshot[],
 ): Promise<Outdated> {
@@ -46,12 +50,21 @@ export async function findOutdated(
   const affected = workloads.filter((one) => stale.some(({ pod }) => one.pods.includes(pod)));
   const missing = stale.filter(({ state }) => state === 'missing');
 
+  // Only the old pods have content that is known to work. But if a pod that is not ready has old content,
+  // too, then the write came after the change, and may well be its repair.
+  const isUnfinished = status !== 'deployed' || workloads.some(awaitsNewPod);
+  const isRepair = stale.some(({ pod }) => workloads.some((one) => isUnreadyNewPod(one, pod)));
+  const overwritten =
+    isUnfinished && !isRepair ? stale.filter(({ state }) => state !== 'missing') : [];
+  const untilRestart = [...new Set(overwritten.map(describeOverwritten))];
+  const restartHarms = overwritten.length > 0;
+
   // After a restart, pods would wait for a missing object. Only generated Secrets are recreated.
   const isApiKey = (name: string) => name === apiKeySecretName(target.release);
   const isRegenerated = ({ name }: ComparedInput) =>
     isApiKey(name) ||
     workloads.some(({ server }) => server && name === passwordSecretName(target.release, server));
-  const restartHelps = stale.length > 0 && missing.every(isRegenerated);
+  const restartHelps = stale.length > 0 && !restartHarms && missing.every(isRegenerated);
 
   const describe = (input: ComparedInput) =>
     input.state === 'missing' && restartHelps
@@ -60,19 +73,32 @@ export async function findOutdated(
         ]
       : describeInput(input);
   const lines = [
-    ...new Set(inputs.flatMap(describe)),
+    ...untilRestart,
+    ...new Set(inputs.filter((input) => !overwritten.includes(input)).flatMap(describe)),
     ...(restartHelps ? [restartAdvice(target)] : []),
   ];
 
   return {
     isOutdated: stale.length > 0,
     notices: lines.length > 0 ? [lines.join('\n')] : [],
-    movingTags: workloads.flatMap((one) => describeMovingTags(one, target)),
+    untilRestart,
+    movingTags: restartHarms ? [] : workloads.flatMap((one) => describeMovingTags(one, target)),
     affected,
     missing: missingInputs(inputs),
     digests: digestsOf(inputs),
   };
 }
+
+const isUnreadyNewPod = (workload: WorkloadSnapshot, pod: Pod): boolean =>
+  workload.pods.includes(pod) && isCurrentPod(workload, pod) && !isPodReady(pod);
+
+/** Whether old pods still run in place of a new one that is missing or not ready. */
+const awaitsNewPod = (workload: WorkloadSnapshot): boolean =>
+  workload.pods.some((pod) => !isCurrentPod(workload, pod)) &&
+  (lacksPods(workload) || workload.pods.some((pod) => isUnreadyNewPod(workload, pod)));
+
+const describeOverwritten = ({ kind, name, state }: ComparedInput): string =>
+  `${kind} ${name} ${state === 'touched' ? 'may have changed' : 'changed'} after the old pods started. They keep its old content only until they restart.`;
 
 export const missingInputs = (inputs: readonly ComparedInput[]): string[] =>
   inputs.flatMap(({ kind, name, state }) => (state === 'missing' ? `${kind}/${name}` : []));

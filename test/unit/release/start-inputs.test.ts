@@ -95,3 +95,40 @@ test.each([
   );
   expect(printed(movingTags.join())).toMatch(said);
 });
+
+const member = (revision: string, second: number, isReady: boolean) =>
+  pod.parse({
+    metadata: { uid: revision, labels: { 'controller-revision-hash': revision } },
+    spec: { containers: [{ name: 'xerv', image: 'xerv:latest', env }] },
+    status: {
+      conditions: [{ type: 'Ready', status: isReady ? 'True' : 'False' }],
+      containerStatuses: [{ name: 'xerv', state: { running: { startedAt: at(second) } } }],
+    },
+  });
+const oldPod = member('old', 5, true);
+
+test.each([
+  ['a new pod is not ready', [oldPod, member('new', 7, false)], 'deployed', false],
+  ['the new pod is missing', [oldPod], 'deployed', false],
+  ['helm has failed before it changed the pods', [member('new', 5, true)], 'failed', false],
+  ['the new pod is older than the write, too', [oldPod, member('new', 5, false)], 'deployed', true],
+  ['a partition holds the old pod', [oldPod, member('new', 7, true)], 'deployed', true],
+  ['all pods are current', [member('new', 5, true)], 'deployed', true],
+])('whether to advise a restart after a write if %s', async (_, pods, status, helps) => {
+  const containers = [{ name: 'xerv', image: 'xerv:latest', imagePullPolicy: 'Always' }];
+  const replicas = pods.includes(oldPod) ? 2 : 1;
+  const live = workload.parse({
+    metadata: {},
+    spec: { replicas, template: { spec: { containers } } },
+    status: { updateRevision: 'new' },
+  });
+  const { notices, movingTags, untilRestart } = await findOutdated(
+    written(6, url),
+    { context: 'lab', namespace: 'n', release: 'xerv', flags: undefined },
+    { manifest: new Manifest(''), status },
+    undefined,
+    [{ kind: 'StatefulSet', name: 'xerv', live, replicas, replicaSets: [], pods }],
+  );
+  expect([...notices, ...movingTags].join().includes('Restart the pods')).toBe(helps);
+  expect(untilRestart).toHaveLength(helps ? 0 : 1);
+});

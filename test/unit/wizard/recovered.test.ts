@@ -9,7 +9,14 @@ const healthy = {
   pods: [{ state: 'ready' }],
 };
 const failure = {
-  event: { next: [], brief: { unready: { revision: 2, undoAdvice: [], stepsLeft: [] } } },
+  event: {
+    next: [],
+    warnings: ['about old pods', 'other'],
+    brief: {
+      unready: { revision: 2, undoAdvice: [], stepsLeft: [] },
+      untilRestart: ['about old pods'],
+    },
+  },
   change: { action: 'upgrade', target: { context: 'lab', namespace: 'xerv', release: 'xerv' } },
 };
 
@@ -23,4 +30,5 @@ test.each([
   const followed = { ...failure, since: { last: { ...healthy, ...status } } };
   const { event } = withRecovery(followed as unknown as Followed);
   expect(event.brief?.hasRecovered ?? false).toBe(hasRecovered);
+  expect(event.warnings).toEqual(hasRecovered ? ['other'] : failure.event.warnings);
 });

@@ -32,8 +32,14 @@ export function findOffSwitch(paths: readonly Path[], values: Values): Path | un
     .find((path) => getNode(values, path) === false && !paths.some((own) => overlap(own, path)));
 }
 
+/** A review asks for these paths once for each changed value. */
+const writtenPaths = new WeakMap<Question, readonly Path[]>();
+
 /** Returns the paths of all values, lists and maps that a question's answers write. */
-function pathsOf({ choices, example = '', write }: Question): readonly Path[] {
+const pathsOf = (question: Question): readonly Path[] =>
+  writtenPaths.getOrInsertComputed(question, findWrittenPaths);
+
+function findWrittenPaths({ choices, example = '', write }: Question): readonly Path[] {
   return (choices ?? [example]).flatMap((text) => {
     const answer = write(text);
     if (!answer.ok) return [];

@@ -13,6 +13,21 @@ export function mergeTrees(weaker: Tree, stronger: Tree): Tree {
   return merged;
 }
 
+/** Merges like {@link mergeTrees}, the weakest first. It copies each map once, so it suits thousands of trees. */
+export function mergeAll(trees: readonly Tree[]): Tree {
+  const byKey = Map.groupBy(
+    trees.flatMap((tree) => Object.entries(tree)),
+    ([key]) => key,
+  );
+  const merged = [...byKey].map(([key, entries]) => {
+    const nodes = entries.map(([, node]) => node);
+    // A list or a scalar replaces all that comes before it.
+    const maps = nodes.slice(nodes.findLastIndex((node) => !isTree(node)) + 1).filter(isTree);
+    return [key, maps.length > 1 ? mergeAll(maps) : nodes.at(-1)];
+  });
+  return Object.fromEntries(merged);
+}
+
 /**
  * Merges values into the chart's defaults as helm does before it renders. `null` removes a default;
  * without a default it stays null. Versions of helm disagree about a default that is itself

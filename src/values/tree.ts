@@ -71,6 +71,22 @@ function setBelow(node: TreeNode | undefined, path: Path, value: TreeNode): Tree
   return { ...map, [step]: child };
 }
 
+/** A copy of `root` with `value` in place of the node at each path. It copies each map once, however many paths lead through it. */
+export const replaceNodes = (root: Tree, paths: readonly Path[], value: TreeNode): Tree =>
+  replaceBelow(root, paths, value) as Tree;
+
+function replaceBelow(node: TreeNode, paths: readonly Path[], value: TreeNode): TreeNode {
+  if (paths.some((path) => path.length === 0)) return value;
+  const byStep = Map.groupBy(paths, ([step]) => step);
+  const replace = (child: TreeNode, step: string | number): TreeNode => {
+    const below = byStep.get(step)?.map((path) => path.slice(1));
+    return below ? replaceBelow(child, below, value) : child;
+  };
+  if (isList(node)) return node.map(replace);
+  if (!isTree(node)) return node;
+  return Object.fromEntries(Object.entries(node).map(([key, child]) => [key, replace(child, key)]));
+}
+
 /** A copy of `root` without the node at `path`; later list items move up. */
 export function deleteNode(root: Tree, path: Path): Tree {
   return path.length > 0 && hasNode(root, path) ? (deleteBelow(root, path) as Tree) : root;

@@ -26,11 +26,11 @@ function merge(live: TreeNode | undefined, wanted: TreeNode): TreeNode | undefin
     return { ...live, ...Object.fromEntries(merged.filter(([, node]) => node !== undefined)) };
   }
   if (!isList(live) || !isList(wanted) || !wanted.every(nameOf)) return wanted;
-  const find = (list: readonly TreeNode[], item: TreeNode) =>
-    list.find((candidate) => nameOf(candidate) === nameOf(item));
+  const wantedByName = Map.groupBy(wanted, nameOf);
+  const liveNames = new Set(live.map(nameOf));
   return [
-    ...live.map((item) => merge(item, find(wanted, item) ?? item) ?? item),
-    ...wanted.filter((item) => !find(live, item)),
+    ...live.map((item) => merge(item, wantedByName.get(nameOf(item))?.[0] ?? item) ?? item),
+    ...wanted.filter((item) => !liveNames.has(nameOf(item))),
   ];
 }
 

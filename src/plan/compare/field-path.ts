@@ -1,5 +1,8 @@
+// A plan looks up every changed field, and may have thousands. So each list and field set is indexed only once.
+
 import * as z from 'zod/mini';
 import { managedObject } from '../../cluster/objects/objects.ts';
+import { readFields } from '../../cluster/objects/read-fields.ts';
 import { type Segment, segmentsOf } from '../../values/field-segments.ts';
 import { getChild, isList, isTree, type Tree, type TreeNode } from '../../values/tree.ts';
 import { identities } from './fields.ts';
@@ -12,22 +15,27 @@ export const readField = (object: Tree, path: string): TreeNode | undefined =>
 export const readParent = (object: Tree, path: string): TreeNode | undefined =>
   segmentsOf(path).slice(0, -1).reduce<TreeNode | undefined>(follow, object);
 
+const entriesByName = new WeakMap<readonly TreeNode[], ReadonlyMap<string, Tree>>();
+
 function follow(node: TreeNode | undefined, segment: Segment): TreeNode | undefined {
   if ('key' in segment) return getChild(node, segment.key);
   if (!isList(node)) return undefined;
-  return node.find(
-    (item) => isTree(item) && identities.some((read) => String(read(item)) === segment.entry),
-  );
+  return entriesByName.getOrInsertComputed(node, indexEntries).get(segment.entry);
 }
 
-const fieldSet = z.record(z.string(), z.unknown());
+/** If several entries go by one name, the first one has it. */
+function indexEntries(list: readonly TreeNode[]): ReadonlyMap<string, Tree> {
+  const entries = new Map<string, Tree>();
+  for (const item of list.filter(isTree))
+    for (const read of identities) entries.getOrInsert(String(read(item)), item);
+  return entries;
+}
 
 /** Returns the field managers that set a field of a live object, or a field below it. */
 export function managersOf(object: Tree, path: string): readonly string[] {
-  const { data } = z.safeParse(managedObject, object);
   const segments = segmentsOf(path);
-  return (data?.metadata.managedFields ?? [])
-    .filter(({ fieldsV1 = {} }) => owns(fieldsV1, object, segments))
+  return (readFields(managedObject, object)?.metadata.managedFields ?? [])
+    .filter(({ fieldsV1 }) => owns(fieldsV1, object, segments))
     .map(({ manager = '' }) => manager);
 }
 
@@ -37,22 +45,53 @@ function owns(
   node: TreeNode | undefined,
   [segment, ...deeper]: readonly Segment[],
 ): boolean {
-  const { data = {} } = z.safeParse(fieldSet, fields);
-  const names = Object.keys(data);
-  // The owner of a whole list or map owns everything in it.
-  if (segment === undefined || names.length === 0) return true;
+  if (segment === undefined || !isTree(fields)) return true;
+  const { isWhole, entries } = fieldSets.getOrInsertComputed(fields, indexFieldSet);
+  if (isWhole) return true;
+
   const child = follow(node, segment);
-  const name =
-    'key' in segment
-      ? names.find((field) => field === `f:${segment.key}`)
-      : names.find((field) => field.startsWith('k:') && hasKeys(child, field.slice(2)));
-  return name !== undefined && owns(data[name], child, deeper);
+  const below = 'key' in segment ? getChild(fields, `f:${segment.key}`) : findEntry(entries, child);
+  return below !== undefined && owns(below, child, deeper);
+}
+
+/** A list entry in a field set: the keys that identify it, and its owned fields. */
+interface OwnedEntry {
+  readonly keys: readonly [key: string, value: unknown][];
+  readonly fields: TreeNode;
+}
+
+interface FieldSet {
+  /** The owner of a whole list or map owns everything in it. */
+  readonly isWhole: boolean;
+  /** Each entry stands under each of its keys with its value, such as `port=8080`. */
+  readonly entries: ReadonlyMap<string, readonly OwnedEntry[]>;
+}
+
+const fieldSets = new WeakMap<Tree, FieldSet>();
+const entryKeys = z.record(z.string(), z.unknown());
+
+function indexFieldSet(set: Tree): FieldSet {
+  const entries = new Map<string, OwnedEntry[]>();
+  for (const [name, fields] of Object.entries(set)) {
+    if (!name.startsWith('k:')) continue;
+    const keys = Object.entries(z.safeParse(entryKeys, JSON.parse(name.slice(2))).data ?? {});
+    for (const [key, value] of keys)
+      entries.getOrInsert(`${key}=${value}`, []).push({ keys, fields });
+  }
+  return { isWhole: Object.keys(set).length === 0, entries };
 }
 
 /** A path names a list entry by its name, but Kubernetes may know it by other keys: a port by its number and protocol. */
-function hasKeys(entry: TreeNode | undefined, keys: string): boolean {
-  const { data = {} } = z.safeParse(fieldSet, JSON.parse(keys));
+function findEntry(
+  entries: FieldSet['entries'],
+  entry: TreeNode | undefined,
+): TreeNode | undefined {
+  if (!isTree(entry)) return undefined;
   // Kubernetes fills in the default of a key that the entry lacks.
-  const given = Object.entries(data).filter(([key]) => getChild(entry, key) !== undefined);
-  return given.length > 0 && given.every(([key, value]) => getChild(entry, key) === value);
+  const fits = ({ keys }: OwnedEntry) =>
+    keys.every(([key, value]) => [undefined, value].includes(getChild(entry, key)));
+  return Object.entries(entry)
+    .filter(([, value]) => typeof value !== 'object')
+    .flatMap(([key, value]) => entries.get(`${key}=${value}`) ?? [])
+    .find(fits)?.fields;
 }

@@ -159,11 +159,10 @@ function lostPaths(
   if (!recorded || !wanted || !current) return [];
 
   // A patch may have added a whole map, of which the change touches only some keys.
-  const changed = compareObjects(recorded, wanted).map(({ path }) => path);
-  const candidates = compareObjects(current, recorded).flatMap(({ path }) => {
-    const inside = changed.filter((one) => isWithin(one, path));
-    return inside.length > 0 ? inside : [path];
-  });
+  const changedWithin = groupByAncestors(compareObjects(recorded, wanted).map(({ path }) => path));
+  const candidates = compareObjects(current, recorded).flatMap(
+    ({ path }) => changedWithin.get(JSON.stringify(segmentsOf(path))) ?? [path],
+  );
   // To Kubernetes, a field that is null is absent.
   const read = (object: Tree | undefined, path: string) => readField(object ?? {}, path) ?? null;
   return candidates.filter((path) =>
@@ -171,7 +170,13 @@ function lostPaths(
   );
 }
 
-function isWithin(path: string, parent: string): boolean {
-  const start = segmentsOf(parent);
-  return isDeepStrictEqual(segmentsOf(path).slice(0, start.length), start);
+/** Lists each path under itself and under every field above it. The map's keys are segments as JSON. */
+function groupByAncestors(paths: readonly string[]): ReadonlyMap<string, readonly string[]> {
+  const groups = new Map<string, string[]>();
+  for (const path of paths) {
+    const segments = segmentsOf(path);
+    for (const index of segments.keys())
+      groups.getOrInsert(JSON.stringify(segments.slice(0, index + 1)), []).push(path);
+  }
+  return groups;
 }

@@ -11,7 +11,7 @@ import { originOf } from '../../values/layers.ts';
 import { coalesce } from '../../values/merge.ts';
 import { printPath } from '../../values/path.ts';
 import { isPipelineSecret } from '../../values/pipeline.ts';
-import { getNode, type Tree } from '../../values/tree.ts';
+import { getNode } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import type { Planned } from '../summary/planned.ts';
 import { danger, type Warning } from '../summary/remark.ts';
@@ -48,7 +48,8 @@ export function findLostValues(context: CommandContext, planned: Planned): LostV
   // `plan` has judged the files, which `install --plan` does not get.
   const { saved } = request;
   if (saved) {
-    const takenBack = allChanges.filter((change) => saved.takenBack?.includes(nameOf(change)));
+    const names = new Set(saved.takenBack);
+    const takenBack = allChanges.filter((change) => names.has(nameOf(change)));
     return demandConsent(takenBack, repeatsUndone);
   }
 
@@ -60,7 +61,7 @@ export function findLostValues(context: CommandContext, planned: Planned): LostV
     ? undefined
     : findLacking(last, given, context.workingDirectory);
   const judged = { ...planned, working, last, given, lacking, failed };
-  const changes = allChanges.filter(
+  const changes = withoutIdleRemovals(judged, allChanges).filter(
     (change) => !isHarmless(judged, change) && (repeatsUndone || !isPartOfFix(judged, change)),
   );
   const slip = request.startsFromLive ? undefined : findSlip(judged, changes);
@@ -115,22 +116,30 @@ function findEmptyTag(draft: Draft, changes: readonly Difference[]): string | un
 }
 
 /** Whether the change is none of the deploy's making, or has no effect. */
-function isHarmless({ draft, working }: Judged, change: Difference): boolean {
-  const { layers, chart, chartDefaults, current, effective } = draft;
+function isHarmless({ draft }: Judged, change: Difference): boolean {
+  const { layers, current, effective } = draft;
   // The program itself restores the API key, and `--manual-changes keep` takes values from the objects.
   const origin = originOf(layers, change.path)?.kind;
   if (origin === 'default' || origin === 'live') return true;
 
   // kubectl may have scaled the release to this number already.
-  if (nameOf(change) === 'replicaCount')
-    if (workloadsOf(current.running)[0]?.object.spec.replicas === effective.replicaCount)
-      return true;
-
-  // A flag without effect is a mistake, so a job must be able to leave it out.
-  const isIdleIn = (values: Tree) =>
-    findIgnored(change.path, typedValues(coalesce(chartDefaults, values))) !== undefined;
   return (
-    change.kind === 'removed' && chart.bundled && [working.values, draft.values].every(isIdleIn)
+    nameOf(change) === 'replicaCount' &&
+    workloadsOf(current.running)[0]?.object.spec.replicas === effective.replicaCount
+  );
+}
+
+/** A flag without effect is a mistake, so a job must be able to leave it out. */
+function withoutIdleRemovals(
+  { draft, working }: Judged,
+  changes: readonly Difference[],
+): readonly Difference[] {
+  if (!draft.chart.bundled) return changes;
+  const sides = [working, draft].map(({ values }) =>
+    typedValues(coalesce(draft.chartDefaults, values)),
+  );
+  return changes.filter(
+    ({ kind, path }) => kind !== 'removed' || !sides.every((values) => findIgnored(path, values)),
   );
 }
 
@@ -153,8 +162,9 @@ function isPartOfFix({ draft, last, failed }: Judged, change: Difference): boole
 /** Judges a deploy that starts from the defaults. */
 function findSlip(judged: Judged, changes: readonly Difference[]): Slip | undefined {
   const { draft, working, last, given, lacking } = judged;
+  const edited = editsOfSavedFile(judged);
   const unasked = changes.filter(
-    (change) => !isSetByFlag(draft.layers, change.path) && !isEditOfSavedFile(judged, change),
+    (change) => !isSetByFlag(draft.layers, change.path) && !edited.has(nameOf(change)),
   );
   // The removal of a null only brings a default back.
   const dropped = unasked.filter((change) => removesValue(change) && valueBefore(change) !== null);
@@ -177,11 +187,10 @@ function findSlip(judged: Judged, changes: readonly Difference[]): Slip | undefi
   return dropsPipeline ? describeLostPipeline(draft) : undefined;
 }
 
-/** Whether the header of the given saved file shows that the user has changed this very line. */
-function isEditOfSavedFile({ files: { savedFile } }: Judged, change: Difference): boolean {
-  const isSame = (other: Difference) => nameOf(other) === nameOf(change);
+/** Names the values whose very line the user has changed, according to the header of the given saved file. */
+function editsOfSavedFile({ files: { savedFile } }: Judged): ReadonlySet<string> {
   const { edits = [], newer = [] } = savedFile ?? {};
-  return edits.some(isSame) && !newer.some(isSame);
+  return new Set(edits.map(nameOf)).difference(new Set(newer.map(nameOf)));
 }
 
 /** Whether a lacking file or preset gave this value, or a file that stands in its place gives it now. */

@@ -1,6 +1,6 @@
 // Recognises a generated key by its characters, for names such as STRIPE_SK that tell nothing.
 // Like every guess at a password, it may mask a value, but must never stop a deploy.
-import { mayBePassword, wordsOf } from './suspected-passwords.ts';
+import { isSuspectedName, mayBePassword, wordsOf } from './suspected-passwords.ts';
 import { secretMask } from './url-credentials.ts';
 
 const minLength = 24;
@@ -11,7 +11,7 @@ const maxPieceLength = 3.5;
 /** One in forty keys of this length happens to read like words, so the prefix decides. */
 const stripeKey = /^[rs]k_(?:live|test)_[A-Za-z\d]{24}/;
 
-/** Hashes, UUIDs, hosts and images keep to one case, so only the parts with both cases count. */
+/** UUIDs, hosts and images keep to one case, so only the parts with both cases count. */
 const mixedPartsOf = (token: string): string[] =>
   token.split(/[^A-Za-z\d]/).filter((part) => /[a-z]/.test(part) && /[A-Z]/.test(part));
 
@@ -39,12 +39,38 @@ function looksRandom(token: string): boolean {
 const publicWord =
   /^(?:(?:app|client|tenant)?ids?|(?:pub|public|publishable)(?:key)?|checksum|digest|fingerprint|hash|sha)$/;
 
+/** The domain before an annotation's name says nothing about the value. */
+const withoutDomain = (name: string): string =>
+  name.startsWith('checksum/') ? name : name.slice(name.lastIndexOf('/') + 1);
+
 function isPublicName(name: string): boolean {
-  // The domain before an annotation's name says nothing about the value.
-  const ownName = name.startsWith('checksum/') ? name : name.slice(name.lastIndexOf('/') + 1);
+  const ownName = withoutDomain(name);
   // Every pod shows its image, and a job may tag that with a generated id.
   if (['image', 'tag'].includes(ownName)) return true;
   return !looksRandom(name) && wordsOf(ownName).some((word) => publicWord.test(word));
+}
+
+/** `openssl rand -hex 16` prints 32 digits. A commit has 40, and a build number has no letter. */
+const isHexKey = (text: string): boolean =>
+  text.length >= 32 && text.length !== 40 && /^(?=.*[a-f])[\da-f]+$/i.test(text);
+
+/** The word `md` is what `wordsOf` leaves of MD5. */
+const identifierWord =
+  /^(?:versions?|rev|revisions?|commits?|[gu]?uid|traceid|etag|md|thumbprint)$/;
+/** These words count only at the end: CI_BUILD names a build, but BUILD_HMAC names a key. */
+const lastIdentifierWord = /^(?:build|release|number|image|tag|name|namespace|instance|v)$/;
+
+/**
+ * Whether a name such as CONFIG_VERSION explains a hexadecimal value. It exempts no other random
+ * value, because hashes and commits keep to hexadecimal digits.
+ */
+function isIdentifierName(name: string): boolean {
+  const ownName = withoutDomain(name);
+  const words = wordsOf(ownName);
+  if (isSuspectedName(ownName)) return false;
+  return (
+    words.some((word) => identifierWord.test(word)) || lastIdentifierWord.test(words.at(-1) ?? '')
+  );
 }
 
 /** Texts that look random, but open nothing. */
@@ -79,17 +105,36 @@ function isEncodedCertificate(text: string): boolean {
 const nameBefore =
   /(?<=\bname"?: *["']?([\w.-]+)["',\s]+value"?: *["']?|([\w./-]+)["']? ?[=:] *["']?|(?<![\w.-])(-[\w.-]+)["']?(?:,\s*| +|\n *- )["']?)/y;
 
-function isKey(text: string, { 1: found, index }: RegExpExecArray): boolean {
-  if (!found || !looksRandom(found) || !mayBePassword(found) || isEncodedCertificate(found))
-    return false;
+function findNameBefore(text: string, index: number): string {
   nameBefore.lastIndex = index;
-  return !isPublicName(nameBefore.exec(text)?.slice(1).join('') ?? '');
+  return nameBefore.exec(text)?.slice(1).join('') ?? '';
+}
+
+/** Whether the text around a hexadecimal value shows that it is a hash or an identifier. */
+function isExplained(text: string, { 0: found, index }: RegExpExecArray): boolean {
+  const name = findNameBefore(text, index);
+  const end = index + found.length;
+  const isImageTag = name.includes('/') && text[index - 1] === ':';
+  // Links to documents and builds often have an ID in their path.
+  const isInPath = text[index - 1] === '/';
+  // `sha256sum --check` reads a hash, two characters and a file's name.
+  const isChecksumLine = name === '' && /^ [ *][\w./$]/.test(text.slice(end, end + 3));
+  return isImageTag || isInPath || isChecksumLine || isIdentifierName(name);
+}
+
+function isKey(text: string, match: RegExpExecArray): boolean {
+  const { 1: found, index } = match;
+  if (!found) return false;
+  const isRandom = looksRandom(found) && mayBePassword(found) && !isEncodedCertificate(found);
+  const mayBeKey = isRandom || (isHexKey(found) && !isExplained(text, match));
+  return mayBeKey && !isPublicName(findNameBefore(text, index));
 }
 
 function matchKeys(name: string, text: string): RegExpExecArray[] {
   if (text.length < minLength) return [];
   const keys = [...text.matchAll(token)].filter((match) => isKey(text, match));
-  return keys.length > 0 && isPublicName(name) ? [] : keys;
+  if (keys.length === 0 || isPublicName(name)) return [];
+  return isIdentifierName(name) ? keys.filter(([key]) => looksRandom(key)) : keys;
 }
 
 /**

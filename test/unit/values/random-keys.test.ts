@@ -21,8 +21,10 @@ const alphanumeric = (seed: string, length: number): string =>
   base64(seed, 2 * length)
     .replace(/\W/g, '')
     .slice(0, length);
+const hex = (length: number): string => bytes('hex', length).toString('hex');
 
 const key = alphanumeric('key', 40);
+const hexKey = hex(32);
 const id = alphanumeric('id', 40);
 const [certificate = ''] = rootCertificates;
 const encoded = (text: string): string => Buffer.from(text).toString('base64');
@@ -122,11 +124,65 @@ test.each(
     checksum: `sha384-${base64('a', 48)}`,
     'checksum of Go': `h1:${base64('a', 32)}`,
     picture: `data:image/png;base64,${base64('a', 48)}`,
+    commit: hex(20),
+    'build number': '20260116160738000000000000004711',
+    digest: `sha256:${hexKey}`,
+    'image with a hash as its tag': `registry.test:5000/acme/helper:${hex(16)}`,
+    'line for sha256sum': `echo "${hexKey}  agent.tgz" | sha256sum -c`,
+    traceparent: `00-${hex(16)}-${hex(8)}-01`,
+    link: `https://${hex(16)}.host.test/${hex(16)}?v=${hex(16)}`,
     'generated Secret': `xerv-redis-${bytes('a', 16).toString('hex')}`,
   }),
 )('an ordinary value stays readable: %s', (_, value) => {
   const values = { extraEnv: [{ name: 'SETTING', value }] };
   expect([findCredentials(values), maskValues(values)]).toEqual([[], values]);
+});
+
+test.each([hex(16), hex(24), hexKey, hex(64), hexKey.toUpperCase()])(
+  'the hexadecimal key %s is a password in every place',
+  (value) => {
+    for (const values of places('WEBHOOK_HMAC', value)) {
+      expect(findCredentials(values)).toMatchObject([{ kind: 'variable' }]);
+      notePasswords(values);
+      expectNoSecret([maskValues(values), maskManifest(stringify(values)), redact(value)], value);
+    }
+    for (const [flag, typed] of flagsFor('WEBHOOK_HMAC', value))
+      expect(maskSet(flag, typed)).toBe(typed.replace(value, '[secret]'));
+    expect(changeOf('WEBHOOK_HMAC', 'short', value)).toEqual(['[secret]', '[secret]']);
+  },
+);
+
+test.each([
+  ...['CONFIG_VERSION', 'targetRevision', 'GIT_COMMIT_FULL', 'TENANT_ID', 'traceId', 'TRACEID'],
+  ...['NODE_UUID', 'ETag', 'CONTENT_MD5', 'SHA256', 'configHash', 'IMAGE_TAG', 'CI_BUILD'],
+  ...['BUILD_NUMBER', 'CERT_THUMBPRINT', 'namespace'],
+])('the name %s exempts a hexadecimal value', (name) => {
+  for (const values of places(name, hex(16)))
+    expect([findCredentials(values), maskValues(values)]).toEqual([[], values]);
+  for (const [flag, typed] of flagsFor(name, hexKey)) expect(maskSet(flag, typed)).toBe(typed);
+  expect(changeOf(name, 'short', hexKey)).toEqual(['short', hexKey]);
+});
+
+test('the checksum of a config stays readable', () => {
+  const values = { podAnnotations: { 'checksum/config': hexKey, 'checksum/secret-env': hex(16) } };
+  expect([findCredentials(values), maskValues(values)]).toEqual([[], values]);
+  expect(maskSet('--set', `podAnnotations.checksum/config=${hexKey}`)).toContain(hexKey);
+});
+
+test.each([
+  ['API_TOKEN_VERSION', key],
+  ['GIT_COMMIT', key],
+  ['CONFIG_VERSION', `${hexKey} ${key}`],
+  ['COMMIT_SIGNING_KEY', hexKey],
+  ['commitSigningKey', hexKey],
+  ['CONVERSION_HMAC', hexKey],
+  ['BUILD_HMAC', hexKey],
+  ['version.acme.test/hmac', hexKey],
+  ['LOGIN', `admin:${hexKey}`],
+  ['SETTINGS', `HMAC=${hexKey}  REGION=north`],
+  ['HOOK', `https://host.test/hook?signature=${hexKey}`],
+])('%s=%s is a password', (name, value) => {
+  expect(findCredentials({ podAnnotations: { [name]: value } })).toHaveLength(1);
 });
 
 test('a random tag of an image is no password', () => {
@@ -187,12 +243,21 @@ test.each([
   expect([problems, warnings.length]).toEqual([[], count]);
 });
 
-test.each(['aB3', 'A', '-----BEGIN ', 'AgB ', `--a ${key} `, `${key}=`, `name: ${key}, `, '\\/'])(
-  'a large value of %j takes no quadratic time',
-  (part) => {
-    const value = part.repeat(300_000 / part.length) + key;
-    const start = process.cpuUsage();
-    hasRandomKey(value, value);
-    expect(process.cpuUsage(start).user / 1_000).toBeLessThan(2_000);
-  },
-);
+test.each([
+  'aB3',
+  'A',
+  'a1',
+  `${hexKey} `,
+  `a/b:${hexKey}/`,
+  '-----BEGIN ',
+  'AgB ',
+  `--a ${key} `,
+  `${key}=`,
+  `name: ${key}, `,
+  '\\/',
+])('a large value of %j takes no quadratic time', (part) => {
+  const value = part.repeat(300_000 / part.length) + key;
+  const start = process.cpuUsage();
+  hasRandomKey(value, value);
+  expect(process.cpuUsage(start).user / 1_000).toBeLessThan(2_000);
+});

@@ -29,8 +29,8 @@ function secretLabels(release: string): Readonly<Record<string, string>> {
 }
 
 /**
- * Names each pending Secret. If a Secret of ours that XERV uses has the same content, we use it
- * again. Otherwise the name is new: a changed password then restarts the pods, and a rollback still
+ * Names each pending Secret. If a Secret of ours has the same content, we use it again, so that the
+ * guard for hotfixes sees a replaced URL or pipeline return. Otherwise the name is new: a changed password then restarts the pods, and a rollback still
  * finds the old Secret. The suffix is random, because a hash would let anyone who can list names
  * test guesses of the password.
  * @param running the user's values of the live release or, without a record, the Secrets of its workloads
@@ -53,9 +53,35 @@ export async function planSecrets(
       for (const name of names)
         if (await hasSameContent(api, target, name, given, signal))
           return { name, pending: given, exists: true };
-      return { name: newSecretName(target.release, stem), pending: given, exists: false };
+      const earlier = running.values && (await findEarlier(api, target, stem, given, signal));
+      const name = earlier ?? newSecretName(target.release, stem);
+      return { name, pending: given, exists: earlier !== undefined };
     }),
   );
+}
+
+/** Returns the newest Secret of an earlier revision that holds what is pending. */
+async function findEarlier(
+  api: ReadApi,
+  target: ReleaseName,
+  stem: string,
+  pending: PendingSecret,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  const ours = await listOurSecrets(api, target, signal);
+  const names = (ours.ok ? ours.value : [])
+    .filter(
+      ({ name, deletionTimestamp }) =>
+        !deletionTimestamp && name.startsWith(`${target.release}-${stem}-`),
+    )
+    .toSorted((one, other) =>
+      (other.creationTimestamp ?? '').localeCompare(one.creationTimestamp ?? ''),
+    )
+    .map(({ name }) => name);
+  const areSame = await Promise.all(
+    names.map((name) => hasSameContent(api, target, name, pending, signal)),
+  );
+  return names[areSame.indexOf(true)];
 }
 
 /** Whether the named Secret is ours, and holds exactly what is pending. */

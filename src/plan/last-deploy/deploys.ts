@@ -13,6 +13,8 @@ export interface Deploys extends RecalledDeploy {
   readonly given: GivenDeploy | undefined;
   /** The newest change, if it has failed. An automatic rollback may have undone it. */
   readonly failed: Release | undefined;
+  /** The hotfixes that ran after the last deploy, and before the revision that runs now. */
+  readonly between: readonly Release[];
 }
 
 interface Command extends PlannedCommand {
@@ -31,7 +33,23 @@ export async function readDeploys(
     readFailedChange(command, context.signal),
   ]);
   const given = request.saved ? undefined : await describeDeploy(context, command, recalled.last);
-  return { ...recalled, given, failed, next: request.saved?.deploy ?? given?.deploy };
+  const between = given ? await readBetween(command, recalled.last, context.signal) : [];
+  return { ...recalled, given, failed, between, next: request.saved?.deploy ?? given?.deploy };
+}
+
+async function readBetween(
+  { draft, revisions, working }: Command,
+  last: LastDeploy | undefined,
+  signal: AbortSignal,
+): Promise<Release[]> {
+  if (!revisions || !working || !last) return [];
+  const reads = revisions.revisions
+    .map(({ revision }) => revision)
+    .filter((revision) => last.revision < revision && revision < working.revision)
+    // Nobody marks a revision of plain helm, so it may well have run.
+    .filter((revision) => ['ran', 'unknown'].includes(stateOf(revisions, revision)))
+    .map((revision) => readRevision(draft.session, working, revision, signal));
+  return (await Promise.all(reads)).filter((release) => release !== undefined);
 }
 
 async function readFailedChange(
@@ -47,7 +65,7 @@ async function readFailedChange(
 }
 
 /** A deploy of a release that has run. */
-export interface Judged extends PlannedCommand, Pick<Deploys, 'failed'> {
+export interface Judged extends PlannedCommand, Pick<Deploys, 'failed' | 'between'> {
   readonly working: Release;
   readonly last: LastDeploy;
   readonly given: GivenDeploy;

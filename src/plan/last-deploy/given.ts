@@ -54,7 +54,8 @@ export async function describeDeploy(
 
   const written = command.files.written.file?.shown;
   const savedFile = written && !isStream(written) && posix.normalize(portablePath(written));
-  const atTerminal = context.terminal.interactive;
+  // A person stays a person if the output goes through tee.
+  const atTerminal = context.terminal.interactive || context.terminal.redirected === 'output';
   const flags = checksumsFrom(draft, ['flag', 'set', 'secret']);
   const deploy: Deploy = {
     files: counted.filter(({ kind }) => kind !== 'foreign').map(({ path }) => path),
@@ -65,9 +66,7 @@ export async function describeDeploy(
     checksum: checksumOf(draft.values),
     ofFiles: describeFileValues(draft, counted),
     ofFlags: flags,
-    ofJob: atTerminal
-      ? pick(last?.ofJob ?? {}, (name) => name in flags)
-      : checksumsFrom(draft, ['flag', 'set']),
+    ofJob: atTerminal ? pick(last?.ofJob ?? {}, (name) => name in flags) : flags,
   };
   return { files, deploy: request.startsFromLive && last ? buildOn(last, deploy) : deploy };
 }

@@ -1,12 +1,15 @@
 // What the rule of the last deploy says to the user. A correction keeps the typed consent, so it is
 // printed only if it is sure to harm nothing.
 
+import { servers } from '../../base/backends.ts';
 import { joinWithAnd } from '../../base/text.ts';
-import { advise, typedCommand } from '../../cli/own-command.ts';
+import { advise, ownCommand, typedCommand } from '../../cli/own-command.ts';
 import type { Target } from '../../release/target.ts';
 import type { Command } from '../../shell/command.ts';
 import { type Difference, describeTransition } from '../../values/diff.ts';
-import { flatten } from '../../values/file/drift.ts';
+import { flatten, valueAfter } from '../../values/file/drift.ts';
+import { isPipelineSecret } from '../../values/pipeline.ts';
+import { backendOfSecret } from '../../values/secrets.ts';
 import type { Draft } from '../draft.ts';
 import { findMissing, unnamedFile } from '../values-file/given-files.ts';
 import { listPaths } from '../values-file/list-paths.ts';
@@ -165,10 +168,33 @@ export const describeLostPipeline = ({ session: { target } }: Draft): Slip => ({
 export function describeHotfixes(changes: readonly Difference[], repeatsUndone: boolean): string {
   const listed =
     changes.length > 3 ? listPaths(changes) : changes.map(describeTransition).join(', ');
-  return repeatsUndone
-    ? `This repeats the deploy that a rollback has undone: ${listed}.\nDeploy a fix instead, or revert that change in your files.`
-    : `This takes back what a flag, the wizard or helm has set: ${listed}.\nTo keep that, put the release’s values into your files, or pass them by flag.`;
+  if (repeatsUndone)
+    return `This repeats the deploy that a rollback has undone: ${listed}.\nDeploy a fix instead, or revert that change in your files.`;
+  return [
+    `This takes back what a flag, the wizard or helm has set: ${listed}.`,
+    ...changes.flatMap(describeEarlierSecret),
+    'To keep that, put the release’s values into your files, or pass them by flag.',
+  ].join('\n');
 }
+
+/** The name of a Secret does not tell the user which flag or variable to change. */
+function describeEarlierSecret(change: Difference): string[] {
+  const name = change.path.at(-1) === 'existingSecret' ? String(valueAfter(change)) : '';
+  if (change.path[0] === 'pipeline' && isPipelineSecret(name))
+    return ['This command has an earlier version of the pipeline.'];
+  const backend = change.path[0] === 'dispatch' && backendOfSecret(name);
+  return backend
+    ? [
+        `This command has an earlier URL of ${servers[backend].product}, whose password may be revoked. Give it the current URL.`,
+      ]
+    : [];
+}
+
+export const adviseStarting = ({ session, values }: Draft): string =>
+  advise(
+    'XERV is scaled to zero. To start XERV without this deploy',
+    ownCommand(session.target, 'upgrade', '--replicas', String(values.replicaCount)),
+  );
 
 export const describeEmptyTag = (before: string, byDefault: string): string =>
   [

@@ -16,10 +16,12 @@ import type { Draft } from '../draft.ts';
 import type { Planned } from '../summary/planned.ts';
 import { danger, type Warning } from '../summary/remark.ts';
 import { changesOf, isFrom, isSetByFlag } from '../values/changed-values.ts';
+import { refersToOwnSecret } from '../values/inherited-values.ts';
 import { choosesImage } from '../values-file/user-files.ts';
 import type { Judged } from './deploys.ts';
 import { findLacking, isNewImage } from './lacking.ts';
 import {
+  adviseStarting,
   describeEmptyTag,
   describeHotfixes,
   describeLacking,
@@ -40,17 +42,23 @@ export interface LostValues {
 /** Finds the values that a command changes by a slip, or else the hotfixes that it takes back. */
 export function findLostValues(context: CommandContext, planned: Planned): LostValues {
   const { request, draft, working, deploys } = planned;
-  const { last, given, failed, failure } = deploys;
+  const { last, given, failed, between, failure } = deploys;
   if (!working || !last) return { warnings: [], takenBack: [] };
   const allChanges = changesOf(draft, working.values);
   const repeatsUndone = last.restored !== undefined && last.checksum === checksumOf(draft.values);
+
+  const starts = allChanges.some((change) => startsXerv(draft, change));
+  const describe = (hotfixes: readonly Difference[]) =>
+    [describeHotfixes(hotfixes, repeatsUndone), ...(starts ? [adviseStarting(draft)] : [])].join(
+      '\n',
+    );
 
   // `plan` has judged the files, which `install --plan` does not get.
   const { saved } = request;
   if (saved) {
     const names = new Set(saved.takenBack);
     const takenBack = allChanges.filter((change) => names.has(nameOf(change)));
-    return demandConsent(takenBack, repeatsUndone);
+    return demandConsent(takenBack, describe);
   }
 
   const emptyTag = findEmptyTag(draft, allChanges);
@@ -60,7 +68,7 @@ export function findLostValues(context: CommandContext, planned: Planned): LostV
   const lacking = request.startsFromLive
     ? undefined
     : findLacking(last, given, context.workingDirectory);
-  const judged = { ...planned, working, last, given, lacking, failed };
+  const judged = { ...planned, working, last, given, lacking, failed, between };
   const changes = withoutIdleRemovals(judged, allChanges).filter(
     (change) => !isHarmless(judged, change) && (repeatsUndone || !isPartOfFix(judged, change)),
   );
@@ -78,7 +86,7 @@ export function findLostValues(context: CommandContext, planned: Planned): LostV
   const { history } = draft.state;
   const mendsDeploy =
     failed === draft.live && history?.deployRevisions?.includes(history.newest.revision);
-  const consent = demandConsent(hotfixes, repeatsUndone, mendsDeploy && !repeatsUndone);
+  const consent = demandConsent(hotfixes, describe, mendsDeploy && !repeatsUndone);
   return { ...consent, warnings: [...warnings, ...consent.warnings] };
 }
 
@@ -89,11 +97,11 @@ const refuse = (text: string): LostValues => ({
 
 function demandConsent(
   hotfixes: readonly Difference[],
-  repeatsUndone: boolean,
+  describe: (hotfixes: readonly Difference[]) => string,
   onlyWarns = false,
 ): LostValues {
   if (hotfixes.length === 0) return { warnings: [], takenBack: [] };
-  const warning = { text: describeHotfixes(hotfixes, repeatsUndone), kind: 'reset' } as const;
+  const warning = { text: describe(hotfixes), kind: 'reset' } as const;
   return onlyWarns
     ? { warnings: [warning], takenBack: [] }
     : {
@@ -216,28 +224,53 @@ function hasLostSource({ last, lacking }: Judged, change: Difference): boolean {
   return !isKnown || missing.includes(entry.source ?? '');
 }
 
-/** Rule 6: a deploy that changes a value without saying anything new about it takes back a hotfix. */
+/**
+ * Rule 6: a deploy needs consent to bring back a value that a hotfix has replaced since the last deploy.
+ *
+ * A job deploys 1Gi, and a flag then sets 2Gi. A file with 1Gi needs consent. One with 2Gi or 3Gi passes.
+ *
+ * A second flag then sets 4Gi. Now a file with 2Gi needs consent, too. One with 4Gi or 3Gi passes.
+ */
 function takesBackHotfix(judged: Judged, change: Difference): boolean {
-  const { draft, files, working, last, given } = judged;
+  const { request, draft, files, working, last, given, between } = judged;
   const name = nameOf(change);
   const [running, next] = [valueBefore(change), valueAfter(change)].map(checksumOf);
   // To a job that installs, the flags of an upgrade are someone else's.
-  const ofJob = judged.request.startsFromLive ? last.ofJob : (last.ofInstall ?? last.ofJob);
-  if (name in given.deploy.ofFlags || isSetByFlag(draft.layers, change.path))
-    return next === last.ofFlags[name] || next === ofJob[name];
+  const ofJob = request.startsFromLive ? last.ofJob : (last.ofInstall ?? last.ofJob);
+  const repeatsFlag = next === last.ofFlags[name];
+  const repeatsEarlierHotfix = between.some(({ values }) => isFrom(values, draft, change.path));
 
-  // A saved file that has followed the release up to now has had each hotfix.
-  if (files.savedFile?.checksums.revision === working.revision) return false;
+  const isByFlag = name in given.deploy.ofFlags || isSetByFlag(draft.layers, change.path);
+  if (isByFlag) {
+    const repeatsJob = next === ofJob[name];
+    return !startsXerv(draft, change) && (repeatsFlag || repeatsJob || repeatsEarlierHotfix);
+  }
 
-  // Rule 7: a job with files may leave out its own flags, except those for the image.
-  const isOwnFlag = !given.deploy.atTerminal && running === ofJob[name];
-  if (isOwnFlag && !choosesImage(change.path)) return false;
+  // A saved file that has followed the release has had each hotfix. A file on top of it has not.
+  const hasFollowed = files.savedFile?.checksums.revision === working.revision;
+  if (hasFollowed && isEditOfSavedFile(judged, change)) return false;
+  if (repeatsEarlierHotfix) return true;
+
+  // Rule 7: a job with files may leave out its own flags, except those for the image, a URL or the pipeline.
+  const isFlagOfJob = !given.deploy.atTerminal && running === ofJob[name];
+  const isNeededFlag = choosesImage(change.path) || refersToOwnSecret(working.values, change.path);
+  if (isFlagOfJob && !isNeededFlag) return false;
 
   const { checksum: ofFiles = '', replaced } = last.ofFiles[name] ?? {};
-  if (next === ofFiles || next === last.ofFlags[name] || ofFiles === unknownChecksum) return true;
+  const repeatsFiles = next === ofFiles || ofFiles === unknownChecksum;
+  if (repeatsFiles || repeatsFlag) return true;
+
   // Without a record, every running value stands for a flag, so only the files tell what was deployed.
   const deployed = last.isInferred ? ofFiles : (last.ofFlags[name] ?? ofFiles);
-  // Leaving a file out says nothing about a hotfix of its value, or about the one that an upgrade made with it.
+  // An upgrade that merges a file on top of the others makes a hotfix, too.
   const isHotfix = running !== deployed || next === replaced;
-  return isHotfix && hasLostSource(judged, change) && !isOfNewFile(judged, change);
+  // A value that changes only because its file is left out is no new value.
+  const followsFromLostFile = hasLostSource(judged, change) && !isOfNewFile(judged, change);
+  return isHotfix && followsFromLostFile;
 }
+
+/** Whether a flag scales XERV up from zero. A job may stop XERV for a migration, and must be able to start it again. */
+const startsXerv = ({ layers }: Draft, change: Difference): boolean =>
+  nameOf(change) === 'replicaCount' &&
+  valueBefore(change) === 0 &&
+  isSetByFlag(layers, change.path);

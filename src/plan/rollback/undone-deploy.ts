@@ -1,7 +1,7 @@
 import type { LastDeploy } from '../../cluster/helm/storage/last-deploy.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { currentRevision, readRevision } from '../../release/record/working-revisions.ts';
-import { checksumOf, checksumsByPath } from '../../values/file/drift.ts';
+import { checksumOf } from '../../values/file/drift.ts';
 import type { Tree } from '../../values/tree.ts';
 import { readStoredDeploy, recallLastDeploy } from '../last-deploy/recall.ts';
 import type { RollbackDraft } from './rollback-draft.ts';
@@ -25,14 +25,8 @@ export async function recallForRollback(
   return { deploys, stoppedDeploy: undoes ? [describeStop(session.target.release)] : [] };
 }
 
-function stopsRepeat(last: LastDeploy, revision: number, values: Tree): boolean {
-  const restored = checksumsByPath(values);
-  // The deploy would create such a Secret again under a new name, and so have new values.
-  const losesSecret = Object.entries(last.ofFlags).some(
-    ([name, checksum]) => name.endsWith('.existingSecret') && checksum !== restored[name],
-  );
-  return revision < last.revision && last.checksum !== checksumOf(values) && !losesSecret;
-}
+const stopsRepeat = (last: LastDeploy, revision: number, values: Tree): boolean =>
+  revision < last.revision && last.checksum !== checksumOf(values);
 
 const describeStop = (release: string): string =>
   `A deploy of the same values will now stop, unless it has --confirm=${release}:hotfix. A fix will pass.`;

@@ -393,6 +393,24 @@ describe.each([
     await deploy('a');
   });
 
+  test('keeps a second hotfix if it has only the first, but passes a new value', {
+    tags,
+  }, async () => {
+    const { deploy, hotfix } = await openJob();
+    for (const value of ['hot', 'hotter']) await hotfix(`--set podLabels.value=${value}`);
+    expect(await deploy('hot', '--yes', 2)).toContain('xerv:hotfix');
+    expect(await deploy('a', '--set podLabels.value=hot --yes', 2)).toContain('xerv:hotfix');
+    await deploy('b');
+    await deploy('hot');
+  });
+
+  test('may try the value of a failed hotfix again', slow, async () => {
+    const { lab, deploy } = await openJob();
+    const failing = '--set podLabels.value=b,image.pullPolicy=Never';
+    await outputOf(lab, `upgrade ${failing} --rollback-on-failure --yes`, 4);
+    await deploy('b');
+  });
+
   test('keeps a hotfix back to the first value', slow, async () => {
     const { deploy, hotfix } = await openJob();
     await deploy('faulty');
@@ -434,6 +452,46 @@ describe('6. a hotfix', () => {
     const committed = await read(lab, 'xerv-values.yaml');
     await save(lab, 'xerv-values.yaml', committed.replace('value: hot', 'value: a'));
     await outputOf(lab, 'install -f xerv-values.yaml --yes');
+  });
+
+  test('is not undone by a file on top of the saved file', slow, async () => {
+    const lab = await openFromFlags();
+    await save(lab, 'tag.yaml', 'image: {tag: 0.1.1}');
+    const line = 'install -f xerv-values.yaml -f tag.yaml --yes';
+    await outputOf(lab, line);
+    await outputOf(lab, 'upgrade --xerv-version 0.1.2 --yes');
+    expect(await expectHotfix(lab, line)).toContain('image.tag');
+  });
+
+  test('may be the rollback of a list that the files have got', slow, async () => {
+    const lab = await openTeam();
+    await outputOf(lab, 'upgrade --set extraEnv[0].name=MODE,extraEnv[0].value=faulty --yes');
+    await save(
+      lab,
+      'prod.yaml',
+      'podLabels: {tier: prod}\nextraEnv: [{name: MODE, value: faulty}]',
+    );
+    await outputOf(lab, 'rollback --yes');
+    expect(await expectHotfix(lab, job)).toContain('extraEnv');
+  });
+
+  test('to zero replicas gives way to a flag, but not to a file', async () => {
+    const lab = await openTeam('--replicas 1');
+    await outputOf(lab, 'upgrade --replicas 0 --yes');
+    await save(lab, 'prod.yaml', 'podLabels: {tier: next}');
+    await outputOf(lab, `${job} --replicas 1`);
+
+    await outputOf(lab, 'upgrade --replicas 0 --yes');
+    expect(await expectHotfix(lab, job)).not.toContain('To start XERV');
+  });
+
+  test('beside zero replicas stays, and the refusal says how to start XERV', slow, async () => {
+    const lab = await openTeam('--replicas 1');
+    await outputOf(lab, 'upgrade --set podLabels.tier=hot --yes');
+    await outputOf(lab, 'upgrade --replicas 0 --yes');
+    const starting = await correctionOf(lab, `${job} --replicas 1`, 'To start XERV');
+    await outputOf(lab, `${starting} --yes`);
+    expect(deployedValues(lab.api)).toMatchObject({ replicaCount: 1, podLabels: { tier: 'hot' } });
   });
 
   test('may come from a file that an upgrade has merged', slow, async () => {
@@ -481,6 +539,83 @@ describe('6. a hotfix', () => {
   });
 });
 
+describe.each([
+  {
+    what: 'URL',
+    tags: [],
+    give: async (_: Lab, version: string) =>
+      `--backend redis XERV_DEPLOY_REDIS_URL=redis://:password-${version}@10.0.0.9:6379`,
+  },
+  {
+    what: 'pipeline',
+    tags: ['slow'],
+    give: async (lab: Lab, version: string) => {
+      await save(lab, 'orders.yaml', `name: orders\nversion: "${version}"\nnodes: {}\n`);
+      return '--pipeline orders.yaml';
+    },
+  },
+])('6. a job that gives the $what', ({ what, tags, give }) => {
+  async function openJob() {
+    const lab = await openLab();
+    await save(lab, 'mine.yaml', 'podLabels: {team: shop}');
+    const line = async (version: string) => `install -f mine.yaml ${await give(lab, version)}`;
+    await outputOf(lab, `${await line('one')} --yes`);
+    return { lab, line };
+  }
+
+  test('brings back none that a hotfix has replaced, but may give a new one', {
+    tags,
+  }, async () => {
+    const { lab, line } = await openJob();
+    for (const version of ['two', 'three'])
+      await outputOf(lab, `upgrade ${await give(lab, version)} --yes`);
+    for (const version of ['one', 'two']) {
+      const refusal = await expectHotfix(lab, `${await line(version)} --yes`);
+      expect(refusal).toMatch(new RegExp(`has an earlier .*${what}`));
+      expect(refusal).not.toContain('password-');
+    }
+    await outputOf(lab, `${await line('four')} --yes`);
+    await outputOf(lab, `${await line('one')} --yes`);
+    expect(lab.api.names('Secret').filter((name) => /-[0-9a-f]{8}$/.test(name))).toHaveLength(4);
+  });
+
+  test('keeps the one that a person has deployed', slow, async () => {
+    const { lab, line } = await openJob();
+    await runAsPerson(lab, await line('two'));
+    await expectHotfix(lab, `${await line('one')} --yes`);
+  });
+
+  test('does not repeat a deploy that was rolled back, as the outcome says', slow, async () => {
+    const { lab, line } = await openJob();
+    await outputOf(lab, `${await line('two')} --yes`);
+    expect(await outputOf(lab, 'rollback --yes')).toContain('will now stop');
+    expect(await expectHotfix(lab, `${await line('two')} --yes`)).toContain('rollback has undone');
+    await outputOf(lab, `${await line('three')} --yes`);
+  });
+
+  test('reserves the Secret that it uses again, before helm runs', slow, async () => {
+    const { lab, line } = await openJob();
+    const first = lab.api.names('Secret').find((name) => /-[0-9a-f]{8}$/.test(name)) ?? '';
+    await outputOf(lab, `${await line('two')} --yes`);
+    let annotations = {};
+    lab.api.before(/^helm upgrade/, () => {
+      annotations = { ...lab.api.find('Secret', first)?.metadata.annotations };
+    });
+    await outputOf(lab, `${await line('one')} --yes`);
+    expect(Object.keys(annotations)).toContainEqual(expect.stringContaining('reserved-by'));
+    expect(JSON.stringify(deployedValues(lab.api))).toContain(first);
+  });
+
+  test('may not leave it out for the one that the saved file names', slow, async () => {
+    const lab = await openLab();
+    await outputOf(lab, `install ${await give(lab, 'one')} --yes`);
+    const committed = await read(lab, 'xerv-values.yaml');
+    await outputOf(lab, `install -f xerv-values.yaml ${await give(lab, 'two')} --yes`);
+    await save(lab, 'xerv-values.yaml', committed);
+    await expectHotfix(lab, 'install -f xerv-values.yaml --yes');
+  });
+});
+
 describe('7. a job with files', () => {
   test('may leave out its own flags, except those for the image', async () => {
     const lab = await openTeam('--log-level debug --xerv-version 0.1.1');
@@ -515,6 +650,14 @@ describe('7. a job with files', () => {
   test('keeps the flag of a person', slow, async () => {
     const lab = await openTeam();
     await runAsPerson(lab, `install ${both} --log-level debug`);
+    await expectHotfix(lab, job);
+  });
+
+  test('keeps the flag of a person whose output goes through tee', async () => {
+    const lab = await openTeam();
+    lab.streams.redirected = 'output';
+    await outputOf(lab, `${job} --log-level debug`);
+    delete lab.streams.redirected;
     await expectHotfix(lab, job);
   });
 
@@ -577,13 +720,6 @@ describe('9. after a rollback', () => {
     await expectHotfix(lab, job);
     await push(lab, '{tag: 0.1.2}');
     await outputOf(lab, job);
-  });
-
-  test('of a pipeline, the outcome promises no stop', slow, async () => {
-    const lab = await openTeam();
-    await outputOf(lab, `${job} --pipeline orders.yaml`);
-    expect(await outputOf(lab, 'rollback --yes')).not.toContain('will now stop');
-    await outputOf(lab, `${job} --pipeline orders.yaml`);
   });
 
   test('of a hotfix, nothing stops', slow, async () => {

@@ -72,8 +72,9 @@ export function findLostValues(context: CommandContext, planned: Planned): LostV
   const changes = withoutIdleRemovals(judged, allChanges).filter(
     (change) => !isHarmless(judged, change) && (repeatsUndone || !isPartOfFix(judged, change)),
   );
-  const slip = request.startsFromLive ? undefined : findSlip(judged, changes);
-  const hotfixes = changes.filter((change) => takesBackHotfix(judged, change));
+  const edited = editsOfSavedFile(judged);
+  const slip = request.startsFromLive ? undefined : findSlip(judged, changes, edited);
+  const hotfixes = changes.filter((change) => takesBackHotfix(judged, change, edited));
 
   // Rule 5: `--reset-values` turns the refusal of a slip into a warning. Some tools pass it in every run.
   if (slip && !context.flags.isOn('reset-values'))
@@ -168,9 +169,12 @@ function isPartOfFix({ draft, last, failed }: Judged, change: Difference): boole
 }
 
 /** Judges a deploy that starts from the defaults. */
-function findSlip(judged: Judged, changes: readonly Difference[]): Slip | undefined {
+function findSlip(
+  judged: Judged,
+  changes: readonly Difference[],
+  edited: Edited,
+): Slip | undefined {
   const { draft, working, last, given, lacking } = judged;
-  const edited = editsOfSavedFile(judged);
   const unasked = changes.filter(
     (change) => !isSetByFlag(draft.layers, change.path) && !edited.has(nameOf(change)),
   );
@@ -195,8 +199,10 @@ function findSlip(judged: Judged, changes: readonly Difference[]): Slip | undefi
   return dropsPipeline ? describeLostPipeline(draft) : undefined;
 }
 
-/** Names the values whose very line the user has changed, according to the header of the given saved file. */
-function editsOfSavedFile({ files: { savedFile } }: Judged): ReadonlySet<string> {
+/** The values whose very line the user has changed, according to the header of the given saved file. */
+type Edited = ReadonlySet<string>;
+
+function editsOfSavedFile({ files: { savedFile } }: Judged): Edited {
   const { edits = [], newer = [] } = savedFile ?? {};
   return new Set(edits.map(nameOf)).difference(new Set(newer.map(nameOf)));
 }
@@ -231,7 +237,7 @@ function hasLostSource({ last, lacking }: Judged, change: Difference): boolean {
  *
  * A second flag then sets 4Gi. Now a file with 2Gi needs consent, too. One with 4Gi or 3Gi passes.
  */
-function takesBackHotfix(judged: Judged, change: Difference): boolean {
+function takesBackHotfix(judged: Judged, change: Difference, edited: Edited): boolean {
   const { request, draft, files, working, last, given, between } = judged;
   const name = nameOf(change);
   const [running, next] = [valueBefore(change), valueAfter(change)].map(checksumOf);
@@ -248,7 +254,7 @@ function takesBackHotfix(judged: Judged, change: Difference): boolean {
 
   // A saved file that has followed the release has had each hotfix. A file on top of it has not.
   const hasFollowed = files.savedFile?.checksums.revision === working.revision;
-  if (hasFollowed && isEditOfSavedFile(judged, change)) return false;
+  if (hasFollowed && edited.has(name)) return false;
   if (repeatsEarlierHotfix) return true;
 
   // Rule 7: a job with files may leave out its own flags, except those for the image, a URL or the pipeline.

@@ -14,6 +14,7 @@ import { findMissing, isStream, toPortablePath, unnamedFile } from '../values-fi
 import { withoutOthersFiles } from '../values-file/others-files.ts';
 import { isOwnOrInheritable } from '../values-file/ownership.ts';
 import type { PlannedFiles } from '../values-file/plan-files.ts';
+import { withEarlierValues } from './known-values.ts';
 
 /** One `-f` file of a command. */
 export interface GivenFile {
@@ -68,7 +69,8 @@ export async function describeDeploy(
     ofFlags: flags,
     ofJob: atTerminal ? pick(last?.ofJob ?? {}, (name) => name in flags) : flags,
   };
-  return { files, deploy: request.startsFromLive && last ? buildOn(last, deploy) : deploy };
+  const built = request.startsFromLive && last ? buildOn(last, deploy) : deploy;
+  return { files, deploy: withEarlierValues(built, last) };
 }
 
 async function readGivenFiles(
@@ -105,10 +107,11 @@ function describeFileValues(draft: Draft, files: readonly GivenFile[]): Deploy['
           valuesOf(draft, ['file', 'preset']),
           draft.layers.filter((layer) => isFileLayer(layer) || layer.origin.kind === 'preset'),
         ];
-  const nameOf = (origin: Origin | undefined) =>
-    origin?.kind === 'preset'
-      ? origin.name
-      : files.find(({ typed }) => origin?.kind === 'file' && typed === origin.path)?.path;
+  const nameOf = (origin: Origin | undefined) => {
+    if (origin?.kind === 'preset') return origin.name;
+    if (origin?.kind === 'set' && origin.flag === '--set-file') return unnamedFile;
+    return files.find(({ typed }) => origin?.kind === 'file' && typed === origin.path)?.path;
+  };
 
   const entries = [...flatten(values)].map(([name, { path, node }]) => {
     const source = nameOf(originOf(layers, path));

@@ -107,9 +107,11 @@ const describeBlanks = ({ files }: Judged['given']): string[] =>
 function adviseRepeating(judged: Judged, lacking: Lacking): string[] {
   const { draft, last } = judged;
   const step = 'Give everything that the last deploy used';
-  const values = findLastFiles(judged, lacking);
+  const preset = last.needsSavedFile ? [] : last.presets;
+  // A command that adds no file and no preset would be refused again.
+  const addsAny = lacking.files.length > 0 || lacking.presets.some((name) => preset.includes(name));
+  const values = addsAny && findLastFiles(judged, lacking);
   if (values) {
-    const preset = last.needsSavedFile ? [] : last.presets;
     const added = lacking.newFiles.map(({ typed }) => typed);
     return [
       advise(step, typedCommand(draft.session.target, { values, preset })),
@@ -120,6 +122,7 @@ function adviseRepeating(judged: Judged, lacking: Lacking): string[] {
   if (last.needsSavedFile)
     return [
       `${step}: its saved values file, or all of its flags.`,
+      'The saved file never gets a password or the text of --set-file, so repeat those flags.',
       'To add a file to the live values, use upgrade.',
     ];
   const isGone = lacking.files.some(({ here }) => !here);
@@ -132,7 +135,11 @@ function findLastFiles(judged: Judged, lacking: Lacking): string[] | undefined {
   if (lacking.newFiles.length > 0 && hasLostLines(judged)) return undefined;
   // A note of 0.25.0 does not name the saved file.
   const savedFile = last.savedFile ?? given.files.find(({ kind }) => kind === 'saved')?.path;
-  const noted = last.needsSavedFile ? [...new Set([savedFile, ...last.files])] : last.files;
+  const overridesFile = Object.keys(last.ofFlags).some((name) =>
+    last.files.includes(last.ofFiles[name]?.source ?? ''),
+  );
+  const withSaved = overridesFile ? [...last.files, savedFile] : [savedFile, ...last.files];
+  const noted = last.needsSavedFile ? [...new Set(withSaved)] : last.files;
 
   const paths = noted.map((path) => {
     if (path === undefined || path === unnamedFile) return undefined;

@@ -38,7 +38,7 @@ export interface RollbackRequest {
   /** False if the user's own files take the place of the values file. */
   readonly writesValuesFile?: boolean;
   /** Set for `--rollback-on-failure`: what the failed change had planned. */
-  readonly failed?: Pick<Plan['change'], 'valuesFile' | 'live'> & {
+  readonly failed?: Pick<Plan['change'], 'valuesFile' | 'live' | 'deploys'> & {
     readonly kept: Tree | undefined;
   };
 }

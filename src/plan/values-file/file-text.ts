@@ -1,26 +1,34 @@
-import { basename, isAbsolute } from 'node:path';
+import { basename, isAbsolute, posix } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { repositoryUrl } from '../../base/repository.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { formatIdentity } from '../../cluster/kubeconfig/identity.ts';
 import { portablePath } from '../../files/stored-path.ts';
 import type { Target } from '../../release/target.ts';
+import type { Sources } from '../../release/types.ts';
 import { printCommands } from '../../shell/print.ts';
 import { isDescription, withDescriptions } from '../../values/file/descriptions.ts';
 import { ValuesDocument } from '../../values/file/document.ts';
 import {
   type Checksums,
   formatHeader,
+  headerArguments,
   withHeader,
   withoutHeaders,
 } from '../../values/file/header.ts';
 import { findComments, maskComments } from '../../values/file/source-text.ts';
 import type { Tree } from '../../values/tree.ts';
 import { listOfValues } from '../../values/validate.ts';
+import { isStream } from './given-files.ts';
 
 /** Users commit the file, so the header's command must be the same on every machine and system. */
-export function headerFor(target: Target, shown: string, checksums?: Checksums): string {
-  const name = isAbsolute(shown) ? basename(shown) : portablePath(shown);
-  const file = shown === '-' ? 'FILE' : name;
+export function headerFor(
+  target: Target,
+  shown: string,
+  checksums?: Checksums,
+  sources: Sources = { files: [shown], setFiles: [] },
+): string {
+  const file = portableName(shown);
   const { kubeconfig = [], chart = [], 'values-out': out = [], ...otherFlags } = target.flags ?? {};
   const flags = {
     ...otherFlags,
@@ -30,10 +38,43 @@ export function headerFor(target: Target, shown: string, checksums?: Checksums):
   };
   return formatHeader(
     { ...target, cluster: formatIdentity(target) },
-    ownCommand({ ...target, flags, program: undefined }, 'install', '-f', file),
+    ownCommand(
+      { ...target, flags, program: undefined },
+      'install',
+      ...sourceArguments(toPortable(sources, shown)),
+    ),
     checksums,
   );
 }
+
+function portableName(shown: string): string {
+  if (shown === '-') return 'FILE';
+  return isAbsolute(shown) ? basename(shown) : portablePath(shown);
+}
+
+/** `FILE` stands for a pipe, and for a path that only one machine has. */
+function toPortable({ files, setFiles }: Sources, shown: string): Sources {
+  const nameOf = (path: string) => (isAbsolute(path) || isStream(path) ? 'FILE' : path);
+  return {
+    files: files.map((path) => (path === shown ? portableName(path) : portablePath(nameOf(path)))),
+    setFiles: setFiles.map((expression) => expression.replace(/(?<==)[^,]+/g, nameOf)),
+  };
+}
+
+/** Whether the header's command already has these sources. */
+export function namesSources(text: string, shown: string, sources: Sources): boolean {
+  const named = {
+    files: headerArguments(text, '-f'),
+    setFiles: headerArguments(text, '--set-file'),
+  };
+  const argumentsOf = (one: Sources) => sourceArguments(one).map((word) => posix.normalize(word));
+  return isDeepStrictEqual(argumentsOf(named), argumentsOf(toPortable(sources, shown)));
+}
+
+export const sourceArguments = ({ files, setFiles }: Sources): string[] => [
+  ...files.flatMap((path) => ['-f', path]),
+  ...setFiles.flatMap((expression) => ['--set-file', expression]),
+];
 
 interface NewFileOptions {
   /** Replaces the header of the base. Without a header, the file belongs to no release. */

@@ -16,7 +16,7 @@ import type { Remark } from '../summary/remark.ts';
 import { compareFile, describeEdits, editsLeft, type LiveValues } from './edits.ts';
 import { describePasswordComments, fileText, headerFor } from './file-text.ts';
 import { listPaths } from './list-paths.ts';
-import { findNewPasswords } from './passwords.ts';
+import { findNewPasswords, type Withheld } from './passwords.ts';
 import { type FileChange, recordAsApplied, recordAsFailed, rewrite, withTyped } from './rewrite.ts';
 import { isOnlySaved, isUnowned, parseWritten, type WrittenFile } from './written-file.ts';
 
@@ -25,6 +25,10 @@ export interface WantedChange
     Pick<ValuesInput, 'topmostFile'> {
   readonly path: string;
   readonly givenFiles: readonly string[];
+  readonly givenSetFiles: readonly string[];
+  readonly startsFromLive: boolean;
+  /** The typed changes that the file must not get. */
+  readonly withheld: readonly Withheld[];
   readonly live: LiveValues | undefined;
   readonly old: WrittenFile;
   readonly isBundledChart: boolean;
@@ -56,7 +60,7 @@ function planReplacement(wanted: WantedChange) {
 /** A new file starts from the topmost given file, unless that may be one of the user's own. */
 function newText(wanted: WantedChange, values: Tree, checksums: Checksums): string {
   const { target, shown, topmostFile, mayWrite, isBundledChart } = wanted;
-  const header = headerFor(target, shown, checksums);
+  const header = headerFor(target, shown, checksums, wanted.sources);
   return fileText(mayWrite ? undefined : topmostFile?.document, values, { header, isBundledChart });
 }
 

@@ -103,6 +103,15 @@ export function headerLines(text: string): string[] {
   return findHeaders(text)[0]?.lines.map((index) => lines[index] ?? '') ?? [];
 }
 
+/** Returns the values of a flag in the header's command, which is quoted for a POSIX shell. */
+export function headerArguments(text: string, flag: string): string[] {
+  const [line = ''] = headerLines(text);
+  const words = (line.match(/(?:'[^']*'|\\.|[^\s'\\])+/g) ?? []).map((word) =>
+    word.replace(/'([^']*)'|\\(.)/g, '$1$2'),
+  );
+  return words.filter((_, index) => words[index - 1] === flag);
+}
+
 export function parseChecksums(text: string): Checksums | undefined {
   const match = headerLines(text)
     .map((line) => checksumsLine.exec(line))

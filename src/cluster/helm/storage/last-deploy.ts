@@ -11,6 +11,15 @@ import { collectionOfKind, type RecordKind } from './labels.ts';
 
 const checksumsByPath = z.record(z.string(), z.string());
 
+const knownValue = z.object({
+  name: z.string(),
+  checksum: z.string(),
+  /** The file that gave the value. Without a file, the value was typed or a preset's. */
+  file: z.optional(z.string()),
+});
+
+export type KnownValue = z.infer<typeof knownValue>;
+
 /** What a deploy was given. It holds no values. */
 export const deploy = z.object({
   /** From the weakest to the strongest. `-` stands for a pipe, or for a path that only one machine has. */
@@ -34,6 +43,8 @@ export const deploy = z.object({
       replaced: z.optional(z.string()),
     }),
   ),
+  /** The values that earlier deploys had in their place, for a rollback. */
+  earlier: z.optional(z.array(knownValue)),
   /** The values that flags have set on top, with the Secrets that the program has made. */
   ofFlags: checksumsByPath,
   /** The flags of the last job. They outlast the deploy of a person who overrides them. */

@@ -96,20 +96,19 @@ describe('an object in extraObjects', () => {
 });
 
 describe('a password that the values file lacks', () => {
-  it('keeps it from being written', async () => {
-    const { file, text } = await plan({}, { set: password });
-    expect(file).toBeUndefined();
-    expect(text).toContain(
-      'is not written, because the values may hold a password: extraEnv[0].value',
-    );
+  it('stays out of a new file, which gets the other values', async () => {
+    const { file, text } = await plan({}, { set: { ...password, a: 1 } });
+    expect(file?.text).toContain('\na: 1\n');
+    expectNoSecret(file?.text, 'hunter2');
+    expect(text).toContain('does not get extraEnv, because it may hold a password');
     expect(text).not.toContain('out of date');
   });
 
-  it('leaves an existing file out of date', async () => {
+  it('leaves an existing file as it is', async () => {
     write(usual, base);
     const { file, text } = await plan({}, { live: base, set: password });
     expect(file).toBeUndefined();
-    expect(text).toContain('is now out of date. It differs in extraEnv.');
+    expect(text).toContain('does not get extraEnv');
   });
 
   it('does not keep a change of another value out of the file', async () => {

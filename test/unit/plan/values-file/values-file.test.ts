@@ -154,8 +154,8 @@ describe('the values file', () => {
     expect(remarks).toEqual([
       expect.stringContaining('has 1 edit that does not run yet: auth.enabled. Apply it'),
     ]);
-    const unwritten = await plan({ replicaCount: 3, ...password });
-    expect(unwritten.remarks.at(-1)).toMatch(/is now out of date\. It differs in .*auth\.enabled/);
+    const partial = await plan({ replicaCount: 3, ...password });
+    expect(partial.remarks).toContainEqual(expect.stringContaining('not run yet: auth.enabled'));
   });
 
   it('names the values of an uninstalled release that a new install drops', async () => {

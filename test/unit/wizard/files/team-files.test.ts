@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -79,13 +78,4 @@ test('a change names the team’s absent file, also if our own file was given be
   expect((await run('upgrade --set podLabels.team=b --dry-run')).text).toContain(
     'deployed from team.yaml.',
   );
-});
-
-test('no values file is written that would be refused as a template', async () => {
-  const { run, directory } = await openLab();
-
-  const { code, text } = await run(`install --set podAnnotations.a=\${LOGIN} --yes`);
-
-  expect([code, existsSync(join(directory, 'xerv-values.yaml'))]).toEqual([0, false]);
-  expect(text).toContain('is not written, because');
 });

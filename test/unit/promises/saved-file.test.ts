@@ -1,0 +1,228 @@
+// The saved file is true: its commands give the release's values, and it follows a rollback.
+
+import { cp, mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { deployedValues } from '../../support/memory/helm.ts';
+import { type Lab, openLab } from '../../support/memory/lab.ts';
+import { runHelmTest } from '../../support/memory/others.ts';
+import { correctionOf, outputOf } from '../../support/memory/output-of.ts';
+import { read, save } from '../../support/memory/team.ts';
+
+const slow = { tags: 'slow' };
+const usual = 'xerv-values.yaml';
+const withMine = `install -f ${usual} -f mine.yaml`;
+const region = (name: string) => `--set extraEnv[0].name=REGION,extraEnv[0].value=${name}`;
+const link = 'https://docs.example/d/1BxiMVs0XRA5nFMdKvBdBZjgmUUqptlbs74OgvE2upms/edit';
+
+type Step = string | ((lab: Lab) => unknown);
+const helmTest: Step = ({ api }) => runHelmTest(api);
+const edit =
+  (from: string | RegExp, to: string, name = usual): Step =>
+  async (lab) =>
+    save(lab, name, (await read(lab, name)).replace(from, to));
+
+/** Returns the lab, and the output of the last command. */
+async function play(...steps: readonly Step[]) {
+  const lab = await openLab();
+  await save(lab, 'mine.yaml', 'podLabels: {tier: mine, team: shop}');
+  await save(lab, 'list.yaml', 'extraEnv: [{name: STRIPE_SK, value: hunter2}]');
+  await save(lab, 'note.txt', 'hunter2');
+  let text = '';
+  for (const step of steps)
+    if (typeof step === 'string') text = await outputOf(lab, `${step} --yes`);
+    else await step(lab);
+  return { lab, text };
+}
+
+const commandIn = (text: string, words: string): string =>
+  new RegExp(`${words} +create-xerv-deploy (.*)`).exec(text)?.[1] ?? `no command in: ${text}`;
+const headerCommand = async (lab: Lab, name = usual) =>
+  commandIn(await read(lab, name), 'To use them:');
+
+/** The command must pass as the next deploy, and give the same values on a new cluster. */
+async function expectSameRelease(lab: Lab, command: string): Promise<void> {
+  const values = deployedValues(lab.api);
+  const fresh = await openLab();
+  await cp(lab.directory, fresh.directory, { recursive: true });
+  for (const one of [lab, fresh]) {
+    await outputOf(one, `${command} --yes`);
+    expect(deployedValues(one.api), command).toEqual(values);
+  }
+}
+
+describe('the printed commands give the release’s values', () => {
+  const preset = 'install --preset evaluation -f mine.yaml';
+  const setFile = 'install --log-level warn --set-file podAnnotations.note=note.txt';
+
+  async function expectBothCommands(steps: readonly Step[], name?: string) {
+    const { lab, text } = await play(...steps);
+    const command = await headerCommand(lab, name);
+    expect(commandIn(text, 'After an edit')).toBe(command);
+    await expectSameRelease(lab, command);
+  }
+
+  test('if a flag overrides a file beside a preset', () =>
+    expectBothCommands([`${preset} --set podLabels.tier=flag`]));
+
+  test('after --set-file', slow, () => expectBothCommands([setFile]));
+
+  test('after an install from another release’s file and a file of the user’s', slow, () =>
+    expectBothCommands(
+      [
+        'install --release staging --set podLabels.tier=staging',
+        `install -f mine.yaml -f ${usual} --release xerv`,
+      ],
+      'xerv-values-lab.yaml',
+    ),
+  );
+
+  test.each<[string, Step[]]>([
+    ['a hotfix', [preset, 'upgrade --set podLabels.tier=hot']],
+    ['a rollback', [preset, 'upgrade --set podLabels.tier=hot', 'rollback']],
+    ['a change beside --set-file', [setFile, 'upgrade --log-level debug']],
+    ['a flag that replaces --set-file', [setFile, 'upgrade --set podAnnotations.note=a']],
+    ['a deploy that adds a file', ['install --set podLabels.tier=saved', withMine]],
+    ['a deploy that drops a file', [preset, `install -f ${usual} --reset-values`]],
+    ['a deploy with the header of 0.26.0', [preset, edit(' -f mine.yaml', ''), withMine]],
+  ])('in the header after %s', slow, async (_, steps) => {
+    const { lab } = await play(...steps);
+    await expectSameRelease(lab, await headerCommand(lab));
+  });
+
+  test('after the wizard has only saved its answers', slow, async () => {
+    const { lab } = await play();
+    const keys = ['w', 'y'];
+    const { text } = await lab.wizard(
+      ({ verb }) => (verb ? keys.shift() : 'tab'),
+      `--context lab ${preset.replace('install', '')} --set podLabels.tier=flag --set-file podAnnotations.note=note.txt`,
+    );
+    const command = await headerCommand(lab);
+    expect(commandIn(text, 'Apply them')).toBe(command);
+    await outputOf(lab, `${command} --yes`);
+    expect(deployedValues(lab.api)).toMatchObject({
+      podLabels: { tier: 'flag', team: 'shop' },
+      podAnnotations: { note: 'hunter2' },
+    });
+  });
+
+  test('in the correction of a deploy that forgets a file', slow, async () => {
+    const { lab } = await play(
+      'install --release staging --log-level warn',
+      `${withMine} --release xerv --set podLabels.tier=flag`,
+    );
+    const forgetful = 'install -f mine.yaml --release xerv --yes';
+    await expectSameRelease(lab, await correctionOf(lab, forgetful, 'Give everything'));
+  });
+});
+
+describe('a value that the file must not get', () => {
+  test.each([
+    ['a link that looks like a key', `--set podAnnotations.a=${link}`],
+    ['a placeholder', `--set podAnnotations.a=\${LOGIN}`],
+  ])('costs only itself if it is %s', async (_, flag) => {
+    const { lab, text } = await play(`install --log-level warn ${flag}`);
+    expect(text).toContain(`${usual} does not get podAnnotations.a`);
+    expect(text).not.toContain('After an edit');
+    const saved = parse(await read(lab, usual));
+    expect([saved.monitoring.logging.level, saved.podAnnotations]).toEqual(['warn', undefined]);
+  });
+
+  test('does not stop a job that cannot write the file', slow, async () => {
+    const { text } = await play(
+      ({ directory }) => mkdir(join(directory, usual)),
+      `install --set podAnnotations.a=${link}`,
+    );
+    expect(text).toContain(`${usual} is not written`);
+  });
+
+  test.each([
+    '--set-file podAnnotations.a=note.txt',
+    `--set podAnnotations.a=${link}`,
+    '--preset evaluation --set-file podAnnotations.a=note.txt',
+  ])('makes no refusal print a command that is refused too: %s', slow, async (flags) => {
+    const { lab } = await play(`install --log-level warn ${flags}`);
+    const refusal = await outputOf(lab, `install -f ${usual} --yes`, 2);
+    expect(refusal).not.toMatch(/Give everything.*create-xerv-deploy/);
+    expect(refusal).toContain('repeat those flags');
+    await outputOf(lab, `install -f ${usual} ${flags} --yes`);
+  });
+});
+
+describe('a rollback', () => {
+  const first = `install ${region('north')} --set podLabels.zone=a`;
+  const hotfix = `upgrade ${region('south')} --set podLabels.zone=null`;
+  const edits = [edit('north', 'south'), edit(/podLabels:\n.*zone: a\n/, '')];
+
+  async function expectRestored(...steps: readonly Step[]) {
+    const { lab } = await play(first, ...steps);
+    expect(parse(await read(lab, usual))).toMatchObject({
+      extraEnv: [{ name: 'REGION', value: 'north' }],
+      podLabels: { zone: 'a' },
+    });
+  }
+
+  test('puts typed lists and removals back beside a file of the user’s', () =>
+    expectRestored(withMine, hotfix, 'rollback'));
+
+  test.each<[string, Step[]]>([
+    ['a hotfix and helm test', [hotfix, helmTest, 'rollback']],
+    ['a file that an upgrade has added', ['upgrade -f mine.yaml', hotfix, 'rollback']],
+    ['a deploy of edits', [withMine, ...edits, withMine, 'rollback']],
+    ['a deploy of edits and helm test', [...edits, `install -f ${usual}`, helmTest, 'rollback']],
+    [
+      'two hotfixes',
+      [
+        edit('north', 'west'),
+        withMine,
+        `upgrade --set extraEnv[0].value=north`,
+        hotfix,
+        'rollback',
+      ],
+    ],
+    [
+      'a failed change',
+      [
+        withMine,
+        (lab) => outputOf(lab, `${hotfix} --image registry.example/unpullable:1 --atomic --yes`, 4),
+      ],
+    ],
+  ])('puts them back after %s', slow, (_, steps) => expectRestored(...steps));
+
+  test('copies no value of the user’s file that a flag has overridden', async () => {
+    const { lab } = await play(
+      'install --log-level warn',
+      withMine,
+      'upgrade --set podLabels.tier=hot',
+      'rollback',
+    );
+    expect(parse(await read(lab, usual)).podLabels?.tier).toBeUndefined();
+  });
+
+  const withList = `install -f ${usual} -f list.yaml`;
+  const newList = 'upgrade --set-json extraEnv=[{"name":"A","value":"b"}]';
+  const note = '--set-file podAnnotations.note=note.txt';
+
+  test.each<[string, Step[]]>([
+    ['a list that a flag has replaced', ['install', withList, newList]],
+    [
+      'a list that a file has lost',
+      [first, `install -f ${usual}`, withList, edit(/.*/, '{}', 'list.yaml'), withList],
+    ],
+    [
+      'a value of a file that is gone',
+      [
+        'install --set podLabels.tier=saved',
+        edit('mine', 'hunter2', 'mine.yaml'),
+        withMine,
+        `install -f ${usual} --reset-values`,
+      ],
+    ],
+    ['the text of --set-file', [`install ${note}`, 'upgrade --set podAnnotations.note=a']],
+  ])('does not copy %s', slow, async (_, steps) => {
+    const { lab } = await play(...steps, 'rollback');
+    expect(JSON.stringify(deployedValues(lab.api))).toContain('hunter2');
+    expect(await read(lab, usual)).not.toContain('hunter2');
+  });
+});

@@ -3,8 +3,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import type * as z from 'zod/mini';
 import { paths } from '../cluster/api/paths.ts';
+import { toFilesNote } from '../cluster/helm/storage/files-note.ts';
 import type { RecordKind } from '../cluster/helm/storage/labels.ts';
 import {
+  type Deploy,
   deleteLastDeploy,
   type LastDeploy,
   writeLastDeploy,
@@ -12,18 +14,43 @@ import {
 import { resourceQuota } from '../cluster/objects/objects.ts';
 import { forbiddenWrites } from '../cluster/writes.ts';
 import { helmNameOf, type Target } from '../release/target.ts';
-import type { ReleaseWriter } from '../release/types.ts';
+import type { DeployRecords, ReleaseWriter } from '../release/types.ts';
 import { parseQuantity } from '../values/quantity.ts';
 import { ownRevision } from './own-revision.ts';
 import type { Attempt } from './steps/step.ts';
 
 type ResourceQuota = z.infer<typeof resourceQuota>;
 
-/** A new revision hides the notes or the rollback from which the plan has learnt of the last deploy, so this stores them. */
-export async function keepLastDeploy(attempt: Attempt): Promise<void> {
-  const { toKeep } = attempt.change.deploys ?? {};
-  if (toKeep && !attempt.progress.storedDeploy)
-    await store(attempt, toKeep, await readQuotas(attempt));
+/**
+ * Stores what a new revision would hide, because it may fail or be cancelled: the notes or the rollback from
+ * which the plan has learnt of the last deploy, and the files of this deploy.
+ */
+export async function keepLastDeploy(attempt: Attempt, revision: number): Promise<void> {
+  const { deploys } = attempt.change;
+  if (!deploys) return;
+  const { stored, failure, toKeep, next } = deploys;
+  const record = next ? withStarted(deploys, next) : toKeep;
+  const isNews = record && !isDeepStrictEqual(record, attempt.progress.storedDeploy ?? stored);
+  // A record that we cannot read may know more than this one.
+  const problem = failure ?? (isNews && (await store(attempt, record, await readQuotas(attempt))));
+  if (problem) await noteFiles(attempt, revision);
+}
+
+function withStarted({ last, stored }: DeployRecords, next: Deploy): LastDeploy | undefined {
+  const { files, presets, needsSavedFile } = next;
+  if (!last)
+    return files.length > 0 || stored ? { ...next, revision: 0, installed: '' } : undefined;
+  const { started: _, ...record } = last;
+  const isSame = isDeepStrictEqual([files, presets], [last.files, last.presets]);
+  return isSame ? record : { ...record, started: { files, presets, needsSavedFile } };
+}
+
+/** Without our record, this note on helm's own still lets the next deploy notice a forgotten file. */
+async function noteFiles({ deps, change }: Attempt, revision: number): Promise<void> {
+  const deploy = change.deploys?.next ?? change.deploys?.last;
+  const filesNote = deploy && toFilesNote(deploy);
+  if (filesNote)
+    await deps.releases.noteSources({ ...helmNameOf(change.target), revision }, { filesNote });
 }
 
 /**
@@ -47,11 +74,11 @@ export async function recordDeploy(
     : (progress.storedDeploy ?? stored);
   const isNew = progress.createdRevision !== undefined || !isDeepStrictEqual(record, stored);
   const problem = record && isNew && (await store(attempt, record, quotas));
-  return problem
-    ? [
-        `This deploy is not recorded, so the next one may drop a value or take back a hotfix unasked. ${problem}`,
-      ]
-    : [];
+  if (!problem) return [];
+  if (progress.createdRevision) await noteFiles(attempt, own.revision);
+  return [
+    `This deploy is not recorded, so the next one may drop a value or undo a hotfix unasked. ${problem}`,
+  ];
 }
 
 /** @returns why the record is not stored */

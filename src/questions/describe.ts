@@ -3,7 +3,7 @@ import { serverOf } from '../base/backends.ts';
 import type { ByQuestion, QuestionId } from '../base/question-id.ts';
 import { maskRandomKeys } from '../base/random-keys.ts';
 import { maskValue } from '../base/suspected-passwords.ts';
-import { overlap, printPath } from '../values/path.ts';
+import { printPath } from '../values/path.ts';
 import { pipelineSecretPath } from '../values/pipeline.ts';
 import { isAutoscaled } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
@@ -277,15 +277,6 @@ export function withoutRemoved(values: Values, effective: Tree): Settings['texts
   };
   const removed = questions.filter((question) => pathsOf(question, values).some(isRemoved));
   return Object.fromEntries(removed.map(({ id }) => [id, undefined]));
-}
-
-/** Counts the settings at these paths. The values that one answer writes are one setting. */
-export function countSettings(paths: readonly Path[], values: Values): number {
-  const groups = questions
-    .map((question) => pathsOf(question, values))
-    .map((written) => paths.filter((path) => written.some((other) => overlap(other, path))))
-    .sort((a, b) => b.length - a.length);
-  return new Set(paths.map((path) => groups.find((group) => group.includes(path)) ?? path)).size;
 }
 
 function pathsOf({ read, write }: Question, values: Values): readonly Path[] {

@@ -1,7 +1,7 @@
 // Advice on files and PVCs can do harm once it is outdated, so the last screen works it out again.
 
 import { describeUnusedClaims } from '../apply/steps/scale-members.ts';
-import { describeStillLacking } from '../plan/values-file/left-behind.ts';
+import { describeLacking } from '../plan/compare-files/left-behind.ts';
 import { claimsInUse } from '../release/volumes/claim-sizes.ts';
 import { hasTouchedRelease, replaceAdvice } from './kept-notices.ts';
 import type { Followed } from './ui.ts';
@@ -35,10 +35,7 @@ export function withCurrentAdvice(all: readonly Followed[]): Promise<Followed[]>
 }
 
 /** Compares the files with the last values that ran, wherever the user has changed one. */
-async function adviseOnFiles(all: readonly Followed[]): Promise<string[]> {
-  // A deploy that forgets a file resets the earlier changes, and no file should follow it.
-  const lastReset = all.findLastIndex(({ change }) => change?.notes.lacksFiles);
-  const changes = all.slice(Math.max(lastReset, 0));
+async function adviseOnFiles(changes: readonly Followed[]): Promise<string[]> {
   const noted = changes.flatMap(({ change }) => change?.notes.withoutFiles ?? []);
   const applied = changes.findLast((one) => isApplied(one) && one.change?.notes.withoutFiles);
   const last = applied?.change?.notes.withoutFiles;
@@ -46,11 +43,15 @@ async function adviseOnFiles(all: readonly Followed[]): Promise<string[]> {
 
   const combined = {
     ...last,
-    paths: noted.flatMap(({ paths }) => paths),
+    paths: noted.flatMap(({ advised }) => advised),
     before: (noted[0] ?? last).before,
     values: applied.since?.values ?? last.values,
   };
-  return describeStillLacking(applied.context, combined, all.length);
+  return describeLacking(
+    applied.context,
+    combined,
+    changes.length > 1 ? 'your changes' : 'this change',
+  );
 }
 
 /** Leaves out each PVC that a later change may use, or that the home screen has seen gone or in use. */

@@ -100,8 +100,10 @@ export async function completeEnding(state: WizardState, result: Ending | Quit):
   const { context, ended } = state;
   const changes = await withCurrentAdvice(withoutOutdated(ended.map(withRecovery)));
   const last = changes.at(-1);
+  const fileNews = formatLines(state.fileNews, context.palette);
   if (!last) {
-    if (result.kind === 'ended') return result;
+    if (result.kind === 'ended') return { ...result, lines: [...fileNews, ...result.lines] };
+    if (fileNews.length > 0) return { kind: 'ended', exitCode: exitCodes.done, lines: fileNews };
     return { kind: 'ended', exitCode: exitCodes.cancelled, lines: [context.writes.describe()] };
   }
 
@@ -135,7 +137,7 @@ export async function completeEnding(state: WizardState, result: Ending | Quit):
   const lines = hasMoved
     ? withPlaces(reports, context)
     : [...(reports.length > 1 ? [''] : []), ...reports.flatMap(([, lines]) => lines)];
-  return { kind: 'ended', exitCode, lines: [...lines, ...closing] };
+  return { kind: 'ended', exitCode, lines: [...lines, ...fileNews, ...closing] };
 }
 
 /** What the last screen says about one change. */

@@ -67,6 +67,7 @@ export async function readStart(context: CommandContext): Promise<Start> {
     pipeline,
     files: { layers: Object.fromEntries(files.map(({ path, values }) => [path, values])) },
     ended: [],
+    fileNews: [],
   };
 }
 

@@ -55,6 +55,7 @@ export async function stateWith(ui: Ui, facts?: Partial<typeof richCluster>): Pr
     context: context as never,
     given: { start: false, answers: [] },
     ended: [],
+    fileNews: [],
     ui,
     presets,
     cluster: facts && (cluster as unknown as ConnectedCluster),

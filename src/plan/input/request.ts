@@ -6,8 +6,8 @@ import { findMaskedValues } from '../../values/credentials.ts';
 import type { Layers } from '../../values/layers.ts';
 import { removeRefusedNulls, validateLayers } from '../../values/validate.ts';
 import type { DraftRequest } from '../draft.ts';
+import type { PlanFile } from '../plan-file/schema.ts';
 import { readManualChoice } from '../values/manual-changes.ts';
-import type { FilesRequest } from '../values-file/files-note.ts';
 import type { UpdatePolicy } from '../values-file/rewrite.ts';
 import type { FileWithHeader } from '../values-file/values-path.ts';
 import { chartOf } from './chart.ts';
@@ -32,7 +32,10 @@ export interface PlanRequest extends Omit<DraftRequest, 'withoutRecord' | 'liveS
   readonly input: ValuesInput;
   /** The layers with what the user typed, for the warnings of choices without effect. */
   readonly layers?: Layers;
-  readonly saved?: FilesRequest['saved'];
+  /** A saved plan no longer has its files, so it stores what follows from them. */
+  readonly saved?:
+    | Pick<PlanFile, 'filesNote' | 'valuesNote' | 'takenBack' | 'deploy' | 'typedPaths'>
+    | undefined;
   readonly skips: Skips;
   /** `upgrade` fails if nothing is installed. The change's own `action` depends only on whether a release exists. */
   readonly requestedAction?: InstallChange['action'];

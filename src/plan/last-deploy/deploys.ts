@@ -3,18 +3,22 @@ import type { Release, ReleaseHistory, StoredRelease } from '../../cluster/types
 import type { CommandContext } from '../../command-context.ts';
 import { restoredRevision } from '../../release/record/description.ts';
 import { readRevision, stateOf } from '../../release/record/working-revisions.ts';
+import type { DeployRecords } from '../../release/types.ts';
 import { describeDeploy, type GivenDeploy, type PlannedCommand } from './given.ts';
 import type { Lacking } from './lacking.ts';
-import { type RecalledDeploy, recallLastDeploy, type StoredDeploy } from './recall.ts';
+import { hasFailed, type Past, readPast, recentRevisions } from './past.ts';
+import { recallLastDeploy, type StoredDeploy } from './recall.ts';
 
 /** An install or upgrade beside the deploy before it. */
-export interface Deploys extends RecalledDeploy {
+export interface Deploys extends DeployRecords {
   /** Undefined if the command is no deploy, or applies a saved plan. */
   readonly given: GivenDeploy | undefined;
   /** The newest change, if it has failed. An automatic rollback may have undone it. */
   readonly failed: Release | undefined;
   /** The hotfixes that ran after the last deploy, and before the revision that runs now. */
   readonly between: readonly Release[];
+  /** The recent revisions, if one of them has failed. */
+  readonly past: Past;
 }
 
 interface Command extends PlannedCommand {
@@ -28,13 +32,29 @@ export async function readDeploys(
   stored: StoredDeploy,
 ): Promise<Deploys> {
   const { request, draft, revisions, working } = command;
-  const [recalled, failed] = await Promise.all([
-    recallLastDeploy(context, draft, { history: revisions, working }, stored),
+  const [recalled, failed, past] = await Promise.all([
+    recallLastDeploy(context, draft.session.target, revisions, working, stored),
     readFailedChange(command, context.signal),
+    readPastOfFailures(command, context.signal),
   ]);
   const given = request.saved ? undefined : await describeDeploy(context, command, recalled.last);
   const between = given ? await readBetween(command, recalled.last, context.signal) : [];
-  return { ...recalled, given, failed, between, next: request.saved?.deploy ?? given?.deploy };
+  return {
+    ...recalled,
+    given,
+    failed,
+    between,
+    past,
+    next: request.saved?.deploy ?? given?.deploy,
+  };
+}
+
+async function readPastOfFailures(
+  { draft, revisions }: Command,
+  signal: AbortSignal,
+): Promise<Past> {
+  if (!revisions || !recentRevisions(revisions).some((one) => hasFailed(revisions, one))) return [];
+  return readPast(draft.session, revisions, signal);
 }
 
 async function readBetween(

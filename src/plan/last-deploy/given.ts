@@ -1,7 +1,7 @@
 // A deploy is a command that has files, or starts from the defaults. This file says what one is given.
 
 import { posix } from 'node:path';
-import { isPortablePath } from '../../cluster/helm/storage/files-note.ts';
+import { isPortablePath, unnamedFile } from '../../cluster/helm/storage/files-note.ts';
 import type { Deploy } from '../../cluster/helm/storage/last-deploy.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { portablePath } from '../../files/stored-path.ts';
@@ -10,7 +10,7 @@ import { isFileLayer, type Origin, originOf, presetNamesOf } from '../../values/
 import type { Draft } from '../draft.ts';
 import type { PlanRequest } from '../input/request.ts';
 import { valuesOf } from '../values/changed-values.ts';
-import { findMissing, isStream, toPortablePath, unnamedFile } from '../values-file/given-files.ts';
+import { findMissing, isStream, toPortablePath } from '../values-file/given-files.ts';
 import { withoutOthersFiles } from '../values-file/others-files.ts';
 import { isOwnOrInheritable } from '../values-file/ownership.ts';
 import type { PlannedFiles } from '../values-file/plan-files.ts';
@@ -123,6 +123,7 @@ function describeFileValues(draft: Draft, files: readonly GivenFile[]): Deploy['
 /** An upgrade merges its files into the live values, so what the last deploy was given still counts. */
 function buildOn(last: Deploy, deploy: Deploy): Deploy {
   const earlierFiles = findMissing(last.files, deploy.files);
+  const isRepeat = deploy.files.every((path) => last.files.includes(path));
   const isUntouched = (name: string) => !(name in deploy.ofFiles);
   const merged = Object.entries(deploy.ofFiles).map(([name, entry]) => {
     const { source, checksum, replaced } = last.ofFiles[name] ?? {};
@@ -131,7 +132,8 @@ function buildOn(last: Deploy, deploy: Deploy): Deploy {
   });
   return {
     ...deploy,
-    files: [...earlierFiles, ...deploy.files],
+    // A command that repeats only some of the files changes no order.
+    files: isRepeat && earlierFiles.length > 0 ? last.files : [...earlierFiles, ...deploy.files],
     presets: [...new Set([...last.presets, ...deploy.presets])],
     needsSavedFile: last.needsSavedFile || deploy.needsSavedFile,
     ...(last.savedFile && { savedFile: last.savedFile }),

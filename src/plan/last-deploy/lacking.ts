@@ -2,10 +2,11 @@
 
 import { existsSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
+import { unnamedFile } from '../../cluster/helm/storage/files-note.ts';
 import type { LastDeploy } from '../../cluster/helm/storage/last-deploy.ts';
 import type { Path, Tree } from '../../values/tree.ts';
-import { findMissing, unnamedFile } from '../values-file/given-files.ts';
-import { differOnlyInImage } from '../values-file/user-files.ts';
+import { findMissing } from '../values-file/given-files.ts';
+import { differOnlyInImage } from '../values-file/image-values.ts';
 import type { GivenDeploy, GivenFile } from './given.ts';
 
 export interface LackingFile {

@@ -4,6 +4,7 @@
 import { servers } from '../../base/backends.ts';
 import { joinWithAnd } from '../../base/text.ts';
 import { advise, ownCommand, typedCommand } from '../../cli/own-command.ts';
+import { unnamedFile } from '../../cluster/helm/storage/files-note.ts';
 import type { Target } from '../../release/target.ts';
 import type { Command } from '../../shell/command.ts';
 import { type Difference, describeTransition } from '../../values/diff.ts';
@@ -11,7 +12,7 @@ import { flatten, valueAfter } from '../../values/file/drift.ts';
 import { isPipelineSecret } from '../../values/pipeline.ts';
 import { backendOfSecret } from '../../values/secrets.ts';
 import type { Draft } from '../draft.ts';
-import { findMissing, unnamedFile } from '../values-file/given-files.ts';
+import { findMissing } from '../values-file/given-files.ts';
 import { listPaths } from '../values-file/list-paths.ts';
 import type { Judged } from './deploys.ts';
 import type { Lacking } from './lacking.ts';

@@ -1,6 +1,7 @@
 // Finds out what the last deploy was given. Trouble with its record stops no command.
 
 import { isDeepStrictEqual } from 'node:util';
+import { type FilesNote, filesOf, toFilesNote } from '../../cluster/helm/storage/files-note.ts';
 import {
   type LastDeploy,
   readLastDeploy,
@@ -10,17 +11,18 @@ import type { ApiResult, Release, ReleaseHistory, StoredRelease } from '../../cl
 import type { CommandContext } from '../../command-context.ts';
 import { restoredRevision } from '../../release/record/description.ts';
 import { stateOf } from '../../release/record/working-revisions.ts';
+import type { Target } from '../../release/target.ts';
 import type { DeployRecords } from '../../release/types.ts';
 import { checksumOf, checksumsByPath } from '../../values/file/drift.ts';
-import type { Draft } from '../draft.ts';
-import { filesOf } from '../values-file/given-files.ts';
+import type { Session } from '../session.ts';
 import { repeatableNote } from '../values-file/others-files.ts';
 
 export type StoredDeploy = ApiResult<StoredRecord | undefined>;
 
 /** Reads the release's record. helm's SQL storage has none, and neither has a new release. */
 export async function readStoredDeploy(
-  { api, live, session: { releases } }: Draft,
+  { api, releases }: Pick<Session, 'api' | 'releases'>,
+  live: Release | undefined,
   signal: AbortSignal,
 ): Promise<StoredDeploy> {
   const { kind } = releases;
@@ -29,30 +31,25 @@ export async function readStoredDeploy(
     : { ok: true, value: undefined };
 }
 
-export interface RecalledDeploy extends DeployRecords {
-  /** Undefined if no revision has run. */
-  readonly last: LastDeploy | undefined;
-  /** Why the record could not be read. */
-  readonly failure?: string;
-}
-
 /** @param working the revision that runs, or else the last one that ran */
 export async function recallLastDeploy(
   context: CommandContext,
-  draft: Draft,
-  { history, working }: { history: ReleaseHistory | undefined; working: StoredRelease | undefined },
+  target: Target,
+  history: ReleaseHistory | undefined,
+  working: StoredRelease | undefined,
   read: StoredDeploy,
-): Promise<RecalledDeploy> {
+): Promise<DeployRecords> {
   const stored = read.ok ? read.value : undefined;
-  if (!history || !working) return { last: undefined, stored };
+  const failure = read.ok ? undefined : read.failure.message;
+  if (!history || !working) return { last: undefined, stored, failure };
 
   const { lacksLabel: _, ...record }: StoredRecord =
     stored && isCurrent(stored, history, working)
       ? stored
-      : await inferLastDeploy(context, draft, working);
+      : inferLastDeploy(await findFiles(context, target, history, stored), history, working);
   const last = withRollback(record, working);
-  if (!read.ok) return { last, stored, failure: read.failure.message };
-  return { last, stored, ...(!isDeepStrictEqual(last, stored) && { toKeep: last }) };
+  const isNews = read.ok && !isDeepStrictEqual(last, stored);
+  return { last, stored, failure, ...(isNews && { toKeep: last }) };
 }
 
 /** An earlier install may have left the record, and a job that is cancelled cannot update it. */
@@ -69,16 +66,30 @@ function isCurrent(record: LastDeploy, history: ReleaseHistory, working: Release
 export const unknownChecksum = '*';
 
 /**
+ * Finds the files of a deploy that has not been recorded as a success. 0.26.0 and older noted them on
+ * helm's record, and so do we if our own record cannot be written.
+ */
+async function findFiles(
+  context: CommandContext,
+  target: Target,
+  { newest, deployRevisions = [] }: ReleaseHistory,
+  stored: LastDeploy | undefined,
+): Promise<FilesNote | undefined> {
+  if (newest.filesNote) return repeatableNote(context, target, newest.filesNote);
+  const isOfThisInstall =
+    deployRevisions.length > 0 && ['', newest.installed].includes(stored?.installed);
+  return stored && isOfThisInstall ? toFilesNote(stored.started ?? stored) : undefined;
+}
+
+/**
  * Without a record, the running values count as those of the last deploy. The notes of 0.25.0 and older
  * say which of them are hotfixes.
  */
-async function inferLastDeploy(
-  context: CommandContext,
-  { live, session }: Draft,
+function inferLastDeploy(
+  filesNote: FilesNote | undefined,
+  { newest: { valuesNote } }: ReleaseHistory,
   working: Release,
-): Promise<LastDeploy> {
-  const { valuesNote, filesNote: noted } = live ?? working;
-  const filesNote = await repeatableNote(context, session.target, noted);
+): LastDeploy {
   const running = checksumsByPath(working.values);
   const beforeHotfixes = valuesNote
     ? Object.entries(valuesNote.replaced ?? {}).map(([name, [first = '']]) => [name, first])

@@ -17,7 +17,7 @@ import type { Planned } from '../summary/planned.ts';
 import { danger, type Warning } from '../summary/remark.ts';
 import { changesOf, isFrom, isSetByFlag } from '../values/changed-values.ts';
 import { refersToOwnSecret } from '../values/inherited-values.ts';
-import { choosesImage } from '../values-file/user-files.ts';
+import { choosesImage } from '../values-file/image-values.ts';
 import type { Judged } from './deploys.ts';
 import { findLacking, isNewImage } from './lacking.ts';
 import {

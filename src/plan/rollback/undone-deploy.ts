@@ -14,15 +14,15 @@ export async function recallForRollback(
   const { signal } = context;
   const { session, values } = draft;
   const [stored, working] = await Promise.all([
-    readStoredDeploy(draft, signal),
+    readStoredDeploy({ ...session, api: draft.api }, draft.live, signal),
     readRevision(session, live, currentRevision(history), signal),
   ]);
-  const deploys = await recallLastDeploy(context, draft, { history, working }, stored);
+  const deploys = await recallLastDeploy(context, session.target, history, working, stored);
 
   const { last, failure } = deploys;
   const undoes =
     last && !failure && session.releases.kind && stopsRepeat(last, destination.revision, values);
-  return { deploys, stoppedDeploy: undoes ? [describeStop(session.target.release)] : [] };
+  return { deploys, stored, stoppedDeploy: undoes ? [describeStop(session.target.release)] : [] };
 }
 
 const stopsRepeat = (last: LastDeploy, revision: number, values: Tree): boolean =>

@@ -5,6 +5,7 @@ import type { Manifest, ManifestObject } from '../../cluster/objects/manifest.ts
 import type { Preview } from '../../release/preview.ts';
 import { notesBetween, versionOf } from '../../release/upgrade-notes.ts';
 import type { Draft } from '../draft.ts';
+import type { FileMerge } from '../values-file/merged-files.ts';
 import type { Planned } from './planned.ts';
 
 /**
@@ -12,10 +13,10 @@ import type { Planned } from './planned.ts';
  * @param workingRevision the last revision that ran, unless a PVC will block the way to it, or that way undoes nothing
  */
 export function completePreview(
-  { draft, files, withoutSteps, compared }: Planned,
+  { draft, withoutSteps, compared }: Planned,
+  merge: FileMerge | undefined,
   workingRevision: number | undefined,
 ): Preview {
-  const { merge } = files;
   return {
     ...compared.preview,
     ...(merge?.warning && { onlyInRelease: merge.onlyInRelease }),

@@ -9,19 +9,32 @@ import { describeFailure } from '../../release/record/describe-state.ts';
 import { skippedRevisions, withSkipped } from '../../release/record/skipped-revisions.ts';
 import { ranBefore, stateOf } from '../../release/record/working-revisions.ts';
 import { versionIn } from '../../release/xerv-version.ts';
+import { valueAfter } from '../../values/file/drift.ts';
 import type { ExtractedSecrets } from '../../values/secrets.ts';
 import type { Draft } from '../draft.ts';
+import { findFailure } from '../last-deploy/past.ts';
+import { changesOf } from '../values/changed-values.ts';
 import { findEmptyUrl } from '../values/empty-url.ts';
 import { reviewIgnoredChoices } from '../values/ignored-choices.ts';
 import { describeKeptSize } from '../values/manual-values.ts';
+import { listPaths } from '../values-file/list-paths.ts';
+import type { FileMerge } from '../values-file/merged-files.ts';
 import type { Planned } from './planned.ts';
 import type { Remark, Warning } from './remark.ts';
 
 /** Says where the values differ from what the user typed, or from the user's files. */
-export function valuesRemarks(context: CommandContext, planned: Planned): Warning[] {
-  const { request, draft, findings, files } = planned;
+export function valuesRemarks(
+  context: CommandContext,
+  planned: Planned,
+  merge: FileMerge | undefined,
+): Warning[] {
+  const { request, draft, findings, behind } = planned;
   const chosen = { ...draft, layers: request.layers ?? [], findings };
-  const ofFiles = [...(files.merge?.warning ? [files.merge.warning] : []), ...files.leftBehind];
+  const ofFiles = [
+    ...(merge?.warning ? [merge.warning] : []),
+    ...behind.leftBehind,
+    ...(behind.otherDifferences ?? []),
+  ];
   return [
     ...reviewIgnoredChoices(context, chosen, draft.session.target),
     ...findEmptyUrl(context, draft),
@@ -35,6 +48,7 @@ export function releaseRemarks(planned: Planned, makesRevision: boolean): Remark
   return [
     ...describeOtherChart(draft, versionIn(withoutSteps.manifest.objects)),
     ...describeBase(planned, makesRevision),
+    ...describeFailedValues(planned),
     ...describeUnreadableRecord(draft.current.recorded),
     ...draft.overrides.remarks.map(releaseNote),
     ...describeKeptSize(draft.manualValues),
@@ -83,6 +97,17 @@ function describeBase({ revisions, request, draft }: Planned, makesRevision: boo
       rollback,
     ),
   ];
+}
+
+/** Warns of each value that the change brings back from a revision that has failed. */
+function describeFailedValues({ request, draft, working, deploys: { past } }: Planned): string[] {
+  if (past.length === 0) return [];
+  // `describeBase` already says that the change starts from a failed revision's values.
+  const changes = changesOf(draft, request.startsFromLive ? undefined : working?.values);
+  const byRevision = Map.groupBy(changes, (one) => findFailure(past, one.path, valueAfter(one)));
+  return [...byRevision].flatMap(([revision, repeated]) =>
+    revision ? `This repeats what failed in revision ${revision}: ${listPaths(repeated)}.` : [],
+  );
 }
 
 /** A password that goes into a Secret needs a warning only if helm's record already holds it. */

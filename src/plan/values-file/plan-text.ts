@@ -13,7 +13,7 @@ import type { Tree } from '../../values/tree.ts';
 import { removeRefusedNulls } from '../../values/validate.ts';
 import type { ValuesInput } from '../input/values-input.ts';
 import type { Remark } from '../summary/remark.ts';
-import { compareFile, describeEdits, editsLeft, type LiveValues } from './edits.ts';
+import { compareFile, editsLeft, type LiveValues } from './edits.ts';
 import { describePasswordComments, fileText, headerFor } from './file-text.ts';
 import { listPaths } from './list-paths.ts';
 import { findNewPasswords, type Withheld } from './passwords.ts';
@@ -75,7 +75,7 @@ function planNewFile(context: CommandContext, wanted: WantedChange) {
 
 /** An existing file is edited in place. */
 async function planEdit(context: CommandContext, wanted: WantedChange, document: ValuesDocument) {
-  const { target, shown, live, values } = wanted;
+  const { shown, live, values } = wanted;
   const before = wanted.old.text;
   const compared = live && (await compareFile(shown, document, live));
   const checksums = compared?.checksums ?? parseChecksums(before) ?? noChecksums;
@@ -87,7 +87,7 @@ async function planEdit(context: CommandContext, wanted: WantedChange, document:
     ? editsLeft(compared, values, replaced)
     : findUnapplied(rewritten.values, values);
   const remarks = [
-    ...describeEdits(compared ?? { shown, edits: pendingEdits, newer: [] }, pendingEdits, target),
+    ...(live ? [] : describeUnapplied(shown, pendingEdits)),
     ...describeLosses(wanted, document.toTree(), replaced, pendingEdits),
     ...(text === before ? [] : describePasswordComments(shown, text)),
   ];
@@ -95,6 +95,11 @@ async function planEdit(context: CommandContext, wanted: WantedChange, document:
   const file = { text, before, kind, keepsOld, hasEdits: pendingEdits.length > 0 };
   return { values: rewritten.values, remarks, file: { ...file, ...laterUpdates(context, change) } };
 }
+
+const describeUnapplied = (shown: string, values: readonly Difference[]): string[] =>
+  values.length > 0
+    ? [`This install does not apply these values of ${shown}: ${listPaths(values)}.`]
+    : [];
 
 /** Names what the user had in the file, and what the change replaces or leaves out. */
 function describeLosses(
@@ -115,7 +120,7 @@ function describeLosses(
   const dropped = oldValues.filter((value) => isByUser(value) && !isNamed(value));
   return [
     ...(lostEdits.length > 0
-      ? [`This replaces your edits in ${shown}: ${listPaths(lostEdits)}.`]
+      ? [`This replaces values in ${shown} that do not run: ${listPaths(lostEdits)}.`]
       : []),
     ...(dropped.length > 0
       ? [

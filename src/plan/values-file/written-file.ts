@@ -8,6 +8,7 @@ import { type FileHeader, parseChecksums, parseHeader } from '../../values/file/
 import { parseValuesFile } from '../../values/file/values-file.ts';
 import { isStream } from './given-files.ts';
 import { isOwn, type OwnershipRule, ownershipOf } from './ownership.ts';
+import { describeHeldPasswords } from './passwords.ts';
 import { choosePath } from './values-path.ts';
 
 /** The content of the path to which a values file is written. */
@@ -46,6 +47,12 @@ type ShownFile = WrittenFile & { readonly shown: string };
 /** Reads the release's values file in this folder. A previous cluster's file has not made this release. */
 export const readOwnFile = (context: CommandContext, target: PartialTarget) =>
   readReleaseFile(context, target, isOwn);
+
+/** Warns of the passwords that the release's saved file holds. */
+export async function warnOfSavedFile(context: CommandContext, target: PartialTarget) {
+  const file = await readOwnFile(context, target);
+  return file ? describeHeldPasswords(file.shown, file.document?.toTree()) : [];
+}
 
 /** Reads the file in this folder that counts as the release's by this rule. */
 export async function readReleaseFile(

@@ -7,6 +7,7 @@ import type { Unrecorded } from '../../cluster/objects/owner.ts';
 import { releaseLabel } from '../../cluster/objects/xerv-workloads.ts';
 import type { ApiFailure, ReleaseHistory, Swap } from '../../cluster/types.ts';
 import { withLeftRoutes } from '../../facts/access/left-routes.ts';
+import { compareFiles, type FileComparison } from '../../plan/compare-files/comparison.ts';
 import type { RunningChecks } from '../../plan/status/check-running.ts';
 import type { FormerAuth } from '../../plan/values/default-api-key.ts';
 import { readReleaseAuth } from '../../plan/values/release-auth.ts';
@@ -32,10 +33,8 @@ import type { ReleaseStatus } from '../../release/status/release-status.ts';
 import { readStatusOf } from '../../release/status/status.ts';
 import { describeOtherData } from '../first-install/kept-data.ts';
 import type { ConnectedCluster, WizardState } from '../state.ts';
-import { findEdits, findFileError } from './apply-edits.ts';
+import { contextFor } from '../target/context-for.ts';
 import { type Denied, findDenied } from './denied.ts';
-import { findLackingValues } from './lacking-values.ts';
-import { findUnmergedFiles, hasUnnamedFile, type UnmergedFiles } from './merge-files.ts';
 
 /** What the home screen knows of the release. */
 export interface ReleaseOverview {
@@ -56,14 +55,8 @@ export interface ReleaseOverview {
   readonly pipeline: OwnPipeline | undefined;
   /** Whether a change of the members or volumes is only half done. It may still be running. */
   readonly isUnfinished: boolean;
-  /** The notice that the values file has edits that do not run yet. */
-  readonly edits: string | undefined;
-  /** The notice that the values file cannot be read. */
-  readonly fileError?: string | undefined;
-  /** The notice that the user's own files differ from the release. */
-  readonly unmergedFiles: UnmergedFiles | undefined;
-  /** The notice that the release has changes which the user's own files lack. */
-  readonly lackingValues?: string | undefined;
+  /** How the files in this folder differ from the release. */
+  readonly comparison?: FileComparison | undefined;
   /** The notice that uninstalled releases have left data. */
   readonly keptData: string | undefined;
 }
@@ -119,11 +112,10 @@ export async function readOverview(
   ]);
   const objects =
     unrecorded || !history ? current.running : withLeftRoutes(current, current.recorded);
-  const refreshed = { ...state, cluster: { ...state.cluster, history, auth } };
-  const [addresses, pipeline, unmergedFiles, denied] = await Promise.all([
+  const [addresses, pipeline, comparison, denied] = await Promise.all([
     readAddresses(api, target.namespace, objects, signal),
     readOwnPipeline(api, target.namespace, pipelineSourceOf(objects), signal),
-    findUnmergedFiles(refreshed),
+    compareFiles(contextFor(state.context, state.choices), { ...session, api }, history),
     findDenied(state, found, signal),
   ]);
 
@@ -141,13 +133,7 @@ export async function readOverview(
     outside: listOutside(objects, target, { addresses }),
     pipeline,
     isUnfinished: Object.keys(unfinished).length > 0,
-    edits: await findEdits(state, unfinished),
-    fileError: await findFileError(state),
-    unmergedFiles,
-    lackingValues: await findLackingValues(
-      refreshed,
-      unmergedFiles !== undefined && !hasUnnamedFile(history),
-    ),
+    comparison,
     keptData: describeOtherData(state),
   };
 }

@@ -56,7 +56,7 @@ export const deploy = z.object({
 export type Deploy = z.infer<typeof deploy>;
 
 const lastDeploy = z.extend(deploy, {
-  /** The revision that has the deploy's values. */
+  /** The revision that has the deploy's values. It is 0, and `installed` is empty, until a first deploy has succeeded. */
   revision: z.int(),
   /** helm's time of the first install. `helm uninstall` leaves the record behind, and this tells it from a later one. */
   installed: z.string(),
@@ -64,6 +64,8 @@ const lastDeploy = z.extend(deploy, {
   isInferred: z.optional(z.literal(true)),
   /** Set once a rollback has undone the deploy: the values that it has restored. */
   restored: z.optional(checksumsByPath),
+  /** The files and presets of a later deploy that has not succeeded yet, if they differ. */
+  started: z.optional(z.pick(deploy, { files: true, presets: true, needsSavedFile: true })),
 });
 
 export type LastDeploy = z.infer<typeof lastDeploy>;

@@ -1,0 +1,106 @@
+// Finds the files of the last deploy in this folder. A fresh clone may lack some, such as one that Git ignores.
+
+import { existsSync } from 'node:fs';
+import { posix, resolve } from 'node:path';
+import { unnamedFile } from '../../cluster/helm/storage/files-note.ts';
+import type { Deploy } from '../../cluster/helm/storage/last-deploy.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { portablePath } from '../../files/stored-path.ts';
+import type { Target } from '../../release/target.ts';
+import { headerArguments } from '../../values/file/header.ts';
+import { parseValuesFile } from '../../values/file/values-file.ts';
+import type { Preset } from '../../values/presets.ts';
+import type { Tree } from '../../values/tree.ts';
+import { readPreset } from '../input/preset-files.ts';
+import { isOwn, ownershipOf } from '../values-file/ownership.ts';
+import { defaultName, isWrittenNameOf } from '../values-file/values-path.ts';
+import { readOwnFile, readWritten } from '../values-file/written-file.ts';
+
+export interface DeployedFile {
+  /** Its path as the record spells it. */
+  readonly source: string;
+  /** The path that leads to it from this folder. */
+  readonly path: string;
+  /** Undefined if the file is absent: it is not here, is another release's, or is no plain values file. */
+  readonly text: string | undefined;
+  readonly values: Tree;
+  /** Whether its header names this release, so that no other release uses it. */
+  readonly isSaved: boolean;
+  /** Why a file that is here cannot be read. */
+  readonly error?: string;
+}
+
+export interface DeployedFiles {
+  readonly presets: readonly Preset[];
+  /** From the weakest to the strongest. */
+  readonly files: readonly DeployedFile[];
+  /** Set if the folder has none of the last deploy's files, and the saved file stands in for them. */
+  readonly isStandIn?: true;
+}
+
+export const isHere = ({ text }: DeployedFile): boolean => text !== undefined;
+
+export const nameOf = ({ path }: Pick<DeployedFile, 'path'>): string =>
+  path === unnamedFile ? 'a pipe or a file from another folder' : path;
+
+export async function readDeployedFiles(
+  context: CommandContext,
+  { target, isBundledChart }: { readonly target: Target; readonly isBundledChart: boolean },
+  last: Pick<Deploy, 'files' | 'presets' | 'needsSavedFile' | 'savedFile'> | undefined,
+): Promise<DeployedFiles> {
+  const read = (source: string) => readFile(context, target, isBundledChart, source);
+  const [files, own] = await Promise.all([
+    Promise.all((last?.files ?? []).map(read)),
+    readOwnFile(context, target),
+  ]);
+  const ownPath = own && posix.normalize(portablePath(own.shown));
+
+  // The saved file has got the presets and the flags.
+  if (!last || last.needsSavedFile || files.length === 0) {
+    if (files.some(({ isSaved }) => isSaved)) return { presets: [], files };
+    const saved = await read(ownPath ?? last?.savedFile ?? defaultName);
+    // The header's command has the order that gives the release's values.
+    const order = headerArguments(saved.text ?? '', '-f');
+    const isLast = order.length > 1 && order.at(-1)?.endsWith(posix.basename(saved.path));
+    return { presets: [], files: isLast ? [...files, saved] : [saved, ...files] };
+  }
+  if (ownPath && !files.some((file) => isHere(file) || file.error))
+    return { presets: [], files: [await read(ownPath)], isStandIn: true };
+
+  const presets = await Promise.all(
+    last.presets.map((name) => readPreset(context.packageRoot, name)),
+  );
+  return { presets: presets.filter((preset) => preset !== undefined), files };
+}
+
+async function readFile(
+  context: CommandContext,
+  target: Target,
+  isBundledChart: boolean,
+  source: string,
+): Promise<DeployedFile> {
+  const path = findFrom(context.workingDirectory, source);
+  const absent = { source, path, text: undefined, values: {}, isSaved: false };
+  if (path === unnamedFile) return absent;
+  const { exists, text, header } = await readWritten(
+    context,
+    resolve(context.workingDirectory, path),
+  );
+  const isSaved = isOwn(ownershipOf(context, header, target));
+  const isOthers = header && !isSaved && isWrittenNameOf(header, path);
+  if (!exists || isOthers) return absent;
+  // A blank file may come from a step that has failed, or may not be readable.
+  if (text.trim() === '') return { ...absent, error: `${path} is blank, or cannot be read.` };
+
+  const parsed = parseValuesFile(text, path, isBundledChart);
+  if (parsed.ok) return { source, path, text, values: parsed.document.toTree(), isSaved };
+  const { message = '', where = path, next = '' } = parsed.problems[0] ?? {};
+  const place = message.includes(path) ? '' : `${where}: `;
+  return { ...absent, isSaved, error: `${place}${message} ${next}`.trim() };
+}
+
+/** A job may deploy `deploy/prod.yaml`, while a person works in `deploy/`. */
+function findFrom(folder: string, source: string): string {
+  const isInItsFolder = portablePath(folder).endsWith(`/${posix.dirname(source)}`);
+  return isInItsFolder && !existsSync(resolve(folder, source)) ? posix.basename(source) : source;
+}

@@ -1,0 +1,35 @@
+import { existsSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { createExec } from '../../cluster/process/exec.ts';
+import { findOnPath } from '../../cluster/process/find-program.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { type DeployedFile, isHere } from './deployed-files.ts';
+
+export interface GitFile extends DeployedFile {
+  /** The absolute path behind any links. */
+  readonly real: string;
+  /** It is `unknown` if the file is in a repository, but Git is missing or fails. */
+  readonly git: 'sees' | 'ignores' | 'outside' | 'unknown';
+}
+
+/** Git also answers for a file that is not here. It never ignores a file that it tracks. */
+export async function askGit(context: CommandContext, file: DeployedFile): Promise<GitFile> {
+  const { workingDirectory, env, signal } = context;
+  const path = resolve(workingDirectory, file.path);
+  const real = isHere(file) ? realpathSync(path) : path;
+  const [folder, name] = isHere(file)
+    ? [dirname(real), basename(real)]
+    : [workingDirectory, file.path];
+  if (!isInRepository(folder)) return { ...file, real, git: 'outside' };
+
+  const git = findOnPath('git', env);
+  // A repository's settings could otherwise start a program.
+  const args = ['-C', folder, '-c', 'core.fsmonitor=', 'check-ignore', '--quiet', '--', name];
+  const options = { env, timeoutMilliseconds: 5000, signal };
+  const answer = git ? await createExec(context.debug)(git, args, options) : undefined;
+  return { ...file, real, git: (['ignores', 'sees'] as const)[answer?.exitCode ?? 2] ?? 'unknown' };
+}
+
+const isInRepository = (folder: string): boolean =>
+  existsSync(join(folder, '.git')) ||
+  (dirname(folder) !== folder && isInRepository(dirname(folder)));

@@ -1,0 +1,131 @@
+// Says which values of a change the files lack, and what else differs. The program edits only the saved file by itself.
+
+import { unnamedFile } from '../../cluster/helm/storage/files-note.ts';
+import type { Deploy } from '../../cluster/helm/storage/last-deploy.ts';
+import type { CommandContext } from '../../command-context.ts';
+import type { ChangeWithoutFiles } from '../../release/types.ts';
+import { printPath } from '../../values/path.ts';
+import type { Path } from '../../values/tree.ts';
+import type { Draft } from '../draft.ts';
+import type { StoredDeploy } from '../last-deploy/recall.ts';
+import { changesOf, isSetByFlag } from '../values/changed-values.ts';
+import { choosesImage } from '../values-file/image-values.ts';
+import { namedPath } from '../values-file/values-path.ts';
+import { assignRows, candidatesOf, describeByHand, describeUnassigned } from './assign-values.ts';
+import {
+  compareFiles,
+  describeComparison,
+  type FileComparison,
+  toComparison,
+} from './comparison.ts';
+import { isHere, readDeployedFiles } from './deployed-files.ts';
+import { askGit } from './git.ts';
+import { findRows, stackFiles } from './rows.ts';
+
+export interface LeftBehind {
+  /** Names the files that lack this change, with the lines to copy. */
+  readonly leftBehind: readonly string[];
+  /** Names the values in which the files and the release differ beside this change. */
+  readonly otherDifferences?: readonly string[];
+  readonly withoutFiles?: ChangeWithoutFiles | undefined;
+}
+
+interface Records {
+  readonly last: Deploy | undefined;
+  /** Set if the change is a deploy. */
+  readonly next?: Deploy | undefined;
+}
+
+/** Compares an install, an upgrade or a rollback with the files. */
+export async function findLeftBehind(
+  context: CommandContext,
+  draft: Draft,
+  { last, next }: Records,
+  stored: StoredDeploy | undefined,
+): Promise<LeftBehind> {
+  const { api, session, state, layers, values, chartDefaults } = draft;
+  const { target } = session;
+  // Only the flags of a deploy can be missing from its files. A deploy without files leaves none behind.
+  const changes = next?.files.length
+    ? changesOf({ ...draft, chartDefaults: {} }, {}).filter(({ path }) => isSetByFlag(layers, path))
+    : changesOf(draft);
+  const paths = next?.files.length === 0 ? [] : changes.map(({ path }) => path);
+  // Whoever gives the image by flag, beside the files, will give that flag again.
+  const advised = paths.filter((path) => !next || !choosesImage(path));
+  const withoutFiles = {
+    target,
+    last: next ?? last,
+    paths,
+    advised,
+    before: draft.live?.values ?? {},
+    values,
+    chartDefaults,
+    isBundledChart: draft.chart.bundled,
+  };
+
+  const [leftBehind, current] = await Promise.all([
+    describeLacking(context, { ...withoutFiles, paths: advised }, 'this change'),
+    next?.files.length
+      ? undefined
+      : compareFiles(context, { ...session, api }, state.history, stored),
+  ]);
+  const isChanged = isAmong(changes.map(({ path }) => path));
+  const others = current?.files.some(isHere)
+    ? current.rows.filter(({ change }) => !isChanged(change.path))
+    : [];
+  return {
+    leftBehind,
+    otherDifferences: describeComparison(current, target, others),
+    withoutFiles,
+  };
+}
+
+function isAmong(paths: readonly Path[]): (path: Path) => boolean {
+  const names = new Set(paths.map((path) => printPath(path)));
+  return (path) => names.has(printPath(path));
+}
+
+/** Compares the files with the values that a change sets. It asks the cluster nothing. */
+export async function compareChange(
+  context: CommandContext,
+  change: ChangeWithoutFiles,
+): Promise<FileComparison> {
+  const deployed = await readDeployedFiles(context, change, change.last);
+  const { layers } = stackFiles(deployed, change.isBundledChart, (backend) => backend);
+  const isChanged = isAmong(change.paths);
+  const all = findRows(deployed, layers, change);
+  // The files should have a changed API key, because helm and `render` do not keep it.
+  const rows = all.filter(
+    ({ change, hidden }) => isChanged(change.path) && (!hidden || hidden === 'kept'),
+  );
+  return { ...toComparison(deployed, change, all), rows };
+}
+
+/** Names each file that lacks a change, with the lines to copy. @param what such as `this change` */
+export async function describeLacking(
+  context: CommandContext,
+  change: ChangeWithoutFiles,
+  what: string,
+): Promise<string[]> {
+  const hasFiles = Boolean(change.last?.files.length);
+  if (change.paths.length === 0 || (!hasFiles && namedPath(context) !== undefined)) return [];
+  const comparison = await compareChange(context, change);
+  const { rows } = comparison;
+  if (rows.length === 0) return [];
+
+  const files = await Promise.all(comparison.files.map((file) => askGit(context, file)));
+  const [chosen] = candidatesOf(files, comparison);
+  const assigned = chosen ? assignRows(rows, comparison, files, chosen) : [];
+  const lacking = assigned
+    // The program writes the saved file itself, and says what that file does not get.
+    .filter(({ file }) => !file.isSaved)
+    .map((edits) => {
+      const { file } = edits;
+      const name = hasFiles && file.path !== unnamedFile ? file.path : 'Your values file';
+      const start = isHere(file)
+        ? `${name} lacks ${what}.`
+        : `${name} is not here, and needs ${what}.`;
+      return describeByHand(start, edits, change.before);
+    });
+  return [...lacking, ...describeUnassigned(rows)];
+}

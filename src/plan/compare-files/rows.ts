@@ -1,0 +1,261 @@
+// Compares the files with the release, value by value. The record says which side has left the last
+// deploy, and helm's history says what has failed. Nothing says which side is newer.
+
+import { isDeepStrictEqual } from 'node:util';
+import type { Deploy, LastDeploy } from '../../cluster/helm/storage/last-deploy.ts';
+import { chartDefaults as bundledDefaults } from '../../values/chart-values.ts';
+import type { Difference } from '../../values/diff.ts';
+import {
+  checksumOf,
+  compareValues,
+  findDrift,
+  valueAfter,
+  valueBefore,
+} from '../../values/file/drift.ts';
+import { parseChecksums } from '../../values/file/header.ts';
+import { type Layers, originOf, userValues } from '../../values/layers.ts';
+import { coalesce } from '../../values/merge.ts';
+import { printPath } from '../../values/path.ts';
+import { extractSecrets, type GivenSecret } from '../../values/secrets.ts';
+import { getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
+import { removeRefusedNulls } from '../../values/validate.ts';
+import { stackLayers } from '../input/stack-layers.ts';
+import { findFailure, findReplaced, type Past } from '../last-deploy/past.ts';
+import { unknownChecksum } from '../last-deploy/recall.ts';
+import { isSilentOnApiKey } from '../values/default-api-key.ts';
+import { refersToOwnSecret } from '../values/inherited-values.ts';
+import { choosesImage } from '../values-file/image-values.ts';
+import { type DeployedFile, type DeployedFiles, isHere } from './deployed-files.ts';
+
+export type Direction = 'update' | 'apply';
+
+/** A value that differs between the files and the release. */
+export interface Row {
+  /** It has the release's value as `before`, and that of the files as `after`. */
+  readonly change: Difference;
+  /** The recorded fact, such as `hotfix`. It is empty if there is none. */
+  readonly fact: string;
+  /** The list in which the row is ticked at first. */
+  readonly suggests?: Direction | undefined;
+  /** Whether the files' value is not the one that they gave to the last deploy. */
+  readonly isEdited: boolean;
+  /** The file that gave the value to a deploy. */
+  readonly source: DeployedFile | undefined;
+  /** Set if the last deploy took the value from somewhere that we cannot read, so that the files' side is unknown. */
+  readonly givenBy?: 'flag' | 'absent file';
+  /** Set if the value stands for a URL or a pipeline in one of our Secrets, which no file can get from the release. */
+  readonly isInSecret?: boolean;
+  /** Whether the release's value is from before the last deploy, and the record does not know its file. */
+  readonly isRestored?: boolean;
+  /**
+   * Set if a deploy would change nothing here, so that no list shows the row.
+   * - `given`: a flag of the job or an absent file gives the release's value.
+   * - `kept`: the program keeps the value while the files are silent on it.
+   * - `default`: one side only spells out the chart's default.
+   */
+  readonly hidden?: 'given' | 'kept' | 'default' | undefined;
+}
+
+/** The values of a release, or those that a change will give it. */
+export interface ComparedValues {
+  readonly values: Tree;
+  readonly chartDefaults: Tree;
+  readonly isBundledChart: boolean;
+  readonly last: (Deploy & Partial<LastDeploy>) | undefined;
+  /** The values of the last revision that ran, if the newest one has failed. */
+  readonly working?: Tree | undefined;
+  readonly past?: Past;
+}
+
+/** Stacks the files as a deploy does. @param secretName names the Secret that a URL with a password would go into */
+export function stackFiles(
+  { presets, files }: DeployedFiles,
+  isBundledChart: boolean,
+  secretName: (backend: GivenSecret['backend']) => string,
+) {
+  const { layers } = stackLayers({ presets, files: files.filter(isHere) });
+  return extractSecrets(isBundledChart ? removeRefusedNulls(layers).layers : layers, secretName);
+}
+
+/** @param layers the result of `stackFiles` */
+export function findRows(deployed: DeployedFiles, layers: Layers, compared: ComparedValues): Row[] {
+  const { values, chartDefaults, last } = compared;
+  const wanted = userValues(layers);
+  const [running, next] = [values, wanted].map((tree) => coalesce(chartDefaults, tree));
+  const ofJob = flagsOfJob(deployed, wanted, compared);
+  const mayApply = last !== undefined && !last.isInferred && !deployed.isStandIn;
+
+  return compareValues(values, wanted).map((change): Row => {
+    const { path } = change;
+    const name = printPath(path);
+    const hasFileUrl = originOf(layers, path)?.kind === 'secret';
+    const source = hasFileUrl
+      ? deployed.files.findLast((file) => hasNode(file.values, path.with(-1, 'url')))
+      : findSource(deployed, last, name);
+    const isSecret = refersToOwnSecret(values, path) || hasFileUrl;
+    const common = { change, source, isInSecret: isSecret };
+
+    const ofFlag = hasFileUrl ? undefined : ofJob(name, path);
+    if (ofFlag !== undefined) return givenRow({ ...common, givenBy: 'flag' }, ofFlag, compared);
+    if (source && overrides(source, deployed, layers, path)) {
+      const checksum = last?.ofFiles[name]?.checksum;
+      return givenRow({ ...common, givenBy: 'absent file' }, checksum, compared);
+    }
+
+    const { suggests, ...facts } = findFact(change, compared);
+    // The program writes the name of its Secret only into the saved file.
+    const isInSecret = isSecret && (hasFileUrl || !deployed.files.every(({ isSaved }) => isSaved));
+    const row = {
+      ...common,
+      ...findRestored(change, deployed, compared),
+      ...facts,
+      suggests: suggests === 'apply' && !mayApply ? undefined : suggests,
+      isInSecret,
+    };
+    if (isDeepStrictEqual(getNode(running, path), getNode(next, path)))
+      return { ...row, hidden: 'default' };
+    if (isKept(change, wanted)) return { ...row, hidden: 'kept' };
+    return followsName(row) ? { ...row, hidden: 'given' } : row;
+  });
+}
+
+/** @param checksum that of the value which the flag or the absent file has given */
+function givenRow(
+  row: Omit<Row, 'fact' | 'isEdited'>,
+  checksum: string | undefined,
+  compared: ComparedValues,
+): Row {
+  const isSame = checksum === checksumOf(valueBefore(row.change));
+  const fact = isFailing(row.change, compared) ? failingNow : 'hotfix';
+  return {
+    ...row,
+    fact,
+    isEdited: false,
+    hidden: isSame || followsName(row) ? 'given' : undefined,
+  };
+}
+
+/** The other keys of a reference follow the Secret's name, and so does KEDA's reference. */
+const followsName = ({ isInSecret, change: { path } }: Pick<Row, 'isInSecret' | 'change'>) =>
+  isInSecret && (path.at(-1) !== 'existingSecret' || path[0] === 'keda');
+
+const failingNow = 'failing now';
+
+const isFailing = (change: Difference, { values, working = values }: ComparedValues): boolean =>
+  !isDeepStrictEqual(getNode(working, change.path), valueBefore(change));
+
+/**
+ * The last deploy had 1Gi in each example.
+ *
+ * | the files | the release                        | fact                 | ticked to |
+ * | --------- | ---------------------------------- | -------------------- | --------- |
+ * | 2Gi       | 1Gi                                |                      | apply     |
+ * | 1Gi       | 2Gi                                | hotfix               | update    |
+ * | 2Gi       | 2Gi by flag, and then 4Gi          | hotfix               | update    |
+ * | 3Gi       | 2Gi                                | both changed         |           |
+ * | 2Gi       | 1Gi, after 2Gi has failed          | failed in revision N | update    |
+ * | 1Gi       | 2Gi, which fails                   | failing now          | apply     |
+ * | 512Mi     | 1Gi, which a hotfix had introduced | ran in revision N    |           |
+ */
+function findFact(
+  change: Difference,
+  compared: ComparedValues,
+): Pick<Row, 'fact' | 'suggests' | 'isEdited'> {
+  const { values, working = values, last, past = [] } = compared;
+  const { path } = change;
+  const inFiles = valueAfter(change);
+  const [ofFiles, ofWorking] = [inFiles, getNode(working, path)].map(checksumOf);
+  const deployed = last?.ofFiles[printPath(path)]?.checksum ?? '';
+  const isEdited = ofFiles !== deployed && deployed !== unknownChecksum;
+
+  const failed = isEdited ? findFailure(past, path, inFiles) : undefined;
+  if (failed) return { fact: `failed in revision ${failed}`, suggests: 'update', isEdited };
+  if (ofFiles === ofWorking) return { fact: failingNow, suggests: 'apply', isEdited };
+
+  const replaced = findReplaced(past, path, inFiles);
+  const isHotfix = last !== undefined && ofWorking !== deployed;
+  if (isHotfix && (!isEdited || replaced)) return { fact: 'hotfix', suggests: 'update', isEdited };
+  if (isHotfix) return { fact: 'both changed', isEdited };
+  // An outdated checkout has such a value, but so has a deliberate revert.
+  if (replaced) return { fact: `ran in revision ${replaced}`, isEdited };
+  return { fact: isFailing(change, compared) ? failingNow : '', suggests: 'apply', isEdited };
+}
+
+/** Returns a function that gives the checksum of a value which the last deploy has added to its files by flag. */
+function flagsOfJob({ files }: DeployedFiles, wanted: Tree, { values, last }: ComparedValues) {
+  const neverSaved = findNeverSaved(files, values);
+  return (name: string, path: Path): string | undefined => {
+    if (!last || last.isInferred) return undefined;
+    // A deploy without files has put its flags into the saved file, apart from passwords.
+    if (last.files.length === 0) return neverSaved.has(name) ? last.ofFlags[name] : undefined;
+
+    // Whoever gives a URL or a pipeline beside the files must give it each time.
+    const isSecret = refersToOwnSecret(values, path);
+    if (isSecret && !hasNode(wanted, path)) return last.ofJob[name] ?? last.ofFlags[name];
+    // To a job that installs, the further flags of an upgrade are someone else's.
+    const { ofInstall = last.ofJob, ofJob } = last;
+    return name in ofInstall || isSecret || choosesImage(path)
+      ? (ofJob[name] ?? ofInstall[name])
+      : undefined;
+  };
+}
+
+/** Names the release's values that the saved file lacks, although the user has not deleted them. */
+function findNeverSaved([saved]: readonly DeployedFile[], values: Tree): ReadonlySet<string> {
+  const checksums = parseChecksums(saved?.text ?? '');
+  if (!saved || !checksums) return new Set();
+  const { edits, newer } = findDrift(saved.values, values, checksums);
+  const namesOf = (changes: readonly Difference[]) =>
+    new Set(changes.filter(({ kind }) => kind === 'removed').map(({ path }) => printPath(path)));
+  return namesOf(newer).difference(namesOf(edits));
+}
+
+/** A value of the last deploy without a known source may be of any file that is absent. */
+function findSource(
+  { files, presets }: DeployedFiles,
+  last: Deploy | undefined,
+  name: string,
+): DeployedFile | undefined {
+  const entry = last?.ofFiles[name];
+  if (!entry || presets.some((preset) => preset.name === entry.source)) return undefined;
+  return (
+    files.findLast(({ source }) => source === entry.source) ??
+    files.findLast((file) => !isHere(file))
+  );
+}
+
+/** Whether this file is absent, and no later file sets the value. */
+function overrides(file: DeployedFile, { files }: DeployedFiles, layers: Layers, path: Path) {
+  const origin = originOf(layers, path);
+  const later = files.slice(files.indexOf(file) + 1);
+  const isSetLater = later.some((one) => origin?.kind === 'file' && origin.path === one.path);
+  return !isHere(file) && !isSetLater && origin?.kind !== 'secret';
+}
+
+const apiKeyValues = ['auth.enabled', 'auth.existingSecret', 'auth.existingSecretKey'];
+
+/** A deploy keeps the API key and the StatefulSet's policy, unless its files set them. */
+function isKept(change: Difference, wanted: Tree): boolean {
+  const name = printPath(change.path);
+  const keepsKey = apiKeyValues.includes(name) && isSilentOnApiKey(wanted, bundledDefaults);
+  return change.kind === 'removed' && (keepsKey || name === 'podManagementPolicy');
+}
+
+/** Finds the file of a value that an earlier deploy had, or else says that its file is unknown. */
+function findRestored(
+  change: Difference,
+  { files }: DeployedFiles,
+  { last, past = [] }: ComparedValues,
+): Partial<Pick<Row, 'source' | 'isRestored'>> {
+  const ofRelease = valueBefore(change);
+  const hadIt = ({ revision, values }: Past[number]) =>
+    revision < (last?.revision ?? 0) && isDeepStrictEqual(getNode(values, change.path), ofRelease);
+  if (ofRelease === undefined || !past.some(hadIt)) return {};
+
+  const [name, checksum] = [printPath(change.path), checksumOf(ofRelease)];
+  if (last?.ofFiles[name]?.checksum === checksum) return {};
+  const known = last?.earlier?.findLast((one) => one.name === name && one.checksum === checksum);
+  if (known && known.file === undefined) return {};
+  const source = files.find((file) => file.source === known?.file);
+  return source ? { source } : { isRestored: true };
+}

@@ -86,13 +86,3 @@ test('a rollback with changed values runs as an upgrade', async () => {
     { request: 'helm upgrade', body: { chart: { reference: 'old.tgz' } } },
   ]);
 });
-
-test('the user’s files are noted on the new revision', async () => {
-  const filesNote = { files: ['prod.yaml'], changed: [] };
-  const { run, record } = await openChange({ change: { filesNote } });
-  await run('helm upgrade');
-  expect([(await record(1)).filesNote, (await record(2)).filesNote]).toEqual([
-    undefined,
-    filesNote,
-  ]);
-});

@@ -5,7 +5,6 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parseInvocation } from '../../../../src/cli/parse.ts';
 import type { CommandContext } from '../../../../src/command-context.ts';
 import { remarkText } from '../../../../src/plan/summary/remark.ts';
-import { compareFile, describeEdits } from '../../../../src/plan/values-file/edits.ts';
 import { findCompleteFiles, isStream } from '../../../../src/plan/values-file/given-files.ts';
 import { planKeptValues } from '../../../../src/plan/values-file/kept-values.ts';
 import { planValuesFile } from '../../../../src/plan/values-file/values-file.ts';
@@ -158,13 +157,4 @@ describe('a password that the values file holds', () => {
     const { file } = await plan({}, { live: password, set });
     expect(file?.revise?.('replicaCount: 3\n')?.text).toBe('replicaCount: 3\n');
   });
-});
-
-it('advises neither to drop a password of the release, nor to copy it into the file', async () => {
-  const document = ValuesDocument.of({ extraEnv: [{ name: 'A', value: '1' }] });
-  const live = { revision: 1, values: password, valuesOf: async () => undefined };
-  const file = await compareFile(usual, document, live);
-  expect(printed(describeEdits(file, file.edits, target))).toEqual([
-    expect.stringContaining(`install -f ${usual} -f FILE`),
-  ]);
 });

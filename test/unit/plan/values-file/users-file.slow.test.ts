@@ -13,11 +13,7 @@ import {
 import { parseInvocation } from '../../../../src/cli/parse.ts';
 import type { CommandContext } from '../../../../src/command-context.ts';
 import { createCleanup } from '../../../../src/files/cleanup.ts';
-import {
-  comparedReleaseOf,
-  compareOwnFile,
-  describeOwnFile,
-} from '../../../../src/plan/values-file/edits.ts';
+import { comparedReleaseOf, compareOwnFile } from '../../../../src/plan/values-file/edits.ts';
 import { planValuesFile } from '../../../../src/plan/values-file/values-file.ts';
 import { readWritten } from '../../../../src/plan/values-file/written-file.ts';
 import type { Target } from '../../../../src/release/target.ts';
@@ -79,8 +75,6 @@ function openSite(env: Record<string, string> = {}) {
     save: (content: string) => writeFileSync(path, content),
     edit: (values: Tree) => writeFileSync(path, document().with(values).toString()),
     compare: () => compareOwnFile(context, { target, releases }),
-    status: async () =>
-      printCommands((await describeOwnFile(context, { target, releases }, undefined)).join()),
     /** @returns the warnings of its review */
     async run(values: Tree, { isGiven, fails, hasNewChart, duringReview }: Command = {}) {
       const live = newest() && comparedReleaseOf(releases, newest() as never, signal);
@@ -130,13 +124,12 @@ describe('whatever the user wrote, and whichever command follows', () => {
     readonly ran: Map<string[], TreeNode | undefined>;
   }
 
-  /** A command that has run: the file and the release before it, its values, and its warnings. */
+  /** A command that has run: the file and the release before it, and its values. */
   interface Run {
     readonly kind: CommandKind;
     readonly file: Tree;
     readonly live: Tree | undefined;
     readonly values: Tree;
-    readonly warnings: string;
   }
 
   async function play(model: Model, move: Move): Promise<void> {
@@ -169,8 +162,8 @@ describe('whatever the user wrote, and whichever command follows', () => {
       'apply my edits': live ? withEdits(live, edits) : file,
     }[kind];
     const isGiven = kind.endsWith('-f') || kind === 'apply my edits';
-    const warnings = await site.run(values, { isGiven, fails });
-    for (const path of paths) expectPath(model, { kind, file, live, values, warnings }, path);
+    await site.run(values, { isGiven, fails });
+    for (const path of paths) expectPath(model, { kind, file, live, values }, path);
     for (const comment of comments) expect(site.text()).toContain(comment);
     if (isDeepStrictEqual(live, values)) return expect(site.text()).toBe(text);
     if (live) noteAgreement(model, file, live);
@@ -178,7 +171,7 @@ describe('whatever the user wrote, and whichever command follows', () => {
   }
 
   function expectPath({ site, ran }: Model, run: Run, path: string[]): void {
-    const { kind, file, live, values, warnings } = run;
+    const { kind, file, live, values } = run;
     const [wrote, was, wanted] = [file, live, values].map((tree) => getNode(tree, path));
     const isEdited = !isDeepStrictEqual(wrote, ran.get(path));
     // Without a release, an install replaces the values that an earlier release had.
@@ -189,7 +182,6 @@ describe('whatever the user wrote, and whichever command follows', () => {
     );
     if (!live || isDeepStrictEqual(wrote, was)) return;
     if (kind === 'apply my edits') expect(wanted).toEqual(isEdited ? wrote : was);
-    if (isEdited && isDeepStrictEqual(wanted, was)) expect(warnings).toContain('not run yet');
   }
 
   function noteAgreement({ ran }: Model, file: Tree, release: Tree): void {
@@ -213,16 +205,14 @@ describe('whatever the user wrote, and whichever command follows', () => {
 
 // The expected messages and commands have POSIX paths.
 describe.skipIf(onWindows)('a values file beside its release', () => {
-  it('keeps an edit, names it with its command, and gets no copy', async () => {
+  it('keeps an edit, and gets no copy', async () => {
     const site = openSite();
     await site.run({ replicaCount: 3 });
     site.edit({ replicaCount: 3, podLabels: { team: 'a' } });
-    const remark =
-      './xerv-values.yaml has 1 edit that does not run yet: podLabels.team. Apply it: create-xerv-deploy install -f ./xerv-values.yaml --context lab -n xerv';
-    expect(await site.run({ replicaCount: 5 })).toBe(remark);
-    expect(await site.status()).toBe(remark);
+    await site.run({ replicaCount: 5 });
+    expect(site.values()).toEqual({ replicaCount: 5, podLabels: { team: 'a' } });
     expect(await site.run(site.values(), { isGiven: true })).toBe('');
-    expect([await site.status(), site.files()]).toEqual(['', ['xerv-values.yaml']]);
+    expect(site.files()).toEqual(['xerv-values.yaml']);
   });
 
   it('stays as it is after a revision with the same values', async () => {
@@ -230,18 +220,18 @@ describe.skipIf(onWindows)('a values file beside its release', () => {
     await site.run({ replicaCount: 3 });
     const before = site.text();
     await site.run({ replicaCount: 3 }, { hasNewChart: true });
-    expect([site.revisions.length, site.text(), await site.status()]).toEqual([2, before, '']);
+    expect([site.revisions.length, site.text()]).toEqual([2, before]);
   });
 
   it('distinguishes edits from newer changes after helm has pruned its revision', async () => {
     const site = openSite();
     await site.run({ replicaCount: 3 });
     for (const replicaCount of [4, 5, 6, 7]) site.revisions.push({ replicaCount });
-    expect(await site.status()).toBe(
-      './xerv-values.yaml is from revision 1 of 5. It lacks replicaCount: 7 (was 3).',
-    );
     site.edit({ replicaCount: 3, team: 'a' });
-    expect(await site.status()).toContain('Apply it: create-xerv-deploy upgrade --set team=a ');
+    expect(await site.compare()).toMatchObject({
+      edits: [{ path: ['team'] }],
+      newer: [{ path: ['replicaCount'] }],
+    });
     await site.run(site.values(), { isGiven: true });
     expect(site.text()).toContain('applied: revision 6,');
   });

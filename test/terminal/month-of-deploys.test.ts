@@ -123,7 +123,7 @@ for (const helm of ['helm3', 'helm4'] as const)
       const deploy = job.replace('xerv-values.yaml', file);
       const push = async (path: string, value?: unknown) => {
         await edit(file, path, value);
-        expect(await ci.runs(deploy)).not.toMatch(/takes back|undoes/);
+        expect(await ci.runs(deploy)).not.toMatch(/undoes/);
       };
 
       // The first days follow the manual, whose commands need only --yes.
@@ -204,7 +204,7 @@ for (const helm of ['helm3', 'helm4'] as const)
       const deploy = `${steps.findLast(({ command }) => command.includes(' install '))?.command} --yes`;
       const push = async (file: string, path: string, value?: unknown) => {
         await edit(file, path, value);
-        expect(await ci.runs(deploy)).not.toMatch(/takes back|undoes/);
+        expect(await ci.runs(deploy)).not.toMatch(/undoes/);
       };
 
       // Edits of each file, a revert, a deleted line, and a new password and pipeline.

@@ -172,7 +172,7 @@ describeCluster('a release that an earlier version installed', (cluster) => {
       await writeFile(`${directory}/${file}`, values);
       const plan = await run(['plan', '-f', file, '--preset', 'production-raft']);
       expect((plan.stdout + plan.stderr).replaceAll(/\s+/g, ' ')).toMatch(
-        /takes back what a flag, the wizard or helm has set: .*monitoring/,
+        /undoes a hotfix: .*monitoring/,
       );
 
       // The last upgrade failed before it touched XERV, so there is nothing to undo.

@@ -34,7 +34,7 @@ export function withCorrections(
   { problem, corrections, override, isSuspect }: Slip,
   takenBack: readonly Difference[],
 ): string {
-  // `--no-pipeline` asks for the removal, so that takes back no hotfix.
+  // `--no-pipeline` asks for the removal, so that undoes no hotfix.
   const hotfixes = takenBack.filter(
     ({ path }) => override !== 'no-pipeline' || path[0] !== 'pipeline',
   );
@@ -179,9 +179,9 @@ export function describeHotfixes(changes: readonly Difference[], repeatsUndone: 
   if (repeatsUndone)
     return `This repeats the deploy that a rollback has undone: ${listed}.\nDeploy a fix instead, or revert that change in your files.`;
   return [
-    `This takes back what a flag, the wizard or helm has set: ${listed}.`,
+    `This undoes a hotfix: ${listed}.`,
     ...changes.flatMap(describeEarlierSecret),
-    'To keep that, put the release’s values into your files, or pass them by flag.',
+    'To keep it, choose “Compare my files” in the wizard, then “Update my files”. If a flag or a variable gives the value, change it there.',
   ].join('\n');
 }
 
@@ -211,4 +211,4 @@ export const describeEmptyTag = (before: string, byDefault: string): string =>
   ].join('\n');
 
 export const describeUnread = (failure: string): string =>
-  `Could not read the record of the last deploy, so this one may take back a hotfix: ${failure}`;
+  `Could not read the record of the last deploy, so this one may undo a hotfix: ${failure}`;

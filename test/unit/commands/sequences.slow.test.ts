@@ -21,7 +21,7 @@ async function open(...history: string[]) {
   };
 }
 
-test('the user’s own files list the hotfix that they take back after a saved plan and a failure', async () => {
+test('the user’s own files list the hotfix that they undo after a saved plan and a failure', async () => {
   const { run, write } = await open();
   await write('prod.yaml', 'podLabels: {tier: old}\n');
   const files = '--preset evaluation -f prod.yaml';
@@ -31,7 +31,7 @@ test('the user’s own files list the hotfix that they take back after a saved p
     /XERV is running.*prod\.yaml lacks.*\n( +)podLabels:\n\1 {2}tier: new/s,
   );
 
-  const undoes = 'has set: podLabels.tier: new → old';
+  const undoes = 'undoes a hotfix: podLabels.tier: new → old';
   const confirmed = `install ${files} --confirm=xerv:hotfix`;
   expect(await run(`${confirmed} ${unpullable} --atomic`, 4)).toContain(undoes);
   // The fix for a failed deploy may repeat what that deploy was allowed to do.

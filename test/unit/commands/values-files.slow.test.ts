@@ -29,7 +29,7 @@ test('an edit in an outdated file stays, and the wizard applies it without undoi
 
   await outputOf(lab, 'upgrade --set=podLabels.newer=work --values-out=/dev/null --yes');
   expect(await outputOf(lab, 'plan -f xerv-values.yaml')).toContain(
-    'takes back what a flag, the wizard or helm has set: podLabels.newer',
+    'undoes a hotfix: podLabels.newer',
   );
 
   const { code, screens, last } = await lab.wizard(['enter', 'y', 'esc'], '--context lab');

@@ -232,7 +232,7 @@ describe('without it', () => {
     const lab = await openEarlier(of025);
     await outputOf(lab, line, code);
     expect(await outputOf(lab, `${job} --log-level warn`, 2)).toMatch(
-      /takes back.*podLabels\.tier/,
+      /undoes a hotfix.*podLabels\.tier/,
     );
   });
 

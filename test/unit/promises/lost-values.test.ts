@@ -13,7 +13,8 @@ const slow = { tags: 'slow' };
 
 async function expectHotfix(lab: Lab, line: string): Promise<string> {
   const text = await outputOf(lab, line, 2);
-  expect(text).toMatch(/needs --confirm=xerv:\S*hotfix/);
+  // A job's log may show only the final error, so that must say what to do.
+  expect(text).toMatch(/needs --confirm=xerv:\S*hotfix.*(“Update my files”|Deploy a fix)/s);
   return text;
 }
 
@@ -341,7 +342,7 @@ describe('5. --reset-values', () => {
     const lab = await openTeam();
     await outputOf(lab, `upgrade --set podLabels.${label}=hot --yes`);
     const refusal = await outputOf(lab, 'install -f prod.yaml --yes', 2);
-    expect(refusal).toMatch(new RegExp(`takes back .*podLabels\\.${label}`));
+    expect(refusal).toMatch(new RegExp(`undoes a hotfix.*podLabels\\.${label}`));
     expect(refusal).not.toMatch(/create-xerv-deploy .*--reset-values/);
     await expectHotfix(lab, 'install -f prod.yaml --reset-values --yes');
   });
@@ -368,12 +369,12 @@ describe.each([
     return { lab, checkOut, deploy, hotfix };
   }
 
-  test('takes back a hotfix only with that consent', { tags }, async () => {
+  test('undoes a hotfix only with that consent', { tags }, async () => {
     const { lab, deploy, hotfix } = await openJob();
     await hotfix('--set podLabels.value=hot');
     await hotfix('--log-level warn');
     const refusal = await deploy('a', '--confirm=xerv:data', 2);
-    expect(refusal).toMatch(/takes back .*podLabels\.value: "?hot"? → "?a/);
+    expect(refusal).toMatch(/undoes a hotfix.*podLabels\.value: "?hot"? → "?a/);
     expect(refusal).toMatch(/--confirm=xerv:\S*hotfix/);
 
     await deploy('a', '--confirm=xerv:hotfix');
@@ -382,8 +383,7 @@ describe.each([
 
   test('passes a second edit and a revert, without a warning', { tags }, async () => {
     const { deploy } = await openJob();
-    for (const value of ['b', 'c', 'b', 'a'])
-      expect(await deploy(value)).not.toMatch(/takes back|undoes/);
+    for (const value of ['b', 'c', 'b', 'a']) expect(await deploy(value)).not.toMatch(/undoes/);
   });
 
   test('passes a third value, and then its revert', slow, async () => {
@@ -438,7 +438,7 @@ describe.each([
     const keys = ['Change settings', 'Any value', 'podLabels.value=hot', 'y', 'esc'];
     await lab.wizard(keys, '--context lab');
     await checkOut('a');
-    expect(await outputOf(lab, `plan -f ${file} --out plan.json`)).toContain('takes back');
+    expect(await outputOf(lab, `plan -f ${file} --out plan.json`)).toContain('undoes a hotfix');
     await outputOf(lab, 'install --plan plan.json --yes', 2);
     await outputOf(lab, 'install --plan plan.json --confirm=xerv:hotfix');
   });
@@ -749,7 +749,7 @@ describe('9. after a rollback', () => {
     await outputOf(lab, 'rollback --yes');
     await outputOf(lab, 'upgrade --log-level debug --yes');
     await push(lab, '{tag: 0.1.2}');
-    expect(await expectHotfix(lab, job)).not.toMatch(/takes back.*podLabels/);
+    expect(await expectHotfix(lab, job)).not.toMatch(/undoes a hotfix.*podLabels/);
     await outputOf(lab, `${job} --log-level debug`);
   });
 
@@ -784,7 +784,7 @@ describe('after a failed change', () => {
     const lab = await openTeam();
     await outputOf(lab, 'upgrade --set podLabels.tier=hot --yes');
     await outputOf(lab, `${job} --set podLabels.tier=hot ${failing}`, 4);
-    expect(await outputOf(lab, job)).toContain('! This takes back');
+    expect(await outputOf(lab, job)).toContain('! This undoes a hotfix');
   });
 
   test.each(['', '--rollback-on-failure'])(

@@ -92,11 +92,11 @@ const situations: readonly Situation[] = [
     stream: 'stderr',
   },
   {
-    name: 'a hotfix that is taken back',
+    name: 'a hotfix that is undone',
     open: openDeployed,
     prepare: ({ run }) => run('upgrade --set podLabels.hot=fix --yes'),
     line: 'install -f team.yaml',
-    warns: 'This takes back',
+    warns: 'This undoes a hotfix',
     comparesJson: true,
   },
   {

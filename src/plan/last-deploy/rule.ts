@@ -18,6 +18,7 @@ import { danger, type Warning } from '../summary/remark.ts';
 import { changesOf, isFrom, isSetByFlag } from '../values/changed-values.ts';
 import { refersToOwnSecret } from '../values/inherited-values.ts';
 import { choosesImage } from '../values-file/image-values.ts';
+import { isWrittenName } from '../values-file/values-path.ts';
 import type { Judged } from './deploys.ts';
 import { findLacking, isNewImage } from './lacking.ts';
 import {
@@ -202,9 +203,14 @@ function findSlip(
 /** The values whose very line the user has changed, according to the header of the given saved file. */
 type Edited = ReadonlySet<string>;
 
-function editsOfSavedFile({ files: { savedFile } }: Judged): Edited {
-  const { edits = [], newer = [] } = savedFile ?? {};
-  return new Set(edits.map(nameOf)).difference(new Set(newer.map(nameOf)));
+function editsOfSavedFile({ files: { savedFile }, last, lacking }: Judged): Edited {
+  const { edits = [], newer = [], checksums } = savedFile ?? {};
+  // A header from before the last deploy does not know that a value has moved to another file.
+  const isOld = (checksums?.revision ?? 0) < last.revision;
+  const hasMoved = (name: string) =>
+    lacking?.files.some(({ path }) => path === last.ofFiles[name]?.source && !isWrittenName(path));
+  const names = edits.map(nameOf).filter((name) => !(isOld && hasMoved(name)));
+  return new Set(names).difference(new Set(newer.map(nameOf)));
 }
 
 /** Whether a lacking file or preset gave this value, or a file that stands in its place gives it now. */

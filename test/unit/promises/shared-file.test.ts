@@ -122,6 +122,7 @@ describe('Git’s conflict markers', () => {
       const { code, text, writes } = await run(line);
       expect([code, writes, text.match(named)?.length], text).toEqual([2, [], 1]);
       expect(text.match(/Error:/g)).toHaveLength(1);
+      expect(text).toContain('Of two "applied:" lines, keep either one.');
     },
   );
 

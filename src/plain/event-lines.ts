@@ -77,6 +77,7 @@ export function createQuietFormatter(
     return [
       palette.strong(palette.good(`${palette.signs.done} ${message}`)),
       ...formatWarnings(event.warnings, palette),
+      ...(event.fileNews ? indented(event.fileNews, 2) : []),
       ...(aside ? [`  ${aside}`] : []),
     ];
   };
@@ -149,6 +150,7 @@ function formatOutcome(
     ...(state ? indented(state, 2) : []),
     ...summariseXerv(event.xerv ?? []).flatMap((line) => indented(line, 2)),
     ...formatWarnings(event.warnings, palette),
+    ...(event.fileNews ? indented(event.fileNews, 2) : []),
     ...describeCopies(event).flatMap((line) => indented(line, 2)),
     ...diagnoses.flatMap((diagnosis) =>
       formatDiagnosis(diagnosis, palette, event.brief?.quotedCause),

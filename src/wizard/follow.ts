@@ -8,7 +8,8 @@ import { advance, type LiveProgress } from '../plain/live-progress.ts';
 import type { NoticeEvent, ReleaseEvent } from '../release/events.ts';
 import { describeCopies, withCopies } from '../release/file-copies.ts';
 import { mapEvents, type Outcome, withFirstSteps } from '../release/outcome.ts';
-import type { Change } from '../release/types.ts';
+import type { Change, HelmFields, PlannedFile } from '../release/types.ts';
+import { withFileNews } from '../review/file-news.ts';
 import { withCurrentAdvice } from './current-advice.ts';
 import {
   hasTouchedRelease,
@@ -28,7 +29,8 @@ export async function follow(
   state: WizardState,
   title: string,
   events: AsyncGenerator<ReleaseEvent, Outcome>,
-  change?: Change,
+  change?: Change & Partial<Pick<HelmFields, 'valuesFile'>>,
+  file = change?.valuesFile,
 ): Promise<Ending | Failure> {
   const { ui, context, ended, choices } = state;
   // The exit code of an earlier change no longer holds.
@@ -42,7 +44,7 @@ export async function follow(
 
   const notices: NoticeEvent[] = [];
   const { outcome, event: whole } = await ui
-    .follow(title, keepNotices(withCopies(keepTrouble(events, context)), notices))
+    .follow(title, keepNotices(keepFileNews(state, file, keepTrouble(events, context)), notices))
     .finally(withdraw);
   const event = withFirstSteps(whole, context.terminal.draws ? 'wizard' : 'plain-wizard');
   const followed = {
@@ -72,6 +74,19 @@ export async function follow(
   return endingOf(followed);
 }
 
+/** Adds what has become of the values file to the outcome, and keeps that for the last screen. */
+export function keepFileNews(
+  { context, fileNews }: WizardState,
+  file: PlannedFile | undefined,
+  events: AsyncGenerator<ReleaseEvent, Outcome>,
+): AsyncGenerator<ReleaseEvent, Outcome> {
+  return mapEvents(withCopies(withFileNews(context, file, events)), (event) => {
+    if (file && event.type === 'outcome' && event.fileNews)
+      fileNews.push({ text: event.fileNews, file: file.path });
+    return event;
+  });
+}
+
 /** The screen of a rollout vanishes with Ctrl+C, so the outcome takes over the trouble or the note that it showed. */
 function keepTrouble(
   events: AsyncGenerator<ReleaseEvent, Outcome>,
@@ -92,15 +107,19 @@ export function endingOf({ outcome }: Followed): Ending {
   return { kind: 'ended', exitCode: outcome.exitCode, lines: [] };
 }
 
-export const outcomeLines = ({ palette }: WizardState['context'], change: Followed): string[] =>
-  createEventFormatter(palette)(outcomeWithNotices(change));
+/** Leaves out the news of the values file, because `completeEnding` gives that once for all changes. */
+export function outcomeLines({ palette }: WizardState['context'], change: Followed): string[] {
+  const { fileNews: _, ...event } = outcomeWithNotices(change);
+  return createEventFormatter(palette)(event);
+}
 
 /** Reports the ending of the whole run: what each change did, and what still holds. */
 export async function completeEnding(state: WizardState, result: Ending | Quit): Promise<Ending> {
   const { context, ended } = state;
   const changes = await withCurrentAdvice(withoutOutdated(ended.map(withRecovery)));
   const last = changes.at(-1);
-  const fileNews = formatLines(state.fileNews, context.palette);
+  const latest = new Map(state.fileNews.map((line) => [line.file ?? line.text, line]));
+  const fileNews = formatLines([...latest.values()], context.palette);
   if (!last) {
     if (result.kind === 'ended') return { ...result, lines: [...fileNews, ...result.lines] };
     if (fileNews.length > 0) return { kind: 'ended', exitCode: exitCodes.done, lines: fileNews };

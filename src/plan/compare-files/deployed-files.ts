@@ -38,7 +38,7 @@ export interface DeployedFiles {
   readonly isStandIn?: true;
 }
 
-export const isHere = ({ text }: DeployedFile): boolean => text !== undefined;
+export const isHere = ({ text }: Pick<DeployedFile, 'text'>): boolean => text !== undefined;
 
 export const nameOf = ({ path }: Pick<DeployedFile, 'path'>): string =>
   path === unnamedFile ? 'a pipe or a file from another folder' : path;

@@ -13,7 +13,10 @@ export interface GitFile extends DeployedFile {
 }
 
 /** Git also answers for a file that is not here. It never ignores a file that it tracks. */
-export async function askGit(context: CommandContext, file: DeployedFile): Promise<GitFile> {
+export async function askGit<File extends Pick<DeployedFile, 'path' | 'text'>>(
+  context: CommandContext,
+  file: File,
+): Promise<File & Pick<GitFile, 'real' | 'git'>> {
   const { workingDirectory, env, signal } = context;
   const path = resolve(workingDirectory, file.path);
   const real = isHere(file) ? realpathSync(path) : path;

@@ -17,7 +17,7 @@ export interface FileHeader {
 export interface Checksums {
   /** The last revision whose changes are all in the file, unless later revisions changed no value. */
   readonly revision?: number | undefined;
-  /** One checksum for each value: the hash of its path, followed by the hash of the value. */
+  /** One checksum for each value: the hash of its path, followed by the hash of the value. `withDoubts` may add a second. */
   readonly entries: readonly string[];
 }
 
@@ -123,6 +123,11 @@ export function parseChecksums(text: string): Checksums | undefined {
     entries: entries.match(entryPattern) ?? [],
   };
 }
+
+export const withoutChecksums = (text: string): string =>
+  splitLines(text)
+    .filter((line) => !checksumsLine.test(line))
+    .join('');
 
 /** Updates the command and the checksums in place. A text without a header gets the whole header. */
 export function updateHeader(text: string, header: string): string {

@@ -17,6 +17,7 @@ import { askGit, type GitFile } from '../../plan/compare-files/git.ts';
 import type { Row } from '../../plan/compare-files/rows.ts';
 import { type FileUpdate, planUpdate } from '../../plan/compare-files/update-files.ts';
 import { listPaths } from '../../plan/values-file/list-paths.ts';
+import { mayHoldPassword } from '../../values/file/private-copy.ts';
 import type { WizardState } from '../state.ts';
 import type { KeyAction, ReviewScreen } from '../ui.ts';
 
@@ -107,9 +108,9 @@ function nameWithLink({ path, real }: GitFile, folder: string): string {
 }
 
 async function write(
-  { cleanup }: WizardState['context'],
+  { cleanup, workingDirectory }: WizardState['context'],
   { file, text = '' }: FileUpdate,
-): Promise<Line> {
+): Promise<WizardState['fileNews'][number]> {
   try {
     await writeFileAtomically(file.real, text, {
       mode: 0o600,
@@ -121,7 +122,8 @@ async function write(
     if (!(error instanceof DeployError)) throw error;
     return { text: error.message, sign: 'failed' };
   }
-  const next =
-    file.git === 'ignores' ? 'Git ignores it, so change your job’s copy, too.' : 'Commit it.';
-  return { text: `Changed ${file.path}. ${next}`, sign: 'done' };
+  const commit = mayHoldPassword(text) ? '' : ' Commit it.';
+  const next = file.git === 'ignores' ? ' Git ignores it, so change your job’s copy, too.' : commit;
+  const path = resolve(workingDirectory, file.path);
+  return { text: `Changed ${file.path}.${next}`, sign: 'done', file: path };
 }

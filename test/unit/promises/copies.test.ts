@@ -13,15 +13,27 @@ const here = '--context lab';
 const label = 'podLabels: {team: orders}\n';
 const badImage = 'image: {repository: registry.example/unpullable}\n';
 const variable = (name: string) => `extraEnv: [{name: ${name}, value: a}]\n`;
-const inReview = (number = 1) => `A backup goes to ./${file}.${number}`;
-const inOutcome = (number = 1) => `The old content of ./${file} is kept in ./${file}.${number}.`;
+/** A rollback's copies have this name before their number. */
+const hidden = `xerv-private/${file}`;
+const inReview = (number = 1, name = file) => `A backup goes to ./${name}.${number}`;
+const inOutcome = (number = 1, name = file) =>
+  `The old content of ./${file} is kept in ./${name}.${number}.`;
 const outcomeOf = (stdout: string) => JSON.parse(stdout.trim().split('\n').at(-1) ?? '');
 
 function withFiles(lab: Lab) {
   const path = join(lab.directory, file);
   const read = (suffix = '') => readFileSync(path + suffix, 'utf8');
-  const copies = () => readdirSync(lab.directory).filter((name) => /\.\d+$/.test(name));
-  return { ...lab, path, read, copies };
+  const copies = () =>
+    readdirSync(lab.directory, { recursive: true, encoding: 'utf8' }).filter((name) =>
+      /\.\d+$/.test(name),
+    );
+  const readHidden = (number: number) =>
+    readFileSync(join(lab.directory, `${hidden}.${number}`), 'utf8');
+  const writeHidden = (number: number, text: string) => {
+    mkdirSync(join(lab.directory, 'xerv-private'));
+    writeFileSync(join(lab.directory, `${hidden}.${number}`), text);
+  };
+  return { ...lab, path, read, copies, readHidden, writeHidden };
 }
 
 const openInstalled = cacheLab(async (install: string) => {
@@ -57,17 +69,17 @@ test('a description that goes with its key needs no copy', async () => {
 
 describe('a rollback', () => {
   test('keeps the lines that it takes out in a private copy, after the older copies', async () => {
-    const { run, read, path } = await withAppliedEdit();
-    writeFileSync(`${path}.4`, 'older');
+    const { run, read, path, directory, readHidden, writeHidden } = await withAppliedEdit();
+    writeHidden(4, 'older');
     await chmod(path, 0o644);
     const before = read();
     const { code, stdout } = await run('rollback --yes');
-    expect([code, read('.4'), read('.5')]).toEqual([0, 'older', before]);
+    expect([code, readHidden(4), readHidden(5)]).toEqual([0, 'older', before]);
     expect(read()).not.toContain('orders');
-    expect(stdout.match(/^ *Values file .*/m)?.[0]).toContain(inReview(5));
-    expect(stdout.split('is restored').at(-1)).toContain(inOutcome(5));
+    expect(stdout.match(/^ *Values file .*/m)?.[0]).toContain(inReview(5, hidden));
+    expect(stdout.split('is restored').at(-1)).toContain(inOutcome(5, hidden));
     expectMode(path, 0o644);
-    expectMode(`${path}.5`, 0o600);
+    expectMode(join(directory, `${hidden}.5`), 0o600);
   });
 
   test.each([
@@ -77,12 +89,16 @@ describe('a rollback', () => {
     const { run, copies } = await withAppliedEdit(label);
     await run(`upgrade ${flags} --yes`);
     const { code, stdout } = await run('rollback --yes');
-    expect([code, copies().length, stdout.includes(inReview())]).toEqual([0, count, count > 0]);
+    expect([code, copies().length, stdout.includes(inReview(1, hidden))]).toEqual([
+      0,
+      count,
+      count > 0,
+    ]);
   });
 
   test('names the copy in a dry run, and does not make it', async () => {
     const { run, copies } = await withAppliedEdit();
-    expect((await run('rollback --dry-run')).stdout).toContain(inReview());
+    expect((await run('rollback --dry-run')).stdout).toContain(inReview(1, hidden));
     expect(copies()).toEqual([]);
   });
 
@@ -97,8 +113,8 @@ describe('a rollback', () => {
         return outcome === 'failed' ? 500 : undefined;
       };
       const { stdout } = await run('rollback --yes -o json');
-      expect(stdout).toContain(`Its old text stays in ./${file}.1.`);
-      const copies = [{ file: `./${file}`, path: `./${file}.1` }];
+      expect(stdout).toContain(`Its old text stays in ./${hidden}.1.`);
+      const copies = [{ file: `./${file}`, path: `./${hidden}.1` }];
       expect(outcomeOf(stdout)).toMatchObject({ outcome, copies });
     },
   );
@@ -118,7 +134,7 @@ describe('a rollback', () => {
     await rename(path, join(directory, 'real.yaml'));
     await symlink('real.yaml', path);
     const { stdout } = await run('rollback --yes');
-    const copy = await realpath(join(directory, 'real.yaml.1'));
+    const copy = await realpath(join(directory, 'xerv-private/real.yaml.1'));
     for (const verb of ['backup goes to', 'is kept in'])
       expect(stdout).toContain(`${verb} ${copy}`);
   });
@@ -126,10 +142,10 @@ describe('a rollback', () => {
 
 describe('--rollback-on-failure', { tags: 'slow' }, () => {
   test('needs no copy of a file that the failed change created', async () => {
-    const { run, directory } = await openLab('install');
+    const { run, copies } = withFiles(await openLab('install'));
     const line = 'upgrade --image registry.example/unpullable:1 --rollback-on-failure --yes';
     expect((await run(line)).text).toContain('is rolled back');
-    expect(readdirSync(directory)).not.toContain(`${file}.1`);
+    expect(copies()).toEqual([]);
   });
 
   test('leaves the lines in the file, and names no copy', async () => {
@@ -137,7 +153,7 @@ describe('--rollback-on-failure', { tags: 'slow' }, () => {
     const before = read();
     const { text } = await run(`install -f ${file} --rollback-on-failure --yes`);
     expect([read(), copies()]).toEqual([before, []]);
-    expect(text).not.toContain(inReview());
+    expect(text).not.toContain('A backup goes to');
   });
 });
 
@@ -146,26 +162,26 @@ describe('the wizard', { tags: 'slow' }, () => {
   const notesOf = (home: Seen | undefined) => home?.panel?.notes.map(({ text }) => text).join('\n');
 
   test('names the copy in the review, on the home screen and at the end', async () => {
-    const { wizard, read } = await withEdit(label + badImage);
+    const { wizard, readHidden } = await withEdit(label + badImage);
     const { screens, last, stdout } = await wizard(keys, here);
-    expect(screens[3]?.text).toContain(inReview());
-    for (const text of [notesOf(last), stdout]) expect(text).toContain(inOutcome());
-    expect(read('.1')).toContain(label + badImage);
+    expect(screens[3]?.text).toContain(inReview(1, hidden));
+    for (const text of [notesOf(last), stdout]) expect(text).toContain(inOutcome(1, hidden));
+    expect(readHidden(1)).toContain(label + badImage);
   });
 
   test('keeps an edit and a copy that appear during the review', async () => {
-    const { wizard, read, path } = await withEdit(label + badImage);
+    const { wizard, read, path, readHidden, writeHidden } = await withEdit(label + badImage);
     const left = [...keys];
     const { last } = await wizard(({ verb }) => {
       if (verb === 'roll back') {
-        writeFileSync(`${path}.1`, 'other');
+        writeHidden(1, 'other');
         appendFileSync(path, 'podAnnotations: {late: edit}\n');
       }
       return left.shift();
     }, here);
-    expect(notesOf(last)).toContain(inOutcome(2));
-    expect(read('.1')).toBe('other');
-    expect(read('.2')).toContain(label);
+    expect(notesOf(last)).toContain(inOutcome(2, hidden));
+    expect(readHidden(1)).toBe('other');
+    expect(readHidden(2)).toContain(label);
     expect(read()).toContain('late: edit');
   });
 
@@ -176,7 +192,7 @@ describe('the wizard', { tags: 'slow' }, () => {
       request.startsWith('helm rollback') && ++tries === 1 ? 500 : undefined;
     const { screens, stdout } = await wizard([...keys.slice(0, 4), 'Try again', 'y', 'esc'], here);
     expect(tries).toBe(2);
-    for (const text of [screens[4]?.text, stdout]) expect(text).toContain(inOutcome());
+    for (const text of [screens[4]?.text, stdout]) expect(text).toContain(inOutcome(1, hidden));
   });
 
   test('names the copy when it only saves the values', async () => {

@@ -1,0 +1,58 @@
+// Says that a command has changed a values file, and whether to commit it.
+
+import { sep } from 'node:path';
+import type { CommandContext } from '../command-context.ts';
+import { privateFolder } from '../files/private-folder.ts';
+import { readAgain } from '../files/read-text.ts';
+import { askGit } from '../plan/compare-files/git.ts';
+import { isStream } from '../plan/values-file/given-files.ts';
+import type { ReleaseEvent } from '../release/events.ts';
+import { holdOutcome, type Outcome, type OutcomeEvent } from '../release/outcome.ts';
+import type { PlannedFile } from '../release/types.ts';
+import { withoutChecksums } from '../values/file/header.ts';
+import { mayHoldPassword } from '../values/file/private-copy.ts';
+
+/**
+ * Adds to an action's outcome what has become of the file. It compares the file before and after,
+ * because an automatic rollback or a lost race may give the file its old text back.
+ */
+export async function* withFileNews(
+  context: CommandContext,
+  file: PlannedFile | undefined,
+  events: AsyncGenerator<ReleaseEvent, Outcome>,
+): AsyncGenerator<ReleaseEvent, Outcome> {
+  if (!file || isStream(file.path)) return yield* events;
+  const before = readAgain(file.path);
+  const { event, exitCode } = yield* holdOutcome(events);
+  const fileNews = await describeChange(context, file, before, event);
+  yield { ...event, ...(fileNews && { fileNews }) };
+  return { outcome: event.outcome, exitCode };
+}
+
+async function describeChange(
+  context: CommandContext,
+  { path, shown }: PlannedFile,
+  before: string | undefined,
+  { outcome, rollback }: OutcomeEvent,
+): Promise<string | undefined> {
+  const text = readAgain(path);
+  if (text === undefined || text === before) return undefined;
+  // Each deploy renews the checksums, and no job commits them.
+  const isJob = !context.terminal.interactive && context.terminal.redirected !== 'output';
+  if (isJob && before && withoutChecksums(text) === withoutChecksums(before)) return undefined;
+
+  const news = `${before === undefined ? 'Created' : 'Changed'} ${shown}.`;
+  if (!(await belongsInGit(context, path))) return news;
+  const runs = outcome === 'done' || rollback?.result === 'restored';
+  return `${news} ${runs ? 'Commit it.' : 'Commit it once this change works.'}`;
+}
+
+/** Whether the user should commit this values file. */
+export async function belongsInGit(context: CommandContext, path: string): Promise<boolean> {
+  const text = isStream(path) ? undefined : readAgain(path);
+  if (text === undefined || mayHoldPassword(text)) return false;
+  // Git must also answer after Ctrl+C.
+  const patient = { ...context, signal: new AbortController().signal };
+  const { real, git } = await askGit(patient, { path, text });
+  return git !== 'ignores' && !real.split(sep).includes(privateFolder);
+}

@@ -126,7 +126,7 @@ describe('the wizard', () => {
   test('says so once if “Update my files” changes the file, too', slow, async () => {
     const lab = await openInstalled();
     await outputOf(lab, 'upgrade --set podLabels.tier=hot --values-out /dev/null --yes');
-    const keys = [review, 'y', 'Compare my files', 'Update my files', 'y', 'esc'];
+    const keys = [review, 'y', 'Compare my files', 'Update my files', 'enter', 'y', 'esc'];
     const { stdout } = await lab.wizard(keys, '--context lab --log-level debug');
     expect(await read(lab, file)).toMatch(/debug.*hot|hot.*debug/s);
     expect(newsIn(stdout)).toHaveLength(1);

@@ -1,5 +1,5 @@
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { chmod, realpath, rename, symlink } from 'node:fs/promises';
+import { chmod, rename, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { diffTrees, removesValue } from '../../../src/values/diff.ts';
@@ -134,7 +134,7 @@ describe('a rollback', () => {
     await rename(path, join(directory, 'real.yaml'));
     await symlink('real.yaml', path);
     const { stdout } = await run('rollback --yes');
-    const copy = await realpath(join(directory, 'xerv-private/real.yaml.1'));
+    const copy = './xerv-private/real.yaml.1';
     for (const verb of ['backup goes to', 'is kept in'])
       expect(stdout).toContain(`${verb} ${copy}`);
   });

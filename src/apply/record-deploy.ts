@@ -41,8 +41,9 @@ function withStarted({ last, stored }: DeployRecords, next: Deploy): LastDeploy 
   if (!last)
     return files.length > 0 || stored ? { ...next, revision: 0, installed: '' } : undefined;
   const { started: _, ...record } = last;
-  const isSame = isDeepStrictEqual([files, presets], [last.files, last.presets]);
-  return isSame ? record : { ...record, started: { files, presets, needsSavedFile } };
+  const newFlags = Object.keys(next.ofFlags).filter((name) => !(name in last.ofFlags));
+  const isSame = isDeepStrictEqual([files, presets, newFlags], [last.files, last.presets, []]);
+  return isSame ? record : { ...record, started: { files, presets, needsSavedFile, newFlags } };
 }
 
 /** Without our record, this note on helm's own still lets the next deploy notice a forgotten file. */

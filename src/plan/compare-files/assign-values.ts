@@ -52,7 +52,9 @@ export function assignRows(
   files: readonly GitFile[],
   chosen: GitFile,
 ): FileEdits[] {
-  const assignable = rows.filter((row) => !row.isInSecret && row.givenBy !== 'flag');
+  const assignable = rows.filter(
+    (row) => !row.isInSecret && !row.formerFile && row.givenBy !== 'flag',
+  );
   const byFile = Map.groupBy(assignable, (row) => chooseFile(row, files, chosen));
   return [...byFile].map(([file, own]) => {
     const earlier = [...presets, ...files.slice(0, files.indexOf(file))];
@@ -95,6 +97,9 @@ export function describeUnassigned(rows: readonly Row[]): string[] {
     if (row.isInSecret && row.source && row.givenBy !== 'flag')
       return `Set ${name} in ${nameOf(row.source)} to that of the release, which is in a Secret.`;
     if (row.isInSecret) return `The release has another ${name}. Give the same one to your job.`;
+    // That file may have been a private one.
+    if (row.formerFile)
+      return `An earlier deploy took this ${name} from ${nameOf({ path: row.formerFile })}. Give your job that file again, or copy the value yourself.`;
     return row.givenBy === 'flag'
       ? `${name} comes from a flag or a variable of your job. Change it there.`
       : [];

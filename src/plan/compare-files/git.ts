@@ -23,7 +23,9 @@ export async function askGit<File extends Pick<DeployedFile, 'path' | 'text'>>(
   const [folder, name] = isHere(file)
     ? [dirname(real), basename(real)]
     : [workingDirectory, file.path];
-  if (!isInRepository(folder)) return { ...file, real, git: 'outside' };
+  // A link that leads out of the repository keeps its content out of Git.
+  if (!isInRepository(folder))
+    return { ...file, real, git: isInRepository(dirname(path)) ? 'ignores' : 'outside' };
 
   const git = findOnPath('git', env);
   // A repository's settings could otherwise start a program.

@@ -9,6 +9,7 @@ import type { Path } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import type { StoredDeploy } from '../last-deploy/recall.ts';
 import { changesOf, isSetByFlag } from '../values/changed-values.ts';
+import { refersToOwnSecret } from '../values/inherited-values.ts';
 import { choosesImage } from '../values-file/image-values.ts';
 import { namedPath } from '../values-file/values-path.ts';
 import { assignRows, candidatesOf, describeByHand, describeUnassigned } from './assign-values.ts';
@@ -45,9 +46,14 @@ export async function findLeftBehind(
 ): Promise<LeftBehind> {
   const { api, session, state, layers, values, chartDefaults } = draft;
   const { target } = session;
+  // A saved plan has no layer for its flags, so only its record names them.
+  const isFlag = ({ path }: { readonly path: Path }) =>
+    isSetByFlag(layers, path) ||
+    (printPath(path) in (next?.ofFlags ?? {}) && !refersToOwnSecret(values, path));
+  const isMerge = layers.some(({ origin }) => origin.kind === 'live');
   // Only the flags of a deploy can be missing from its files. A deploy without files leaves none behind.
   const changes = next?.files.length
-    ? changesOf({ ...draft, chartDefaults: {} }, {}).filter(({ path }) => isSetByFlag(layers, path))
+    ? changesOf({ ...draft, chartDefaults: {} }, isMerge ? draft.live?.values : {}).filter(isFlag)
     : changesOf(draft);
   const paths = next?.files.length === 0 ? [] : changes.map(({ path }) => path);
   // Whoever gives the image by flag, beside the files, will give that flag again.

@@ -47,6 +47,8 @@ export interface Row {
   readonly isInSecret?: boolean;
   /** Whether the release's value is from before the last deploy, and the record does not know its file. */
   readonly isRestored?: boolean;
+  /** The file of such a value, if the record knows it and the last deploy did not read it. */
+  readonly formerFile?: string | undefined;
   /**
    * Set if a deploy would change nothing here, so that no list shows the row.
    * - `given`: a flag of the job or an absent file gives the release's value.
@@ -246,16 +248,17 @@ function findRestored(
   change: Difference,
   { files }: DeployedFiles,
   { last, past = [] }: ComparedValues,
-): Partial<Pick<Row, 'source' | 'isRestored'>> {
+): Partial<Pick<Row, 'source' | 'isRestored' | 'formerFile'>> {
   const ofRelease = valueBefore(change);
   const hadIt = ({ revision, values }: Past[number]) =>
     revision < (last?.revision ?? 0) && isDeepStrictEqual(getNode(values, change.path), ofRelease);
-  if (ofRelease === undefined || !past.some(hadIt)) return {};
+  if (ofRelease === undefined) return {};
 
   const [name, checksum] = [printPath(change.path), checksumOf(ofRelease)];
   if (last?.ofFiles[name]?.checksum === checksum) return {};
   const known = last?.earlier?.findLast((one) => one.name === name && one.checksum === checksum);
-  if (known && known.file === undefined) return {};
+  // A review has not read the past, and helm prunes it, so the record's word is enough.
+  if (known ? known.file === undefined : !past.some(hadIt)) return {};
   const source = files.find((file) => file.source === known?.file);
-  return source ? { source } : { isRestored: true };
+  return source ? { source } : { isRestored: true, formerFile: known?.file };
 }

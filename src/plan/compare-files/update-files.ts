@@ -1,6 +1,6 @@
 // Plans the new text of a user's file. Whatever cannot be written safely is printed instead.
 
-import { accessSync, constants, statSync } from 'node:fs';
+import { accessSync, constants, readFileSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { diff, isDeepStrictEqual } from 'node:util';
 import { capitalise } from '../../base/text.ts';
@@ -64,8 +64,12 @@ export function planUpdate(assigned: FileEdits, isGitUnknown: boolean): FileUpda
   const lines = isPrivate
     ? compareValues(file.values, wanted).map(describeTransition)
     : diffLines(maskComments(file.text ?? ''), maskComments(text));
-  return { file, text, diff: lines, notes };
+  return { file, text: markOf(file.real) + text, diff: lines, notes };
 }
+
+/** Returns the file's byte order mark, which its text lacks. */
+const markOf = (path: string): string =>
+  readFileSync(path, 'utf8')[0] === '\uFEFF' ? '\uFEFF' : '';
 
 function findObstacle({ text, real, error }: GitFile, isGitUnknown: boolean): string | undefined {
   if (text === undefined) return error ? 'cannot be read' : 'is not here';
@@ -73,7 +77,11 @@ function findObstacle({ text, real, error }: GitFile, isGitUnknown: boolean): st
   try {
     // A rename would replace a read-only file without asking.
     for (const path of [real, dirname(real)]) accessSync(path, constants.W_OK);
-    return statSync(real).mode & 0o200 ? undefined : 'is read-only';
+    if (!(statSync(real).mode & 0o200)) return 'is read-only';
+    // We write UTF-8, and would change each line of any other file.
+    return readFileSync(real, 'utf8') === markOf(real) + text
+      ? undefined
+      : 'has an unusual encoding';
   } catch {
     return 'is read-only';
   }

@@ -64,7 +64,10 @@ export async function updateFiles(
     const changed = files.find(({ real, text }) => text !== undefined && readAgain(real) !== text);
     if (changed)
       return [
-        warning(`${changed.path} has changed meanwhile, so nothing was written. Compare again.`),
+        {
+          text: `${changed.path} has changed meanwhile, so nothing was written. Try again.`,
+          sign: 'failed',
+        },
       ];
     const lines = [...(await Array.fromAsync(written, (one) => write(context, one))), ...notes];
     fileNews.push(...lines);

@@ -168,7 +168,7 @@ async function tickRows({ ui }: WizardState, rows: readonly Row[], direction: Di
  */
 export function withRows(
   state: WizardState,
-  { all, files, presets, chartDefaults }: FileComparison,
+  { all, rows, files, presets, chartDefaults }: FileComparison,
   applied: readonly Row[],
 ): WizardState {
   // The keys of a reference to a Secret go together.
@@ -187,9 +187,16 @@ export function withRows(
       [change.path, kept === undefined ? getNode(chartDefaults, change.path) : kept] as const,
     ];
   });
-  return withChoices(state, {
-    presets: presets.map(({ name }) => name),
-    files: files.filter(isHere).map(({ path }) => path),
-    edits: addEdits(toEdits(edits), state.choices.edits),
-  });
+  // Otherwise the record would call these values deployed, and the release's values a hotfix.
+  const unticked = rows
+    .filter((row) => !isApplied(row))
+    .map((row) => ({ kind: 'removed', path: pathOf(row), before: null }) as const);
+  return withChoices(
+    { ...state, files: { ...state.files, unticked } },
+    {
+      presets: presets.map(({ name }) => name),
+      files: files.filter(isHere).map(({ path }) => path),
+      edits: addEdits(toEdits(edits), state.choices.edits),
+    },
+  );
 }

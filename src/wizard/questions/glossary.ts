@@ -26,6 +26,10 @@ const glossary: readonly (readonly [RegExp, string, string])[] = [
   [/\bTLS\b/, 'TLS', 'encrypts requests in transit, as in https'],
   [/\bnamespace\b/i, 'namespace', 'a part of the cluster with its own names and permissions'],
   [/\brevisions?\b/i, 'revision', 'one state of the release; every change creates a new one'],
+  [/\blast deploy\b/, 'last deploy', 'the newest install or upgrade from your values files'],
+  [/\bhotfix\b/, 'hotfix', 'a change without your files, by a flag, the wizard or helm'],
+  [/\bboth changed\b/, 'both changed', 'the value has changed in your files, and by a hotfix'],
+  [/\bfailing now\b/, 'failing now', 'the value is new in a revision that does not work'],
 ];
 
 /** A word with its meaning. */

@@ -23,8 +23,12 @@ function change(message: string, notes: readonly string[] = [], addresses: reado
 }
 
 const linesAfter = async (...ended: readonly object[]) =>
-  (await completeEnding({ context: { palette, env: {} }, ended } as unknown as WizardState, quit))
-    .lines;
+  (
+    await completeEnding(
+      { context: { palette, env: {} }, ended, fileNews: [] } as unknown as WizardState,
+      quit,
+    )
+  ).lines;
 
 test('quitting prints one line for each earlier change, and the addresses and a hint once', async () => {
   expect(

@@ -94,7 +94,7 @@ test('after a rollback, the last screen asks only for the lines that still diffe
   const countRequests = () => {
     lab.api.onRequest = () => void requests++;
   };
-  const steps = [...applyFlags, ...upgrade('0.1.2'), ...rollBack, countRequests, 'esc'];
+  const steps = [...applyFlags, ...upgrade('0.1.2'), ...rollBack, 'esc', countRequests, 'Quit'];
   const { stdout } = await walk(lab, steps, '--log-level warn');
 
   expect(stdout).toContain('✓ Upgraded to 0.1.2.\n');

@@ -64,8 +64,13 @@ const lastDeploy = z.extend(deploy, {
   isInferred: z.optional(z.literal(true)),
   /** Set once a rollback has undone the deploy: the values that it has restored. */
   restored: z.optional(checksumsByPath),
-  /** The files and presets of a later deploy that has not succeeded yet, if they differ. */
-  started: z.optional(z.pick(deploy, { files: true, presets: true, needsSavedFile: true })),
+  /** The files and presets of a later deploy that has not succeeded yet, if they differ or it has new flags. */
+  started: z.optional(
+    z.extend(z.pick(deploy, { files: true, presets: true, needsSavedFile: true }), {
+      /** The names of the values that only this later deploy has set by flag. */
+      newFlags: z.optional(z.array(z.string())),
+    }),
+  ),
 });
 
 export type LastDeploy = z.infer<typeof lastDeploy>;

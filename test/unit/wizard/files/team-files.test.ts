@@ -20,8 +20,7 @@ describe('the home screen', () => {
     const { run, write, readNotes, moveTo, directory } = await deployTeamFile();
     await run('upgrade --set podLabels.team=b,podLabels.tier=gold --yes');
     expect(await readNotes()).toEqual([
-      'Your values files differ from the release: podLabels.team.',
-      'Changed without team.yaml: podLabels.tier.',
+      'team.yaml and the release differ in podLabels.team (hotfix) and podLabels.tier (hotfix).',
     ]);
 
     await write('podLabels: {team: b, tier: gold}');
@@ -30,7 +29,7 @@ describe('the home screen', () => {
     await mkdir(join(directory, 'docs'));
     moveTo(join(directory, 'docs'));
     expect(await readNotes()).toEqual([
-      'Changed without team.yaml: podLabels.team, podLabels.tier.',
+      'The release has changed since its deploy from team.yaml: podLabels.team, podLabels.tier.',
     ]);
   });
 
@@ -45,7 +44,7 @@ test('a merge says how to remove the values that it keeps, without a command', a
   const { wizard, write } = await deployTeamFile('podLabels: {team: a, debug: b}');
   await write('podLabels: {team: c}');
 
-  const { last } = await wizard(['Apply my files'], '--context lab');
+  const { last } = await wizard(['enter'], '--context lab -f team.yaml');
 
   expect(last?.text).toContain(
     'Your usual install, with all its files, presets and flags, removes',
@@ -55,18 +54,19 @@ test('a merge says how to remove the values that it keeps, without a command', a
 
 describe('a saved plan', () => {
   test.each([
-    { flags: '--set podLabels.a=b', count: 1 },
-    { flags: '--xerv-version 0.1.1', count: 0 },
-  ])('with $flags names the absent file $count times', async ({ flags, count }) => {
+    { who: 'a person', flags: '--set podLabels.a=b', count: 1 },
+    { who: 'a person', flags: '--xerv-version 0.1.1', count: 0 },
+    { who: 'a job', flags: '--set podLabels.a=b', count: 0 },
+  ])('of $who with $flags names the absent file $count times', async ({ who, flags, count }) => {
     const { run, directory, env } = await openLab();
     env.XERV_DEPLOY_REDIS_URL = 'redis://:hunter2@cache:6379';
     await writeFile(join(directory, 'team.yaml'), 'dispatch: {backend: redis}');
-    await run(`plan -f team.yaml ${flags} --out plan.json`);
+    await run(`plan -f team.yaml ${flags} --out plan.json`, who === 'a person' ? [] : undefined);
     await rm(join(directory, 'team.yaml'));
 
     const { code, text } = await run('install --plan plan.json --yes');
 
-    expect([code, text.split('If this change').length - 1]).toEqual([0, count]);
+    expect([code, text.split('team.yaml is not here').length - 1]).toEqual([0, count]);
   });
 });
 
@@ -76,6 +76,6 @@ test('a change names the team’s absent file, also if our own file was given be
   await rm(join(directory, 'team.yaml'));
 
   expect((await run('upgrade --set podLabels.team=b --dry-run')).text).toContain(
-    'deployed from team.yaml.',
+    'team.yaml is not here, and needs this change.',
   );
 });

@@ -5,6 +5,7 @@ import { explainWords } from '../../../../src/wizard/questions/glossary.ts';
 test('a screen explains the terms that it uses, and no others', () => {
   const labels = (text: string) => explainWords(text).map(({ label }) => label);
   expect(labels('How many replicas?\nRaft needs three.')).toEqual(['replica', 'raft']);
+  expect(labels('a (hotfix), b (both changed)')).toEqual(['hotfix', 'both changed']);
   expect(labels('Which cluster?')).toEqual([]);
   expect(labels('The cluster has no StorageClass x. (XV-301)')).toEqual(['StorageClass', 'XV-301']);
 });

@@ -1,0 +1,203 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { deployedValues } from '../../../support/memory/helm.ts';
+import { outputOf } from '../../../support/memory/output-of.ts';
+import {
+  applyMyFiles,
+  deployRepository,
+  openRepository,
+  updateMyFiles,
+} from '../../../support/memory/repository.ts';
+import { labelsOf, read, remove, save } from '../../../support/memory/team.ts';
+import { expectNoSecret } from '../../../support/secrets.ts';
+
+const slow = { tags: 'slow' };
+const here = '--context lab';
+const files = {
+  'base.yaml': 'podLabels: {team: shop, debug: yes-please}\n',
+  'prod.yaml': 'podLabels: {tier: gold}\n',
+};
+
+test('edits and deleted lines are ticked at first, and a hotfix stays', async () => {
+  const lab = await deployRepository(files);
+  await lab.hotfix('--set podLabels.tier=silver');
+  await save(lab, 'base.yaml', 'podLabels: {team: sales}\n');
+
+  const { ticked, review } = await applyMyFiles(lab, 'enter', 'y');
+
+  expect(ticked?.sort()).toEqual(['podLabels.debug', 'podLabels.team']);
+  expect(review?.text).not.toContain('Deleting a line does not remove');
+  expect(labelsOf(lab)).toEqual({ team: 'sales', tier: 'silver' });
+  expect((await updateMyFiles(lab, 'enter', 'y')).ticked).toEqual(['podLabels.tier']);
+  await lab.expectIdleJob();
+});
+
+test('a value that has failed is not ticked, and its review says so', async () => {
+  const lab = await deployRepository(files);
+  // Without a trial pod, the failure reaches the release.
+  lab.api.refuse(/^POST pods/);
+  await save(lab, 'prod.yaml', `${files['prod.yaml']}image: {tag: 0.1.2-unpullable}\n`);
+  await lab.run(`${lab.job} --rollback-on-failure`);
+
+  const { table, ticked, review } = await applyMyFiles(lab, 'space image.tag', 'enter');
+
+  expect(table?.text).toContain('failed in revision 2');
+  expect(table?.cursor).toBe('Update my files');
+  expect(ticked).toEqual([]);
+  expect(review?.text).toContain('This repeats what failed in revision 2: image.tag.');
+});
+
+test('an unticked row stays an edit of the files', slow, async () => {
+  const lab = await deployRepository(files);
+  await save(lab, 'base.yaml', 'podLabels: {team: sales, extra: a}\n');
+  await save(lab, 'prod.yaml', 'podLabels: {tier: iron}\n');
+  const untick = ['debug', 'extra', 'tier'].map((name) => `space podLabels.${name}`);
+
+  const { home, table, review } = await applyMyFiles(lab, ...untick, 'enter', 'y');
+
+  expect(review?.text).not.toContain('lacks this change');
+  expect([home?.cursor, table?.cursor]).toEqual(['Upgrade', 'Apply my files']);
+  expect(labelsOf(lab)).toEqual({ team: 'sales', debug: 'yes-please', tier: 'gold' });
+  const later = await applyMyFiles(lab);
+  expect(later.table?.text).not.toContain('hotfix');
+  expect(later.ticked).toHaveLength(3);
+  await outputOf(lab, lab.job);
+  expect(labelsOf(lab)).toEqual({ team: 'sales', extra: 'a', tier: 'iron' });
+});
+
+test('after a failure, an edit of an unticked value counts', slow, async () => {
+  const lab = await deployRepository(files);
+  lab.api.refuse(/^POST pods/);
+  await save(lab, 'prod.yaml', 'podLabels: {tier: iron}\nimage: {tag: 0.1.2-unpullable}\n');
+  const keys = [
+    'Compare my files',
+    'enter',
+    'space podLabels.tier',
+    'enter',
+    'y',
+    'Try again',
+    'y',
+  ];
+
+  await lab.wizard(() => {
+    if (keys[0] === 'Try again')
+      writeFileSync(
+        join(lab.directory, 'prod.yaml'),
+        'podLabels: {tier: tin}\nimage: {tag: 0.1.1}\n',
+      );
+    return keys.shift();
+  }, here);
+
+  expect(labelsOf(lab).tier).toBe('tin');
+});
+
+test('the old value of a hotfix needs a tick and the release’s name', slow, async () => {
+  const lab = await deployRepository(files);
+  await lab.hotfix('--set podLabels.tier=silver');
+
+  const { ticked, review } = await applyMyFiles(lab, 'space podLabels.tier', 'enter', 'xerv');
+
+  expect(ticked).toEqual([]);
+  expect(review?.text).toContain('This undoes a hotfix');
+  await lab.expectIdleJob();
+});
+
+test('the flags of the job and the values of an absent file stay', slow, async () => {
+  const secrets = 'podLabels: {team: hidden, licence: a}\n';
+  const flags = '--set image.tag=0.1.1,podLabels.build=b7';
+  const lab = await deployRepository({ ...files, 'secrets.yaml': secrets }, flags);
+  const before = deployedValues(lab.api);
+  await remove(lab, 'secrets.yaml');
+  await save(lab, 'prod.yaml', 'podLabels: {tier: iron}\n');
+
+  const { table } = await applyMyFiles(lab, 'enter', 'y');
+
+  expect(table?.title).toBe('Your files and the release differ in 1 value');
+  expect(deployedValues(lab.api)).toEqual({
+    ...before,
+    podLabels: { ...before.podLabels, tier: 'iron' },
+  });
+  await save(lab, 'secrets.yaml', secrets);
+  await lab.expectIdleJob();
+});
+
+test.each([true, false])('an edited URL is applied if it is ticked: %s', slow, async (isTicked) => {
+  const withPassword = (password: string) =>
+    `dispatch: {backend: redis, redis: {url: "redis://:${password}@cache:6379"}}\n`;
+  const lab = await deployRepository({ ...files, 'secrets.yaml': withPassword('hunter2') });
+  const secretName = () => deployedValues(lab.api).dispatch.redis.existingSecret;
+  const before = secretName();
+  await save(lab, 'secrets.yaml', withPassword('hunter3'));
+  await save(lab, 'prod.yaml', 'podLabels: {tier: iron}\n');
+
+  const keys = isTicked ? [] : ['space dispatch.redis.url'];
+  const { screens, writes } = await applyMyFiles(lab, ...keys, 'enter', 'y');
+
+  expectNoSecret([screens, deployedValues(lab.api)], 'hunter2', 'hunter3');
+  expect([labelsOf(lab).tier, secretName() !== before]).toEqual(['iron', isTicked]);
+  expect(writes.some((write) => /^POST secrets.*redis/.test(write))).toBe(isTicked);
+  if (!isTicked) expect((await applyMyFiles(lab)).ticked).toEqual(['dispatch.redis.url']);
+  expect((await outputOf(lab, lab.job)).includes('Already up to date')).toBe(isTicked);
+});
+
+test('an edit of the saved file is applied, and a colleague’s hotfix stays', slow, async () => {
+  const lab = await openRepository({});
+  await outputOf(lab, 'install --set podLabels.team=shop,podLabels.tier=gold --yes');
+  await outputOf(lab, 'upgrade --set podLabels.tier=silver --values-out /dev/null --yes');
+  const edited = (await read(lab, 'xerv-values.yaml')).replace('team: shop', 'team: sales');
+  await save(lab, 'xerv-values.yaml', edited);
+
+  const { ticked } = await applyMyFiles(lab, 'enter', 'y');
+
+  expect(ticked).toEqual(['podLabels.team']);
+  expect(labelsOf(lab)).toEqual({ team: 'sales', tier: 'silver' });
+});
+
+describe('Try again', slow, () => {
+  const unpullable = 'image: {repository: registry.example/unpullable}\n';
+
+  test('takes the corrected file, and keeps an earlier hotfix', async () => {
+    const lab = await deployRepository(files);
+    await lab.hotfix('--set podLabels.tier=silver');
+    lab.api.refuse(/^POST pods/);
+    await save(lab, 'base.yaml', files['base.yaml'] + unpullable);
+    await outputOf(lab, 'upgrade -f base.yaml --yes', 4);
+    await save(lab, 'base.yaml', `${files['base.yaml']}image: {repository: registry.example/a}\n`);
+
+    await lab.wizard(['Try again', 'y'], here);
+
+    expect(deployedValues(lab.api).image.repository).toBe('registry.example/a');
+    expect(labelsOf(lab).tier).toBe('silver');
+  });
+
+  test('repeats a failed hotfix, which the files never had', async () => {
+    const lab = await deployRepository(files);
+    lab.api.refuse(/^POST pods/);
+    await outputOf(lab, 'upgrade --xerv-version 0.1.2-unpullable --yes', 4);
+
+    await lab.wizard(['Try again', 'y'], `${here} --timeout 5s`);
+
+    expect(deployedValues(lab.api).image.tag).toBe('0.1.2-unpullable');
+  });
+
+  test('repeats the image that a job has given by flag for the first time', async () => {
+    const lab = await deployRepository(files);
+    lab.api.refuse(/^POST pods/);
+    await outputOf(lab, `${lab.job} --xerv-version 0.1.2-unpullable`, 4);
+
+    await lab.wizard(['Try again', 'y'], `${here} --timeout 5s`);
+
+    expect(deployedValues(lab.api).image.tag).toBe('0.1.2-unpullable');
+  });
+
+  test('takes the corrected file of a first install', async () => {
+    const lab = await openRepository({ 'prod.yaml': files['prod.yaml'] + unpullable });
+    await outputOf(lab, 'install -f prod.yaml --set podLabels.flag=a --yes', 4);
+    await save(lab, 'prod.yaml', files['prod.yaml']);
+
+    const { code } = await lab.wizard(['Try again', 'y', 'esc'], here);
+
+    expect([code, labelsOf(lab)]).toEqual([0, { tier: 'gold', flag: 'a' }]);
+  });
+});

@@ -191,8 +191,10 @@ function flagsOfJob({ files }: DeployedFiles, wanted: Tree, { values, last }: Co
     // A deploy without files has put its flags into the saved file, apart from passwords.
     if (last.files.length === 0) return neverSaved.has(name) ? last.ofFlags[name] : undefined;
 
-    // Whoever gives a URL or a pipeline beside the files must give it each time.
     const isSecret = refersToOwnSecret(values, path);
+    // The record lists every Secret among the flags, even if an absent file has given its URL.
+    if (isSecret && name in last.ofFiles && !files.every(isHere)) return undefined;
+    // Whoever gives a URL or a pipeline beside the files must give it each time.
     if (isSecret && !hasNode(wanted, path)) return last.ofJob[name] ?? last.ofFlags[name];
     // To a job that installs, the further flags of an upgrade are someone else's.
     const { ofInstall = last.ofJob, ofJob } = last;

@@ -89,14 +89,18 @@ function tableScreen(
     title: isLeaving
       ? 'Before you go: your files lack a change'
       : `Your files and the release differ in ${counted(rows.length, 'value')}`,
-    lines: tableLines(rows, (context.stdout.columns ?? 80) - 2),
+    // In a low window, a footer would stand in the middle of a long table.
+    lines: [
+      ...tableLines(rows, (context.stdout.columns ?? 80) - 2),
+      { text: '' },
+      { text, tone: 'faint' },
+    ],
     options: [
       { value: 'update', label: 'Update my files', hint: 'with the release’s values', blocked },
       isLeaving
         ? { value: 'quit', label: 'Quit' }
         : { value: 'apply', label: 'Apply my files', hint: 'to the release, after a review' },
     ],
-    footer: [{ text, tone: 'faint' }],
     backLabel: isLeaving ? 'quit' : 'back',
   };
 }

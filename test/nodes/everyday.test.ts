@@ -115,8 +115,8 @@ describeCluster('with real containers', (cluster) => {
     await wizard.on(/revision 6[\s\S]*Pipeline +orders/);
 
     await appendFile(join(place.directory, 'xerv-values.yaml'), 'podLabels: {team: platform}\n');
-    await wizard.on(/has 1 edit/);
-    await wizard.open('Apply my edits');
+    await wizard.on(/and the release differ in podLabels\.team/);
+    await wizard.applyFiles();
     await wizard.on(/podLabels\.team[\s\S]*\by upgrade/, 'y');
     await wizard.on(/✓ xerv runs .*revision 7/);
     expect((await place.kubectl('get', 'pods', '-l', 'team=platform')).stdout).toContain('1/1');

@@ -44,6 +44,8 @@ export interface WizardRun extends TerminalRun {
   readonly on: (screen: RegExp, ...typed: readonly string[]) => Promise<string>;
   /** Waits for the home of a running release, and selects an entry of its menu. */
   readonly open: (entry: string) => Promise<void>;
+  /** Chooses **Apply my files** from the home screen, with the values that are ticked at first. */
+  readonly applyFiles: () => Promise<void>;
   /** Waits for the home of a running release, and quits. */
   readonly quit: () => Promise<string>;
   /** How many keys were pressed so far. */
@@ -75,6 +77,18 @@ export function runWizard(
     }
     return seen;
   };
+  const open: WizardRun['open'] = async (entry) => {
+    for (let moves = 0; ; moves += 1) {
+      const screen = await on(home);
+      const current = highlightedIn(screen);
+      if (current === entry) break;
+      if (moves > 30) throw new Error(`the menu has no ${entry}:\n${screen}`);
+      const isAbove = new RegExp(`^ {3}${entry}  .*^ ❯ `, 'ms').test(screen);
+      await on(home, isAbove ? 'up' : 'down');
+      await on(new RegExp(`^ ❯ (?!${current?.replace(/[^\w ]/g, '.')}  )`, 'm'));
+    }
+    await on(new RegExp(`❯ ${entry}`), 'enter');
+  };
   return {
     ...terminal,
     // Fails before the test's own time limit, which would not show the screen.
@@ -87,17 +101,11 @@ export function runWizard(
     pressed: () => pressed,
     sessions: `${state}/create-xerv-deploy`,
     on,
-    open: async (entry) => {
-      for (let moves = 0; ; moves += 1) {
-        const screen = await on(home);
-        const current = highlightedIn(screen);
-        if (current === entry) break;
-        if (moves > 30) throw new Error(`the menu has no ${entry}:\n${screen}`);
-        const isAbove = new RegExp(`^ {3}${entry}  .*^ ❯ `, 'ms').test(screen);
-        await on(home, isAbove ? 'up' : 'down');
-        await on(new RegExp(`^ ❯ (?!${current?.replace(/[^\w ]/g, '.')}  )`, 'm'));
-      }
-      await on(new RegExp(`❯ ${entry}`), 'enter');
+    open,
+    applyFiles: async () => {
+      await open('Compare my files');
+      await on(/❯ Apply my files/, 'enter');
+      await on(/Which values should the release get\?/, 'enter');
     },
     quit: () => on(home, 'escape'),
   };

@@ -18,16 +18,16 @@ describeCluster('an edit that fails in the wizard', (cluster) => {
     await appendFile(file, `# Mine\n${crashLoop}\n`);
 
     const wizard = runWizard(place, [], { env: { VISUAL: editor }, columns: 80, rows: 24 });
-    await wizard.open('Apply my edits');
+    await wizard.applyFiles();
     await wizard.on(/\by upgrade/, 'y');
     await wizard.on(/XERV failed[\s\S]*❯ Roll back[\s\S]*Leave it as it is/, 'down', 'down');
-    await wizard.on(/❯ Open \.\/xerv-values\.yaml in your editor/, 'enter');
+    await wizard.on(/❯ Open xerv-values\.yaml in your editor/, 'enter');
     await wizard.on(/New line:\s*$/, '\u0003');
     await wizard.on(/interrupted[\s\S]*❯ Open /, 'enter');
     await wizard.on(/New line:\s*$/, 'podAnnotations: {team: [data', 'enter');
     await wizard.on(/XERV failed[\s\S]*, column 1: [\s\S]*❯ Open /, 'enter');
     await wizard.on(/New line:\s*$/, 'podAnnotations: {team: data}', 'enter');
-    expect(await wizard.on(/\by upgrade/, 'y')).not.toContain('not run yet');
+    expect(await wizard.on(/\by upgrade/, 'y')).not.toContain('the release differ');
     await wizard.on(/revision 3[\s\S]*esc quit/, 'escape');
 
     expect(await wizard.exit).toMatchObject({ code: 0 });

@@ -7,7 +7,7 @@ import { expectNoSecret } from '../support/secrets.ts';
 import { liveValues, newPlace, runWizard } from '../support/wizard.ts';
 
 describeCluster('a team’s week in the wizard', (cluster) => {
-  it('leaves only the user’s own edit in the repository', async () => {
+  it('changes only the environment’s file, and only when asked', async () => {
     const place = await newPlace(cluster);
     const repository = join(place.directory, 'repository');
     const write = (name: string, text: string) => writeFile(join(repository, name), text);
@@ -35,19 +35,15 @@ describeCluster('a team’s week in the wizard', (cluster) => {
     expect(install.screen().replace(/\\?\s+/g, ' ')).toContain('-f ./base.yaml -f ./prod.yaml');
 
     const wizard = start();
-    expect(await wizard.on(/revision 1[\s\S]*esc quit/)).not.toContain('Apply my files');
+    expect(await wizard.on(/revision 1[\s\S]*esc quit/)).not.toContain('Compare my files');
     await write('prod.yaml', 'podLabels: {tier: [gold\n');
-    await wizard.on(/There is an error in \.\/prod\.yaml/);
-    await wizard.open('Apply my files');
-    await wizard.on(/Cannot continue[\s\S]*prod\.yaml/, 'down');
+    await wizard.on(/! prod\.yaml, line \d/);
     await write('prod.yaml', 'podLabels: {tier: gold}\n');
-    await wizard.on(/❯ Try again/, 'enter');
+    await wizard.on(/differ in 2 values/);
+    await wizard.applyFiles();
     const review = await wizard.on(/podLabels\.tier.*gold[\s\S]*\by upgrade/, 'y');
     expectNoSecret(review, 'hunter2');
-    expect(review).toMatch(
-      /keeps 1 value that your files lack[\s\S]*podLabels\.debug[\s\S]*Your usual install/,
-    );
-    expect(await wizard.on(/revision 2[\s\S]*esc quit/)).not.toContain('Apply my files');
+    expect(await wizard.on(/revision 2[\s\S]*esc quit/)).not.toContain('Compare my files');
 
     await wizard.open('Upgrade');
     await wizard.on(/Which version\?/, ...'0.1.1', 'enter');
@@ -56,17 +52,26 @@ describeCluster('a team’s week in the wizard', (cluster) => {
       'y',
     );
     await wizard.on(/revision 3[\s\S]*esc quit/);
-    expect(await liveValues(place)).toMatchObject({
-      image: { tag: '0.1.1' },
-      podLabels: { team: 'data', tier: 'gold' },
-    });
+    const { image, podLabels } = await liveValues(place);
+    expect(image).toMatchObject({ tag: '0.1.1' });
+    expect(podLabels).toEqual({ team: 'data', tier: 'gold' });
 
     await wizard.open('Roll back');
     await wizard.on(/Roll back to which revision\?/, 'enter');
     await wizard.on(/\by roll back/, 'y');
-    await wizard.on(/revision 4[\s\S]*esc quit/, 'escape');
+    await wizard.on(/revision 4[\s\S]*esc quit/);
+    expect(await git('diff')).not.toContain('tag');
+
+    await wizard.open('Upgrade');
+    await wizard.on(/Which version\?/, ...'0.1.2', 'enter');
+    await wizard.on(/\by upgrade/, 'y');
+    await wizard.on(/revision 5[\s\S]*esc quit/, 'escape');
+    await wizard.on(/Before you go[\s\S]*0\.1\.2 +hotfix[\s\S]*❯ Update my files/, 'enter');
+    await wizard.on(/\[x\] image\.tag/, 'enter');
+    await wizard.on(/\+ +tag: 0\.1\.2[\s\S]*\by write/, 'y');
     expect(await wizard.exit).toMatchObject({ code: 0 });
     expect(wizard.screen().match(/Release xerv is deployed/g)).toHaveLength(1);
+    expect(wizard.screen()).toContain('Changed prod.yaml. Commit it.');
     expect(await git('status', '--short')).toBe(' M prod.yaml');
   });
 });

@@ -27,7 +27,7 @@ test('edits and deleted lines are ticked at first, and a hotfix stays', async ()
   const { ticked, review } = await applyMyFiles(lab, 'enter', 'y');
 
   expect(ticked?.sort()).toEqual(['podLabels.debug', 'podLabels.team']);
-  expect(review?.text).not.toContain('Deleting a line does not remove');
+  expect(review?.text).not.toContain('removes no value');
   expect(labelsOf(lab)).toEqual({ team: 'sales', tier: 'silver' });
   expect((await updateMyFiles(lab, 'enter', 'y')).ticked).toEqual(['podLabels.tier']);
   await lab.expectIdleJob();

@@ -28,12 +28,12 @@ type ResourceQuota = z.infer<typeof resourceQuota>;
 export async function keepLastDeploy(attempt: Attempt, revision: number): Promise<void> {
   const { deploys } = attempt.change;
   if (!deploys) return;
-  const { stored, failure, toKeep, next } = deploys;
+  const { stored, failure, toKeep, last, next } = deploys;
   const record = next ? withStarted(deploys, next) : toKeep;
   const isNews = record && !isDeepStrictEqual(record, attempt.progress.storedDeploy ?? stored);
   // A record that we cannot read may know more than this one.
   const problem = failure ?? (isNews && (await store(attempt, record, await readQuotas(attempt))));
-  if (problem) await noteFiles(attempt, revision);
+  if (problem || !(last ?? next)) await noteFiles(attempt, revision);
 }
 
 function withStarted({ last, stored }: DeployRecords, next: Deploy): LastDeploy | undefined {
@@ -49,7 +49,8 @@ function withStarted({ last, stored }: DeployRecords, next: Deploy): LastDeploy 
 /** Without our record, this note on helm's own still lets the next deploy notice a forgotten file. */
 async function noteFiles({ deps, change }: Attempt, revision: number): Promise<void> {
   const deploy = change.deploys?.next ?? change.deploys?.last;
-  const filesNote = deploy && toFilesNote(deploy);
+  // After a failed first install, only the previous note knows the files.
+  const filesNote = deploy ? toFilesNote(deploy) : change.live?.filesNote;
   if (filesNote)
     await deps.releases.noteSources({ ...helmNameOf(change.target), revision }, { filesNote });
 }

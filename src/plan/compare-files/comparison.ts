@@ -11,13 +11,15 @@ import { ranBefore, readRevision } from '../../release/record/working-revisions.
 import type { Target } from '../../release/target.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
 import { sidesOf } from '../../values/diff.ts';
+import { flatten } from '../../values/file/drift.ts';
 import { printPath } from '../../values/path.ts';
-import type { Path } from '../../values/tree.ts';
+import { hasNode, type Path } from '../../values/tree.ts';
 import { hasFailed, readPast } from '../last-deploy/past.ts';
 import { readStoredDeploy, recallLastDeploy, type StoredDeploy } from '../last-deploy/recall.ts';
 import type { Session } from '../session.ts';
 import { listPaths } from '../values-file/list-paths.ts';
 import { type DeployedFiles, isHere, nameOf, readDeployedFiles } from './deployed-files.ts';
+import { askGit } from './git.ts';
 import { type ComparedValues, findRows, type Row, stackFiles } from './rows.ts';
 
 export interface FileComparison extends DeployedFiles, Pick<ComparedValues, 'chartDefaults'> {
@@ -85,11 +87,26 @@ export async function compareFiles(
     (backend) => secrets.find((secret) => secret.pending.backend === backend)?.name ?? backend,
   );
 
-  // Only a difference is worth reading the earlier revisions.
+  // Only a difference or a lost value is worth reading the earlier revisions.
   const withoutPast = toComparison(deployed, compared, findRows(deployed, layers, compared));
-  if (withoutPast.rows.length === 0) return withoutPast;
-  const past = await readPast(reader, history, signal);
-  return toComparison(deployed, compared, findRows(deployed, layers, { ...compared, past }));
+  const running = flatten(live.values);
+  const hasAll = Object.keys({ ...last?.ofFiles, ...last?.ofJob }).every((name) =>
+    running.has(name),
+  );
+  if (withoutPast.rows.length === 0 && hasAll) return withoutPast;
+  const [past, files] = await Promise.all([
+    readPast(reader, history, signal),
+    Promise.all(deployed.files.map((file) => askGit(context, file))),
+  ]);
+  const before = past.find(({ revision }) => revision === last?.revision)?.values;
+  const ignored = files.filter(({ git }) => git === 'ignores');
+  const rows = findRows(deployed, layers, { ...compared, past, before }).map((row) => ({
+    ...row,
+    isPrivate: ignored.some(
+      ({ path, values }) => path === row.source?.path || hasNode(values, row.change.path),
+    ),
+  }));
+  return toComparison(deployed, compared, rows);
 }
 
 /** Users know a Secret of ours by what it holds. */
@@ -100,11 +117,11 @@ export function pathOf({ change: { path }, isInSecret }: Row): Path {
 
 /** Returns the texts for each place in which a row differs, with passwords masked. */
 export function cellsOf(row: Row) {
-  const { change, givenBy, isInSecret } = row;
+  const { change, givenBy, isInSecret, isPrivate } = row;
   const name = printPath(pathOf(row));
   // A list of an absent file may hold a password that no mask knows.
   if (givenBy === 'absent file') return [{ name, files: 'not here', release: 'changed' }];
-  if (isInSecret) {
+  if (isInSecret || isPrivate) {
     const { kind } = change;
     const files = kind === 'removed' ? 'none' : 'one';
     const release = { added: 'none', removed: 'one', changed: 'another' }[kind];

@@ -1,17 +1,18 @@
 // Says which values of a change the files lack, and what else differs. The program edits only the saved file by itself.
 
+import { isDeepStrictEqual } from 'node:util';
 import { unnamedFile } from '../../cluster/helm/storage/files-note.ts';
 import type { Deploy } from '../../cluster/helm/storage/last-deploy.ts';
 import type { CommandContext } from '../../command-context.ts';
 import type { ChangeWithoutFiles } from '../../release/types.ts';
 import { printPath } from '../../values/path.ts';
-import type { Path } from '../../values/tree.ts';
+import { getNode, type Path } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import type { StoredDeploy } from '../last-deploy/recall.ts';
-import { changesOf, isSetByFlag } from '../values/changed-values.ts';
+import { changesOf, isFrom, isSetByFlag } from '../values/changed-values.ts';
 import { refersToOwnSecret } from '../values/inherited-values.ts';
 import { choosesImage } from '../values-file/image-values.ts';
-import { namedPath } from '../values-file/values-path.ts';
+import { namedPath, wantsNoFile } from '../values-file/values-path.ts';
 import { assignRows, candidatesOf, describeByHand, describeUnassigned } from './assign-values.ts';
 import {
   compareFiles,
@@ -21,7 +22,7 @@ import {
 } from './comparison.ts';
 import { isHere, readDeployedFiles } from './deployed-files.ts';
 import { askGit } from './git.ts';
-import { findRows, stackFiles } from './rows.ts';
+import { findRows, type Row, stackFiles } from './rows.ts';
 
 export interface LeftBehind {
   /** Names the files that lack this change, with the lines to copy. */
@@ -56,14 +57,17 @@ export async function findLeftBehind(
     ? changesOf({ ...draft, chartDefaults: {} }, isMerge ? draft.live?.values : {}).filter(isFlag)
     : changesOf(draft);
   const paths = next?.files.length === 0 ? [] : changes.map(({ path }) => path);
-  // Whoever gives the image by flag, beside the files, will give that flag again.
-  const advised = paths.filter((path) => !next || !choosesImage(path));
+  const before = draft.live?.values ?? {};
+  // Whoever gives the image beside the files will give it again. A repeated flag has had its advice.
+  const advised = paths.filter(
+    (path) => !next || !(choosesImage(path) || isFrom(before, draft, path)),
+  );
   const withoutFiles = {
     target,
     last: next ?? last,
     paths,
     advised,
-    before: draft.live?.values ?? {},
+    before,
     values,
     chartDefaults,
     isBundledChart: draft.chart.bundled,
@@ -100,10 +104,14 @@ export async function compareChange(
   const { layers } = stackFiles(deployed, change.isBundledChart, (backend) => backend);
   const isChanged = isAmong(change.paths);
   const all = findRows(deployed, layers, change);
-  // The files should have a changed API key, because helm and `render` do not keep it.
-  const rows = all.filter(
-    ({ change, hidden }) => isChanged(change.path) && (!hidden || hidden === 'kept'),
-  );
+  const isNeeded = ({ change: { path }, hidden, givenBy, isInSecret }: Row) => {
+    // The files should have a changed API key, because helm and `render` do not keep it.
+    if (!hidden || hidden === 'kept') return true;
+    // Files that are elsewhere may have got the hotfix which this change takes back.
+    const isNew = !isDeepStrictEqual(getNode(change.before, path), getNode(change.values, path));
+    return isNew && givenBy === 'absent file' && !isInSecret && !deployed.files.some(isHere);
+  };
+  const rows = all.filter((row) => isChanged(row.change.path) && isNeeded(row));
   return { ...toComparison(deployed, change, all), rows };
 }
 
@@ -120,7 +128,9 @@ export async function describeLacking(
   if (rows.length === 0) return [];
 
   const files = await Promise.all(comparison.files.map((file) => askGit(context, file)));
-  const [chosen] = candidatesOf(files, comparison);
+  // The saved file gets the change anyway, so a later file needs only the values that it overrides.
+  const saved = wantsNoFile(context) ? undefined : files.find(({ isSaved }) => isSaved);
+  const chosen = saved ?? candidatesOf(files, comparison)[0];
   const assigned = chosen ? assignRows(rows, comparison, files, chosen) : [];
   const lacking = assigned
     // The program writes the saved file itself, and says what that file does not get.

@@ -45,6 +45,8 @@ export interface Row {
   readonly givenBy?: 'flag' | 'absent file';
   /** Set if the value stands for a URL or a pipeline in one of our Secrets, which no file can get from the release. */
   readonly isInSecret?: boolean;
+  /** Set if a file that Git ignores has the value. It may be a password that no mask knows. */
+  readonly isPrivate?: boolean;
   /** Whether the release's value is from before the last deploy, and the record does not know its file. */
   readonly isRestored?: boolean;
   /** The file of such a value, if the record knows it and the last deploy did not read it. */
@@ -67,6 +69,8 @@ export interface ComparedValues {
   /** The values of the last revision that ran, if the newest one has failed. */
   readonly working?: Tree | undefined;
   readonly past?: Past;
+  /** Earlier values of the release. They show what it has lost of the flags and files that we cannot read. */
+  readonly before?: Tree | undefined;
 }
 
 /** Stacks the files as a deploy does. @param secretName names the Secret that a URL with a password would go into */
@@ -81,13 +85,13 @@ export function stackFiles(
 
 /** @param layers the result of `stackFiles` */
 export function findRows(deployed: DeployedFiles, layers: Layers, compared: ComparedValues): Row[] {
-  const { values, chartDefaults, last } = compared;
+  const { values, before = {}, chartDefaults, last } = compared;
   const wanted = userValues(layers);
   const [running, next] = [values, wanted].map((tree) => coalesce(chartDefaults, tree));
   const ofJob = flagsOfJob(deployed, wanted, compared);
   const mayApply = last !== undefined && !last.isInferred && !deployed.isStandIn;
 
-  return compareValues(values, wanted).map((change): Row => {
+  const toRow = (change: Difference): Row => {
     const { path } = change;
     const name = printPath(path);
     const hasFileUrl = originOf(layers, path)?.kind === 'secret';
@@ -118,7 +122,13 @@ export function findRows(deployed: DeployedFiles, layers: Layers, compared: Comp
       return { ...row, hidden: 'default' };
     if (isKept(change, wanted)) return { ...row, hidden: 'kept' };
     return followsName(row) ? { ...row, hidden: 'given' } : row;
-  });
+  };
+
+  const lost = compareValues(values, before)
+    .filter(({ kind, path }) => kind === 'added' && !hasNode(wanted, path))
+    .map(toRow)
+    .filter(({ givenBy }) => givenBy);
+  return [...compareValues(values, wanted).map(toRow), ...lost];
 }
 
 /** @param checksum that of the value which the flag or the absent file has given */

@@ -87,7 +87,7 @@ describe('--rollback-on-failure', () => {
     expect(stdout).toMatch(/Pods +1 extra pod from the unfinished rollout stops/);
     expect(stdout).not.toContain('Nothing was rolled back');
     expect(await readFile(file, 'utf8')).toBe(edited);
-    expect(await outputOf(lab, 'status')).toContain('1 edit that does not run yet');
+    expect(await outputOf(lab, 'status')).toContain('xerv-values.yaml and the release differ');
   });
 
   test('announces the removal of a first install, and saves no values for the kept data', async () => {

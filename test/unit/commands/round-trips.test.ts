@@ -4,6 +4,8 @@
 import { expect, test } from 'vitest';
 import { recordRoundTrips } from '../../support/memory/far-away.ts';
 import { openLab } from '../../support/memory/lab.ts';
+import { outputOf } from '../../support/memory/output-of.ts';
+import { both, openTeam, save } from '../../support/memory/team.ts';
 
 const install = 'install --preset production-raft --replicas 3 --yes';
 const deploy = 'install -f xerv-values.yaml --yes';
@@ -42,5 +44,34 @@ test.each(['--require-api-key', '--no-require-api-key'])(
     const toPods = requests.filter((request) => /^exec |\/proxy\//.test(request));
     expect(toPods).toContain('exec xerv-2 df');
     expect(toPods).toEqual([...new Set(toPods)]);
+  },
+);
+
+test.each([
+  { flag: '--require-api-key', rounds: 8 },
+  { flag: '--no-require-api-key', rounds: 9 },
+])(
+  'comparing the files adds no round trip to status, with $flag',
+  { tags: 'slow' },
+  async ({ flag, rounds }) => {
+    const lab = await openTeam(flag);
+    const saveUrl = (password: string) =>
+      save(
+        lab,
+        'url.yaml',
+        `dispatch: {backend: redis, redis: {url: "redis://:${password}@redis"}}`,
+      );
+    const deploy = `install ${both} -f url.yaml ${flag} --confirm=xerv:backend`;
+    const count = async () =>
+      (await recordRoundTrips(lab.api, () => outputOf(lab, 'status'))).length;
+    await saveUrl('first-password');
+    await outputOf(lab, deploy);
+    const withoutDifferences = await count();
+
+    await saveUrl('second-password');
+    await outputOf(lab, deploy);
+    await outputOf(lab, 'upgrade --set podLabels.tier=hot --yes');
+    await saveUrl('third-password');
+    expect([withoutDifferences, await count()]).toEqual([rounds, rounds]);
   },
 );

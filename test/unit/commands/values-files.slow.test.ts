@@ -20,9 +20,7 @@ test('an edit in an outdated file stays, and the wizard applies it without undoi
   const edited = await read();
   for (const command of ['plan', 'upgrade', 'status']) {
     const text = await outputOf(lab, command);
-    expect(text).toMatch(
-      /1 edit that does not run yet: podLabels\.team\. .* install -f \.\/xerv-values\.yaml/,
-    );
+    expect(text).toContain('podLabels.team: platform in your files, none in the release');
     expect(text).not.toContain('up to date');
   }
   expect(await read()).toBe(edited);
@@ -32,9 +30,11 @@ test('an edit in an outdated file stays, and the wizard applies it without undoi
     'undoes a hotfix: podLabels.newer',
   );
 
-  const { code, screens, last } = await lab.wizard(['enter', 'y', 'esc'], '--context lab');
-  expect([code, screens[0]?.cursor]).toEqual([0, 'Apply my edits']);
-  expect(last?.options?.map(({ label }) => label)).not.toContain('Apply my edits');
+  const { code, screens } = await lab.wizard(
+    ['enter', 'Apply my files', 'enter', 'y', 'esc', 'Quit'],
+    '--context lab',
+  );
+  expect([code, screens[0]?.cursor]).toEqual([0, 'Compare my files']);
   expect(deployedValues(lab.api).podLabels).toEqual({ team: 'platform', newer: 'work' });
   expect(await read()).toContain(edit);
   expect(await readdir(lab.directory)).not.toContain('xerv-values.yaml.1');

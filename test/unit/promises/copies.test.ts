@@ -158,13 +158,21 @@ describe('--rollback-on-failure', { tags: 'slow' }, () => {
 });
 
 describe('the wizard', { tags: 'slow' }, () => {
-  const keys = ['Apply my edits', 'y', 'Roll back to revision 1', 'y', 'esc'];
+  const keys = [
+    'Compare my files',
+    'Apply my files',
+    'enter',
+    'y',
+    'Roll back to revision 1',
+    'y',
+    'esc',
+  ];
   const notesOf = (home: Seen | undefined) => home?.panel?.notes.map(({ text }) => text).join('\n');
 
   test('names the copy in the review, on the home screen and at the end', async () => {
     const { wizard, readHidden } = await withEdit(label + badImage);
     const { screens, last, stdout } = await wizard(keys, here);
-    expect(screens[3]?.text).toContain(inReview(1, hidden));
+    expect(screens[5]?.text).toContain(inReview(1, hidden));
     for (const text of [notesOf(last), stdout]) expect(text).toContain(inOutcome(1, hidden));
     expect(readHidden(1)).toContain(label + badImage);
   });
@@ -190,9 +198,9 @@ describe('the wizard', { tags: 'slow' }, () => {
     let tries = 0;
     api.onRequest = (request) =>
       request.startsWith('helm rollback') && ++tries === 1 ? 500 : undefined;
-    const { screens, stdout } = await wizard([...keys.slice(0, 4), 'Try again', 'y', 'esc'], here);
+    const { screens, stdout } = await wizard([...keys.slice(0, 6), 'Try again', 'y', 'esc'], here);
     expect(tries).toBe(2);
-    for (const text of [screens[4]?.text, stdout]) expect(text).toContain(inOutcome(1, hidden));
+    for (const text of [screens[6]?.text, stdout]) expect(text).toContain(inOutcome(1, hidden));
   });
 
   test('names the copy when it only saves the values', async () => {

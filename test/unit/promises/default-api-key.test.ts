@@ -430,7 +430,7 @@ describe('a release without a key, whose values are silent', () => {
 
     await succeed(lab, 'upgrade --log-level warn --yes');
     expect([await liveAuth(lab), await savedAuth(lab)]).toEqual([off, off]);
-    expect(await succeed(lab, 'status')).not.toContain('edit');
+    expect(await succeed(lab, 'status')).not.toContain('differ');
   });
 
   test('has no outdated file after a job has deployed an edit of it', async () => {
@@ -439,7 +439,7 @@ describe('a release without a key, whose values are silent', () => {
     await write(lab, 'xerv-values.yaml', committed);
     await succeed(lab, 'install -f xerv-values.yaml --yes');
     await write(lab, 'xerv-values.yaml', committed);
-    expect(await succeed(lab, 'status')).not.toContain('It lacks');
+    expect(await succeed(lab, 'status')).not.toContain('differ');
   });
 
   test('stays so in a take-over', async () => {

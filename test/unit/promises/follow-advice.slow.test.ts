@@ -93,7 +93,7 @@ test.each([
   const values = { metrics: { serviceMonitor: { enabled: true } } };
   const { run, save } = await withFile(values, ...history);
   const refused = await run(install);
-  const { code, text } = await run(`${install} ${flagsAfter('XV-601', refused.text)}`);
+  const { code, text } = await run(`${install} ${flagsAfter('XV-601', refused.text)}`, []);
   expect([refused.code, code], refused.text).toEqual([3, 0]);
 
   const yaml = /Set these values in it:\n(( +).*\n(?:\2.*\n)*)/.exec(text)?.[1] ?? '';

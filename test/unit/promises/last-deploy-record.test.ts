@@ -197,6 +197,89 @@ describe('a deploy passes', () => {
   });
 });
 
+const noteKey = 'create-xerv-deploy.files';
+
+/** Names the files on helm's newest record, as 0.26.0 and older did. */
+function noteFiles({ api }: Lab, files: string[], changed: string[] = []): void {
+  const { data } = recordsOf(api).at(-1) ?? {};
+  data[noteKey] = btoa(JSON.stringify({ files, changed }));
+}
+
+test('no deploy, hotfix or rollback repeats its files on helm’s records', async () => {
+  const lab = await openTeam();
+  for (const line of [`${job} --log-level warn`, 'upgrade --set podLabels.tier=hot', 'rollback'])
+    await outputOf(lab, line.includes('--yes') ? line : `${line} --yes`);
+  expect(recordsOf(lab.api).map(({ data }) => noteKey in data)).toEqual(Array(4).fill(false));
+});
+
+describe('a forgotten file stops a deploy', () => {
+  const withExtra = `${job} -f extra.yaml`;
+
+  async function failAndFix(lab: Lab): Promise<void> {
+    await outputOf(lab, `${withExtra} --set image.pullPolicy=Never`, 4);
+    await outputOf(lab, 'upgrade --set image.pullPolicy=Always --yes');
+  }
+
+  /** Cancels the deploy once helm has made its revision. The pods come up all the same. */
+  async function cancel(lab: Lab): Promise<void> {
+    const { onRequest } = lab.api;
+    lab.api.onRequest = (request) => {
+      if (request.startsWith('PATCH secrets/sh.helm')) lab.pressCtrlC();
+      return onRequest(request);
+    };
+    await outputOf(lab, withExtra, 130);
+    lab.api.onRequest = onRequest;
+  }
+
+  const histories = {
+    'a failed first install': failAndFix,
+    'a cancelled first install': cancel,
+    'a cancelled deploy that has added the file': async (lab: Lab) => {
+      await outputOf(lab, job);
+      await cancel(lab);
+    },
+    'a hotfix': async (lab: Lab) => {
+      await outputOf(lab, withExtra);
+      await outputOf(lab, 'upgrade --log-level warn --yes');
+    },
+  };
+
+  async function expectStop(history: keyof typeof histories, isWritable: boolean) {
+    const lab = await openLab();
+    lab.env.XERV_DEPLOY_VALUES_OUT = '/dev/null';
+    for (const file of ['base', 'prod', 'extra'])
+      await save(lab, `${file}.yaml`, `podLabels: {${file}: one}`);
+    if (!isWritable) lab.api.refuse(/^(PATCH|POST|DELETE) .*last-deploy/);
+    await histories[history](lab);
+
+    expect(await outputOf(lab, job, 2)).toContain('used extra.yaml');
+    await outputOf(lab, `${withExtra} --dry-run`);
+  }
+
+  test.each(['a failed first install', 'a cancelled deploy that has added the file'] as const)(
+    'after %s',
+    (history) => expectStop(history, true),
+  );
+
+  test.each(Object.keys(histories) as (keyof typeof histories)[])(
+    'after %s, if the record cannot be written',
+    slow,
+    (history) => expectStop(history, false),
+  );
+
+  test(
+    'if the record could not be read during the deploy that has added the file',
+    slow,
+    async () => {
+      const lab = await openTeam();
+      lab.api.refuse(/^GET .*last-deploy/);
+      await save(lab, 'extra.yaml', 'podLabels: {extra: one}');
+      await outputOf(lab, withExtra);
+      expect(await outputOf(lab, job, 2)).toContain('used extra.yaml');
+    },
+  );
+});
+
 describe('without it', () => {
   /** Leaves the release as an earlier version did, with this note on its values. */
   async function openEarlier(valuesNote: object | undefined): Promise<Lab> {
@@ -207,6 +290,7 @@ describe('without it', () => {
     const { data } = recordsOf(lab.api).at(-1) ?? {};
     const text = JSON.stringify(valuesNote ?? '').replace('FIRST', checksum);
     data['create-xerv-deploy.values'] = btoa(text);
+    noteFiles(lab, ['base.yaml', 'prod.yaml'], ['podLabels.tier']);
     return lab;
   }
   const of025 = { replaced: { 'podLabels.tier': ['FIRST', 'any'] } };
@@ -251,6 +335,7 @@ describe('without it', () => {
     const { data } = recordsOf(lab.api).at(-1) ?? {};
     const note = { replaced: {}, needsSavedFile: true, withheld: ['extraEnv'] };
     data['create-xerv-deploy.values'] = btoa(JSON.stringify(note));
+    noteFiles(lab, ['extra.yaml']);
 
     const deploy = 'install -f xerv-values.yaml --yes';
     const refusal = await outputOf(lab, deploy, 2);

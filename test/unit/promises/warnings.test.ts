@@ -100,9 +100,9 @@ const situations: readonly Situation[] = [
     comparesJson: true,
   },
   {
-    name: 'a flag beside a file',
+    name: 'a change without the file',
     open: openDeployed,
-    line: 'install -f team.yaml --log-level warn',
+    line: 'upgrade --log-level warn',
     warns: 'lacks this change',
     comparesJson: true,
     stream: 'stderr',
@@ -157,10 +157,10 @@ test.each(['plan', 'plan --reset-values -f xerv-values.yaml', 'plan --reuse-valu
 );
 
 test.each(['install', 'upgrade', 'install -o json'])(
-  '%s reminds only once of a flag beside a file',
+  '%s reminds a person only once of a flag beside a file',
   async (command) => {
     const lab = await openDeployed();
-    const { code, text } = await lab.run(`${command} -f team.yaml --log-level warn --yes`);
+    const { code, text } = await lab.run(`${command} -f team.yaml --log-level warn --yes`, []);
     expect([code, text.match(/lacks this change/g)?.length]).toEqual([0, 1]);
   },
 );

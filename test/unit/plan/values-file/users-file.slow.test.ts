@@ -270,7 +270,9 @@ describe.skipIf(onWindows)('a values file beside its release', () => {
     await site.run({ a: 2, b: 1 });
     expect([site.values(), site.files().length]).toEqual([{ a: 2, b: 1 }, 1]);
     site.edit({ a: 2, b: 1, mine: 1 });
-    expect(await site.run({ a: 3 })).toBe('This replaces your edits in ./xerv-values.yaml: mine.');
+    expect(await site.run({ a: 3 })).toBe(
+      'This replaces values in ./xerv-values.yaml that do not run: mine.',
+    );
     expect([site.values(), site.files().length]).toEqual([{ a: 3 }, 2]);
   });
 });

@@ -78,7 +78,7 @@ describe('the values file', () => {
     write('xerv-values.yaml', before.file?.text.replace('Count: 3', 'Count: 7'));
     const { remarks } = await plan({ replicaCount: 5 }, { live });
     expect(remarks).toEqual([
-      native('This replaces your edits in ./xerv-values.yaml: replicaCount.'),
+      native('This replaces values in ./xerv-values.yaml that do not run: replicaCount.'),
     ]);
     const given = ['xerv-values.yaml', 'replicaCount: 7\n'] as [string, string];
     expect((await plan({ replicaCount: 7 }, { live, given })).remarks).toEqual([]);
@@ -152,10 +152,12 @@ describe('the values file', () => {
     write('xerv-values.yaml', 'auth: {enabled: true}\nreplicaCount: 3\nunknown: null\n');
     const { remarks } = await plan({ replicaCount: 3, logLevel: 'debug' });
     expect(remarks).toEqual([
-      expect.stringContaining('has 1 edit that does not run yet: auth.enabled. Apply it'),
+      'This install does not apply these values of ./xerv-values.yaml: auth.enabled.',
     ]);
     const partial = await plan({ replicaCount: 3, ...password });
-    expect(partial.remarks).toContainEqual(expect.stringContaining('not run yet: auth.enabled'));
+    expect(partial.remarks).toContainEqual(
+      expect.stringContaining('xerv-values.yaml: auth.enabled'),
+    );
   });
 
   it('names the values of an uninstalled release that a new install drops', async () => {

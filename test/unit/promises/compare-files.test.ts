@@ -1,0 +1,443 @@
+// `status` and the reviews say in which values the files and the release differ, and only what the records prove.
+
+import { execa } from 'execa';
+import { describe, expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { ValuesDocument } from '../../../src/values/file/document.ts';
+import { parseDocument } from '../../../src/values/file/parse-document.ts';
+import { mergeTrees } from '../../../src/values/merge.ts';
+import type { Tree } from '../../../src/values/tree.ts';
+import { cacheLab } from '../../support/cached-lab.ts';
+import { type Lab, openLab, unpullable } from '../../support/memory/lab.ts';
+import { runHelmTest } from '../../support/memory/others.ts';
+import { outputOf } from '../../support/memory/output-of.ts';
+import { both, job, openTeam, read, remove, save } from '../../support/memory/team.ts';
+import { expectNoSecret } from '../../support/secrets.ts';
+
+const slow = { tags: 'slow' };
+const saved = 'xerv-values.yaml';
+
+/** Returns the rows of the comparison in an output. */
+const rowsIn = (text: string): string[] =>
+  text.split('\n').flatMap((line) => /^ +(\S+: .* in the release.*)/.exec(line)?.[1] ?? []);
+
+const rowsOfStatus = async (lab: Lab) => rowsIn((await lab.run('status')).text);
+
+/** No command of this lab writes a file, as in a job or on a colleague's machine. */
+function elsewhere(lab: Lab): Lab {
+  lab.env.XERV_DEPLOY_VALUES_OUT = '/dev/null';
+  return lab;
+}
+
+const openOwn = cacheLab(() => openTeam());
+const openSaved = cacheLab(async () => {
+  const lab = await openLab();
+  await outputOf(lab, 'install --set podLabels.team=shop,podLabels.tier=prod --yes');
+  await outputOf(elsewhere(lab), `install -f ${saved} --yes`);
+  return lab;
+});
+
+const teams = [
+  { kind: 'the user’s files', open: openOwn, file: 'prod.yaml', files: both },
+  { kind: 'the saved file', open: openSaved, file: saved, files: `-f ${saved}` },
+];
+
+describe.each(teams)('with $kind', ({ open, file, files }) => {
+  const deploy = `install ${files} --yes`;
+  const tier = (value: string) => ({ podLabels: { tier: value } });
+  const broken = { image: { pullPolicy: 'Never' } };
+
+  async function edit(lab: Lab, values: Tree): Promise<void> {
+    const parsed = parseDocument(await read(lab, file), file);
+    const document = parsed.ok ? parsed.document : ValuesDocument.of({});
+    await save(lab, file, document.with(mergeTrees(document.toTree(), values)).toString());
+  }
+
+  /** Runs a command in a folder whose file stays as it is. */
+  async function runElsewhere(lab: Lab, line: string, exitCode = 0): Promise<string> {
+    const text = await read(lab, file);
+    delete lab.env.XERV_DEPLOY_VALUES_OUT;
+    const output = await outputOf(lab, line, exitCode);
+    await save(lab, file, text);
+    return output;
+  }
+
+  const hotfix = (lab: Lab, value: string) =>
+    runElsewhere(lab, `upgrade --set podLabels.tier=${value} --yes`);
+  async function push(lab: Lab, values: Tree, flags = '', exitCode = 0): Promise<void> {
+    await edit(lab, values);
+    await runElsewhere(lab, `${deploy} ${flags}`, exitCode);
+  }
+  const unrelated = 'upgrade --log-level warn --dry-run';
+
+  test('a deployed edit is no difference, and a hotfix of it is called one', async () => {
+    const lab = await open();
+    await push(lab, tier('next'));
+    expect(await outputOf(lab, 'status')).not.toMatch(/differ|lacks/);
+
+    await hotfix(lab, 'hot');
+    for (const line of ['status', unrelated]) {
+      const text = await outputOf(lab, line);
+      expect(rowsIn(text)).toEqual([
+        'podLabels.tier: next in your files, hot in the release (hotfix)',
+      ]);
+      expect(text).toContain('“Compare my files”');
+      expect(text).not.toMatch(/--set podLabels|install -f/);
+    }
+  });
+
+  test('a value that a job has rolled back is called failed, also by every review that repeats it', async () => {
+    const lab = await open();
+    await push(lab, broken, '--rollback-on-failure', 4);
+    for (const line of ['status', unrelated]) {
+      const text = await outputOf(lab, line);
+      expect(rowsIn(text)).toEqual([
+        expect.stringMatching(/^image.pullPolicy: Never .*\(failed in revision 2\)$/),
+      ]);
+      expect(text).not.toContain('This repeats');
+    }
+
+    for (const line of [
+      `install ${files} --dry-run`,
+      `upgrade ${files} --dry-run`,
+      `plan ${files}`,
+      'upgrade --set image.pullPolicy=Never --dry-run',
+    ])
+      expect(await outputOf(lab, line)).toContain(
+        'This repeats what failed in revision 2: image.pullPolicy.',
+      );
+    await edit(lab, { image: { pullPolicy: 'Always' } });
+    expect(await outputOf(lab, `plan ${files}`)).not.toContain('This repeats');
+  });
+
+  test('an edit back to an earlier value is a difference', async () => {
+    const lab = await open();
+    await push(lab, tier('next'));
+    await edit(lab, tier('prod'));
+    expect(await rowsOfStatus(lab)).toEqual([
+      'podLabels.tier: prod in your files, next in the release',
+    ]);
+  });
+
+  test.each<[string, (lab: Lab) => Promise<unknown>]>([
+    [
+      'hot in your files, hotter in the release (hotfix)',
+      async (lab) => {
+        await hotfix(lab, 'hot');
+        await hotfix(lab, 'hotter');
+        await edit(lab, tier('hot'));
+      },
+    ],
+    [
+      'mine in your files, hot in the release (both changed)',
+      async (lab) => {
+        await hotfix(lab, 'hot');
+        await edit(lab, tier('mine'));
+      },
+    ],
+    [
+      'prod in your files, hot in the release (ran in revision 1)',
+      async (lab) => {
+        await hotfix(lab, 'hot');
+        await push(lab, tier('hot'));
+        await edit(lab, tier('prod'));
+      },
+    ],
+    [
+      'prod in your files, hot in the release (failing now)',
+      (lab) =>
+        runElsewhere(lab, 'upgrade --set podLabels.tier=hot,image.pullPolicy=Never --yes', 4),
+    ],
+    [
+      'next in your files, prod in the release (hotfix)',
+      async (lab) => {
+        await push(lab, tier('next'));
+        await runElsewhere(lab, 'rollback --yes');
+      },
+    ],
+  ])('status says: %s', slow, async (row, act) => {
+    const lab = await open();
+    await act(lab);
+    expect(await rowsOfStatus(lab)).toContain(`podLabels.tier: ${row}`);
+  });
+
+  test(
+    'a job’s flags, preset and pipeline are no difference, until a hotfix changes one',
+    slow,
+    async () => {
+      const lab = await open();
+      await save(lab, 'orders.yaml', 'name: orders\ntriggers: []\nnodes: {}\n');
+      const flags =
+        '--preset evaluation --set image.tag=0.1.1 --log-level warn --pipeline orders.yaml';
+      expect(await runElsewhere(lab, `${deploy} ${flags}`)).not.toContain('lacks');
+      for (const line of ['status', 'plan --reuse-values'])
+        expect(await outputOf(lab, line)).not.toMatch(/differ|lacks/);
+
+      expect(await runElsewhere(lab, 'upgrade --set image.tag=0.1.2 --yes')).toContain(
+        'image.tag comes from a flag or a variable of your job',
+      );
+      expect(await rowsOfStatus(lab)).toEqual([
+        'image.tag: 0.1.2 in the release, not what the last deploy’s flag gave (hotfix)',
+      ]);
+    },
+  );
+
+  test('a review lists no difference that its change removes', slow, async () => {
+    const lab = await open();
+    await edit(lab, tier('mine'));
+    for (const line of [
+      `install ${files}`,
+      `upgrade ${files}`,
+      'upgrade --set podLabels.tier=mine',
+    ])
+      expect(await outputOf(lab, `${line} --dry-run`)).not.toMatch(/differ|lacks/);
+  });
+});
+
+describe('a value that has failed', () => {
+  test('is named by a rollback to its revision', slow, async () => {
+    const lab = await openLab('install', `upgrade ${unpullable}`, 'rollback');
+    expect((await lab.run('rollback 2 --dry-run')).text).toMatch(/[Rr]evision 2 (has )?failed/);
+  });
+
+  test(
+    'is not one that the failed revision only kept, or one that has run since',
+    slow,
+    async () => {
+      const lab = elsewhere(await openOwn());
+      await outputOf(
+        lab,
+        'upgrade --set podLabels.a=b,image.pullPolicy=Never --rollback-on-failure --yes',
+        4,
+      );
+      await outputOf(lab, 'upgrade --set podLabels.a=b,podLabels.tier=hot --yes');
+      await outputOf(lab, 'upgrade --set podLabels.a=c --yes');
+      expect(
+        await outputOf(lab, 'upgrade --set podLabels.a=b,podLabels.tier=prod --dry-run'),
+      ).not.toContain('This repeats');
+    },
+  );
+
+  test('is repeated by a deploy while its revision still stands', async () => {
+    const lab = elsewhere(await openOwn());
+    await save(lab, 'prod.yaml', '{podLabels: {tier: prod}, image: {pullPolicy: Never}}');
+    await outputOf(lab, job, 4);
+    expect(await outputOf(lab, `install ${both} --log-level warn --dry-run`)).toContain(
+      'This repeats what failed in revision 2: image.pullPolicy.',
+    );
+  });
+});
+
+const url = (password: string) => `redis://:${password}@redis.example.test:6379`;
+const secretsWith = (password: string, variable = 'hunter2') =>
+  stringify({
+    dispatch: { backend: 'redis', redis: { url: url(password) } },
+    extraEnv: [{ name: 'STRIPE_SK', value: variable }],
+  });
+const withSecrets = `install ${both} -f secrets.yaml --yes`;
+
+const openSecretTeam = cacheLab(async () => {
+  const lab = elsewhere(await openLab());
+  await save(lab, 'base.yaml', 'podLabels: {team: shop, tier: test}');
+  await save(lab, 'prod.yaml', 'podLabels: {tier: prod}');
+  await save(lab, 'secrets.yaml', secretsWith('first-password'));
+  await save(lab, '.gitignore', 'secrets.yaml\n');
+  await execa('git', ['init'], { cwd: lab.directory });
+  await outputOf(lab, withSecrets);
+  return lab;
+});
+
+/** Opens a repository with `base.yaml`, `prod.yaml` and an ignored `secrets.yaml`. */
+async function openRepository(): Promise<Lab> {
+  const lab = elsewhere(await openSecretTeam());
+  lab.env.PATH = process.env.PATH ?? '';
+  return lab;
+}
+
+describe('with an ignored file', () => {
+  test('an edited or rotated URL is a difference, and no output shows a password', async () => {
+    const lab = await openRepository();
+    const outputs = [await outputOf(lab, 'status')];
+    await save(lab, 'secrets.yaml', secretsWith('second-password', 'hunter3'));
+    outputs.push(await outputOf(lab, 'status'));
+    await save(lab, 'secrets.yaml', secretsWith('first-password'));
+    outputs.push(
+      await outputOf(lab, `XERV_DEPLOY_REDIS_URL=${url('third-password')} upgrade --yes`),
+    );
+    outputs.push(await outputOf(lab, 'status'));
+
+    const [same, edited = '', review, rotated = ''] = outputs;
+    expect(same).not.toContain('differ');
+    const row = 'dispatch.redis.url: one in your files, another in the release';
+    expect(rowsIn(edited)).toEqual([row, 'extraEnv: one in your files, another in the release']);
+    expect(review).toContain('Set dispatch.redis.url in secrets.yaml');
+    expect(rowsIn(rotated)).toEqual([`${row} (hotfix)`]);
+    expectNoSecret(
+      outputs,
+      'first-password',
+      'second-password',
+      'third-password',
+      'hunter2',
+      'hunter3',
+    );
+  });
+
+  test('a clone without it compares the other files', async () => {
+    const lab = await openRepository();
+    await remove(lab, 'secrets.yaml');
+    expect(await outputOf(lab, 'status')).not.toMatch(/differ|secrets\.yaml/);
+
+    const review = await outputOf(
+      lab,
+      'upgrade --set podLabels.tier=hot,extraEnv[1].name=A,extraEnv[1].value=b --yes',
+    );
+    expect(review).toMatch(/prod\.yaml lacks this change.*\n +podLabels:\n +tier: hot\n/);
+    expect(review).toContain('secrets.yaml is not here, and needs this change. Update extraEnv');
+    const status = await outputOf(lab, 'status');
+    expect(rowsIn(status).toSorted()).toEqual([
+      'extraEnv: changed in the release, and its file is not here (hotfix)',
+      'podLabels.tier: prod in your files, hot in the release (hotfix)',
+    ]);
+    expectNoSecret([review, status], 'hunter2');
+  });
+
+  test('advice names the last file that Git sees, and never the shared one', async () => {
+    const lab = await openRepository();
+    const advice = await outputOf(
+      lab,
+      'upgrade --set podLabels.team=web,podLabels.new=one --dry-run',
+    );
+    expect(advice).toMatch(
+      /prod\.yaml lacks this change.*\n +podLabels:\n +team: web\n +new: one\n/,
+    );
+    expect(advice).not.toMatch(/(base|secrets)\.yaml/);
+
+    await remove(lab, 'prod.yaml');
+    const withoutIt = await outputOf(lab, 'upgrade --set podLabels.team=web --dry-run');
+    expect(withoutIt).toContain('prod.yaml is not here, and needs this change');
+    expect(withoutIt).not.toContain('base.yaml');
+  });
+});
+
+describe('the advice for a change without the files', () => {
+  const adviceFor = async (lab: Lab, values: Tree) => {
+    const flags = Object.entries(values).map(
+      ([key, value]) => `--set-json ${key}=${JSON.stringify(value).replaceAll(' ', '\\u0020')}`,
+    );
+    return lab.run(`upgrade ${flags.join(' ')} --dry-run`);
+  };
+
+  test('names the file after helm test has erased our notes', async () => {
+    const lab = await openOwn();
+    runHelmTest(lab.api);
+    const text = await outputOf(lab, 'upgrade --set podLabels.tier=hot --dry-run');
+    expect(text).toContain('prod.yaml lacks this change');
+    expect(text).not.toContain('not here');
+  });
+
+  test('and status name a removed value of a flag, or of a file that is not here', async () => {
+    const lab = await openTeam('--set podLabels.build=one');
+    await remove(lab, 'prod.yaml');
+    const advice = await outputOf(
+      lab,
+      'upgrade --set podLabels.build=null,podLabels.tier=null --yes',
+    );
+    expect(advice).toContain('podLabels.build comes from a flag or a variable of your job');
+    expect(advice).toContain('prod.yaml is not here, and needs this change');
+    expect(await rowsOfStatus(lab)).toHaveLength(2);
+
+    await remove(lab, 'base.yaml');
+    expect(await outputOf(lab, 'status')).toMatch(/since its deploy from .*podLabels\.tier/);
+  });
+
+  test('overrides a removed value of the shared file', slow, async () => {
+    const text = await outputOf(await openOwn(), 'upgrade --set podLabels.team=null --dry-run');
+    expect(text).toMatch(/prod\.yaml lacks this change.*\n +podLabels:\n +team: null\n/);
+  });
+
+  test('has YAML that can be copied from a narrow terminal', slow, async () => {
+    const lab = await openOwn();
+    lab.streams.columns = 60;
+    const values = {
+      podAnnotations: {
+        'service.beta.kubernetes.io/aws-load-balancer': 'internet-facing',
+        note: 'many words '.repeat(12),
+        lines: 'one\n\n  two\n',
+        on: 'yes',
+      },
+      tolerations: [...'abcdef'].map((key) => ({
+        key: `zone-${key}`.repeat(8),
+        operator: 'Exists',
+      })),
+    };
+    const { wrapped } = await adviceFor(lab, values);
+    const [, yaml = ''] = /in\s+it:\n((?: {4,}.*\n|\n(?= {4}))+)/.exec(wrapped) ?? [];
+    expect(parse(yaml, { version: '1.1' }), wrapped).toEqual(values);
+  });
+
+  test.each<Tree>([
+    { extraEnv: [{ name: 'DB_PASS', value: 'hunter2' }] },
+    { podAnnotations: { password: 'hunter2' } },
+    { podAnnotations: { API_TOKEN: 'hunter2' } },
+    { extraContainers: [{ name: 'proxy', image: 'proxy:1', args: ['--password=hunter2'] }] },
+  ])('names only the path of %j', slow, async (values) => {
+    const { text } = await adviceFor(await openOwn(), values);
+    expect(text).toMatch(
+      /prod\.yaml lacks this change\. Update \S+, which may hold a password\.\n/,
+    );
+    expectNoSecret(text, 'hunter2');
+  });
+
+  test('is silent on a default that the files get anyway', slow, async () => {
+    const text = await outputOf(await openOwn(), 'upgrade --set service.type=ClusterIP --dry-run');
+    expect(text).not.toContain('lacks');
+  });
+
+  test(
+    'is for a person’s flags beside the files, except for an image, and comes once',
+    slow,
+    async () => {
+      const lab = elsewhere(await openOwn());
+      const line = `${job} --set image.tag=0.1.1,podLabels.a=b`;
+      const { text } = await lab.run(line, []);
+      expect(text).toMatch(/prod\.yaml lacks this change.*\n +podLabels:\n +a: b\n(?! +image)/);
+      expect((await lab.run(line, [])).text).not.toContain('lacks');
+    },
+  );
+});
+
+describe('an upgrade that merges the files into the release', () => {
+  const merge = `upgrade ${both} --dry-run`;
+
+  test(
+    'names the values that only the release holds, and shows how to drop one',
+    slow,
+    async () => {
+      const lab = elsewhere(await openOwn());
+      const debugging = {
+        podAnnotations: { 'example.com/debug': 'true' },
+        extraEnv: [{ name: 'DB_PASSWORD', value: 'hunter2' }],
+      };
+      await save(lab, 'prod.yaml', stringify(debugging));
+      await outputOf(lab, `${job} --pipeline orders.yaml`);
+      await save(lab, 'prod.yaml', '{}');
+
+      const text = await outputOf(lab, merge);
+      expect(text).toContain('its values: podAnnotations.example\\.com/debug, extraEnv.');
+      expect(text).toContain("--set 'podAnnotations.example\\.com/debug=null'");
+      expectNoSecret(text, 'hunter2');
+      expect(await outputOf(lab, `${merge} --set extraEnv=null,podAnnotations=null`)).not.toContain(
+        'The release keeps',
+      );
+      expect(await outputOf(lab, 'upgrade -f prod.yaml --dry-run')).not.toContain(
+        'The release keeps',
+      );
+    },
+  );
+
+  test('shows how to return to a default, which null would remove', slow, async () => {
+    const lab = elsewhere(await openOwn());
+    await outputOf(lab, 'upgrade --set terminationGracePeriodSeconds=77 --yes');
+    expect(await outputOf(lab, merge)).toMatch(/--set terminationGracePeriodSeconds=\d+/);
+  });
+});

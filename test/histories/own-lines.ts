@@ -17,11 +17,12 @@ export async function addOwnLine(world: World, { ownLines }: Model): Promise<voi
 }
 
 export const copiesNamedBy = ({ output }: Run): string[] =>
-  output.match(/xerv-values\.yaml\.\d+/g) ?? [];
+  output.match(/(?:xerv-private\/)?xerv-values\.yaml\.\d+/g) ?? [];
 
 /** Yields each added line that is neither in the file, nor in a copy that a command has named. */
 export async function* lostOwnLines({ world, model }: Evidence): AsyncIterable<string> {
-  const copies = (await readdir(world.directory)).filter((name) => model.namedCopies.has(name));
+  const names = await readdir(world.directory, { recursive: true });
+  const copies = names.filter((name) => model.namedCopies.has(name));
   const texts = await Promise.all([
     readValuesFile(world),
     ...copies.map((name) => readFile(join(world.directory, name), 'utf8')),

@@ -106,8 +106,8 @@ describeCluster('the API key', (cluster) => {
     expect((await kubectl('get', 'secrets', '-o=name')).stdout).toBe('');
     await end(0, 'install -f xerv-values.yaml --yes');
     await expectNew();
-    for (const file of await readdir(directory))
-      shown.push(await readFile(join(directory, file), 'utf8'));
+    for (const file of await readdir(directory, { recursive: true, withFileTypes: true }))
+      if (file.isFile()) shown.push(await readFile(join(file.parentPath, file.name), 'utf8'));
     expectNoSecret(shown, ...keys);
   });
 

@@ -571,7 +571,7 @@ describe.each([
       await outputOf(lab, `upgrade ${await give(lab, version)} --yes`);
     for (const version of ['one', 'two']) {
       const refusal = await expectHotfix(lab, `${await line(version)} --yes`);
-      expect(refusal).toMatch(new RegExp(`has an earlier .*${what}`));
+      expect(refusal).toMatch(new RegExp(`Error:[^]*has an earlier .*${what}`));
       expect(refusal).not.toContain('password-');
     }
     await outputOf(lab, `${await line('four')} --yes`);

@@ -156,7 +156,8 @@ export async function completeEnding(state: WizardState, result: Ending | Quit):
   const lines = hasMoved
     ? withPlaces(reports, context)
     : [...(reports.length > 1 ? [''] : []), ...reports.flatMap(([, lines]) => lines)];
-  return { kind: 'ended', exitCode, lines: [...lines, ...fileNews, ...closing] };
+  const gap = fileNews.length > 0 ? [''] : [];
+  return { kind: 'ended', exitCode, lines: [...lines, ...gap, ...fileNews, ...closing] };
 }
 
 /** What the last screen says about one change. */

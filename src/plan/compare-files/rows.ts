@@ -97,7 +97,7 @@ export function findRows(deployed: DeployedFiles, layers: Layers, compared: Comp
     const hasFileUrl = originOf(layers, path)?.kind === 'secret';
     const source = hasFileUrl
       ? deployed.files.findLast((file) => hasNode(file.values, path.with(-1, 'url')))
-      : findSource(deployed, last, name);
+      : findSource(deployed, last, name, isKept(change, wanted));
     const isSecret = refersToOwnSecret(values, path) || hasFileUrl;
     const common = { change, source, isInSecret: isSecret };
 
@@ -229,9 +229,12 @@ function findSource(
   { files, presets }: DeployedFiles,
   last: Deploy | undefined,
   name: string,
+  isKeptByDeploy: boolean,
 ): DeployedFile | undefined {
   const entry = last?.ofFiles[name];
   if (!entry || presets.some((preset) => preset.name === entry.source)) return undefined;
+  // The program has added this value itself, so it must not make a file of passwords look like any other.
+  if (isKeptByDeploy && !entry.source) return undefined;
   return (
     files.findLast(({ source }) => source === entry.source) ??
     files.findLast((file) => !isHere(file))

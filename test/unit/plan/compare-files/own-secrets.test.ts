@@ -32,7 +32,20 @@ test.each([
   expect(await outputOf(lab, 'status')).toContain(row);
 });
 
-test('after an automatic rollback, the job’s pipeline is no difference', async () => {
+test('a folder without the files is not told to put a hotfix among the passwords', {
+  tags: 'slow',
+}, async () => {
+  const lab = await openTeam();
+  await save(lab, 'base.yaml', 'dispatch: {backend: redis}\npodLabels: {team: shop}');
+  await save(lab, 'secrets.yaml', `dispatch: {redis: {url: "${url('first')}"}}`);
+  await outputOf(lab, `${job} -f secrets.yaml --confirm=xerv:backend,data`);
+  for (const name of ['base.yaml', 'prod.yaml', 'secrets.yaml']) await remove(lab, name);
+  expect(await outputOf(lab, 'upgrade --log-level warn --yes')).toContain('prod.yaml is not here');
+});
+
+test('after an automatic rollback, the job’s pipeline is no difference', {
+  tags: 'slow',
+}, async () => {
   const lab = await openLab();
   await outputOf(lab, 'install --yes');
   await save(lab, 'orders.yaml', 'name: orders\ntriggers: []\nnodes: {}\n');

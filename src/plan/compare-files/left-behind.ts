@@ -32,7 +32,7 @@ export interface LeftBehind {
   readonly withoutFiles?: ChangeWithoutFiles | undefined;
 }
 
-interface Records {
+interface Records extends Pick<ChangeWithoutFiles, 'restoresEarlier'> {
   readonly last: Deploy | undefined;
   /** Set if the change is a deploy. */
   readonly next?: Deploy | undefined;
@@ -42,7 +42,7 @@ interface Records {
 export async function findLeftBehind(
   context: CommandContext,
   draft: Draft,
-  { last, next }: Records,
+  { last, next, restoresEarlier }: Records,
   stored: StoredDeploy | undefined,
 ): Promise<LeftBehind> {
   const { api, session, state, layers, values, chartDefaults } = draft;
@@ -68,6 +68,7 @@ export async function findLeftBehind(
     paths,
     advised,
     before,
+    restoresEarlier,
     values,
     chartDefaults,
     isBundledChart: draft.chart.bundled,

@@ -3,6 +3,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Deploy, LastDeploy } from '../../cluster/helm/storage/last-deploy.ts';
+import type { ChangeWithoutFiles } from '../../release/types.ts';
 import { chartDefaults as bundledDefaults } from '../../values/chart-values.ts';
 import type { Difference } from '../../values/diff.ts';
 import {
@@ -61,7 +62,7 @@ export interface Row {
 }
 
 /** The values of a release, or those that a change will give it. */
-export interface ComparedValues {
+export interface ComparedValues extends Pick<ChangeWithoutFiles, 'restoresEarlier'> {
   readonly values: Tree;
   readonly chartDefaults: Tree;
   readonly isBundledChart: boolean;
@@ -262,7 +263,7 @@ function isKept(change: Difference, wanted: Tree): boolean {
 function findRestored(
   change: Difference,
   { files }: DeployedFiles,
-  { last, past = [] }: ComparedValues,
+  { last, past = [], restoresEarlier }: ComparedValues,
 ): Partial<Pick<Row, 'source' | 'isRestored' | 'formerFile'>> {
   const ofRelease = valueBefore(change);
   const hadIt = ({ revision, values }: Past[number]) =>
@@ -273,7 +274,7 @@ function findRestored(
   if (last?.ofFiles[name]?.checksum === checksum) return {};
   const known = last?.earlier?.findLast((one) => one.name === name && one.checksum === checksum);
   // A review has not read the past, and helm prunes it, so the record's word is enough.
-  if (known ? known.file === undefined : !past.some(hadIt)) return {};
+  if (known ? known.file === undefined : !restoresEarlier && !past.some(hadIt)) return {};
   const source = files.find((file) => file.source === known?.file);
   return source ? { source } : { isRestored: true, formerFile: known?.file };
 }

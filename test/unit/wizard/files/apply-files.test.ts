@@ -171,6 +171,20 @@ describe('Try again', slow, () => {
     expect(labelsOf(lab).tier).toBe('silver');
   });
 
+  test('keeps two hotfixes in a row, although the file has got the first', async () => {
+    const lab = await deployRepository(files);
+    await lab.hotfix('--set podLabels.tier=silver');
+    await lab.hotfix('--set podLabels.tier=iron');
+    await save(lab, 'prod.yaml', 'podLabels: {tier: silver}\n');
+    lab.api.refuse(/^POST pods/);
+    await outputOf(lab, 'upgrade --xerv-version 0.1.2-unpullable --yes', 4);
+
+    const { last } = await lab.wizard(['Try again'], here);
+
+    expect(last?.verb).toBe('upgrade');
+    expect(last?.text).not.toContain('iron → silver');
+  });
+
   test('repeats a failed hotfix, which the files never had', async () => {
     const lab = await deployRepository(files);
     lab.api.refuse(/^POST pods/);

@@ -69,6 +69,23 @@ test('f chooses another file, except for a value that a later file sets', slow, 
   await lab.expectIdleJob();
 });
 
+test.each([
+  { last: 'an ignored file is last', name: 'secrets.yaml', text: 'podAnnotations: {a: b}\n' },
+  {
+    last: 'the last file has only passwords',
+    name: 'keys.yaml',
+    text: 'extraEnv: [{name: DB_PASSWORD, value: hunter2}]\n',
+  },
+])('prod.yaml gets a new value even if $last', slow, async ({ name, text }) => {
+  const lab = await deployRepository({ ...files, [name]: text });
+  await lab.hotfix('--set podLabels.team=sales');
+  await updateMyFiles(lab, 'enter', 'y');
+  expect([await read(lab, 'prod.yaml'), await read(lab, name)]).toEqual([
+    `${prod}    team: sales\n`,
+    text,
+  ]);
+});
+
 test('no file gets the values of a revision that does not work', slow, async () => {
   const lab = await deployRepository(files);
   // Without a trial pod, the failure reaches the release.
@@ -229,6 +246,16 @@ describe('no file that Git sees gets', () => {
       await updateAll(lab);
       expect(await read(lab, 'secrets.yaml')).toBe(licence);
       await lab.expectIdleJob();
+    });
+
+    test('and whose file the record does not know', slow, async () => {
+      const lab = await deployRepository({ ...files, 'secrets.yaml': licence });
+      lab.api.remove('Secret', 'create-xerv-deploy.last-deploy.xerv');
+      await save(lab, 'secrets.yaml', other);
+      await outputOf(lab, `${lab.job} --reset-values`);
+      expect(await outputOf(lab, 'rollback 1 --yes')).not.toContain('prod.yaml lacks');
+      await updateAll(lab);
+      expect(await read(lab, 'secrets.yaml')).toBe(licence);
     });
 
     test('from a file that is absent', slow, async () => {

@@ -174,7 +174,7 @@ function findFact(
   change: Difference,
   compared: ComparedValues,
 ): Pick<Row, 'fact' | 'suggests' | 'isEdited'> {
-  const { values, working = values, last, past = [] } = compared;
+  const { values, working = values, last, past = [], chartDefaults } = compared;
   const { path } = change;
   const inFiles = valueAfter(change);
   const [ofFiles, ofWorking] = [inFiles, getNode(working, path)].map(checksumOf);
@@ -186,7 +186,9 @@ function findFact(
   if (ofFiles === ofWorking) return { fact: failingNow, suggests: 'apply', isEdited };
 
   const replaced = findReplaced(past, path, inFiles);
-  const isHotfix = last !== undefined && ofWorking !== deployed;
+  // Applying some rows may spell out a default, which is no change beside an edit.
+  const isDefault = isEdited && !deployed && ofWorking === checksumOf(getNode(chartDefaults, path));
+  const isHotfix = last !== undefined && ofWorking !== deployed && !isDefault;
   if (isHotfix && (!isEdited || replaced)) return { fact: 'hotfix', suggests: 'update', isEdited };
   if (isHotfix) return { fact: 'both changed', isEdited };
   // An outdated checkout has such a value, but so has a deliberate revert.

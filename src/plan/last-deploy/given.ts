@@ -7,6 +7,7 @@ import type { CommandContext } from '../../command-context.ts';
 import { portablePath } from '../../files/stored-path.ts';
 import { checksumOf, checksumsByPath, flatten } from '../../values/file/drift.ts';
 import { isFileLayer, type Origin, originOf, presetNamesOf } from '../../values/layers.ts';
+import { coalesce } from '../../values/merge.ts';
 import type { Draft } from '../draft.ts';
 import type { PlanRequest } from '../input/request.ts';
 import { valuesOf } from '../values/changed-values.ts';
@@ -69,7 +70,10 @@ export async function describeDeploy(
     ofFlags: flags,
     ofJob: atTerminal ? pick(last?.ofJob ?? {}, (name) => name in flags) : flags,
   };
-  const built = request.startsFromLive && last ? buildOn(last, deploy) : deploy;
+  const built =
+    request.startsFromLive && last
+      ? buildOn(withoutRemoved(last, deploy, draft), withoutKept(deploy, draft))
+      : deploy;
   return { files, deploy: withEarlierValues(built, last) };
 }
 
@@ -120,6 +124,31 @@ function describeFileValues(draft: Draft, files: readonly GivenFile[]): Deploy['
   return Object.fromEntries(entries);
 }
 
+/** If a person's flag keeps the live value, as for a row that is not ticked, the files' value is not deployed. */
+function withoutKept(deploy: Deploy, { live, chartDefaults }: Draft): Deploy {
+  if (!deploy.atTerminal) return deploy;
+  const before = checksumsByPath(coalesce(chartDefaults, live?.values ?? {}));
+  const isDeployed = (name: string) =>
+    !(name in deploy.ofFiles && name in before && deploy.ofFlags[name] === before[name]);
+  const { ofFiles, ofFlags, ofJob } = deploy;
+  return {
+    ...deploy,
+    ofFiles: pick(ofFiles, isDeployed),
+    ofFlags: pick(ofFlags, isDeployed),
+    ofJob: pick(ofJob, isDeployed),
+  };
+}
+
+/** A flag that restores the default applies a line that its file has lost. */
+function withoutRemoved(last: Deploy, { files, ofFiles, ofFlags }: Deploy, draft: Draft): Deploy {
+  const defaults = checksumsByPath(draft.chartDefaults);
+  const stays = (name: string) =>
+    name in ofFiles ||
+    !files.includes(last.ofFiles[name]?.source ?? '') ||
+    !(name in ofFlags && ofFlags[name] === defaults[name]);
+  return { ...last, ofFiles: pick(last.ofFiles, stays) };
+}
+
 /** An upgrade merges its files into the live values, so what the last deploy was given still counts. */
 function buildOn(last: Deploy, deploy: Deploy): Deploy {
   const earlierFiles = findMissing(last.files, deploy.files);
@@ -145,5 +174,5 @@ function buildOn(last: Deploy, deploy: Deploy): Deploy {
   };
 }
 
-const pick = (checksums: Deploy['ofFlags'], keeps: (name: string) => boolean) =>
-  Object.fromEntries(Object.entries(checksums).filter(([name]) => keeps(name)));
+const pick = <T>(entries: Readonly<Record<string, T>>, keeps: (name: string) => boolean) =>
+  Object.fromEntries(Object.entries(entries).filter(([name]) => keeps(name)));

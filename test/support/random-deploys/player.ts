@@ -4,9 +4,10 @@ import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import * as z from 'zod/mini';
 import { expectNoSecret } from '../secrets.ts';
+import { checkStatus } from './comparison.ts';
 import { Model, type Setting } from './model.ts';
-import { type StepName, steps, type World } from './steps.ts';
-import { type Kind, kinds, settingsOf, Team } from './team.ts';
+import { type StepName, steps } from './steps.ts';
+import { type Kind, kinds, settingsOf, Team, type World } from './team.ts';
 import { secrets, valuesOf } from './values.ts';
 
 interface Move {
@@ -19,10 +20,17 @@ export interface History {
   readonly moves: readonly Move[];
 }
 
-/** Checks what must hold after every step, before the team commits or discards its changes. */
-async function check({ team, model }: World): Promise<void> {
-  expect(team.running()).toEqual(valuesOf(model.running, team.settings));
+/** Checks what must hold after every step. On the way, the team commits or discards its changes. */
+async function check(world: World, commits: boolean): Promise<void> {
+  const { team, model } = world;
+  expect(team.running()).toEqual(valuesOf(model.running, team.settings, team.first));
   expectNoSecret(await team.seenByGit(), ...secrets);
+  await (commits ? team.commit() : team.discard());
+  await checkStatus(world);
+  const shown = team.shown.splice(0);
+  expectNoSecret(shown, ...secrets);
+  // The key lives in the ignored file, so the saved file does not lack it.
+  expect(JSON.stringify(shown).match(/out of date\. It differs in [^"]*?extraEnv/)).toBeNull();
 }
 
 const kindNames = Object.keys(kinds) as Kind[];
@@ -70,16 +78,15 @@ async function findFailure({ kind, moves }: History): Promise<Failure | undefine
   const world = { team: await Team.open(kind), model: new Model() };
   const played: Move[] = [];
   for (const move of moves) {
-    const { isPossible, play, commits } = steps[move.step];
+    const { isPossible, play, commits = false } = steps[move.step];
     if (isPossible && !isPossible(world, move.setting)) continue;
     played.push(move);
     try {
       await play(world, move.setting);
-      await check(world);
+      await check(world, commits);
     } catch (error) {
       return { history: { kind, moves: played }, error };
     }
-    await (commits ? world.team.commit() : world.team.discard());
   }
   return undefined;
 }

@@ -3,14 +3,11 @@
 import { expect } from 'vitest';
 import { runHelmTest } from '../memory/others.ts';
 import { outputOf } from '../memory/output-of.ts';
-import type { Model, Setting } from './model.ts';
-import { ignoredFile, type Team } from './team.ts';
+import { checkStatus } from './comparison.ts';
+import { fails, type Setting } from './model.ts';
+import { ignoredFile, type Team, type World } from './team.ts';
 import { forms } from './values.ts';
-
-export interface World {
-  readonly team: Team;
-  readonly model: Model;
-}
+import { applyFiles, updateFiles } from './wizard.ts';
 
 interface Step {
   /** How often a history draws the step. */
@@ -24,15 +21,29 @@ interface Step {
   readonly commits?: true;
 }
 
+const rollsBack = '--rollback-on-failure';
+
 const hasIgnoredFile = ({ team }: World) => team.files.includes(ignoredFile);
 const canRollBack = ({ model }: World) => model.previous !== undefined;
+const works = ({ model }: World) => !fails(model.running);
+/** Any other hotfix would fail, too. */
+const canHotfix = (world: World, setting: Setting) => works(world) || setting === 'tag';
+const canBreak = (world: World) => works(world) && world.model.takenBack().length === 0;
+/** No file can get or give the URL. */
+const differsInFiles = ({ model }: World) => model.outdated().some((setting) => setting !== 'url');
 
 const table = {
-  deploy: { weight: 6, play: deploy },
-  'deploy-and-commit': { weight: 1, play: deploy, commits: true },
+  deploy: { weight: 6, play: (world) => deploy(world) },
+  'deploy-and-commit': { weight: 1, play: (world) => deploy(world), commits: true },
+  fail: { weight: 2, isPossible: canBreak, play: (world) => pushBadTag(world, '') },
+  'fail-and-roll-back': {
+    weight: 2,
+    isPossible: canBreak,
+    play: (world) => pushBadTag(world, rollsBack),
+  },
   'deploy-with-consent': {
     weight: 1,
-    isPossible: ({ model }) => model.takenBack().length > 0,
+    isPossible: ({ model }) => model.takenBack().length > 0 && !fails(model.files),
     async play({ team, model }) {
       await outputOf(team.lab, `${team.job()} --confirm=xerv:hotfix`);
       model.deploy();
@@ -51,7 +62,7 @@ const table = {
     play: async ({ team }) => void (await refusalOf(team, `plan ${team.input()} --out plan.json`)),
   },
   edit: {
-    weight: 3,
+    weight: 5,
     takesSetting: true,
     play: (world, setting) => write(world, setting, world.model.newEdition()),
     commits: true,
@@ -67,17 +78,58 @@ const table = {
   },
   'copy-from-release': {
     weight: 1,
+    isPossible: works,
     async play(world) {
       for (const setting of world.model.outdated())
         await write(world, setting, world.model.running[setting]);
     },
     commits: true,
   },
-  hotfix: { weight: 4, takesSetting: true, play: hotfix },
+  'update-my-files': {
+    weight: 3,
+    isPossible: differsInFiles,
+    play: (world) => updateFiles(world),
+    commits: true,
+  },
+  'update-my-files-in-clone': {
+    weight: 2,
+    isPossible: (world) =>
+      hasIgnoredFile(world) && world.model.outdated().some((one) => !['url', 'key'].includes(one)),
+    play: (world) => updateFiles(world, true),
+    commits: true,
+  },
+  'apply-my-files': {
+    weight: 2,
+    isPossible: differsInFiles,
+    play: (world) => applyFiles(world),
+  },
+  'apply-my-files-and-toggle': {
+    weight: 2,
+    takesSetting: true,
+    isPossible: differsInFiles,
+    play: applyFiles,
+    commits: true,
+  },
+  'status-in-clone': {
+    weight: 2,
+    isPossible: hasIgnoredFile,
+    play: (world) => world.team.inClone(() => checkStatus(world, true)),
+  },
+  hotfix: { weight: 4, takesSetting: true, isPossible: canHotfix, play: hotfix },
+  'hotfix-with-helm': {
+    weight: 2,
+    takesSetting: true,
+    isPossible: (world, setting) => canHotfix(world, setting) && setting !== 'url',
+    async play({ team, model }, setting) {
+      const edition = model.newEdition();
+      await team.upgradeWithHelm(forms[setting].flag(edition));
+      model.hotfixWithHelm(setting, edition);
+    },
+  },
   'hotfix-and-commit': {
     weight: 4,
     takesSetting: true,
-
+    isPossible: canHotfix,
     async play(world, setting) {
       const outdated = world.model.outdated();
       await hotfix(world, setting);
@@ -105,13 +157,21 @@ const table = {
 export type StepName = keyof typeof table;
 export const steps: Readonly<Record<StepName, Step>> = table;
 
-async function deploy({ team, model }: World): Promise<void> {
-  if (model.takenBack().length > 0) {
+async function deploy({ team, model }: World, flag = ''): Promise<void> {
+  // XERV may be down after a failed deploy, so rule 6 only warns.
+  if (model.takenBack().length > 0 && !fails(model.running)) {
     expect(await refusalOf(team, team.job())).toContain('needs --confirm=xerv:hotfix');
     return;
   }
-  await outputOf(team.lab, team.job());
+  await outputOf(team.lab, `${team.job()} ${flag}`, fails(model.files) ? 4 : 0);
   model.deploy();
+  if (flag === rollsBack) model.rollBack();
+}
+
+async function pushBadTag(world: World, flag: string): Promise<void> {
+  await write(world, 'tag', -world.model.newEdition());
+  await world.team.commit();
+  await deploy(world, flag);
 }
 
 async function refusalOf(team: Team, line: string): Promise<string> {

@@ -1,17 +1,22 @@
 // A team's repository and its job. This file acts on the lab, and knows nothing of what should happen.
 
+import { rename } from 'node:fs/promises';
+import { join } from 'node:path';
 import { expect } from 'vitest';
 import { parseDocument, stringify } from 'yaml';
 import type { Stored } from '../memory/api.ts';
-import { deployedValues } from '../memory/helm.ts';
+import { addRevision, deployedValues, editRecord, recordsOf } from '../memory/helm.ts';
 import { type Lab, openLab } from '../memory/lab.ts';
 import { outputOf } from '../memory/output-of.ts';
 import { read, save } from '../memory/team.ts';
+import type { Seen } from '../memory/user.ts';
+import { statusOfPod } from '../memory/workloads.ts';
+import { pipeline } from '../pipeline.ts';
 import { runCommand } from '../run-command.ts';
-import type { Setting } from './model.ts';
+import type { Model, Setting } from './model.ts';
 import { fixedValues, forms, setIn } from './values.ts';
 
-const savedFile = 'xerv-values.yaml';
+export const savedFile = 'xerv-values.yaml';
 export const ignoredFile = 'secrets.yaml';
 
 /** The files of each kind of team, in the job's order. Every job gets the URL of Redis from a variable. */
@@ -20,6 +25,9 @@ export const kinds = {
   'saved+secrets': [savedFile, ignoredFile],
   'own+secrets': ['base.yaml', 'prod.yaml', ignoredFile],
 } as const;
+
+/** A team with its own files also gives these to its job. */
+const extras = '--preset redis --pipeline orders.yaml --set podAnnotations.job=deploy';
 
 export type Kind = keyof typeof kinds;
 
@@ -31,10 +39,19 @@ export const settingsOf = (kind: Kind): Setting[] => [
   ...(kind === 'saved' ? [] : (['key'] as const)),
 ];
 
+export interface World {
+  readonly team: Team;
+  readonly model: Model;
+}
+
 export class Team {
   readonly lab: Lab;
   readonly files: readonly string[];
   readonly settings: readonly Setting[];
+  /** The values of the first deploy. */
+  first: Stored = {};
+  /** All that the program has printed or shown since the last check. */
+  readonly shown: unknown[] = [];
   /** The edition of the URL in the job's variable. */
   #url = 0;
 
@@ -42,6 +59,15 @@ export class Team {
     this.lab = lab;
     this.files = kinds[kind];
     this.settings = settingsOf(kind);
+    // The program asks Git which files it ignores.
+    lab.env.PATH = process.env.PATH ?? '';
+    // A bad tag passes the trial, as an image that crashes later does.
+    lab.api.onCreate = (object) => {
+      if (object.kind !== 'Pod') return;
+      const containers = object.spec.containers.map((one: Stored) => ({ ...one, image: 'works' }));
+      object.status = statusOfPod({ ...object.spec, containers });
+    };
+    lab.onPrint((text) => this.shown.push(text));
   }
 
   /** Commits the first edition of each setting, and runs the job once. */
@@ -61,18 +87,21 @@ export class Team {
     } else {
       await save(lab, 'base.yaml', stringify({ ...fixedValues, image: { tag: 'staging' } }));
       await save(lab, 'prod.yaml', '');
+      await save(lab, 'orders.yaml', pipeline);
       await team.write('tag', 0);
       await team.write('memory', 0);
     }
     await team.commit();
     await outputOf(lab, team.job());
     await team.discard();
+    team.first = team.running();
     return team;
   }
 
   /** The files and the variable of the job. */
   input(files = this.files): string {
-    return [...files.map((file) => `-f ${file}`), forms.url.flag(this.#url)].join(' ');
+    const flags = [forms.url.flag(this.#url), ...(files.includes(savedFile) ? [] : [extras])];
+    return [...files.map((file) => `-f ${file}`), ...flags].join(' ');
   }
 
   job(files = this.files): string {
@@ -97,6 +126,40 @@ export class Team {
     await save(this.lab, file, document.toString());
   }
 
+  /** Makes the revision of this flag as plain helm would: without marks, records or changes of files. */
+  async upgradeWithHelm(flag: string): Promise<void> {
+    const { api } = this.lab;
+    const before = structuredClone(api.objects);
+    await outputOf(this.lab, `upgrade ${flag} --values-out /dev/null --yes`);
+    const record = this.record(recordsOf(api).length);
+    api.load(before);
+    addRevision(api, record);
+  }
+
+  /** Acts in a fresh clone, which lacks the ignored file. */
+  async inClone(act: () => Promise<void>): Promise<void> {
+    const here = join(this.lab.directory, ignoredFile);
+    const away = join(this.lab.directory, 'home', ignoredFile);
+    await rename(here, away);
+    await act();
+    await rename(away, here);
+  }
+
+  async wizard(user: (screen: Seen) => string | undefined) {
+    const result = await this.lab.wizard(user);
+    this.shown.push(result.screens);
+    return result;
+  }
+
+  /** Returns helm's record of a revision. */
+  record(revision: number): Stored {
+    let found: Stored = {};
+    editRecord(this.lab.api, revision, (record) => {
+      found = record;
+    });
+    return found;
+  }
+
   async commit(): Promise<void> {
     await this.git('add', '--all');
     await this.git('commit', '--allow-empty', '--message=Change the values');
@@ -117,6 +180,8 @@ export class Team {
   /** Returns the release's values, with the URL in the place of its Secret's name. */
   running(): Stored {
     const values = deployedValues(this.lab.api);
+    // “Apply my files” takes a list away by spelling out its default.
+    if (values.tolerations?.length === 0) delete values.tolerations;
     const { redis } = values.dispatch;
     const { data } = this.lab.api.find('Secret', redis.existingSecret) ?? {};
     redis.existingSecret = atob(data?.url ?? '');

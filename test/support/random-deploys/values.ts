@@ -12,9 +12,13 @@ export const secrets = [password, keyStart];
 /** The key has the form that `openssl rand -hex 32` gives. */
 const keyOf = (edition: number) => keyStart + edition.toString(16).padStart(4, '0');
 
+const tagOf = (edition: number) => (edition < 0 ? `0.1.${-edition}-unpullable` : `0.1.${edition}`);
+
 const urlOf = (edition: number) => `redis://:${password}-${edition}@10.0.0.9:6379`;
 
 interface Form {
+  /** Matches the setting's names in a comparison. */
+  readonly name: RegExp;
   readonly path: readonly string[];
   /** Undefined leaves the value out. */
   readonly value: (edition: number) => unknown;
@@ -23,26 +27,31 @@ interface Form {
 
 export const forms: Readonly<Record<Setting, Form>> = {
   tag: {
+    name: /^image\.tag$/,
     path: ['image', 'tag'],
-    value: (edition) => `0.1.${edition}`,
-    flag: (edition) => `--set image.tag=0.1.${edition}`,
+    value: tagOf,
+    flag: (edition) => `--set image.tag=${tagOf(edition)}`,
   },
   memory: {
+    name: /^resources\.limits\.memory$/,
     path: ['resources', 'limits', 'memory'],
     value: (edition) => `${1100 + edition}Mi`,
     flag: (edition) => `--set resources.limits.memory=${1100 + edition}Mi`,
   },
   list: {
+    name: /^tolerations\b/,
     path: ['tolerations'],
     value: (edition) => (edition ? [{ key: `pool-${edition}`, operator: 'Exists' }] : undefined),
     flag: (edition) => `--set tolerations[0].key=pool-${edition},tolerations[0].operator=Exists`,
   },
   url: {
+    name: /^dispatch\.redis\.url$/,
     path: ['dispatch', 'redis', 'existingSecret'],
     value: urlOf,
     flag: (edition) => `XERV_DEPLOY_REDIS_URL=${urlOf(edition)}`,
   },
   key: {
+    name: /^extraEnv\b/,
     path: ['extraEnv'],
     value: (edition) => [{ name: 'WEBHOOK_HMAC', value: keyOf(edition) }],
     flag: (edition) => `--set extraEnv[0].name=WEBHOOK_HMAC,extraEnv[0].value=${keyOf(edition)}`,
@@ -52,10 +61,16 @@ export const forms: Readonly<Record<Setting, Form>> = {
 /** The values that no step changes. */
 export const fixedValues = { dispatch: { backend: 'redis' }, podLabels: { team: 'shop' } };
 
-/** Returns the values of a release. The URL stands in the place of its Secret's random name. */
-export function valuesOf(editions: Editions, settings: readonly Setting[]): unknown {
-  const values = new Document({ ...fixedValues, auth: { enabled: true } });
-  values.setIn(['dispatch', 'redis'], values.createNode({ existingSecretKey: 'url', url: '' }));
+/**
+ * Returns the values of a release. The URL stands in the place of its Secret's random name.
+ * @param first the values of the first deploy
+ */
+export function valuesOf(
+  editions: Editions,
+  settings: readonly Setting[],
+  first: unknown,
+): unknown {
+  const values = new Document(first);
   for (const setting of settings) setIn(values, setting, editions[setting]);
   return values.toJS();
 }

@@ -11,24 +11,33 @@ const { DEPLOYS = '30', DEPLOYS_SEED = '100', DEPLOYS_REPLAY } = process.env;
 /** Shortening a history plays it up to twelve more times. */
 const timeout = 600_000;
 
-/**
- * These seeds bring a rotated URL (3), a forgotten ignored file (17), two hotfixes of a tag and a plan
- * with a key (19), two hotfixes of a list (26), and a rollback of a list (355).
- * Choose them again if you change the steps or their weights.
- */
-const seedsOfGate = [3, 17, 19, 26, 355];
-const furtherSeeds = Array.from(
-  { length: Number(DEPLOYS) },
-  (_, index) => Number(DEPLOYS_SEED) + index,
-);
+/** Unlike a seed, a written history stays the same if you change the steps or their weights. */
+const written = {
+  'a rotated URL': 'saved hotfix-and-commit:url hotfix:url deploy update-my-files',
+  'a forgotten ignored file, and a plan with a key':
+    'own+secrets deploy-without-ignored-file save-plan-for-git',
+  'two hotfixes of a tag': 'saved+secrets hotfix-and-commit:tag hotfix:tag deploy apply-my-files',
+  'two hotfixes of a list': 'own+secrets hotfix-and-commit:list hotfix:list deploy update-my-files',
+  'a rollback of a list': 'saved+secrets hotfix-and-commit:list rollback-and-commit deploy',
+  'a hotfix in a clone':
+    'own+secrets hotfix-with-helm:tag hotfix:key status-in-clone update-my-files-in-clone',
+  'a failed tag': 'own+secrets fail-and-roll-back edit:memory apply-my-files update-my-files',
+  'an unticked edit': 'own+secrets edit:memory edit:tag apply-my-files-and-toggle:tag deploy',
+  'an unticked new list': 'saved edit:list edit:tag apply-my-files-and-toggle:list deploy',
+  'an applied removal': 'own+secrets edit:list deploy revert:list apply-my-files edit:list deploy',
+  'an unticked hotfix': 'saved+secrets hotfix:tag hotfix:url edit:memory apply-my-files deploy',
+  'a key beside the saved file': 'saved+secrets hotfix:key rollback',
+  'a release that is failing': 'saved fail update-my-files revert:tag apply-my-files deploy',
+};
+const seeds = Array.from({ length: Number(DEPLOYS) }, (_, index) => Number(DEPLOYS_SEED) + index);
 
 if (DEPLOYS_REPLAY)
   test(DEPLOYS_REPLAY, { timeout }, () => playHistory(parseHistory(DEPLOYS_REPLAY)));
 else {
-  test.each(seedsOfGate)('fixed seed %i', { timeout }, async (seed) =>
-    playHistory(await drawHistory(seed)),
+  test.each(Object.entries(written))('%s', { timeout }, (_, history) =>
+    playHistory(parseHistory(history)),
   );
-  test.each(furtherSeeds)('further seed %i', { timeout, tags: 'extended' }, async (seed) =>
+  test.each(seeds)('seed %i', { timeout, tags: 'extended' }, async (seed) =>
     playHistory(await drawHistory(seed)),
   );
 }

@@ -12,7 +12,8 @@ import type { StoredDeploy } from '../last-deploy/recall.ts';
 import { changesOf, isFrom, isSetByFlag } from '../values/changed-values.ts';
 import { refersToOwnSecret } from '../values/inherited-values.ts';
 import { choosesImage } from '../values-file/image-values.ts';
-import { namedPath, wantsNoFile } from '../values-file/values-path.ts';
+import { namedPath } from '../values-file/values-path.ts';
+import { readOwnFile } from '../values-file/written-file.ts';
 import { assignRows, candidatesOf, describeByHand, describeUnassigned } from './assign-values.ts';
 import {
   compareFiles,
@@ -75,7 +76,12 @@ export async function findLeftBehind(
   };
 
   const [leftBehind, current] = await Promise.all([
-    describeLacking(context, { ...withoutFiles, paths: advised }, 'this change'),
+    describeLacking(
+      context,
+      { ...withoutFiles, paths: advised },
+      'this change',
+      next !== undefined,
+    ),
     next?.files.length
       ? undefined
       : compareFiles(context, { ...session, api }, state.history, stored),
@@ -116,11 +122,16 @@ export async function compareChange(
   return { ...toComparison(deployed, change, all), rows };
 }
 
-/** Names each file that lacks a change, with the lines to copy. @param what such as `this change` */
+/**
+ * Names each file that lacks a change, with the lines to copy.
+ * @param what such as `this change`
+ * @param isDeploy a deploy also writes a saved file that the user has renamed, because it is given that file
+ */
 export async function describeLacking(
   context: CommandContext,
   change: ChangeWithoutFiles,
   what: string,
+  isDeploy = false,
 ): Promise<string[]> {
   const hasFiles = Boolean(change.last?.files.length);
   if (change.paths.length === 0 || (!hasFiles && namedPath(context) !== undefined)) return [];
@@ -129,16 +140,18 @@ export async function describeLacking(
   if (rows.length === 0) return [];
 
   const files = await Promise.all(comparison.files.map((file) => askGit(context, file)));
-  // The saved file gets the change anyway, so a later file needs only the values that it overrides.
-  const saved = wantsNoFile(context) ? undefined : files.find(({ isSaved }) => isSaved);
-  const chosen = saved ?? candidatesOf(files, comparison)[0];
+  const own = await readOwnFile(context, change.target);
+  const written = files.find(({ isSaved, text }) => isSaved && (isDeploy || text === own?.text));
+  // That file gets the change anyway, so a later file needs only the values that it overrides.
+  const chosen = written ?? candidatesOf(files, comparison)[0];
   const assigned = chosen ? assignRows(rows, comparison, files, chosen) : [];
   const lacking = assigned
-    // The program writes the saved file itself, and says what that file does not get.
-    .filter(({ file }) => !file.isSaved)
+    // The plan of the written file says what that file does not get.
+    .filter(({ file }) => file !== written)
     .map((edits) => {
       const { file } = edits;
-      const name = hasFiles && file.path !== unnamedFile ? file.path : 'Your values file';
+      const isNamed = isHere(file) || (hasFiles && file.path !== unnamedFile);
+      const name = isNamed ? file.path : 'Your values file';
       const start = isHere(file)
         ? `${name} lacks ${what}.`
         : `${name} is not here, and needs ${what}.`;

@@ -29,11 +29,16 @@ function elsewhere(lab: Lab): Lab {
   return lab;
 }
 
-const openOwn = cacheLab(() => openTeam());
+const openOwn = cacheLab(async () => {
+  const lab = await openTeam();
+  delete lab.env.XERV_DEPLOY_VALUES_OUT;
+  return lab;
+});
 const openSaved = cacheLab(async () => {
   const lab = await openLab();
   await outputOf(lab, 'install --set podLabels.team=shop,podLabels.tier=prod --yes');
   await outputOf(elsewhere(lab), `install -f ${saved} --yes`);
+  delete lab.env.XERV_DEPLOY_VALUES_OUT;
   return lab;
 });
 
@@ -205,12 +210,8 @@ describe('a value that has failed', () => {
     slow,
     async () => {
       const lab = elsewhere(await openOwn());
-      await outputOf(
-        lab,
-        'upgrade --set podLabels.a=b,image.pullPolicy=Never --rollback-on-failure --yes',
-        4,
-      );
-      await outputOf(lab, 'upgrade --set podLabels.a=b,podLabels.tier=hot --yes');
+      await outputOf(lab, 'upgrade --set podLabels.a=b,image.pullPolicy=Never --yes', 4);
+      await outputOf(lab, 'upgrade --set podLabels.tier=hot,image.pullPolicy=Always --yes');
       await outputOf(lab, 'upgrade --set podLabels.a=c --yes');
       expect(
         await outputOf(lab, 'upgrade --set podLabels.a=b,podLabels.tier=prod --dry-run'),
@@ -348,6 +349,19 @@ describe('the advice for a change without the files', () => {
 
     await remove(lab, 'base.yaml');
     expect(await outputOf(lab, 'status')).toMatch(/since its deploy from .*podLabels\.tier/);
+  });
+
+  test('names a saved file that the user has renamed, because the program no longer writes it', async () => {
+    const lab = await openSaved();
+    const hotfix = 'upgrade --set podLabels.tier=hot --dry-run';
+    expect(await outputOf(lab, hotfix)).not.toContain('lacks');
+
+    await save(lab, 'prod.yaml', await read(lab, saved));
+    await remove(lab, saved);
+    await outputOf(lab, 'install -f prod.yaml --yes');
+    expect(await outputOf(lab, hotfix)).toMatch(
+      /prod\.yaml lacks this change.*\n +podLabels:\n +tier: hot\n/,
+    );
   });
 
   test('overrides a removed value of the shared file', slow, async () => {

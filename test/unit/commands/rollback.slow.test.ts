@@ -9,7 +9,7 @@ import { outputOf } from '../../support/memory/output-of.ts';
 
 test('the command that a failed upgrade prints restores the last revision that ran, and the values file', async () => {
   const lab = await openLab();
-  const read = (suffix = '') => readFile(join(lab.directory, `xerv-values.yaml${suffix}`), 'utf8');
+  const read = () => readFile(join(lab.directory, 'xerv-values.yaml'), 'utf8');
   await outputOf(lab, 'install --yes');
   expect(await outputOf(lab, 'upgrade --log-level debug --yes')).toMatch(
     /To undo +create-xerv-deploy rollback 1 /,
@@ -30,7 +30,9 @@ test('the command that a failed upgrade prints restores the last revision that r
   expect(parse(await read())).toEqual(deployedValues(lab.api));
   expect(parse(await read())).toMatchObject({ monitoring: { logging: { level: 'debug' } } });
   expect(await read()).not.toContain('unpullable');
-  expect(await read('.1')).toBe(before);
+  expect(await readFile(join(lab.directory, 'xerv-private', 'xerv-values.yaml.1'), 'utf8')).toBe(
+    before,
+  );
 });
 
 test('a rollback needs the release’s name if the backend changes, and keeps the volumes', async () => {

@@ -28,7 +28,10 @@ describe('a change of a record', () => {
     await deps.releases.change(second, unlock, { backup: 'copy' });
     expect(api.writes).toEqual(['POST secrets/copy', `PATCH secrets/${recordName(2)}`]);
     expect(sent[0]?.body.data).toEqual(old);
-    expect(sent[0]?.body.metadata.labels).toEqual({ [ownLabels.recordOf]: 'xerv' });
+    expect(sent[0]?.body.metadata.labels).toEqual({
+      [ownLabels.recordOf]: 'xerv',
+      'app.kubernetes.io/managed-by': 'create-xerv-deploy',
+    });
   });
 
   test.each([

@@ -109,13 +109,15 @@ export function findRows(deployed: DeployedFiles, layers: Layers, compared: Comp
       return givenRow({ ...common, givenBy: 'absent file' }, checksum, compared);
     }
 
-    const { suggests, ...facts } = findFact(change, compared);
+    const { suggests, fact, isEdited } = findFact(change, compared);
     // The program writes the name of its Secret only into the saved file.
     const isInSecret = isSecret && (hasFileUrl || !deployed.files.every(({ isSaved }) => isSaved));
     const row = {
       ...common,
       ...findRestored(change, deployed, compared),
-      ...facts,
+      // The other facts are about the value that ran before, and the row does not show that one.
+      fact: isFailing(change, compared) ? failingNow : fact,
+      isEdited,
       suggests: suggests === 'apply' && !mayApply ? undefined : suggests,
       isInSecret,
     };
@@ -193,7 +195,7 @@ function findFact(
   if (isHotfix) return { fact: 'both changed', isEdited };
   // An outdated checkout has such a value, but so has a deliberate revert.
   if (replaced) return { fact: `ran in revision ${replaced}`, isEdited };
-  return { fact: isFailing(change, compared) ? failingNow : '', suggests: 'apply', isEdited };
+  return { fact: '', suggests: 'apply', isEdited };
 }
 
 /** Returns a function that gives the checksum of a value which the last deploy has added to its files by flag. */

@@ -149,6 +149,14 @@ describe.each(teams)('with $kind', ({ open, file, files }) => {
       },
     ],
     [
+      'prod in your files, hotter in the release (failing now)',
+      async (lab) => {
+        await hotfix(lab, 'hot');
+        const line = 'upgrade --set podLabels.tier=hotter,image.pullPolicy=Never --yes';
+        await runElsewhere(lab, line, 4);
+      },
+    ],
+    [
       'prod in your files, hot in the release (failing now)',
       (lab) =>
         runElsewhere(lab, 'upgrade --set podLabels.tier=hot,image.pullPolicy=Never --yes', 4),

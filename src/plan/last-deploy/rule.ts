@@ -27,6 +27,7 @@ import {
   describeHotfixes,
   describeLacking,
   describeLostPipeline,
+  describeUnguarded,
   describeUnread,
   describeWithoutFile,
   type Slip,
@@ -80,7 +81,10 @@ export function findLostValues(context: CommandContext, planned: Planned): LostV
   // Rule 5: `--reset-values` turns the refusal of a slip into a warning. Some tools pass it in every run.
   if (slip && !context.flags.isOn('reset-values'))
     return refuse(withCorrections(draft, slip, hotfixes));
-  const warnings = [slip?.problem, failure && describeUnread(failure)].flatMap((text): Warning[] =>
+  const unguarded = failure
+    ? describeUnread(failure)
+    : !deploys.stored && findUnguarded(judged, changes);
+  const warnings = [slip?.problem, unguarded].flatMap((text): Warning[] =>
     text ? [{ text, kind: 'reset' }] : [],
   );
 
@@ -90,6 +94,16 @@ export function findLostValues(context: CommandContext, planned: Planned): LostV
     failed === draft.live && history?.deployRevisions?.includes(history.newest.revision);
   const consent = demandConsent(hotfixes, describe, mendsDeploy && !repeatsUndone);
   return { ...consent, warnings: [...warnings, ...consent.warnings] };
+}
+
+/** Without the record, a forgotten file looks like deleted lines. */
+function findUnguarded({ draft, last }: Judged, changes: readonly Difference[]) {
+  const hadRecord = Boolean(draft.state.history?.deployRevisions?.length);
+  const knowsNoFile = last.isInferred && last.files.length === 0;
+  const dropped = changes.filter(
+    (change) => removesValue(change) && !isSetByFlag(draft.layers, change.path),
+  );
+  return hadRecord && knowsNoFile && dropped.length > 0 ? describeUnguarded(dropped) : undefined;
 }
 
 const refuse = (text: string): LostValues => ({

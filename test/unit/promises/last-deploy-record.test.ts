@@ -280,6 +280,16 @@ describe('a forgotten file stops a deploy', () => {
   );
 });
 
+test('a deploy that removes values warns if the record has been deleted', slow, async () => {
+  const lab = await openTeam();
+  lab.api.remove('Secret', name);
+  await push(lab, 'next');
+  expect(await outputOf(lab, `${job} --dry-run`)).not.toContain('is missing');
+  expect(await outputOf(lab, 'install -f prod.yaml --dry-run')).toContain(
+    'is missing, so check that no file is forgotten. This removes podLabels.team.',
+  );
+});
+
 describe('without it', () => {
   /** Leaves the release as an earlier version did, with this note on its values. */
   async function openEarlier(valuesNote: object | undefined): Promise<Lab> {

@@ -6,7 +6,14 @@ import type { CommandContext } from '../../command-context.ts';
 import { findIgnored } from '../../questions/effect.ts';
 import { typedValues } from '../../values/chart-values.ts';
 import { type Difference, removesValue } from '../../values/diff.ts';
-import { checksumOf, valueAfter, valueBefore } from '../../values/file/drift.ts';
+import {
+  checksumOf,
+  type Drift,
+  findDrift,
+  valueAfter,
+  valueBefore,
+  withoutDoubts,
+} from '../../values/file/drift.ts';
 import { originOf } from '../../values/layers.ts';
 import { coalesce } from '../../values/merge.ts';
 import { printPath } from '../../values/path.ts';
@@ -74,8 +81,8 @@ export function findLostValues(context: CommandContext, planned: Planned): LostV
   const changes = withoutIdleRemovals(judged, allChanges).filter(
     (change) => !isHarmless(judged, change) && (repeatsUndone || !isPartOfFix(judged, change)),
   );
-  const edited = editsOfSavedFile(judged);
-  const slip = request.startsFromLive ? undefined : findSlip(judged, changes, edited);
+  const edited = editsOfSavedFile(judged, judged.files.savedFile);
+  const slip = request.startsFromLive ? undefined : findSlip(judged, changes);
   const hotfixes = changes.filter((change) => takesBackHotfix(judged, change, edited));
 
   // Rule 5: `--reset-values` turns the refusal of a slip into a warning. Some tools pass it in every run.
@@ -184,12 +191,12 @@ function isPartOfFix({ draft, last, failed }: Judged, change: Difference): boole
 }
 
 /** Judges a deploy that starts from the defaults. */
-function findSlip(
-  judged: Judged,
-  changes: readonly Difference[],
-  edited: Edited,
-): Slip | undefined {
-  const { draft, working, last, given, lacking } = judged;
+function findSlip(judged: Judged, changes: readonly Difference[]): Slip | undefined {
+  const { draft, files, working, last, given, lacking } = judged;
+  // A doubt says that an edit may undo a hotfix, which is a matter for rule 6.
+  const saved = files.savedFile;
+  const drift = saved && findDrift(saved.values, saved.live.values, withoutDoubts(saved.checksums));
+  const edited = editsOfSavedFile(judged, drift);
   const unasked = changes.filter(
     (change) => !isSetByFlag(draft.layers, change.path) && !edited.has(nameOf(change)),
   );
@@ -217,10 +224,10 @@ function findSlip(
 /** The values whose very line the user has changed, according to the header of the given saved file. */
 type Edited = ReadonlySet<string>;
 
-function editsOfSavedFile({ files: { savedFile }, last, lacking }: Judged): Edited {
-  const { edits = [], newer = [], checksums } = savedFile ?? {};
+function editsOfSavedFile({ files, last, lacking }: Judged, drift: Drift | undefined): Edited {
+  const { edits = [], newer = [] } = drift ?? {};
   // A header from before the last deploy does not know that a value has moved to another file.
-  const isOld = (checksums?.revision ?? 0) < last.revision;
+  const isOld = (files.savedFile?.checksums.revision ?? 0) < last.revision;
   const hasMoved = (name: string) =>
     lacking?.files.some(({ path }) => path === last.ofFiles[name]?.source && !isWrittenName(path));
   const names = edits.map(nameOf).filter((name) => !(isOld && hasMoved(name)));

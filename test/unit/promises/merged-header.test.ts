@@ -95,3 +95,12 @@ describe.each([
     });
   });
 });
+
+test('a doubt in the header does not stop a deleted line', { tags: 'slow' }, async () => {
+  const lab = await openLab();
+  const install = 'install --set podLabels.a=old,podLabels.b=old --yes';
+  const text = await runAll(lab, [install, elsewhere(set('a=hot')), set('a=old')]);
+  await save(lab, file, text.replace(/ +a: old\n/, ''));
+  await outputOf(lab, job);
+  expect(labelsOf(lab)).toEqual({ b: 'old' });
+});

@@ -12,7 +12,7 @@ import { findSharedArguments } from '../../values/shared-arguments.ts';
 import { getNode, hasNode, isList, type Tree } from '../../values/tree.ts';
 import { type FileComparison, pathOf } from './comparison.ts';
 import { isHere, nameOf } from './deployed-files.ts';
-import type { GitFile } from './git.ts';
+import { type GitFile, isKeptFromGit } from './git.ts';
 import type { Row } from './rows.ts';
 
 /** Lists the files that may take new values, the best first. An absent one counts, or base.yaml would take its place. */
@@ -75,7 +75,8 @@ function chooseFile(
   chosen: GitFile,
 ): GitFile {
   // Any value of such a file may be a password that we do not recognise.
-  const isPrivate = (file: GitFile) => file.git === 'ignores' || (!isHere(file) && isHere(chosen));
+  const isPrivate = (file: GitFile) =>
+    isKeptFromGit(file, files) || (!isHere(file) && isHere(chosen));
   const credited = files.findLast(({ path }) => path === source?.path);
   if (credited && isPrivate(credited)) return credited;
 

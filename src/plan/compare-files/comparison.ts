@@ -19,7 +19,7 @@ import { readStoredDeploy, recallLastDeploy, type StoredDeploy } from '../last-d
 import type { Session } from '../session.ts';
 import { listPaths } from '../values-file/list-paths.ts';
 import { type DeployedFiles, isHere, nameOf, readDeployedFiles } from './deployed-files.ts';
-import { askGit } from './git.ts';
+import { askGit, isKeptFromGit } from './git.ts';
 import { type ComparedValues, findRows, type Row, stackFiles } from './rows.ts';
 
 export interface FileComparison extends DeployedFiles, Pick<ComparedValues, 'chartDefaults'> {
@@ -99,12 +99,18 @@ export async function compareFiles(
     Promise.all(deployed.files.map((file) => askGit(context, file))),
   ]);
   const before = past.find(({ revision }) => revision === last?.revision)?.values;
-  const ignored = files.filter(({ git }) => git === 'ignores');
+  const mayBePrivate = files.filter(
+    (file) => isKeptFromGit(file, files) || (file.git === 'unknown' && !file.isSaved),
+  );
+  const isOfSetFile = ({ change }: Row) =>
+    last?.earlier?.some(({ name, isSetFile }) => isSetFile && name === printPath(change.path));
   const rows = findRows(deployed, layers, { ...compared, past, before }).map((row) => ({
     ...row,
-    isPrivate: ignored.some(
-      ({ path, values }) => path === row.source?.path || hasNode(values, row.change.path),
-    ),
+    isPrivate:
+      isOfSetFile(row) ||
+      mayBePrivate.some(
+        ({ path, values }) => path === row.source?.path || hasNode(values, row.change.path),
+      ),
   }));
   return toComparison(deployed, compared, rows);
 }

@@ -35,6 +35,10 @@ export async function askGit<File extends Pick<DeployedFile, 'path' | 'text'>>(
   return { ...file, real, git: (['ignores', 'sees'] as const)[answer?.exitCode ?? 2] ?? 'unknown' };
 }
 
+/** Whether the user keeps this file out of Git, so that any of its values may be a password. */
+export const isKeptFromGit = ({ git, isSaved }: GitFile, all: readonly GitFile[]): boolean =>
+  git === 'ignores' || (git === 'outside' && !isSaved && all.some((one) => one.git !== 'outside'));
+
 const isInRepository = (folder: string): boolean =>
   existsSync(join(folder, '.git')) ||
   (dirname(folder) !== folder && isInRepository(dirname(folder)));

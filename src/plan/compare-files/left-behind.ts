@@ -154,7 +154,7 @@ export async function describeLacking(
       const name = isNamed ? file.path : 'Your values file';
       const start = isHere(file)
         ? `${name} lacks ${what}.`
-        : `${name} is not here, and needs ${what}.`;
+        : `${name} ${file.error ? 'cannot be read' : 'is not here'}, and needs ${what}.`;
       return describeByHand(start, edits, change.before);
     });
   return [...lacking, ...describeUnassigned(rows)];

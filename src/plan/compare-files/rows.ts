@@ -46,7 +46,7 @@ export interface Row {
   readonly givenBy?: 'flag' | 'absent file';
   /** Set if the value stands for a URL or a pipeline in one of our Secrets, which no file can get from the release. */
   readonly isInSecret?: boolean;
-  /** Set if a file that Git ignores has the value. It may be a password that no mask knows. */
+  /** Set if `--set-file` or a file that Git may not see has given the value. It may be a password that no mask knows. */
   readonly isPrivate?: boolean;
   /** Whether the release's value is from before the last deploy, and the record does not know its file. */
   readonly isRestored?: boolean;
@@ -276,7 +276,9 @@ function findRestored(
 
   const [name, checksum] = [printPath(change.path), checksumOf(ofRelease)];
   if (last?.ofFiles[name]?.checksum === checksum) return {};
-  const known = last?.earlier?.findLast((one) => one.name === name && one.checksum === checksum);
+  const known = last?.earlier?.findLast(
+    (one) => one.name === name && one.checksum === checksum && !one.isSetFile,
+  );
   // A review has not read the past, and helm prunes it, so the record's word is enough.
   if (known ? known.file === undefined : !restoresEarlier && !past.some(hadIt)) return {};
   const source = files.find((file) => file.source === known?.file);

@@ -5,6 +5,7 @@ import { restoredRevision } from '../../release/record/description.ts';
 import { readRevision, stateOf } from '../../release/record/working-revisions.ts';
 import type { DeployRecords } from '../../release/types.ts';
 import { describeDeploy, type GivenDeploy, type PlannedCommand } from './given.ts';
+import { withSetFiles } from './known-values.ts';
 import type { Lacking } from './lacking.ts';
 import { hasFailed, type Past, readPast, recentRevisions } from './past.ts';
 import { recallLastDeploy, type StoredDeploy } from './recall.ts';
@@ -39,8 +40,10 @@ export async function readDeploys(
   ]);
   const given = request.saved ? undefined : await describeDeploy(context, command, recalled.last);
   const between = given ? await readBetween(command, recalled.last, context.signal) : [];
+  const afterHotfix = !given && recalled.last && withSetFiles(recalled.last, draft);
   return {
     ...recalled,
+    ...(afterHotfix && afterHotfix !== recalled.last && { toKeep: afterHotfix }),
     given,
     failed,
     between,

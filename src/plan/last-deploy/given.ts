@@ -15,7 +15,7 @@ import { findMissing, isStream, toPortablePath } from '../values-file/given-file
 import { withoutOthersFiles } from '../values-file/others-files.ts';
 import { isOwnOrInheritable } from '../values-file/ownership.ts';
 import type { PlannedFiles } from '../values-file/plan-files.ts';
-import { withEarlierValues } from './known-values.ts';
+import { withEarlierValues, withSetFiles } from './known-values.ts';
 
 /** One `-f` file of a command. */
 export interface GivenFile {
@@ -54,7 +54,9 @@ export async function describeDeploy(
   const counted = files.filter(({ kind }) => kind !== 'blank');
   if (request.startsFromLive && counted.length === 0) return undefined;
 
-  const written = command.files.written.file?.shown;
+  // A saved file that lacks a value cannot stand for the flags, so no later deploy has to give it.
+  const { file } = command.files.written;
+  const written = file?.withholds ? undefined : file?.shown;
   const savedFile = written && !isStream(written) && posix.normalize(portablePath(written));
   // A person stays a person if the output goes through tee.
   const atTerminal = context.terminal.interactive || context.terminal.redirected === 'output';
@@ -74,7 +76,7 @@ export async function describeDeploy(
     request.startsFromLive && last
       ? buildOn(withoutRemoved(last, deploy, draft), withoutKept(deploy, draft))
       : deploy;
-  return { files, deploy: withEarlierValues(built, last) };
+  return { files, deploy: withSetFiles(withEarlierValues(built, last), draft) };
 }
 
 async function readGivenFiles(

@@ -1,7 +1,11 @@
 // A rollback returns to the values of an earlier deploy, so the record remembers where those came from.
 
 import { isDeepStrictEqual } from 'node:util';
+import { unnamedFile } from '../../cluster/helm/storage/files-note.ts';
 import type { Deploy, KnownValue, LastDeploy } from '../../cluster/helm/storage/last-deploy.ts';
+import { checksumOf, flatten } from '../../values/file/drift.ts';
+import { hasNode } from '../../values/tree.ts';
+import type { Draft } from '../draft.ts';
 
 /** Keeps the record small. helm prunes old revisions, so a rollback needs only the newest entries. */
 const maxEarlier = 500;
@@ -24,4 +28,29 @@ export function withEarlierValues(deploy: Deploy, last: Deploy | undefined): Dep
     (value) => !byName.get(value.name)?.some((other) => isDeepStrictEqual(other, value)),
   );
   return earlier.length > 0 ? { ...deploy, earlier: earlier.slice(-maxEarlier) } : deploy;
+}
+
+/** Adds the values that this command sets with `--set-file`, so that no rollback takes them for typed ones. */
+export function withSetFiles<T extends Deploy>(record: T, { layers, values }: Draft): T {
+  const given = layers.filter(
+    ({ origin }) => origin.kind === 'set' && origin.flag === '--set-file',
+  );
+  if (given.length === 0) return record;
+  const known = listKnownValues(record);
+  const added = [...flatten(values)]
+    .filter(([, { path }]) => given.some((layer) => hasNode(layer.values, path)))
+    .map(
+      ([name, { node }]): KnownValue => ({
+        name,
+        checksum: checksumOf(node),
+        file: unnamedFile,
+        isSetFile: true,
+      }),
+    )
+    .filter(
+      ({ name, checksum, file }) =>
+        !known.some((one) => one.name === name && one.checksum === checksum && one.file === file),
+    );
+  if (added.length === 0) return record;
+  return { ...record, earlier: [...(record.earlier ?? []), ...added].slice(-maxEarlier) };
 }

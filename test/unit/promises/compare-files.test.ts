@@ -1,5 +1,6 @@
 // `status` and the reviews say in which values the files and the release differ, and only what the records prove.
 
+import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
@@ -289,6 +290,46 @@ describe('with an ignored file', () => {
       'hunter2',
       'hunter3',
     );
+  });
+
+  test('no output shows its values if Git cannot say that it is ignored', slow, async () => {
+    const lab = await openRepository();
+    delete lab.env.PATH;
+    await save(lab, 'secrets.yaml', secretsWith('first-password', 'hunter3'));
+    expect(await rowsOfStatus(lab)).toEqual([
+      'extraEnv: one in your files, another in the release',
+    ]);
+  });
+
+  test('a file outside the repository is as private', slow, async () => {
+    const lab = elsewhere(await openLab());
+    lab.env.PATH = process.env.PATH ?? '';
+    await save(lab, 'secrets.yaml', 'extraEnv: [{name: STRIPE_SK, value: hunter2}]');
+    await save(lab, 'repository/prod.yaml', 'podLabels: {tier: prod}');
+    const cwd = join(lab.directory, 'repository');
+    await execa('git', ['init'], { cwd });
+    lab.moveTo(cwd);
+    await outputOf(lab, 'install -f ../secrets.yaml -f prod.yaml --yes');
+
+    const review = await outputOf(lab, 'upgrade --set extraEnv[1].name=A --yes');
+    expect(review).toContain('../secrets.yaml lacks this change');
+    expectNoSecret(await outputOf(lab, 'status'), 'hunter2');
+  });
+
+  test('so is the text of --set-file', slow, async () => {
+    const lab = await openRepository();
+    await save(lab, 'note.txt', 'hunter4');
+    await lab.run(`${withSecrets} --set-file podAnnotations.note=note.txt`, []);
+    expect(await rowsOfStatus(lab)).toEqual([
+      'podAnnotations.note: none in your files, one in the release (hotfix)',
+    ]);
+  });
+
+  test('a file with an error is not called absent', slow, async () => {
+    const lab = await openRepository();
+    await save(lab, 'prod.yaml', 'podLabels: {');
+    const review = await outputOf(lab, 'upgrade --set podLabels.tier=hot --dry-run');
+    expect(review).toContain('prod.yaml cannot be read, and needs this change');
   });
 
   test('a clone without it compares the other files', async () => {

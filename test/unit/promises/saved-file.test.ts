@@ -129,6 +129,15 @@ describe('a value that the file must not get', () => {
     expect([saved.monitoring.logging.level, saved.podAnnotations]).toEqual(['warn', undefined]);
   });
 
+  test('does not stop the move to a file of the user’s', slow, () =>
+    play(
+      `install --set podLabels.tier=flag --set podAnnotations.a=${link}`,
+      edit(/$/, `\npodAnnotations: {a: ${link}}`, 'mine.yaml'),
+      async (lab) =>
+        expect(await outputOf(lab, 'install -f mine.yaml --yes')).toContain('flag → mine'),
+    ),
+  );
+
   test('does not stop a job that cannot write the file', slow, async () => {
     const { text } = await play(
       ({ directory }) => mkdir(join(directory, usual)),
@@ -218,6 +227,10 @@ describe('a rollback', () => {
         withMine,
         `install -f ${usual} --reset-values`,
       ],
+    ],
+    [
+      'a list that a hotfix has filled with --set-file',
+      [first, 'upgrade --set-file extraEnv[0].value=note.txt', newList],
     ],
     ['the text of --set-file', [`install ${note}`, 'upgrade --set podAnnotations.note=a']],
   ])('does not copy %s', slow, async (_, steps) => {

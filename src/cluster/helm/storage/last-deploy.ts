@@ -16,6 +16,8 @@ const knownValue = z.object({
   checksum: z.string(),
   /** The file that gave the value. Without a file, the value was typed or a preset's. */
   file: z.optional(z.string()),
+  /** Set if `--set-file` gave the value on top of the files, or in a hotfix. */
+  isSetFile: z.optional(z.literal(true)),
 });
 
 export type KnownValue = z.infer<typeof knownValue>;

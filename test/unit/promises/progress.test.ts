@@ -181,7 +181,11 @@ test('Ctrl+C between two revisions says what serves, and how to finish the chang
 });
 
 test.each([
-  { line: label, recovers: true, says: /! .*revision 2 has since become healthy\.\n\n {2}See/ },
+  {
+    line: label,
+    recovers: true,
+    says: /! .*revision 2 has since become healthy.*team: a\n {2}See/s,
+  },
   { line: twoRevisions, recovers: true, says: /become healthy.*add raft members.*Finish it/s },
   { line: label, recovers: false, says: /✗ The rollout failed/ },
 ])(

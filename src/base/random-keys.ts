@@ -58,7 +58,8 @@ const isHexKey = (text: string): boolean =>
 const identifierWord =
   /^(?:versions?|rev|revisions?|commits?|[gu]?uid|traceid|etag|md|thumbprint)$/;
 /** These words count only at the end: CI_BUILD names a build, but BUILD_HMAC names a key. */
-const lastIdentifierWord = /^(?:build|release|number|image|tag|name|namespace|instance|v)$/;
+const lastIdentifierWord =
+  /^(?:build|release|number|image|tag|name|namespace|instance|zone|account|project|v)$/;
 
 /**
  * Whether a name such as CONFIG_VERSION explains a hexadecimal value. It exempts no other random

@@ -155,7 +155,7 @@ test.each([hex(16), hex(24), hexKey, hex(64), hexKey.toUpperCase()])(
 test.each([
   ...['CONFIG_VERSION', 'targetRevision', 'GIT_COMMIT_FULL', 'TENANT_ID', 'traceId', 'TRACEID'],
   ...['NODE_UUID', 'ETag', 'CONTENT_MD5', 'SHA256', 'configHash', 'IMAGE_TAG', 'CI_BUILD'],
-  ...['BUILD_NUMBER', 'CERT_THUMBPRINT', 'namespace'],
+  ...['BUILD_NUMBER', 'CERT_THUMBPRINT', 'namespace', 'CF_ZONE', 'CF_ACCOUNT', 'OS_PROJECT'],
 ])('the name %s exempts a hexadecimal value', (name) => {
   for (const values of places(name, hex(16)))
     expect([findCredentials(values), maskValues(values)]).toEqual([[], values]);
@@ -177,6 +177,7 @@ test.each([
   ['commitSigningKey', hexKey],
   ['CONVERSION_HMAC', hexKey],
   ['BUILD_HMAC', hexKey],
+  ['ACCOUNT_SK', hexKey],
   ['version.acme.test/hmac', hexKey],
   ['LOGIN', `admin:${hexKey}`],
   ['SETTINGS', `HMAC=${hexKey}  REGION=north`],

@@ -63,9 +63,11 @@ export async function findLeftBehind(
   const advised = paths.filter(
     (path) => !next || !(choosesImage(path) || isFrom(before, draft, path)),
   );
+  // Until a first deploy has run, only its own record knows its files.
+  const first = stored?.ok && stored.value?.revision === 0 ? stored.value : undefined;
   const withoutFiles = {
     target,
-    last: next ?? last,
+    last: next ?? last ?? first,
     paths,
     advised,
     before,

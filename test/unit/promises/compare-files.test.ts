@@ -451,6 +451,14 @@ describe('the advice for a change without the files', () => {
     expectNoSecret(text, 'hunter2');
   });
 
+  test('names the file after a first install has failed', slow, async () => {
+    const lab = elsewhere(await openLab());
+    await save(lab, 'prod.yaml', 'image: {repository: registry.example/unpullable, tag: "1"}');
+    await outputOf(lab, 'install -f prod.yaml --yes', 4);
+    const text = await outputOf(lab, 'upgrade --image registry.example/xerv:1 --yes');
+    expect(text).toMatch(/prod\.yaml lacks this change.*repository: registry\.example\/xerv/s);
+  });
+
   test('is silent on a default that the files get anyway', slow, async () => {
     const text = await outputOf(await openOwn(), 'upgrade --set service.type=ClusterIP --dry-run');
     expect(text).not.toContain('lacks');

@@ -61,9 +61,13 @@ export async function compareFiles(
     isFailing ? readRevision(reader, live, ranBefore(history), signal) : live,
   ]);
   const recalled = await recallLastDeploy(context, target, history, working ?? live, stored);
+  // `helm uninstall` leaves the record of an earlier install behind.
+  const own = ['', live.installed].includes(recalled.stored?.installed)
+    ? recalled.stored
+    : undefined;
   // Until a first deploy has run, only its own record knows it.
-  const last: LastDeploy | undefined = (!working && recalled.stored) || recalled.last;
-  const started = isFailing ? recalled.stored?.started : undefined;
+  const last: LastDeploy | undefined = (!working && own) || recalled.last;
+  const started = isFailing ? own?.started : undefined;
 
   const isBundledChart = !live.chartNote;
   const names = last && { ...last, ...started };

@@ -6,7 +6,7 @@ import { secretEntries } from '../../../src/questions/options.ts';
 import { withoutHeaders } from '../../../src/values/file/header.ts';
 import { lastDeployOf } from '../../support/last-deploy.ts';
 import { recordsOf } from '../../support/memory/helm.ts';
-import { type Lab, openLab } from '../../support/memory/lab.ts';
+import { type Lab, openLab, unpullable } from '../../support/memory/lab.ts';
 import { runHelmTest, syncWithFlux, upgradeAsColleague } from '../../support/memory/others.ts';
 import { outputOf } from '../../support/memory/output-of.ts';
 import { both, job, openTeam, read, save } from '../../support/memory/team.ts';
@@ -47,6 +47,15 @@ test('a saved plan carries it', slow, async () => {
   await outputOf(lab, `plan ${both} -f staging.yaml --out plan.json`);
   await outputOf(lab, 'install --plan plan.json --yes');
   expect(await outputOf(lab, job, 2)).toContain('used staging.yaml');
+});
+
+test('that of an earlier install says nothing about a failed first one', slow, async () => {
+  const lab = await openTeam();
+  const left = structuredClone(lab.api.find('Secret', name));
+  await outputOf(lab, 'uninstall --yes');
+  if (left) lab.api.put(left);
+  await outputOf(lab, `install ${unpullable} --yes`, 4);
+  expect(await outputOf(lab, 'status', 1)).not.toMatch(/hotfix|podLabels/);
 });
 
 test('an uninstall deletes it', async () => {

@@ -1,6 +1,5 @@
 // `npm run build`: bundles the program into dist/ and packs the chart. npm also runs it as `prepare`.
 
-import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile } from 'node:fs/promises';
 import { basename, join, relative, sep } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -16,10 +15,6 @@ import { softwareBillOfMaterials } from './sbom.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const dist = join(root, 'dist');
-
-// npm 10 runs `prepare` in spite of `pack --ignore-scripts`, while other tests may be using the build.
-const { npm_lifecycle_event: event, npm_config_ignore_scripts: ignoresScripts } = process.env;
-if (event === 'prepare' && ignoresScripts === 'true' && existsSync(dist)) process.exit();
 
 // A file that changes during the build must cause another one.
 const digest = digestInputs(root);

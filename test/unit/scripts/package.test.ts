@@ -1,4 +1,4 @@
-import { readdir, readFile, stat } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { run } from '../../../scripts/run.mjs';
@@ -10,16 +10,6 @@ interface Packed {
   readonly files: readonly { readonly path: string }[];
   readonly size: number;
 }
-
-test('`pack --ignore-scripts` of npm 10 leaves the build alone', async () => {
-  const builtAt = async () => (await stat(join(dist, 'main.js'))).mtimeMs;
-  const before = await builtAt();
-  const env = { ...process.env, npm_lifecycle_event: 'prepare', npm_config_ignore_scripts: 'true' };
-  expect(await run(process.execPath, ['scripts/build.mjs'], { cwd: root, env })).toMatchObject({
-    code: 0,
-  });
-  expect(await builtAt()).toBe(before);
-});
 
 test('the package holds the program, the presets and the chart, and needs no other package', async () => {
   const packed = await run('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], {

@@ -1,6 +1,6 @@
 // Measures speed and size of the program, and prints the rows of docs/performance.md:
 // node bench/limits.mjs [ROUNDS] [PART…]. All parts take about 20 minutes on an otherwise idle machine.
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { spawn } from '@lydell/node-pty';
@@ -47,7 +47,8 @@ if (!chosen.every((name) => Object.hasOwn(parts, name))) {
 const times = (usual) => ({ rounds: Number(rounds ?? usual) });
 
 const { programs, helm4, kubectl } = await setUp();
-const directory = await mkdtemp(join(tmpdir(), 'xerv-bench-'));
+await using temporary = await mkdtempDisposable(join(tmpdir(), 'xerv-bench-'));
+const directory = temporary.path;
 const start = (/** @type {string} */ name, count = 3) =>
   startControlPlane({ programs, directory: join(directory, name), nodes: { count } });
 const node = process.execPath;
@@ -339,14 +340,10 @@ async function measurePackage() {
   addRow('packed package', `${(size / 1e6).toFixed(2)} MB`, size <= 1.6e6, '1.6 MB');
 }
 
-try {
-  for (const [what, measure] of Object.entries(parts)) {
-    if (chosen.length > 0 && !chosen.includes(what)) continue;
-    say(`Measuring ${what}`);
-    await measure();
-  }
-  console.log(['| what | measured |', '| --- | --- |', ...rows].join('\n'));
-  for (const text of exceeded) say(`Over its limit: ${text}`);
-} finally {
-  await rm(directory, { recursive: true, force: true });
+for (const [what, measure] of Object.entries(parts)) {
+  if (chosen.length > 0 && !chosen.includes(what)) continue;
+  say(`Measuring ${what}`);
+  await measure();
 }
+console.log(['| what | measured |', '| --- | --- |', ...rows].join('\n'));
+for (const text of exceeded) say(`Over its limit: ${text}`);

@@ -1,7 +1,7 @@
 // `npm run lint:workflows`: checks .github/workflows and the job in docs/ci.md with actionlint,
 // which comes from conda-forge.
 
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cacheDirectory } from './cache.mjs';
@@ -40,13 +40,9 @@ async function lintManual(actionlint) {
   if (!workflow) throw new Error('docs/ci.md has no block that starts with "# deploy.yml".');
   // With the page's name and line numbers, an error points into the page.
   const padding = page.slice(0, workflow.index).replace(/[^\n]/g, '');
-  const directory = await mkdtemp(join(tmpdir(), 'xerv-workflow-'));
-  try {
-    await writeFile(join(directory, 'ci.md'), padding + workflow[0]);
-    return (await run(actionlint, ['ci.md'], { cwd: directory })).code;
-  } finally {
-    await rm(directory, { recursive: true });
-  }
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'xerv-workflow-'));
+  await writeFile(join(directory.path, 'ci.md'), padding + workflow[0]);
+  return (await run(actionlint, ['ci.md'], { cwd: directory.path })).code;
 }
 
 const folder = await ensureFolder(join(cacheDirectory(), 'actionlint'), ACTIONLINT, install, {

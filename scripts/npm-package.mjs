@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { mkdir, mkdtemp, readdir, rename, rm, stat } from 'node:fs/promises';
+import { mkdir, mkdtempDisposable, readdir, rename, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { runOrThrow } from './run.mjs';
@@ -18,20 +18,18 @@ import { runOrThrow } from './run.mjs';
 export async function unpackNpmPackage(pin, folder, finish) {
   if (await exists(folder)) return;
   await mkdir(dirname(folder), { recursive: true });
-  const work = await mkdtemp(`${folder}.`);
+  await using work = await mkdtempDisposable(`${folder}.`);
   try {
-    await runOrThrow('npm', ['pack', `${pin.name}@${pin.version}`, '--silent'], { cwd: work });
-    const archive = (await readdir(work)).find((name) => name.endsWith('.tgz'));
+    await runOrThrow('npm', ['pack', `${pin.name}@${pin.version}`, '--silent'], { cwd: work.path });
+    const archive = (await readdir(work.path)).find((name) => name.endsWith('.tgz'));
     if (!archive) throw new Error(`npm pack left no archive of ${pin.name}@${pin.version}`);
-    await verifyIntegrity(join(work, archive), pin);
-    await runOrThrow('tar', ['-xzf', archive], { cwd: work });
-    await finish?.(join(work, 'package'));
-    await rename(join(work, 'package'), folder);
+    await verifyIntegrity(join(work.path, archive), pin);
+    await runOrThrow('tar', ['-xzf', archive], { cwd: work.path });
+    await finish?.(join(work.path, 'package'));
+    await rename(join(work.path, 'package'), folder);
   } catch (error) {
     // Another process may have created the same folder first.
     if (!(await exists(folder))) throw error;
-  } finally {
-    await rm(work, { recursive: true, force: true });
   }
 }
 

@@ -1,6 +1,6 @@
 // `npm run test:mutations [-- ARGS]`: plants faults with Stryker, and counts those that the tests find.
 // It works on a copy, because Stryker edits the sources in place. ARGS go to `stryker run`.
-import { cp, mkdtemp, rm } from 'node:fs/promises';
+import { cp, mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { run, runOrThrow } from './run.mjs';
@@ -10,21 +10,19 @@ import { root, say, setUp } from './setup.mjs';
 const packages = ['@stryker-mutator/core@10.1.1', '@stryker-mutator/vitest-runner@10.1.1'];
 
 await setUp({ forTests: true });
-const copy = await mkdtemp(join(tmpdir(), 'xerv-mutations-'));
+await using copy = await mkdtempDisposable(join(tmpdir(), 'xerv-mutations-'));
 // Ctrl+C ends Stryker, and this script then removes the copy.
 process.on('SIGINT', () => {});
-try {
-  say(`Installing Stryker in a copy of the project: ${copy}`);
-  const filter = (/** @type {string} */ path) => path !== join(root, '.git');
-  await cp(root, copy, { recursive: true, verbatimSymlinks: true, filter });
-  await runOrThrow('npm', ['install', '--no-save', '--ignore-scripts', ...packages], { cwd: copy });
-  const stryker = ['node_modules/@stryker-mutator/core/bin/stryker.js', 'run'];
-  const args = [...stryker, 'test/mutations/stryker.json', ...process.argv.slice(2)];
-  process.exitCode = (await run(process.execPath, args, { cwd: copy })).code;
-  if (process.exitCode === 0) {
-    await cp(join(copy, 'reports'), join(root, 'reports'), { recursive: true });
-    say('Read the survivors in reports/mutation/mutation.html');
-  }
-} finally {
-  await rm(copy, { recursive: true, force: true });
+say(`Installing Stryker in a copy of the project: ${copy.path}`);
+const filter = (/** @type {string} */ path) => path !== join(root, '.git');
+await cp(root, copy.path, { recursive: true, verbatimSymlinks: true, filter });
+await runOrThrow('npm', ['install', '--no-save', '--ignore-scripts', ...packages], {
+  cwd: copy.path,
+});
+const stryker = ['node_modules/@stryker-mutator/core/bin/stryker.js', 'run'];
+const args = [...stryker, 'test/mutations/stryker.json', ...process.argv.slice(2)];
+process.exitCode = (await run(process.execPath, args, { cwd: copy.path })).code;
+if (process.exitCode === 0) {
+  await cp(join(copy.path, 'reports'), join(root, 'reports'), { recursive: true });
+  say('Read the survivors in reports/mutation/mutation.html');
 }

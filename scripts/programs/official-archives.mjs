@@ -1,4 +1,4 @@
-import { mkdtemp, rename, rm } from 'node:fs/promises';
+import { mkdtempDisposable, rename } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { canStart } from './can-start.mjs';
 import { downloadArchive } from './download.mjs';
@@ -178,15 +178,11 @@ function findArchives(packages) {
 
 /** @type {typeof downloadArchive} */
 async function install(archive, folder, options) {
-  const work = await mkdtemp(join(folder, 'download-'));
-  try {
-    await downloadArchive(archive, work, options);
-    const files = archive.paths.map((path) => join(work, path));
-    for (const file of files)
-      if (!(await canStart(file)))
-        throw new Error(`${basename(file)} does not start on this machine`);
-    for (const file of files) await rename(file, join(folder, basename(file)));
-  } finally {
-    await rm(work, { recursive: true, force: true });
-  }
+  await using work = await mkdtempDisposable(join(folder, 'download-'));
+  await downloadArchive(archive, work.path, options);
+  const files = archive.paths.map((path) => join(work.path, path));
+  for (const file of files)
+    if (!(await canStart(file)))
+      throw new Error(`${basename(file)} does not start on this machine`);
+  for (const file of files) await rename(file, join(folder, basename(file)));
 }

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -17,46 +17,42 @@ export interface AggregatedApi {
 
 /** @throws without openssl, which creates its certificate */
 export async function serveAggregatedApi(): Promise<AggregatedApi> {
-  const folder = await mkdtemp(join(tmpdir(), 'xerv-aggregated-'));
-  const [key, cert] = ['key.pem', 'cert.pem'].map((name) => join(folder, name));
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'xerv-aggregated-'));
+  const [key, cert] = ['key.pem', 'cert.pem'].map((name) => join(folder.path, name));
   if (!key || !cert) throw new Error('no names');
   const request = ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-days', '1'];
-  try {
-    await promisify(execFile)('openssl', [
-      ...request,
-      ...['-subj', '/CN=localhost', '-keyout', key, '-out', cert],
-    ]);
-    const options = { key: await readFile(key), cert: await readFile(cert) };
-    const server = createServer(options, ({ url = '' }, response) => {
-      response.setHeader('content-type', 'application/json');
-      const groupVersion = url.split('/').slice(2, 4).join('/');
-      response.end(
-        JSON.stringify({
-          kind: 'APIResourceList',
-          apiVersion: 'v1',
-          groupVersion,
-          resources: groupVersion.startsWith('custom.metrics.k8s.io/')
-            ? [
-                {
-                  name: 'pods/http_requests',
-                  namespaced: true,
-                  kind: 'MetricValueList',
-                  verbs: ['get'],
-                },
-              ]
-            : [],
-        }),
-      );
-    });
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    return {
-      port: (server.address() as AddressInfo).port,
-      close: async () => {
-        server.closeAllConnections();
-        await new Promise((resolve) => server.close(resolve));
-      },
-    };
-  } finally {
-    await rm(folder, { recursive: true });
-  }
+  await promisify(execFile)('openssl', [
+    ...request,
+    ...['-subj', '/CN=localhost', '-keyout', key, '-out', cert],
+  ]);
+  const options = { key: await readFile(key), cert: await readFile(cert) };
+  const server = createServer(options, ({ url = '' }, response) => {
+    response.setHeader('content-type', 'application/json');
+    const groupVersion = url.split('/').slice(2, 4).join('/');
+    response.end(
+      JSON.stringify({
+        kind: 'APIResourceList',
+        apiVersion: 'v1',
+        groupVersion,
+        resources: groupVersion.startsWith('custom.metrics.k8s.io/')
+          ? [
+              {
+                name: 'pods/http_requests',
+                namespaced: true,
+                kind: 'MetricValueList',
+                verbs: ['get'],
+              },
+            ]
+          : [],
+      }),
+    );
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  return {
+    port: (server.address() as AddressInfo).port,
+    close: async () => {
+      server.closeAllConnections();
+      await new Promise((resolve) => server.close(resolve));
+    },
+  };
 }

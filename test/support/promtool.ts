@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
@@ -15,18 +15,14 @@ export async function expectRuleTests(
   tests: readonly object[],
 ): Promise<void> {
   const { path } = await ensureDebianProgram('promtool');
-  const folder = await mkdtemp(join(tmpdir(), 'xerv-rules-'));
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'xerv-rules-'));
   const write = async (name: string, content: unknown) => {
-    await writeFile(join(folder, name), stringify(content));
-    return join(folder, name);
+    await writeFile(join(folder.path, name), stringify(content));
+    return join(folder.path, name);
   };
 
-  try {
-    const files = await Promise.all(rules.map((spec, index) => write(`${index}.yaml`, spec)));
-    const file = await write('test.yaml', { rule_files: files, evaluation_interval: '1m', tests });
-    const { stdout, stderr } = await runCommand(path, ['test', 'rules', file]);
-    expect(stdout, stderr).toContain('SUCCESS');
-  } finally {
-    await rm(folder, { recursive: true });
-  }
+  const files = await Promise.all(rules.map((spec, index) => write(`${index}.yaml`, spec)));
+  const file = await write('test.yaml', { rule_files: files, evaluation_interval: '1m', tests });
+  const { stdout, stderr } = await runCommand(path, ['test', 'rules', file]);
+  expect(stdout, stderr).toContain('SUCCESS');
 }

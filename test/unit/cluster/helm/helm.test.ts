@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -363,26 +363,22 @@ test.each([
 
 describe('a chart directory', () => {
   test('is read without starting helm', async () => {
-    const directory = await mkdtemp(join(tmpdir(), 'chart-'));
-    try {
-      const { helm, calls } = helmThat({});
-      const source = { reference: directory };
-      expect(await helm.showChart(source)).toMatchObject({
-        failure: { message: expect.stringContaining('cannot be used') },
-      });
-      await writeFile(
-        join(directory, 'Chart.yaml'),
-        'name: xerv\nversion: 0.2.0\nappVersion: 1.0\n',
-      );
-      await writeFile(join(directory, 'values.yaml'), 'a: 1\n');
-      expect(await helm.showChart(source)).toEqual({
-        ok: true,
-        value: { name: 'xerv', version: '0.2.0', appVersion: '1' },
-      });
-      expect(await helm.showValues(source)).toEqual({ ok: true, value: 'a: 1\n' });
-      expect(calls).toEqual([]);
-    } finally {
-      await rm(directory, { recursive: true });
-    }
+    await using directory = await mkdtempDisposable(join(tmpdir(), 'chart-'));
+    const { helm, calls } = helmThat({});
+    const source = { reference: directory.path };
+    expect(await helm.showChart(source)).toMatchObject({
+      failure: { message: expect.stringContaining('cannot be used') },
+    });
+    await writeFile(
+      join(directory.path, 'Chart.yaml'),
+      'name: xerv\nversion: 0.2.0\nappVersion: 1.0\n',
+    );
+    await writeFile(join(directory.path, 'values.yaml'), 'a: 1\n');
+    expect(await helm.showChart(source)).toEqual({
+      ok: true,
+      value: { name: 'xerv', version: '0.2.0', appVersion: '1' },
+    });
+    expect(await helm.showValues(source)).toEqual({ ok: true, value: 'a: 1\n' });
+    expect(calls).toEqual([]);
   });
 });

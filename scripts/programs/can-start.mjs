@@ -22,8 +22,7 @@ export async function canStart(file) {
   const stats = await stat(file).catch(() => undefined);
   if (!stats) return false;
   const state = `${file} ${stats.size} ${stats.ctimeMs}`;
-  const starts = tries.get(state) ?? printsVersion(file);
-  tries.set(state, starts);
+  const starts = tries.getOrInsertComputed(state, () => printsVersion(file));
   if (!(await starts)) tries.delete(state);
   return starts;
 }

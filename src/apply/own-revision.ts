@@ -101,9 +101,9 @@ export function guardRevision(
     const edited = workloads.find(({ name, live }) => {
       const object = planned.find((workload) => workload.name === name)?.object;
       if (!live || !object) return false;
-      if (!templates.has(name)) templates.set(name, templateKey(live));
+      const template = templateKey(live);
       return (
-        templates.get(name) !== templateKey(live) ||
+        templates.getOrInsert(name, template) !== template ||
         (change.action !== 'restart' && hasManualImage(live, object))
       );
     });

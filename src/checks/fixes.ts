@@ -16,10 +16,8 @@ export function fixesOf(findings: readonly Finding[]): readonly Fix[] {
   for (const finding of findings) {
     if (finding.status !== 'fail') continue;
     const changes = finding.remedies?.find((remedy) => remedy.changes)?.changes ?? [];
-    for (const change of changes) {
-      const key = JSON.stringify(change.path);
-      if (!fixes.has(key)) fixes.set(key, { ...change, finding });
-    }
+    for (const change of changes)
+      fixes.getOrInsert(JSON.stringify(change.path), { ...change, finding });
   }
   return [...fixes.values()];
 }

@@ -74,7 +74,7 @@ export function flagText({ name, hasOpposite }: Flag): string {
 export function flagsOf(groups: readonly FlagGroup[]): readonly Flag[] {
   const byName = new Map<string, Flag>();
   for (const flag of flagTable) {
-    if (groups.includes(flag.group) && !byName.has(flag.name)) byName.set(flag.name, flag);
+    if (groups.includes(flag.group)) byName.getOrInsert(flag.name, flag);
   }
   return [...byName.values()];
 }

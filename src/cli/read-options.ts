@@ -26,12 +26,12 @@ export function readOptions(
   problems: Problem[],
   notices: string[],
 ): Map<string, readonly (string | boolean)[]> {
-  const values = new Map<string, readonly (string | boolean)[]>();
+  const values = new Map<string, (string | boolean)[]>();
   const warnings: FlagWarning[] = [];
   for (const typed of options) {
     const option = translate(typed, known, problems, warnings);
     const read = option && readOption(option, known, problems);
-    if (read) values.set(read.name, [...(values.get(read.name) ?? []), read.value]);
+    if (read) values.getOrInsert(read.name, []).push(read.value);
   }
   for (const { text, coveredBy = '' } of warnings)
     if (values.get(coveredBy)?.at(-1) !== true) notices.push(text);

@@ -193,11 +193,8 @@ function readOnce(
   api?: ReadApi,
 ): ClusterReader {
   const facts = new Map<string, Promise<Fact<unknown>>>();
-  const fact = <T>(what: Read<T>): Promise<Fact<T>> => {
-    const found = facts.get(what.name) ?? find(what as Read<unknown>);
-    facts.set(what.name, found);
-    return found as Promise<Fact<T>>;
-  };
+  const fact = <T>(what: Read<T>): Promise<Fact<T>> =>
+    facts.getOrInsertComputed(what.name, () => find(what as Read<unknown>)) as Promise<Fact<T>>;
   const ifKnown = async <T>(what: Read<T>): Promise<T | undefined> => {
     const found = await fact(what);
     return found.state === 'known' ? found.value : undefined;

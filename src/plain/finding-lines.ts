@@ -52,15 +52,10 @@ const words: Readonly<Record<Status, string>> = {
 
 /** Checks with the same text share one entry. */
 function groupAlike(findings: readonly Finding[]): (readonly [Finding, ...Finding[]])[] {
-  const groups = new Map<string, [Finding, ...Finding[]]>();
-  for (const finding of findings) {
-    const { status, message, evidence, remedies, skippedBecause } = finding;
-    const key = JSON.stringify([status, message, evidence, remedies, skippedBecause]);
-    const group = groups.get(key);
-    if (group) group.push(finding);
-    else groups.set(key, [finding]);
-  }
-  return [...groups.values()];
+  const groups = Map.groupBy(findings, ({ status, message, evidence, remedies, skippedBecause }) =>
+    JSON.stringify([status, message, evidence, remedies, skippedBecause]),
+  );
+  return [...groups.values()] as [Finding, ...Finding[]][];
 }
 
 export function formatFinding(

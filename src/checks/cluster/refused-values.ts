@@ -55,7 +55,7 @@ export function describeRefusedValues(
     if (!isComplete && !repeatsWorkload) (isAmbiguous ? ambiguous : others).push(result);
     // Only the pod's answer lists every unknown field.
     for (const one of found.filter(({ isUnknown }) => isUnknown || !repeatsWorkload))
-      if (!values.has(printPath(one.path))) values.set(printPath(one.path), one);
+      values.getOrInsert(printPath(one.path), one);
   }
   const results = [...values.values()].map((one) => describeValue(one, input));
   return { results: [...results, ...ambiguous.map(describeAmbiguous)], others };

@@ -103,7 +103,7 @@ export function explainTaints(taints: readonly Taint[]): readonly Remedy[] {
   // A cordon is not a sign of ill health, and has its own advice.
   for (const taint of taints.filter(({ key }) => key !== cordonTaint.key)) {
     const known = findKnown(taint);
-    if (known && taint.effect !== 'PreferNoSchedule' && !found.has(known)) found.set(known, taint);
+    if (known && taint.effect !== 'PreferNoSchedule') found.getOrInsert(known, taint);
   }
   return [...found].map(([{ text, command }, { key }]) => ({
     text: `Nodes with the taint ${key} ${text}`,

@@ -8,11 +8,8 @@ import { parseValue } from './api-answer.ts';
  */
 export function shareReads(api: ReadApi): ReadApi {
   const cache = new Map<string, Promise<ApiResult<unknown>>>();
-  const once = <T>(key: string, ask: () => Promise<ApiResult<T>>): Promise<ApiResult<T>> => {
-    const answer = cache.get(key) ?? ask();
-    cache.set(key, answer);
-    return answer as Promise<ApiResult<T>>;
-  };
+  const once = <T>(key: string, ask: () => Promise<ApiResult<T>>): Promise<ApiResult<T>> =>
+    cache.getOrInsertComputed(key, ask) as Promise<ApiResult<T>>;
 
   return {
     ...api,

@@ -17,10 +17,8 @@ import {
  * @param schema checks only types, not formats or ranges
  */
 export function readFields<T>(schema: z.ZodMiniType<T>, object: object): T {
-  const bySchema = results.get(object) ?? new Map<z.ZodMiniType, unknown>();
-  results.set(object, bySchema);
-  if (!bySchema.has(schema)) bySchema.set(schema, parse(schema, object));
-  return bySchema.get(schema) as T;
+  const bySchema = results.getOrInsertComputed(object, () => new Map());
+  return bySchema.getOrInsertComputed(schema, () => parse(schema, object)) as T;
 }
 
 /** Objects never change, and about 100 callers ask for the same workload. Parsing it for each took a fifth of a command's CPU time. */

@@ -141,8 +141,7 @@ async function findOwnPods({ api, subject }: ReadContext) {
   const path = `${paths.pods(subject.namespace)}${labelQuery(subject.selector)}&fieldSelector=${encodeURIComponent(notEnded)}`;
   const pods = await api.list(path, podObject);
   for (const { metadata, spec } of pods.ok ? pods.value : [])
-    if (spec.nodeName)
-      byNode.set(spec.nodeName, [...(byNode.get(spec.nodeName) ?? []), metadata.name]);
+    if (spec.nodeName) byNode.getOrInsert(spec.nodeName, []).push(metadata.name);
   return byNode;
 }
 

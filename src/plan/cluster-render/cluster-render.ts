@@ -32,9 +32,7 @@ const renders = new WeakMap<Draft, Promise<ClusterRender>>();
  * @throws DeployError (3) if helm loses the API server, or could reach another one
  */
 export function renderOnCluster(draft: Draft, signal: AbortSignal): Promise<ClusterRender> {
-  const result = renders.get(draft) ?? render(draft, signal);
-  renders.set(draft, result);
-  return result;
+  return renders.getOrInsertComputed(draft, () => render(draft, signal));
 }
 
 async function render(draft: Draft, signal: AbortSignal): Promise<ClusterRender> {

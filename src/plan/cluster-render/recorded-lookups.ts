@@ -28,8 +28,7 @@ export function hidingLookups(
   const hideOnce = async (record: StoredRelease | undefined): Promise<void> => {
     if (!record?.mayLookUp && !record?.hasSubcharts) return;
     const content = record.manifest.text + JSON.stringify(record.hooks);
-    if (!started.has(content)) started.set(content, hideLookups(context, reader, record));
-    await started.get(content);
+    await started.getOrInsertComputed(content, () => hideLookups(context, reader, record));
   };
 
   return (storage) => ({

@@ -127,7 +127,7 @@ function* replace(
 function resize(members: Readiness, wanted: readonly string[]): string[] {
   const leaving = [...members].filter(([member]) => !wanted.includes(member));
   for (const [member] of leaving) members.delete(member);
-  for (const member of wanted) members.set(member, members.get(member) ?? true);
+  for (const member of wanted) members.getOrInsert(member, true);
   return leaving.filter(([, isReady]) => isReady).map(([member]) => member);
 }
 

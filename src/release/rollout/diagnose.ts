@@ -121,9 +121,7 @@ export const hasNotFailed = (diagnoses: readonly Diagnosis[]): boolean =>
 
 /** Merges possible causes with the same cause into one diagnosis, which lists the other objects. */
 export function toDiagnoses(possibleCauses: readonly PossibleCause[]): Diagnosis[] {
-  const groups = new Map<string, PossibleCause[]>();
-  for (const possibleCause of possibleCauses)
-    groups.set(possibleCause.group, [...(groups.get(possibleCause.group) ?? []), possibleCause]);
+  const groups = Map.groupBy(possibleCauses, ({ group }) => group);
   return [...groups.values()].flatMap(([first, ...others]) => {
     if (!first) return [];
     if (others.length === 0) return [first.diagnosis];

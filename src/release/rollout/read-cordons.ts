@@ -99,8 +99,7 @@ async function findRoom(
 function podsByNode({ pods }: WorkloadSnapshot): Map<string, string[]> {
   const byNode = new Map<string, string[]>();
   for (const { metadata, spec } of pods)
-    if (spec.nodeName)
-      byNode.set(spec.nodeName, [...(byNode.get(spec.nodeName) ?? []), metadata.name]);
+    if (spec.nodeName) byNode.getOrInsert(spec.nodeName, []).push(metadata.name);
   return byNode;
 }
 

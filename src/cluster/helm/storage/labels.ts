@@ -99,9 +99,7 @@ export function marked(revisions: readonly StoredRevision[], mark: RevisionMark)
 /** @param revisions newest first */
 export function newestOfEach(revisions: readonly StoredRevision[]): StoredRevision[] {
   const newest = new Map<string, StoredRevision>();
-  for (const revision of revisions) {
-    const key = `${revision.namespace}/${revision.name}`;
-    if (!newest.has(key)) newest.set(key, revision);
-  }
+  for (const revision of revisions)
+    newest.getOrInsert(`${revision.namespace}/${revision.name}`, revision);
   return [...newest.values()];
 }

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { chmod, cp, readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ensureFolder } from '../programs/cached-folder.mjs';
@@ -70,5 +70,5 @@ async function hashFiles(folder) {
   const texts = await Promise.all(paths.map((path) => readFile(path, 'utf8')));
   // Line endings differ between checkouts on different systems.
   const normal = texts.join('\0').replaceAll('\r\n', '\n');
-  return createHash('sha256').update(normal).digest('hex').slice(0, 16);
+  return hash('sha256', normal).slice(0, 16);
 }

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -27,7 +27,7 @@ export async function certificatesForGo({ cacheDirectory, systemCertificates = S
   if (process.platform !== 'linux' || systemCertificates.some(existsSync)) return {};
   const extra = await readFile(NODE_EXTRA_CA_CERTS, 'utf8').catch(() => '');
   const roots = [...rootCertificates, extra].join('\n');
-  const name = createHash('sha256').update(roots).digest('hex').slice(0, 16);
+  const name = hash('sha256', roots).slice(0, 16);
   const folder = await ensureFolder(join(cacheDirectory, 'certificates'), name, (to) =>
     writeFile(join(to, 'roots.pem'), roots),
   );

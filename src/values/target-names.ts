@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 
 export type NameKind = 'namespace' | 'release';
 
@@ -22,6 +22,6 @@ export function correctName(kind: NameKind, name: string): string {
   const corrected = kind === 'release' ? words.replace(/^\d/, 'xerv-$&') : words;
   if (corrected.length <= limits[kind]) return corrected;
   // Two long names that differ only at the end must not become one release.
-  const suffix = `-${createHash('sha256').update(name).digest('hex').slice(0, 6)}`;
+  const suffix = `-${hash('sha256', name).slice(0, 6)}`;
   return corrected.slice(0, limits[kind] - suffix.length).replace(/-$/, '') + suffix;
 }

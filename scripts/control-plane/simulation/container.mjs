@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { Xerv } from './xerv.mjs';
 
 /**
@@ -92,5 +92,5 @@ export class Container {
 
 /** @param {string} text */
 function sha256(text) {
-  return createHash('sha256').update(text).digest('hex');
+  return hash('sha256', text);
 }

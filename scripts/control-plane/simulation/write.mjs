@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** @typedef {import('../api.mjs').Client} Client */
@@ -44,7 +44,7 @@ export function createRecorder(client, { kind, metadata }, component) {
    */
   return (type, reason, message, fieldPath) => {
     const text = [uid, fieldPath, reason, message].join(' ');
-    const id = `${name}.${createHash('sha256').update(text).digest('hex').slice(0, 16)}`;
+    const id = `${name}.${hash('sha256', text).slice(0, 16)}`;
     const count = (counts.get(id) ?? 0) + 1;
     counts.set(id, count);
     const now = new Date().toISOString();

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
 import { paths } from '../api/paths.ts';
 import { ConnectionError, connectionError } from '../failures/connection-error.ts';
@@ -60,8 +60,8 @@ export async function readIdentity(
   const [certificate] = certificates.flatMap((read) =>
     read.ok ? (read.value.data['ca.crt'] ?? []) : [],
   );
-  const hash = certificate && createHash('sha256').update(certificate).digest('hex').slice(0, 32);
-  return { identity: hash ? `ca:${hash}` : (uid ?? server ?? 'unknown'), uid };
+  const digest = certificate && hash('sha256', certificate).slice(0, 32);
+  return { identity: digest ? `ca:${digest}` : (uid ?? server ?? 'unknown'), uid };
 }
 
 /**

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { parseDocument } from 'yaml';
@@ -166,8 +166,7 @@ function parseKubeconfig(path: string, content: string): ReadKubeconfig {
   return toKubeconfig(path, parsed.data);
 }
 
-export const checksumOf = (content: string): string =>
-  createHash('sha256').update(content).digest('hex');
+export const checksumOf = (content: string): string => hash('sha256', content);
 
 /**
  * Parses the YAML of a kubeconfig; every scalar stays a string.

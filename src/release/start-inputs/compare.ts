@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import * as z from 'zod/mini';
 import { managedByUs } from '../../base/labels.ts';
 import { optional } from '../../cluster/api/api-result.ts';
@@ -80,7 +80,7 @@ function contentOf(object: Source | undefined, { key }: InputUse): [string, stri
 
 /** Short on purpose: enough to notice a change, while countless passwords share it. */
 function digestOf(content: readonly unknown[]): string {
-  return createHash('sha256').update(JSON.stringify(content)).digest('hex').slice(0, 6);
+  return hash('sha256', JSON.stringify(content)).slice(0, 6);
 }
 
 const dataFields = ['f:data', 'f:stringData', 'f:binaryData'];

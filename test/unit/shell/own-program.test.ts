@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { realpath, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -67,7 +67,7 @@ test.each([
 });
 
 test('the bare name stays bare', async () => {
-  const typed = createHash('sha512').update(name).digest('hex').slice(0, 16);
+  const typed = hash('sha512', name).slice(0, 16);
   expect(await commandFor(`_npx/${typed}`, '^0.16.0')).toBe(`npx ${name}`);
 });
 

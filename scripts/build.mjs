@@ -3,7 +3,6 @@
 import { mkdir, readdir, readFile } from 'node:fs/promises';
 import { basename, join, relative, sep } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import ignore from 'ignore';
 import { create } from 'tar';
@@ -13,7 +12,7 @@ import { licenceNotices } from './licences.mjs';
 import { replaceFile, replaceFiles } from './replace-file.mjs';
 import { softwareBillOfMaterials } from './sbom.mjs';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
+const root = join(import.meta.dirname, '..');
 const dist = join(root, 'dist');
 
 // A file that changes during the build must cause another one.

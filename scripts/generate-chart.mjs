@@ -4,14 +4,13 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { withChartMetadata } from './chart/chart-metadata.mjs';
 import { withTables } from './chart/readme-tables.mjs';
 import { simplifySchema } from './chart/values-schema.mjs';
 import { valuesYaml } from './chart/values-yaml.mjs';
 import { importBundled } from './import-bundled.mjs';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
+const root = join(import.meta.dirname, '..');
 const chart = join(root, 'charts', 'xerv');
 
 /**
@@ -116,4 +115,4 @@ async function loadSources() {
   });
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) await writeChartFiles();
+if (process.argv[1] === import.meta.filename) await writeChartFiles();

@@ -1,10 +1,9 @@
 // Writes the pages under docs/ that come from tables: the command line and the checks.
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { importBundled } from './import-bundled.mjs';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
+const root = join(import.meta.dirname, '..');
 
 const pages = [
   { page: 'docs/command-line.md', module: 'src/cli/reference.ts', function: 'commandLinePage' },
@@ -34,7 +33,7 @@ export function generatePages() {
   );
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
+if (process.argv[1] === import.meta.filename) {
   for (const { path, text } of await generatePages())
     if ((await readFile(path, 'utf8').catch(() => '')) !== text) {
       await writeFile(path, text);

@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { isBuildCurrent } from './build-inputs.mjs';
 import { cacheDirectory } from './cache.mjs';
 import { executable } from './programs/conda-forge.mjs';
@@ -10,7 +9,7 @@ import { ensurePrograms, ensureTestedPrograms } from './programs/programs.mjs';
 import { run, runOrThrow } from './run.mjs';
 
 /** The checkout. */
-export const root = fileURLToPath(new URL('..', import.meta.url));
+export const root = join(import.meta.dirname, '..');
 
 const { stderr } = process;
 /** Removes the last line of showProgress. */

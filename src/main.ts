@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { version } from '../package.json';
 import { afterWrites, type ExitCode, exitCodes } from './base/exit-codes.ts';
 import { changesCluster } from './cli/command-table.ts';
@@ -23,7 +22,7 @@ import { findOwnProgram } from './shell/own-program.ts';
 import type { OpenEditor, Ui } from './wizard/ui.ts';
 
 /** `src/` and `dist/` are both direct subfolders of the package. */
-const packageRoot = fileURLToPath(new URL('..', import.meta.url));
+const packageRoot = join(import.meta.dirname, '../');
 
 // `bin/` awaits this, to explain a missing file of the build. No top-level await: Node would end an
 // unfinished module with an exit code of its own.

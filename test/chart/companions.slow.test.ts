@@ -1,12 +1,12 @@
 // @module-tag slow
 import { readdir, readFile } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { render } from '../support/render.ts';
 import { readUpstreamReadme } from './support/upstream-readme.ts';
 
-const folder = fileURLToPath(new URL('../../companions/', import.meta.url));
+const folder = join(import.meta.dirname, '../../companions/');
 const files = (await readdir(folder)).filter((file) => file !== 'README.md').sort();
 const texts = Object.fromEntries(
   await Promise.all(files.map(async (file) => [file, await readFile(folder + file, 'utf8')])),
@@ -182,6 +182,6 @@ describe('several clusters', () => {
 
   test.each(['istio', 'linkerd'])('the steps name the preset %s, which exists', async (name) => {
     expect(textOf(`${name}-multi-cluster.md`)).toContain(`presets/${name}.yaml`);
-    await readFile(fileURLToPath(new URL(`../../presets/${name}.yaml`, import.meta.url)));
+    await readFile(join(import.meta.dirname, `../../presets/${name}.yaml`));
   });
 });

@@ -1,6 +1,5 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { generateChartFiles } from '../../scripts/generate-chart.mjs';
@@ -8,7 +7,7 @@ import type { Tree } from '../../src/values/tree.ts';
 import { validateValues } from '../../src/values/validate.ts';
 import { render } from '../support/render.ts';
 
-const presets = fileURLToPath(new URL('../../presets', import.meta.url));
+const presets = join(import.meta.dirname, '../../presets');
 const presetFiles = (await readdir(presets)).filter((name) => name.endsWith('.yaml'));
 
 test('npm run generate would change nothing', async () => {

@@ -1,5 +1,5 @@
 // @module-tag slow
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { render, renderError, renderNotes } from '../support/render.ts';
 import { nats, on, redis, scaledObject, withTriggers } from './support/keda.ts';
@@ -95,7 +95,7 @@ describe('the minimum is 0 only if a trigger can wake XERV', () => {
   const cron = [{ timezone: 'UTC', start: '0 8 * * *', end: '0 18 * * *', desiredReplicas: 3 }];
 
   test.concurrent('no preset and no default scales to zero', async () => {
-    const preset = fileURLToPath(new URL('../../presets/keda.yaml', import.meta.url));
+    const preset = join(import.meta.dirname, '../../presets/keda.yaml');
     const { spec } = (await render({ dispatch: redis }, { args: ['--values', preset] })).get(
       'ScaledObject',
     );

@@ -1,6 +1,6 @@
 // @module-tag slow
 import { readFile } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { mergeTrees } from '../../src/values/merge.ts';
@@ -8,9 +8,7 @@ import type { Tree } from '../../src/values/tree.ts';
 import { render } from '../support/render.ts';
 
 const preset = async (name: string) =>
-  parse(
-    await readFile(fileURLToPath(new URL(`../../presets/${name}.yaml`, import.meta.url)), 'utf8'),
-  ) as Tree;
+  parse(await readFile(join(import.meta.dirname, `../../presets/${name}.yaml`), 'utf8')) as Tree;
 
 /** The largest possible combinations of presets. Together they cover every preset. */
 const stacks = {

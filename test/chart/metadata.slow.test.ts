@@ -2,7 +2,6 @@
 import { execFile } from 'node:child_process';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { chartChanges } from '../../scripts/chart/chart-metadata.mjs';
@@ -10,7 +9,7 @@ import { ensureTools } from '../../scripts/tools.mjs';
 import { testHome } from '../support/home.ts';
 import { chart } from '../support/render.ts';
 
-const presets = fileURLToPath(new URL('../../presets', import.meta.url));
+const presets = join(import.meta.dirname, '../../presets');
 const presetFiles = (await readdir(presets)).filter((name) => name.endsWith('.yaml'));
 const read = (name: string) => readFile(join(chart, name), 'utf8');
 const changelog = await readFile(new URL('../../CHANGELOG.md', import.meta.url), 'utf8');

@@ -1,5 +1,5 @@
 // @module-tag slow
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { ensureTools } from '../../scripts/tools.mjs';
@@ -11,7 +11,7 @@ import { runProgram } from '../support/run.ts';
 import { runCommand } from '../support/run-command.ts';
 
 const tools = await ensureTools();
-const facts = fileURLToPath(new URL('../fixtures/release-0.1.0/facts.json', import.meta.url));
+const facts = join(import.meta.dirname, '../fixtures/release-0.1.0/facts.json');
 
 test.each([
   ['render', '--require-api-key'],

@@ -1,11 +1,10 @@
 import { readFile } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { describeCluster, eventually, kubectl, kubectlJson } from '../support/cluster.ts';
 
-const companion = (name: string) =>
-  fileURLToPath(new URL(`../../companions/${name}`, import.meta.url));
+const companion = (name: string) => join(import.meta.dirname, `../../companions/${name}`);
 const text = { type: 'string' };
 const whole = { type: 'integer' };
 const object = (properties: object, required: string[] = []) => ({

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import * as z from 'zod/mini';
 import { questions } from '../../src/questions/catalogue.ts';
 import type { Question, SuggestionContext } from '../../src/questions/question.ts';
@@ -11,7 +11,7 @@ import type { Tree } from '../../src/values/tree.ts';
 import { anyListener } from './check-facts.ts';
 import type { KnownFacts } from './check-input.ts';
 
-const folder = fileURLToPath(new URL('../../presets/', import.meta.url));
+const folder = join(import.meta.dirname, '../../presets/');
 
 /** The values of each preset by name, and of none. */
 export const bases: Readonly<Record<string, Tree>> = {

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import type { Finding } from '../../src/checks/types.ts';
 import { parseManifest } from '../../src/cluster/objects/manifest.ts';
 import { readScopeOf } from '../../src/facts/read-scope.ts';
@@ -126,7 +126,7 @@ function inOrder(facts: ClusterFacts): ClusterFacts {
 }
 
 export const recordingFile = (name: string) =>
-  fileURLToPath(new URL(`../fixtures/facts/${name}.json`, import.meta.url));
+  join(import.meta.dirname, `../fixtures/facts/${name}.json`);
 
 export async function readRecording(name: string): Promise<Recording> {
   return JSON.parse(await readFile(recordingFile(name), 'utf8'));

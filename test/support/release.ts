@@ -2,7 +2,6 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { onTestFinished } from 'vitest';
 import { applyRelease } from '../../src/apply/apply.ts';
@@ -217,10 +216,10 @@ export async function planRollback(
   return makeRollbackPlan(context, session, { revision, skips: new Map() });
 }
 
-export const bundledChart = fileURLToPath(new URL('../../charts/xerv', import.meta.url));
+export const bundledChart = join(import.meta.dirname, '../../charts/xerv');
 
 /** A chart whose releases look like those of upstream 0.1.0. */
-export const upstreamChart = fileURLToPath(new URL('../fixtures/upstream-0.1.0', import.meta.url));
+export const upstreamChart = join(import.meta.dirname, '../fixtures/upstream-0.1.0');
 
 /** A chart that is not XERV. */
 export async function makeForeignChart(): Promise<string> {

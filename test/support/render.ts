@@ -1,11 +1,11 @@
 import { execFile } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
 import { ensureTools } from '../../scripts/tools.mjs';
 import { shareRender } from './render-cache.ts';
 
 /** The bundled chart's folder. */
-export const chart = fileURLToPath(new URL('../../charts/xerv', import.meta.url));
+export const chart = join(import.meta.dirname, '../../charts/xerv');
 
 /** The helm versions that the chart is rendered with. */
 export const helms = ['helm3', 'helm4'] as const;

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import type { Tree } from '../../src/values/tree.ts';
 
 /** A mistake in the values that the API server accepts, so that only a node shows it. */
@@ -193,7 +193,7 @@ export interface SlipRecording {
 }
 
 export const slipFile = (name: string): string =>
-  fileURLToPath(new URL(`../fixtures/slips/${name}.json`, import.meta.url));
+  join(import.meta.dirname, `../fixtures/slips/${name}.json`);
 
 export async function readSlip(name: string): Promise<SlipRecording> {
   return JSON.parse(await readFile(slipFile(name), 'utf8'));

@@ -1,10 +1,10 @@
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { spawn } from '@lydell/node-pty';
 import xterm from '@xterm/headless';
 import { testHome } from './home.ts';
 import { recordWarnings } from './node-warnings.ts';
 
-export const packageRoot = fileURLToPath(new URL('../..', import.meta.url));
+export const packageRoot = join(import.meta.dirname, '../../');
 export const program = `${packageRoot}bin/create-xerv-deploy.js`;
 
 export interface TerminalOptions {

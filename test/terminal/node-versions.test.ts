@@ -1,4 +1,4 @@
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { engines, scripts } from '../../package.json';
 import { ensureNode, oldestSupportedNode, oldNodeVersions } from '../../scripts/node-versions.mjs';
@@ -7,7 +7,7 @@ import { runCommand } from '../support/run-command.ts';
 import { runInTerminal } from '../support/terminal.ts';
 import { newPlace, runWizard } from '../support/wizard.ts';
 
-const smallIcu = fileURLToPath(new URL('../support/small-icu.cjs', import.meta.url));
+const smallIcu = join(import.meta.dirname, '../support/small-icu.cjs');
 
 describeCluster('on the oldest supported Node, with a small ICU', (cluster) => {
   it('the wizard installs, and status reads the release', async () => {

@@ -1,4 +1,4 @@
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Problem } from '../../../../src/base/errors.ts';
 import { parseInvocation } from '../../../../src/cli/parse.ts';
@@ -6,7 +6,7 @@ import type { CommandContext } from '../../../../src/command-context.ts';
 import { readValuesInput } from '../../../../src/plan/input/values-input.ts';
 import { userValues } from '../../../../src/values/layers.ts';
 
-const packageRoot = fileURLToPath(new URL('../../../../', import.meta.url));
+const packageRoot = join(import.meta.dirname, '../../../../');
 
 async function read(line: string, environment: Record<string, string> = {}) {
   const { flags } = parseInvocation(['install', ...line.split(' ')], environment);

@@ -36,7 +36,7 @@ export async function compare(baseline, contenders, { rounds, between = async ()
 
 /** @param {readonly number[]} numbers */
 export function median(numbers) {
-  const sorted = [...numbers].sort((a, b) => a - b);
+  const sorted = numbers.toSorted((a, b) => a - b);
   return sorted[Math.floor(sorted.length / 2)] ?? Number.NaN;
 }
 

@@ -100,9 +100,7 @@ describe('log collectors', () => {
     expect(text).toContain(`regex         = "${container.name}"`);
     const { expressions } = stage('json') as { expressions: Record<string, string> };
     for (const [name, expression] of Object.entries(expressions)) {
-      expect(text).toMatch(
-        new RegExp(`^ +${name} += "${expression.replaceAll(/[|[\].()?]/g, '\\$&')}",$`, 'm'),
-      );
+      expect(text).toMatch(new RegExp(`^ +${name} += "${RegExp.escape(expression)}",$`, 'm'));
     }
     const parts = [...text.matchAll(/^([a-z.]+) "(\w+)" \{$/gm)].map(
       ([, kind, name]) => `${kind}.${name}`,

@@ -28,7 +28,7 @@ function markerOf(
   const value = (own as TreeNode | undefined) ?? marker(path, fallback);
   if (typeof value === 'boolean') return { value, effect: undefined };
   const text = typeof value === 'object' ? textFor(path) : String(value);
-  return { value, effect: new RegExp(text.replaceAll(/[.*+?^${}()|[\]\\/]/g, '\\$&')) };
+  return { value, effect: new RegExp(RegExp.escape(text)) };
 }
 
 function marker(path: string, fallback: TreeNode): TreeNode {

@@ -82,7 +82,7 @@ describe('egress to the backend', () => {
       ['helm test', 'namespace data', 'neighbour', 'other release', 'peer'].map((w) => `${w}:4222`),
     ],
   ])('%s', async (_, values, expected) => {
-    expect(await letOut(values)).toEqual([...expected].sort());
+    expect(await letOut(values)).toEqual(expected.toSorted());
   });
 
   test.concurrent('an IPv6 address', async () => {

@@ -122,7 +122,7 @@ function inOrder(facts: ClusterFacts): ClusterFacts {
   const sorted = Object.fromEntries(
     Object.entries(facts).sort(([one], [other]) => (one < other ? -1 : 1)),
   );
-  return apis?.state === 'known' ? { ...sorted, apis: known([...apis.value].sort()) } : sorted;
+  return apis?.state === 'known' ? { ...sorted, apis: known(apis.value.toSorted()) } : sorted;
 }
 
 export const recordingFile = (name: string) =>

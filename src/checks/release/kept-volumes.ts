@@ -94,7 +94,7 @@ export async function findKeptSettings(
 }
 
 const noClass = '(none)';
-const modesText = (modes: readonly string[]): string => [...modes].sort().join('+');
+const modesText = (modes: readonly string[]): string => modes.toSorted().join('+');
 
 /** `3 existing volumes keep class standard`. */
 export function describeKept({ noun, kept }: KeptSetting): string {

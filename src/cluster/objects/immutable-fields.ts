@@ -130,7 +130,7 @@ const templateFields: readonly {
     isSame: sameQuantity,
   },
   { path: 'spec.storageClassName', read: ({ spec }) => spec.storageClassName ?? undefined },
-  { path: 'spec.accessModes', read: ({ spec }) => [...spec.accessModes].sort() },
+  { path: 'spec.accessModes', read: ({ spec }) => spec.accessModes.toSorted() },
   { path: 'metadata.labels', read: ({ metadata }) => ({ ...metadata.labels }) },
   { path: 'metadata.annotations', read: ({ metadata }) => ({ ...metadata.annotations }) },
 ];
@@ -152,7 +152,7 @@ export function claimDifferences(
     { ...object, field, live: describe(one), wanted: describe(other) },
   ];
   const className = wanted.spec.storageClassName ?? undefined;
-  const modes = [...wanted.spec.accessModes].sort();
+  const modes = wanted.spec.accessModes.toSorted();
   const resizes = difference(sizeField.slice(1), size, next);
   return [
     ...(shrinks
@@ -161,7 +161,7 @@ export function claimDifferences(
     ...(className !== undefined && className !== (live.spec.storageClassName ?? className)
       ? difference('spec.storageClassName', live.spec.storageClassName, className)
       : []),
-    ...(isDeepStrictEqual([...live.spec.accessModes].sort(), modes)
+    ...(isDeepStrictEqual(live.spec.accessModes.toSorted(), modes)
       ? []
       : difference('spec.accessModes', live.spec.accessModes, modes)),
   ];

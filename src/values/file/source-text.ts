@@ -12,7 +12,7 @@ export const remove = (start: number, end: number): Splice => [start, end, ''];
 export function applySplices(text: string, splices: readonly Splice[]): string {
   let result = '';
   let position = 0;
-  for (const [start, end, part] of [...splices].sort((a, b) => a[0] - b[0] || a[1] - b[1])) {
+  for (const [start, end, part] of splices.toSorted((a, b) => a[0] - b[0] || a[1] - b[1])) {
     if (start < position) continue;
     result += text.slice(position, start) + part;
     position = end;

@@ -14,7 +14,7 @@ import type { Tree } from '../../values/tree.ts';
 import { readPreset } from '../input/preset-files.ts';
 import { isOwn, ownershipOf } from '../values-file/ownership.ts';
 import { defaultName, isWrittenNameOf } from '../values-file/values-path.ts';
-import { readOwnFile, readWritten } from '../values-file/written-file.ts';
+import { readSavedFile, readWritten } from '../values-file/written-file.ts';
 
 export interface DeployedFile {
   /** Its path as the record spells it. */
@@ -51,7 +51,7 @@ export async function readDeployedFiles(
   const read = (source: string) => readFile(context, target, isBundledChart, source);
   const [files, own] = await Promise.all([
     Promise.all((last?.files ?? []).map(read)),
-    readOwnFile(context, target),
+    readSavedFile(context, target),
   ]);
   const ownPath = own && posix.normalize(portablePath(own.shown));
 

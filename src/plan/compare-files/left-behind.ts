@@ -13,7 +13,7 @@ import { changesOf, isFrom, isSetByFlag } from '../values/changed-values.ts';
 import { refersToOwnSecret } from '../values/inherited-values.ts';
 import { choosesImage } from '../values-file/image-values.ts';
 import { namedPath } from '../values-file/values-path.ts';
-import { readOwnFile } from '../values-file/written-file.ts';
+import { readSavedFile } from '../values-file/written-file.ts';
 import { assignRows, candidatesOf, describeByHand, describeUnassigned } from './assign-values.ts';
 import {
   compareFiles,
@@ -142,7 +142,7 @@ export async function describeLacking(
   if (rows.length === 0) return [];
 
   const files = await Promise.all(comparison.files.map((file) => askGit(context, file)));
-  const own = await readOwnFile(context, change.target);
+  const own = await readSavedFile(context, change.target);
   const written = files.find(({ isSaved, text }) => isSaved && (isDeploy || text === own?.text));
   // That file gets the change anyway, so a later file needs only the values that it overrides.
   const chosen = written ?? candidatesOf(files, comparison)[0];

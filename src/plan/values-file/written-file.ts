@@ -45,12 +45,12 @@ export function parseWritten({ flags }: CommandContext, text: string): ValuesDoc
 type ShownFile = WrittenFile & { readonly shown: string };
 
 /** Reads the release's values file in this folder. A previous cluster's file has not made this release. */
-export const readOwnFile = (context: CommandContext, target: PartialTarget) =>
+export const readSavedFile = (context: CommandContext, target: PartialTarget) =>
   readReleaseFile(context, target, isOwn);
 
 /** Warns of the passwords that the release's saved file holds. */
 export async function warnOfSavedFile(context: CommandContext, target: PartialTarget) {
-  const file = await readOwnFile(context, target);
+  const file = await readSavedFile(context, target);
   return file ? describeHeldPasswords(file.shown, file.document?.toTree()) : [];
 }
 

@@ -49,23 +49,23 @@ export async function readDeployedFiles(
   last: Pick<Deploy, 'files' | 'presets' | 'needsSavedFile' | 'savedFile'> | undefined,
 ): Promise<DeployedFiles> {
   const read = (source: string) => readFile(context, target, isBundledChart, source);
-  const [files, own] = await Promise.all([
+  const [files, savedFile] = await Promise.all([
     Promise.all((last?.files ?? []).map(read)),
     readSavedFile(context, target),
   ]);
-  const ownPath = own && posix.normalize(portablePath(own.shown));
+  const savedPath = savedFile && posix.normalize(portablePath(savedFile.shown));
 
   // The saved file has got the presets and the flags.
   if (!last || last.needsSavedFile || files.length === 0) {
     if (files.some(({ isSaved }) => isSaved)) return { presets: [], files };
-    const saved = await read(ownPath ?? last?.savedFile ?? defaultName);
+    const saved = await read(savedPath ?? last?.savedFile ?? defaultName);
     // The header's command has the order that gives the release's values.
     const order = headerArguments(saved.text ?? '', '-f');
     const isLast = order.length > 1 && order.at(-1)?.endsWith(posix.basename(saved.path));
     return { presets: [], files: isLast ? [...files, saved] : [saved, ...files] };
   }
-  if (ownPath && !files.some((file) => isHere(file) || file.error))
-    return { presets: [], files: [await read(ownPath)], isStandIn: true };
+  if (savedPath && !files.some((file) => isHere(file) || file.error))
+    return { presets: [], files: [await read(savedPath)], isStandIn: true };
 
   const presets = await Promise.all(
     last.presets.map((name) => readPreset(context.packageRoot, name)),

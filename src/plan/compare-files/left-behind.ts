@@ -142,8 +142,10 @@ export async function describeLacking(
   if (rows.length === 0) return [];
 
   const files = await Promise.all(comparison.files.map((file) => askGit(context, file)));
-  const own = await readSavedFile(context, change.target);
-  const written = files.find(({ isSaved, text }) => isSaved && (isDeploy || text === own?.text));
+  const savedFile = await readSavedFile(context, change.target);
+  const written = files.find(
+    ({ isSaved, text }) => isSaved && (isDeploy || text === savedFile?.text),
+  );
   // That file gets the change anyway, so a later file needs only the values that it overrides.
   const chosen = written ?? candidatesOf(files, comparison)[0];
   const assigned = chosen ? assignRows(rows, comparison, files, chosen) : [];

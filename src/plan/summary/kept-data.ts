@@ -4,7 +4,7 @@ import type { ReleaseClaim } from '../../release/volumes/claims.ts';
 import { originOf } from '../../values/layers.ts';
 import { getNode } from '../../values/tree.ts';
 import { isApiKeyByDefault } from '../values/default-api-key.ts';
-import { hasSavedFile } from '../values-file/kept-values.ts';
+import { hasKeptFile } from '../values-file/kept-values.ts';
 import type { Planned } from './planned.ts';
 
 /** Warns of guesses on kept data, unless the uninstall's note or its saved values say what ran there. */
@@ -22,7 +22,7 @@ export async function warnOfKeptData(context: CommandContext, planned: Planned):
     ...(mounted.some(isOfMember) ? warnOfMembers(planned, kept.filter(isOfMember).length) : []),
   ];
   const isKnown =
-    warnings.length === 0 || (await hasSavedFile(context, draft.session.target, request.input));
+    warnings.length === 0 || (await hasKeptFile(context, draft.session.target, request.input));
   return [...(isKnown ? [] : warnings), ...warnOfApiKey(context, planned)];
 }
 

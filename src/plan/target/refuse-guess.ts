@@ -99,13 +99,13 @@ async function findRivals(
 
   const inFolder = await findFolderReleases(context, target, isOwnOrInheritable);
   // If the target has a file here, too, the current context has chosen the cluster. On it, the usual file leads.
-  const hasOwnFile = inFolder.some(({ isTarget }) => isTarget);
+  const hasSavedFile = inFolder.some(({ isTarget }) => isTarget);
   const others = inFolder.filter(
     ({ isTarget, wasApplied, file, place }) =>
       !isTarget &&
       (place.context === target.context
-        ? !hasOwnFile || file === defaultName
-        : !hasOwnFile && wasApplied),
+        ? !hasSavedFile || file === defaultName
+        : !hasSavedFile && wasApplied),
   );
   // For helm, too, the variable outranks the context.
   const namespaces = context.env.HELM_NAMESPACE === target.namespace ? [] : otherNamespaces;

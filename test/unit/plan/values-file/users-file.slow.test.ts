@@ -13,7 +13,7 @@ import {
 import { parseInvocation } from '../../../../src/cli/parse.ts';
 import type { CommandContext } from '../../../../src/command-context.ts';
 import { createCleanup } from '../../../../src/files/cleanup.ts';
-import { comparedReleaseOf, compareOwnFile } from '../../../../src/plan/values-file/edits.ts';
+import { comparedReleaseOf, compareSavedFile } from '../../../../src/plan/values-file/edits.ts';
 import { planValuesFile } from '../../../../src/plan/values-file/values-file.ts';
 import { readWritten } from '../../../../src/plan/values-file/written-file.ts';
 import type { Target } from '../../../../src/release/target.ts';
@@ -74,7 +74,7 @@ function openSite(env: Record<string, string> = {}) {
     files: () => readdirSync(workingDirectory),
     save: (content: string) => writeFileSync(path, content),
     edit: (values: Tree) => writeFileSync(path, document().with(values).toString()),
-    compare: () => compareOwnFile(context, { target, releases }),
+    compare: () => compareSavedFile(context, { target, releases }),
     /** @returns the warnings of its review */
     async run(values: Tree, { isGiven, fails, hasNewChart, duringReview }: Command = {}) {
       const live = newest() && comparedReleaseOf(releases, newest() as never, signal);

@@ -15,7 +15,7 @@ import { editionsIn, sourceFile } from './pipelines.ts';
 import { consentsTo, type Run, runProgram, withoutConsent } from './program.ts';
 import { wrongRollbacks } from './rollback-on-failure.ts';
 import { settings } from './settings.ts';
-import { changedOwnFiles, secretsFolder } from './team-files.ts';
+import { changedUserFiles, secretsFolder } from './team-files.ts';
 import { wrongTrials } from './trial.ts';
 import { gone, unannouncedChanges, unannouncedStops } from './unannounced.ts';
 import { wrongWaysBack } from './way-back.ts';
@@ -198,7 +198,7 @@ const promises: Readonly<Record<number, Rule>> = {
     async *breaches(evidence) {
       const { world } = evidence.run;
       if (world.colleague) {
-        for (const file of await changedOwnFiles(world.directory)) yield `${file} has changed.`;
+        for (const file of await changedUserFiles(world.directory)) yield `${file} has changed.`;
         return;
       }
       const text = await readValuesFile(world);

@@ -27,7 +27,7 @@ export type SecretForm = keyof typeof forms;
 export const secretForms = Object.keys(forms) as SecretForm[];
 
 /** The files that only the team may change. */
-const ownFiles = {
+const userFiles = {
   'base.yaml': '# For all environments\npodLabels:\n  team: orders\n',
   'staging.yaml': 'podLabels:\n  stage: staging\n',
   'prod.yaml': 'podLabels:\n  stage: prod\n',
@@ -57,7 +57,7 @@ export async function createClones(root: string, people: readonly string[]): Pro
   const first = join(root, 'first');
   await git(root, 'init', first);
   const ignored = '/*\n!/.gitignore\n!/xerv-values*.yaml\n';
-  for (const [name, text] of Object.entries({ ...ownFiles, '.gitignore': ignored }))
+  for (const [name, text] of Object.entries({ ...userFiles, '.gitignore': ignored }))
     await writeFile(join(first, name), text);
   await git(first, 'add', '--force', '.');
   await git(first, 'commit', '--message=Start');
@@ -82,7 +82,7 @@ export async function pullAndPush(clone: string): Promise<void> {
 }
 
 /** The team commits each edit at once, so the program has made any change that Git shows. */
-export async function changedOwnFiles(clone: string): Promise<string[]> {
-  const names = await git(clone, 'diff', '--name-only', '--', ...Object.keys(ownFiles));
+export async function changedUserFiles(clone: string): Promise<string[]> {
+  const names = await git(clone, 'diff', '--name-only', '--', ...Object.keys(userFiles));
   return names.split('\n').filter(Boolean);
 }

@@ -28,7 +28,7 @@ export interface GivenFile {
    * - `saved`: the program has saved it for this release.
    * - `foreign`: the program has saved it for another release, so no later deploy may give it.
    */
-  readonly kind: 'blank' | 'empty' | 'saved' | 'foreign' | 'own';
+  readonly kind: 'blank' | 'empty' | 'saved' | 'foreign' | 'user';
 }
 
 export interface GivenDeploy {
@@ -91,7 +91,7 @@ async function readGivenFiles(
     if (isBlank) return 'blank';
     if (path === savedFile?.shown) return 'saved';
     if (!own.includes(path)) return 'foreign';
-    return Object.keys(values).length === 0 ? 'empty' : 'own';
+    return Object.keys(values).length === 0 ? 'empty' : 'user';
   };
   return Array.fromAsync(chosen, async (file) => ({
     typed: file.path,

@@ -73,7 +73,7 @@ export function isNewImage(lacking: Lacking, before: Tree, after: Tree, path: Pa
 
 /** Whether a new file stands for each missing one. A file that is still here can only have gone into a pipe. */
 function areRenamed(missing: readonly LackingFile[], newFiles: readonly GivenFile[]): boolean {
-  const successors = newFiles.filter(({ kind }) => kind === 'own');
+  const successors = newFiles.filter(({ kind }) => kind === 'user');
   const pipes = successors.filter(({ path }) => path === unnamedFile);
   const stillHere = missing.filter(({ here }) => here);
   return missing.length <= successors.length && stillHere.length <= pipes.length;

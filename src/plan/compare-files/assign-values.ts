@@ -56,10 +56,10 @@ export function assignRows(
     (row) => !row.isInSecret && !row.formerFile && row.givenBy !== 'flag',
   );
   const byFile = Map.groupBy(assignable, (row) => chooseFile(row, files, chosen));
-  return [...byFile].map(([file, own]) => {
+  return [...byFile].map(([file, rowsOfFile]) => {
     const earlier = [...presets, ...files.slice(0, files.indexOf(file))];
     const isInherited = ({ path }: Difference) => earlier.some((one) => hasNode(one.values, path));
-    const edits = own.map(({ change }): Difference => {
+    const edits = rowsOfFile.map(({ change }): Difference => {
       const edit = toEdit(change);
       if (edit.kind !== 'removed' || !isInherited(edit)) return edit;
       // Without a line, the value of the earlier file would count.

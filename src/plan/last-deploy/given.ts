@@ -85,12 +85,12 @@ async function readGivenFiles(
 ): Promise<GivenFile[]> {
   const chosen = request.input.chosen.files ?? [];
   const paths = chosen.map(({ path }) => path);
-  const own = await withoutOthersFiles(context, draft.session.target, paths, isOwnOrInheritable);
+  const usable = await withoutOthersFiles(context, draft.session.target, paths, isOwnOrInheritable);
 
   const kindOf = ({ path, values, isBlank }: (typeof chosen)[number]): GivenFile['kind'] => {
     if (isBlank) return 'blank';
     if (path === savedFile?.shown) return 'saved';
-    if (!own.includes(path)) return 'foreign';
+    if (!usable.includes(path)) return 'foreign';
     return Object.keys(values).length === 0 ? 'empty' : 'user';
   };
   return Array.fromAsync(chosen, async (file) => ({

@@ -13,7 +13,7 @@ import type { Preset } from '../../values/presets.ts';
 import type { Tree } from '../../values/tree.ts';
 import { readPreset } from '../input/preset-files.ts';
 import { isOwn, ownershipOf } from '../values-file/ownership.ts';
-import { defaultName, isWrittenNameOf } from '../values-file/values-path.ts';
+import { defaultName, isSavedNameOf } from '../values-file/values-path.ts';
 import { readSavedFile, readWritten } from '../values-file/written-file.ts';
 
 export interface DeployedFile {
@@ -87,7 +87,7 @@ async function readFile(
     resolve(context.workingDirectory, path),
   );
   const isSaved = isOwn(ownershipOf(context, header, target));
-  const isOthers = header && !isSaved && isWrittenNameOf(header, path);
+  const isOthers = header && !isSaved && isSavedNameOf(header, path);
   if (!exists || isOthers) return absent;
   // A blank file may come from a step that has failed, or may not be readable.
   if (text.trim() === '') return { ...absent, error: `${path} is blank, or cannot be read.` };

@@ -25,7 +25,7 @@ import { danger, type Warning } from '../summary/remark.ts';
 import { changesOf, isFrom, isSetByFlag } from '../values/changed-values.ts';
 import { refersToOwnSecret } from '../values/inherited-values.ts';
 import { choosesImage } from '../values-file/image-values.ts';
-import { isWrittenName } from '../values-file/values-path.ts';
+import { isSavedName } from '../values-file/values-path.ts';
 import type { Judged } from './deploys.ts';
 import { findLacking, isNewImage } from './lacking.ts';
 import {
@@ -229,7 +229,7 @@ function editsOfSavedFile({ files, last, lacking }: Judged, drift: Drift | undef
   // A header from before the last deploy does not know that a value has moved to another file.
   const isOld = (files.savedFile?.checksums.revision ?? 0) < last.revision;
   const hasMoved = (name: string) =>
-    lacking?.files.some(({ path }) => path === last.ofFiles[name]?.source && !isWrittenName(path));
+    lacking?.files.some(({ path }) => path === last.ofFiles[name]?.source && !isSavedName(path));
   const names = edits.map(nameOf).filter((name) => !(isOld && hasMoved(name)));
   return new Set(names).difference(new Set(newer.map(nameOf)));
 }

@@ -11,7 +11,7 @@ import type { Draft } from '../draft.ts';
 import type { Note } from '../summary/remark.ts';
 import { isApiKeyByDefault, isSilentOnApiKey } from '../values/default-api-key.ts';
 import { includesFile } from './given-files.ts';
-import { isWrittenName } from './values-path.ts';
+import { isSavedName } from './values-path.ts';
 
 /**
  * Gives the line for the user's own files if they are silent on the API key. Without it, helm
@@ -26,7 +26,7 @@ export async function describeApiKeyLine(
   const files = layers.filter(isFileLayer);
   const paths = filePathsOf(files);
   const enabled = getNode(values, apiKeyPath('enabled'));
-  if (typeof enabled !== 'boolean' || paths.every(isWrittenName)) return [];
+  if (typeof enabled !== 'boolean' || paths.every(isSavedName)) return [];
   if (!isSilentOnApiKey(userValues(files), chartDefaults)) return [];
   if (written && (await includesFile(context, paths, written.path))) return [];
 

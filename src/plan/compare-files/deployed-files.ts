@@ -14,7 +14,7 @@ import type { Tree } from '../../values/tree.ts';
 import { readPreset } from '../input/preset-files.ts';
 import { isOwn, ownershipOf } from '../values-file/ownership.ts';
 import { defaultName, isSavedNameOf } from '../values-file/values-path.ts';
-import { readSavedFile, readWritten } from '../values-file/written-file.ts';
+import { readContent, readSavedFile } from '../values-file/written-file.ts';
 
 export interface DeployedFile {
   /** Its path as the record spells it. */
@@ -82,7 +82,7 @@ async function readFile(
   const path = findFrom(context.workingDirectory, source);
   const absent = { source, path, text: undefined, values: {}, isSaved: false };
   if (path === unnamedFile) return absent;
-  const { exists, text, header } = await readWritten(
+  const { exists, text, header } = await readContent(
     context,
     resolve(context.workingDirectory, path),
   );

@@ -11,7 +11,7 @@ import { readRevision } from '../../release/record/working-revisions.ts';
 import { isSmaller } from '../../values/quantity.ts';
 import { getNode, type Path, setNode, type Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
-import { parseWritten } from '../values-file/written-file.ts';
+import { parseEditable } from '../values-file/written-file.ts';
 
 export const sizePath: Path = ['persistence', 'size'];
 
@@ -51,7 +51,7 @@ export function withKeptSize(
 ): string {
   const size = getNode(kept, sizePath);
   if (size === undefined) return text;
-  const document = parseWritten(context, text);
+  const document = parseEditable(context, text);
   if (!document) return text;
   const values = document.toTree();
   return isSmaller(String(getNode(values, sizePath) ?? 0), String(size))

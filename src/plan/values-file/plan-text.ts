@@ -18,7 +18,7 @@ import { describePasswordComments, fileText, headerFor } from './file-text.ts';
 import { listPaths } from './list-paths.ts';
 import { findNewPasswords, type Withheld } from './passwords.ts';
 import { type FileChange, recordAsApplied, recordAsFailed, rewrite, withTyped } from './rewrite.ts';
-import { isOnlySaved, isUnowned, parseWritten, type WrittenFile } from './written-file.ts';
+import { type FileContent, isOnlySaved, isUnowned, parseEditable } from './written-file.ts';
 
 export interface WantedChange
   extends Omit<FileChange, 'checksums'>,
@@ -30,7 +30,7 @@ export interface WantedChange
   /** The typed changes that the file must not get. */
   readonly withheld: readonly Withheld[];
   readonly live: LiveValues | undefined;
-  readonly old: WrittenFile;
+  readonly old: FileContent;
   readonly isBundledChart: boolean;
 }
 
@@ -146,7 +146,7 @@ function laterUpdates(context: CommandContext, change: FileChange) {
       recordAsApplied(current, change, revision),
     recordAsFailed: (current: string) => recordAsFailed(current, change),
     revise: (current: string) => {
-      const edited = parseWritten(context, current);
+      const edited = parseEditable(context, current);
       const rewritten = edited && rewrite(edited, change);
       // The user may have taken a password out after the review's warning.
       if (findNewPasswords(rewritten?.values ?? change.values, edited?.toTree()).length > 0)

@@ -12,7 +12,7 @@ import { describeHeldPasswords } from './passwords.ts';
 import { choosePath } from './values-path.ts';
 
 /** The content of the path to which a values file is written. */
-export interface WrittenFile {
+export interface FileContent {
   readonly exists: boolean;
   readonly text: string;
   readonly header: FileHeader | undefined;
@@ -20,29 +20,29 @@ export interface WrittenFile {
   readonly document: ValuesDocument | undefined;
 }
 
-export async function readWritten(context: CommandContext, path: string): Promise<WrittenFile> {
+export async function readContent(context: CommandContext, path: string): Promise<FileContent> {
   const found = isStream(path) ? undefined : await stat(path).catch(() => undefined);
   const text = found?.isFile() ? await readTextFile(path, context).catch(() => '') : '';
-  const document = parseWritten(context, text);
+  const document = parseEditable(context, text);
   return { exists: found !== undefined, text, header: parseHeader(text), document };
 }
 
 /** Whether this program saved the file, and has never applied it. */
-export const isOnlySaved = ({ header, text }: WrittenFile): boolean =>
+export const isOnlySaved = ({ header, text }: FileContent): boolean =>
   header !== undefined && !parseChecksums(text);
 
 /** Whether the file has values but no header: the user wrote it, or saved it without a cluster. */
-export const isUnowned = ({ header, document }: WrittenFile): boolean =>
+export const isUnowned = ({ header, document }: FileContent): boolean =>
   header === undefined && Object.keys(document?.toTree() ?? {}).length > 0;
 
 /** Returns undefined for invalid YAML, a template, and a file that is only partly this chart's values. */
-export function parseWritten({ flags }: CommandContext, text: string): ValuesDocument | undefined {
+export function parseEditable({ flags }: CommandContext, text: string): ValuesDocument | undefined {
   if (text.trim() === '') return undefined;
   const parsed = parseValuesFile(text, '', flags.text('chart') === undefined);
   return parsed.ok && parsed.document.toString() === text ? parsed.document : undefined;
 }
 
-type ShownFile = WrittenFile & { readonly shown: string };
+type ShownFile = FileContent & { readonly shown: string };
 
 /** Reads the release's values file in this folder. A previous cluster's file has not made this release. */
 export const readSavedFile = (context: CommandContext, target: PartialTarget) =>
@@ -62,7 +62,7 @@ export async function readReleaseFile(
 ): Promise<ShownFile | undefined> {
   const chosen = await choosePath(context, target);
   const path = (counts('inheritable') && chosen.inheritable) || chosen.path;
-  const file = await readWritten(context, path);
+  const file = await readContent(context, path);
   if (!counts(ownershipOf(context, file.header, target))) return undefined;
   return { ...file, shown: shownPath(path, context.workingDirectory) };
 }
@@ -75,7 +75,7 @@ export async function readUnownedFile(
   // Without a cluster, the name of a folder's second file lacks the context.
   for (const one of [target, { namespace: target.namespace, release: target.release }]) {
     const { path } = await choosePath(context, one);
-    const file = await readWritten(context, path);
+    const file = await readContent(context, path);
     if (isUnowned(file)) return { ...file, shown: shownPath(path, context.workingDirectory) };
   }
   return undefined;

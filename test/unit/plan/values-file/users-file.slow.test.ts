@@ -15,7 +15,7 @@ import type { CommandContext } from '../../../../src/command-context.ts';
 import { createCleanup } from '../../../../src/files/cleanup.ts';
 import { comparedReleaseOf, compareSavedFile } from '../../../../src/plan/values-file/edits.ts';
 import { planValuesFile } from '../../../../src/plan/values-file/values-file.ts';
-import { readWritten } from '../../../../src/plan/values-file/written-file.ts';
+import { readContent } from '../../../../src/plan/values-file/written-file.ts';
 import type { Target } from '../../../../src/release/target.ts';
 import { printCommands } from '../../../../src/shell/print.ts';
 import { withEdits } from '../../../../src/values/file/drift.ts';
@@ -78,7 +78,7 @@ function openSite(env: Record<string, string> = {}) {
     /** @returns the warnings of its review */
     async run(values: Tree, { isGiven, fails, hasNewChart, duringReview }: Command = {}) {
       const live = newest() && comparedReleaseOf(releases, newest() as never, signal);
-      const given = isGiven ? (await readWritten(context, path)).document : undefined;
+      const given = isGiven ? (await readContent(context, path)).document : undefined;
       const topmostFile = given && { path: './xerv-values.yaml', document: given };
       const planned = await planValuesFile(context, target, { topmostFile }, values, { live });
       const deps = { cleanup: createCleanup() };

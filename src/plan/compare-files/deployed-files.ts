@@ -13,8 +13,8 @@ import type { Preset } from '../../values/presets.ts';
 import type { Tree } from '../../values/tree.ts';
 import { readPreset } from '../input/preset-files.ts';
 import { isOwn, ownershipOf } from '../values-file/ownership.ts';
+import { readContent, readSavedFile } from '../values-file/saved-file.ts';
 import { defaultName, isSavedNameOf } from '../values-file/values-path.ts';
-import { readContent, readSavedFile } from '../values-file/written-file.ts';
 
 export interface DeployedFile {
   /** Its path as the record spells it. */

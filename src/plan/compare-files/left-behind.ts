@@ -12,8 +12,8 @@ import type { StoredDeploy } from '../last-deploy/recall.ts';
 import { changesOf, isFrom, isSetByFlag } from '../values/changed-values.ts';
 import { refersToOwnSecret } from '../values/inherited-values.ts';
 import { choosesImage } from '../values-file/image-values.ts';
+import { readSavedFile } from '../values-file/saved-file.ts';
 import { namedPath } from '../values-file/values-path.ts';
-import { readSavedFile } from '../values-file/written-file.ts';
 import { assignRows, candidatesOf, describeByHand, describeUnassigned } from './assign-values.ts';
 import {
   compareFiles,

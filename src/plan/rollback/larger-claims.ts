@@ -11,7 +11,7 @@ import { readRevision } from '../../release/record/working-revisions.ts';
 import { isSmaller } from '../../values/quantity.ts';
 import { getNode, type Path, setNode, type Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
-import { parseEditable } from '../values-file/written-file.ts';
+import { parseEditable } from '../values-file/saved-file.ts';
 
 export const sizePath: Path = ['persistence', 'size'];
 

@@ -18,7 +18,7 @@ import { describePasswordComments, fileText, headerFor } from './file-text.ts';
 import { listPaths } from './list-paths.ts';
 import { findNewPasswords, type Withheld } from './passwords.ts';
 import { type FileChange, recordAsApplied, recordAsFailed, rewrite, withTyped } from './rewrite.ts';
-import { type FileContent, isOnlySaved, isUnowned, parseEditable } from './written-file.ts';
+import { type FileContent, isOnlySaved, isUnowned, parseEditable } from './saved-file.ts';
 
 export interface WantedChange
   extends Omit<FileChange, 'checksums'>,

@@ -143,15 +143,15 @@ export async function describeLacking(
 
   const files = await Promise.all(comparison.files.map((file) => askGit(context, file)));
   const savedFile = await readSavedFile(context, change.target);
-  const written = files.find(
+  const updated = files.find(
     ({ isSaved, text }) => isSaved && (isDeploy || text === savedFile?.text),
   );
   // That file gets the change anyway, so a later file needs only the values that it overrides.
-  const chosen = written ?? candidatesOf(files, comparison)[0];
+  const chosen = updated ?? candidatesOf(files, comparison)[0];
   const assigned = chosen ? assignRows(rows, comparison, files, chosen) : [];
   const lacking = assigned
     // The plan of the written file says what that file does not get.
-    .filter(({ file }) => file !== written)
+    .filter(({ file }) => file !== updated)
     .map((edits) => {
       const { file } = edits;
       const isNamed = isHere(file) || (hasFiles && file.path !== unnamedFile);

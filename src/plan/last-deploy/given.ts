@@ -55,9 +55,9 @@ export async function describeDeploy(
   if (request.startsFromLive && counted.length === 0) return undefined;
 
   // A saved file that lacks a value cannot stand for the flags, so no later deploy has to give it.
-  const { file } = command.files.written;
-  const written = file?.withholds ? undefined : file?.shown;
-  const savedFile = written && !isStream(written) && posix.normalize(portablePath(written));
+  const { file } = command.files.valuesFile;
+  const shown = file?.withholds ? undefined : file?.shown;
+  const savedFile = shown && !isStream(shown) && posix.normalize(portablePath(shown));
   // A person stays a person if the output goes through tee.
   const atTerminal = context.terminal.interactive || context.terminal.redirected === 'output';
   const flags = checksumsFrom(draft, ['flag', 'set', 'secret']);

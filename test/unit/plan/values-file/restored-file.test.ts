@@ -8,28 +8,28 @@ const failed = {
   text: 'failed',
   recordAsApplied: (text: string, revision: number) => `${text} at ${revision}`,
 };
-const usual = (before: string) => ({
+const plain = (before: string) => ({
   file: { ...place, before, text: 'rolled back', keepsOld: false },
   remarks: [],
   editFiles: [],
 });
 
 test.each(['failed', 'failed at 2'])('the file "%s" returns to the user’s text', (current) => {
-  expect(restoreValuesFile(failed, usual(current), 2).file).toMatchObject({ text: 'mine' });
+  expect(restoreValuesFile(failed, plain(current), 2).file).toMatchObject({ text: 'mine' });
 });
 
 test('a file that was saved during the rollout is rolled back as usual, with a copy', () => {
-  expect(restoreValuesFile(failed, usual('edited'), 2).file).toMatchObject({
+  expect(restoreValuesFile(failed, plain('edited'), 2).file).toMatchObject({
     text: 'rolled back',
     keepsOld: true,
   });
 });
 
 test('a file that the failed change created gets the values that run', () => {
-  const { file } = restoreValuesFile({ ...failed, before: '' }, usual('failed'), 2);
+  const { file } = restoreValuesFile({ ...failed, before: '' }, plain('failed'), 2);
   expect(file?.text).toBe('rolled back');
 });
 
 test('the rollback writes no file if the change wrote none', () => {
-  expect(restoreValuesFile(undefined, usual('mine'), 2).file).toBeUndefined();
+  expect(restoreValuesFile(undefined, plain('mine'), 2).file).toBeUndefined();
 });

@@ -32,19 +32,19 @@ export interface Slip {
 export function withCorrections(
   { session: { target } }: Draft,
   { problem, corrections, override, isSuspect }: Slip,
-  takenBack: readonly Difference[],
+  undoing: readonly Difference[],
 ): string {
   // `--no-pipeline` asks for the removal, so that undoes no hotfix.
-  const hotfixes = takenBack.filter(
+  const unasked = undoing.filter(
     ({ path }) => override !== 'no-pipeline' || path[0] !== 'pipeline',
   );
   const step = `If you mean that, add --${override}`;
   const overriding =
-    isSuspect || hotfixes.length > 0
+    isSuspect || unasked.length > 0
       ? `${step}.`
       : advise(step, typedCommand(target, { [override]: [true] }));
-  const alsoHotfixes = hotfixes.length > 0 ? [describeHotfixes(hotfixes, false)] : [];
-  return [problem, ...corrections, overriding, ...alsoHotfixes].join('\n');
+  const alsoUndone = unasked.length > 0 ? [describeUndoneHotfixes(unasked, false)] : [];
+  return [problem, ...corrections, overriding, ...alsoUndone].join('\n');
 }
 
 export function describeWithoutFile(
@@ -173,7 +173,10 @@ export const describeLostPipeline = ({ session: { target } }: Draft): Slip => ({
   override: 'no-pipeline',
 });
 
-export function describeHotfixes(changes: readonly Difference[], repeatsUndone: boolean): string {
+export function describeUndoneHotfixes(
+  changes: readonly Difference[],
+  repeatsUndone: boolean,
+): string {
   const listed =
     changes.length > 3 ? listPaths(changes) : changes.map(describeTransition).join(', ');
   if (repeatsUndone)

@@ -31,9 +31,9 @@ import { findLacking, isNewImage } from './lacking.ts';
 import {
   adviseStarting,
   describeEmptyTag,
-  describeHotfixes,
   describeLacking,
   describeLostPipeline,
+  describeUndoneHotfixes,
   describeUnguarded,
   describeUnread,
   describeWithoutFile,
@@ -45,34 +45,35 @@ import { unknownChecksum } from './recall.ts';
 export interface LostValues {
   readonly warnings: readonly Warning[];
   /** The paths of the values whose hotfix the change takes back. */
-  readonly takenBack: readonly string[];
+  readonly undoneHotfixes: readonly string[];
 }
 
 /** Finds the values that a command changes by a slip, or else the hotfixes that it takes back. */
 export function findLostValues(context: CommandContext, planned: Planned): LostValues {
   const { request, draft, working, deploys } = planned;
   const { last, given, failed, between, failure } = deploys;
-  if (!working || !last) return { warnings: [], takenBack: [] };
+  if (!working || !last) return { warnings: [], undoneHotfixes: [] };
   const allChanges = changesOf(draft, working.values);
   const repeatsUndone = last.restored !== undefined && last.checksum === checksumOf(draft.values);
 
   const starts = allChanges.some((change) => startsXerv(draft, change));
-  const describe = (hotfixes: readonly Difference[]) =>
-    [describeHotfixes(hotfixes, repeatsUndone), ...(starts ? [adviseStarting(draft)] : [])].join(
-      '\n',
-    );
+  const describe = (undoing: readonly Difference[]) =>
+    [
+      describeUndoneHotfixes(undoing, repeatsUndone),
+      ...(starts ? [adviseStarting(draft)] : []),
+    ].join('\n');
 
   // `plan` has judged the files, which `install --plan` does not get.
   const { saved } = request;
   if (saved) {
     const names = new Set(saved.takenBack);
-    const takenBack = allChanges.filter((change) => names.has(nameOf(change)));
-    return demandConsent(takenBack, describe);
+    const undoing = allChanges.filter((change) => names.has(nameOf(change)));
+    return demandConsent(undoing, describe);
   }
 
   const emptyTag = findEmptyTag(draft, allChanges);
   if (emptyTag) return refuse(emptyTag);
-  if (!given) return { warnings: [], takenBack: [] };
+  if (!given) return { warnings: [], undoneHotfixes: [] };
 
   const lacking = request.startsFromLive
     ? undefined
@@ -83,11 +84,11 @@ export function findLostValues(context: CommandContext, planned: Planned): LostV
   );
   const edited = editsOfSavedFile(judged, judged.files.savedFile);
   const slip = request.startsFromLive ? undefined : findSlip(judged, changes);
-  const hotfixes = changes.filter((change) => takesBackHotfix(judged, change, edited));
+  const undoing = changes.filter((change) => undoesHotfix(judged, change, edited));
 
   // Rule 5: `--reset-values` turns the refusal of a slip into a warning. Some tools pass it in every run.
   if (slip && !context.flags.isOn('reset-values'))
-    return refuse(withCorrections(draft, slip, hotfixes));
+    return refuse(withCorrections(draft, slip, undoing));
   const unguarded = failure
     ? describeUnread(failure)
     : !deploys.stored && findUnguarded(judged, changes);
@@ -99,7 +100,7 @@ export function findLostValues(context: CommandContext, planned: Planned): LostV
   const { history } = draft.state;
   const mendsDeploy =
     failed === draft.live && history?.deployRevisions?.includes(history.newest.revision);
-  const consent = demandConsent(hotfixes, describe, mendsDeploy && !repeatsUndone);
+  const consent = demandConsent(undoing, describe, mendsDeploy && !repeatsUndone);
   return { ...consent, warnings: [...warnings, ...consent.warnings] };
 }
 
@@ -115,21 +116,21 @@ function findUnguarded({ draft, last }: Judged, changes: readonly Difference[]) 
 
 const refuse = (text: string): LostValues => ({
   warnings: [{ text, kind: 'reset', level: 'mistake' }],
-  takenBack: [],
+  undoneHotfixes: [],
 });
 
 function demandConsent(
-  hotfixes: readonly Difference[],
-  describe: (hotfixes: readonly Difference[]) => string,
+  undoing: readonly Difference[],
+  describe: (undoing: readonly Difference[]) => string,
   onlyWarns = false,
 ): LostValues {
-  if (hotfixes.length === 0) return { warnings: [], takenBack: [] };
-  const warning = { text: describe(hotfixes), kind: 'reset' } as const;
+  if (undoing.length === 0) return { warnings: [], undoneHotfixes: [] };
+  const warning = { text: describe(undoing), kind: 'reset' } as const;
   return onlyWarns
-    ? { warnings: [warning], takenBack: [] }
+    ? { warnings: [warning], undoneHotfixes: [] }
     : {
         warnings: [{ ...warning, ...danger('hotfix', warning.text) }],
-        takenBack: hotfixes.map(nameOf),
+        undoneHotfixes: undoing.map(nameOf),
       };
 }
 
@@ -264,7 +265,7 @@ function hasLostSource({ last, lacking }: Judged, change: Difference): boolean {
  *
  * A second flag then sets 4Gi. Now a file with 2Gi needs consent, too. One with 4Gi or 3Gi passes.
  */
-function takesBackHotfix(judged: Judged, change: Difference, edited: Edited): boolean {
+function undoesHotfix(judged: Judged, change: Difference, edited: Edited): boolean {
   const { request, draft, files, working, last, given, between } = judged;
   const name = nameOf(change);
   const [running, next] = [valueBefore(change), valueAfter(change)].map(checksumOf);

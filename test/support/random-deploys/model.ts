@@ -98,7 +98,7 @@ export class Model {
   }
 
   /** Rule 6: the settings whose replaced value a deploy would bring back. */
-  takenBack(): Setting[] {
+  undoneHotfixes(): Setting[] {
     return differences(this.files, this.working).filter(
       (setting) => this.wasReplaced(setting, this.files[setting]) && !this.#isPartOfFix(setting),
     );

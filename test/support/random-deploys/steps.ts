@@ -28,7 +28,7 @@ const canRollBack = ({ model }: World) => model.previous !== undefined;
 const works = ({ model }: World) => !fails(model.running);
 /** Any other hotfix would fail, too. */
 const canHotfix = (world: World, setting: Setting) => works(world) || setting === 'tag';
-const canBreak = (world: World) => works(world) && world.model.takenBack().length === 0;
+const canBreak = (world: World) => works(world) && world.model.undoneHotfixes().length === 0;
 /** No file can get or give the URL. */
 const differsInFiles = ({ model }: World) => model.outdated().some((setting) => setting !== 'url');
 
@@ -43,7 +43,7 @@ const table = {
   },
   'deploy-with-consent': {
     weight: 1,
-    isPossible: ({ model }) => model.takenBack().length > 0 && !fails(model.files),
+    isPossible: ({ model }) => model.undoneHotfixes().length > 0 && !fails(model.files),
     async play({ team, model }) {
       await outputOf(team.lab, `${team.job()} --confirm=xerv:hotfix`);
       model.deploy();
@@ -159,7 +159,7 @@ export const steps: Readonly<Record<StepName, Step>> = table;
 
 async function deploy({ team, model }: World, flag = ''): Promise<void> {
   // XERV may be down after a failed deploy, so rule 6 only warns.
-  if (model.takenBack().length > 0 && !fails(model.running)) {
+  if (model.undoneHotfixes().length > 0 && !fails(model.running)) {
     expect(await refusalOf(team, team.job())).toContain('needs --confirm=xerv:hotfix');
     return;
   }

@@ -89,9 +89,9 @@ function isMarkLeft(body: unknown): boolean {
 export function notePodWrites(runInPod: RunInPod, writes: Writes): RunInPod {
   return async (command, signal) => {
     if (command.readOnly) return runInPod(command, signal);
-    const takeBack = writes.note(`pod ${command.pod}`);
+    const undoNote = writes.note(`pod ${command.pod}`);
     const result = await runInPod(command, signal);
-    if (!result.ran && (result.isForbidden || result.swap)) takeBack();
+    if (!result.ran && (result.isForbidden || result.swap)) undoNote();
     return result;
   };
 }

@@ -91,16 +91,16 @@ const rows: readonly Row[] = [
 ];
 
 /** Chooses the first pick, takes every fix on offer, and then chooses the second pick from the review. */
-async function takeBack({ wizard }: Lab, topic: Topic, picks: readonly [string, string]) {
+async function chooseAndUndo({ wizard }: Lab, topic: Topic, picks: readonly [string, string]) {
   const keys = ['Change settings', topic, picks[0]];
-  let isTakenBack = false;
+  let isUndone = false;
   let screensLeft = 30;
   const { screens, last, writes } = await wizard(({ verb, panel, actions = [] }) => {
     if (keys.length > 0) return keys.shift();
-    if (panel || (verb && isTakenBack) || screensLeft-- === 0) return undefined;
+    if (panel || (verb && isUndone) || screensLeft-- === 0) return undefined;
     if (!verb) return 'enter';
     if (actions.some(({ key }) => key === 'f')) return 'f';
-    isTakenBack = true;
+    isUndone = true;
     keys.push('enter', picks[1]);
     return 'e';
   }, '--context lab --fresh --values-out /dev/null');
@@ -124,10 +124,10 @@ test.each(rows)(
     const lab = await openLabWithAddOns();
     const change = (key: string) => deploy(lab, ['Change settings', topic], { [topic]: key });
     const before = await deploy(lab, ['Custom'], base);
-    await takeBack(lab, topic, [on, off]);
+    await chooseAndUndo(lab, topic, [on, off]);
     expect.soft((await change(on)).effective).toEqual({ ...first.effective, ...keeps });
 
-    await takeBack(lab, topic, [off, on]);
+    await chooseAndUndo(lab, topic, [off, on]);
     expect((await change(off)).answers).toEqual(before.answers);
   },
 );

@@ -220,12 +220,12 @@ for (const helm of ['helm3', 'helm4'] as const)
       await ci.runs(`${deploy} ${consentIn(await ci.runs(deploy, 2))}`);
 
       // The slips: a forgotten file, another environment's file, and a forgotten pipeline.
-      for (const slip of [
+      for (const mistake of [
         deploy.replace(' -f secrets.yaml', ''),
         deploy.replace('prod.yaml', 'staging.yaml'),
       ]) {
         await edit('staging.yaml', 'podLabels.debug', 'on');
-        const corrected = correctionIn(await ci.runs(slip, 2));
+        const corrected = correctionIn(await ci.runs(mistake, 2));
         expect(await ci.runs(corrected)).toContain('Already up to date');
       }
       const withoutPipeline = await ci.runs(deploy.replace(' --pipeline orders.yaml', ''), 2);

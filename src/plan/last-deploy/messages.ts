@@ -18,7 +18,7 @@ import type { Judged } from './deploys.ts';
 import type { Lacking } from './lacking.ts';
 
 /** A deploy that would lose values, although the user has deleted none. */
-export interface Slip {
+export interface Loss {
   readonly problem: string;
   /** How to keep the values. */
   readonly corrections: readonly string[];
@@ -31,7 +31,7 @@ export interface Slip {
 /** Returns the text of the refusal. */
 export function withCorrections(
   { session: { target } }: Draft,
-  { problem, corrections, override, isSuspect }: Slip,
+  { problem, corrections, override, isSuspect }: Loss,
   undoing: readonly Difference[],
 ): string {
   // `--no-pipeline` asks for the removal, so that undoes no hotfix.
@@ -50,7 +50,7 @@ export function withCorrections(
 export function describeWithoutFile(
   { draft, given }: Judged,
   dropped: readonly Difference[],
-): Slip {
+): Loss {
   const drops = `so it drops these values of the release: ${listPaths(dropped)}.`;
   const problem = `This command has no ${given.files.length > 0 ? 'file with values' : 'values file'}, ${drops}`;
   const keeping = advise(
@@ -75,7 +75,7 @@ export function describeLacking(
   judged: Judged,
   lacking: Lacking,
   lost: readonly Difference[],
-): Slip {
+): Loss {
   const { given } = judged;
   const names = [
     ...lacking.presets.map((name) => `the preset ${name}`),
@@ -167,7 +167,7 @@ function hasLostLines({ draft, last, given, lacking }: Judged): boolean {
   );
 }
 
-export const describeLostPipeline = ({ session: { target } }: Draft): Slip => ({
+export const describeLostPipeline = ({ session: { target } }: Draft): Loss => ({
   problem: 'This command has no pipeline, so it removes that of the release.',
   corrections: [advise('To keep it, name its file', typedCommand(target, { pipeline: ['FILE'] }))],
   override: 'no-pipeline',

@@ -37,7 +37,7 @@ import {
   describeUnguarded,
   describeUnread,
   describeWithoutFile,
-  type Slip,
+  type Loss,
   withCorrections,
 } from './messages.ts';
 import { unknownChecksum } from './recall.ts';
@@ -83,16 +83,16 @@ export function findLostValues(context: CommandContext, planned: Planned): LostV
     (change) => !isHarmless(judged, change) && (repeatsUndone || !isPartOfFix(judged, change)),
   );
   const edited = editsOfSavedFile(judged, judged.files.savedFile);
-  const slip = request.startsFromLive ? undefined : findSlip(judged, changes);
+  const loss = request.startsFromLive ? undefined : findLoss(judged, changes);
   const undoing = changes.filter((change) => undoesHotfix(judged, change, edited));
 
   // Rule 5: `--reset-values` turns the refusal of a slip into a warning. Some tools pass it in every run.
-  if (slip && !context.flags.isOn('reset-values'))
-    return refuse(withCorrections(draft, slip, undoing));
+  if (loss && !context.flags.isOn('reset-values'))
+    return refuse(withCorrections(draft, loss, undoing));
   const unguarded = failure
     ? describeUnread(failure)
     : !deploys.stored && findUnguarded(judged, changes);
-  const warnings = [slip?.problem, unguarded].flatMap((text): Warning[] =>
+  const warnings = [loss?.problem, unguarded].flatMap((text): Warning[] =>
     text ? [{ text, kind: 'reset' }] : [],
   );
 
@@ -192,7 +192,7 @@ function isPartOfFix({ draft, last, failed }: Judged, change: Difference): boole
 }
 
 /** Judges a deploy that starts from the defaults. */
-function findSlip(judged: Judged, changes: readonly Difference[]): Slip | undefined {
+function findLoss(judged: Judged, changes: readonly Difference[]): Loss | undefined {
   const { draft, files, working, last, given, lacking } = judged;
   // A doubt says that an edit may undo a hotfix, which is a matter for rule 6.
   const saved = files.savedFile;

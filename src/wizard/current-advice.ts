@@ -1,7 +1,7 @@
 // Advice on files and PVCs can do harm once it is outdated, so the last screen works it out again.
 
 import { describeUnusedClaims } from '../apply/steps/scale-members.ts';
-import { describeLacking } from '../plan/compare-files/left-behind.ts';
+import { describeLeftBehind } from '../plan/compare-files/left-behind.ts';
 import { claimsInUse } from '../release/volumes/claim-sizes.ts';
 import { hasTouchedRelease, replaceAdvice } from './kept-notices.ts';
 import type { Followed } from './ui.ts';
@@ -47,7 +47,7 @@ async function adviseOnFiles(changes: readonly Followed[]): Promise<string[]> {
     before: (noted[0] ?? last).before,
     values: applied.since?.values ?? last.values,
   };
-  return describeLacking(
+  return describeLeftBehind(
     applied.context,
     combined,
     changes.length > 1 ? 'your changes' : 'this change',

@@ -78,7 +78,7 @@ export async function findLeftBehind(
   };
 
   const [leftBehind, current] = await Promise.all([
-    describeLacking(
+    describeLeftBehind(
       context,
       { ...withoutFiles, paths: advised },
       'this change',
@@ -129,7 +129,7 @@ export async function compareChange(
  * @param what such as `this change`
  * @param isDeploy a deploy also writes a saved file that the user has renamed, because it is given that file
  */
-export async function describeLacking(
+export async function describeLeftBehind(
   context: CommandContext,
   change: ChangeWithoutFiles,
   what: string,
@@ -149,7 +149,7 @@ export async function describeLacking(
   // That file gets the change anyway, so a later file needs only the values that it overrides.
   const chosen = updated ?? candidatesOf(files, comparison)[0];
   const assigned = chosen ? assignRows(rows, comparison, files, chosen) : [];
-  const lacking = assigned
+  const advice = assigned
     // The plan of the written file says what that file does not get.
     .filter(({ file }) => file !== updated)
     .map((edits) => {
@@ -161,5 +161,5 @@ export async function describeLacking(
         : `${name} ${file.error ? 'cannot be read' : 'is not here'}, and needs ${what}.`;
       return describeByHand(start, edits, change.before);
     });
-  return [...lacking, ...describeUnassigned(rows)];
+  return [...advice, ...describeUnassigned(rows)];
 }

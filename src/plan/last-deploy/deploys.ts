@@ -6,7 +6,7 @@ import { readRevision, stateOf } from '../../release/record/working-revisions.ts
 import type { DeployRecords } from '../../release/types.ts';
 import { describeDeploy, type GivenDeploy, type PlannedCommand } from './given.ts';
 import { withSetFiles } from './known-values.ts';
-import type { Lacking } from './lacking.ts';
+import type { MissingInputs } from './lacking.ts';
 import { hasFailed, type Past, readPast, recentRevisions } from './past.ts';
 import { recallLastDeploy, type StoredDeploy } from './recall.ts';
 
@@ -93,5 +93,5 @@ export interface Judged extends PlannedCommand, Pick<Deploys, 'failed' | 'betwee
   readonly last: LastDeploy;
   readonly given: GivenDeploy;
   /** Undefined if the deploy has everything, or starts from the live values. */
-  readonly lacking: Lacking | undefined;
+  readonly missing: MissingInputs | undefined;
 }

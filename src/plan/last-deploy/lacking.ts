@@ -9,7 +9,7 @@ import { findMissing } from '../values-file/given-files.ts';
 import { differOnlyInImage } from '../values-file/image-values.ts';
 import type { GivenDeploy, GivenFile } from './given.ts';
 
-export interface LackingFile {
+export interface MissingFile {
   /** Its path as the record spells it. */
   readonly path: string;
   /** The path that leads to it from this folder, if it is there. */
@@ -17,8 +17,8 @@ export interface LackingFile {
 }
 
 /** What a deploy lacks of the last one. The lists are empty if it lacks only the flags. */
-export interface Lacking {
-  readonly files: readonly LackingFile[];
+export interface MissingInputs {
+  readonly files: readonly MissingFile[];
   readonly presets: readonly string[];
   /** The files that the last deploy did not have. */
   readonly newFiles: readonly GivenFile[];
@@ -31,13 +31,13 @@ export interface Lacking {
  * renamed, or if its successor differs only in its path's version or in the image (`isNewImage`).
  * @returns undefined if nothing is lacking
  */
-export function findLacking(
+export function findMissingInputs(
   last: LastDeploy,
   given: GivenDeploy,
   folder: string,
-): Lacking | undefined {
+): MissingInputs | undefined {
   const { deploy } = given;
-  const locate = (path: string): LackingFile => ({ path, here: findHere(path, given, folder) });
+  const locate = (path: string): MissingFile => ({ path, here: findHere(path, given, folder) });
   const blanks = given.files.filter(({ kind }) => kind === 'blank').map(({ path }) => path);
   const hasSavedFile = given.files.some(({ kind }) => kind === 'saved');
 
@@ -45,8 +45,8 @@ export function findLacking(
   const newFiles = given.files.filter(
     ({ path, kind }) => kind !== 'blank' && newPaths.includes(path),
   );
-  const missing = findMissing(last.files, deploy.files).map(locate);
-  const files = blanks.length === 0 && areRenamed(missing, newFiles) ? [] : missing;
+  const missingFiles = findMissing(last.files, deploy.files).map(locate);
+  const files = blanks.length === 0 && areRenamed(missingFiles, newFiles) ? [] : missingFiles;
   const presets = last.presets.filter((name) => !deploy.presets.includes(name));
   // A note of 0.25.0 does not say whether the deploy had flags, or already had the saved file.
   const lacksFlags = last.needsSavedFile && !(last.isInferred && hasSavedFile);
@@ -65,14 +65,14 @@ export function findLacking(
 }
 
 /** A job may have a file for each version. Another environment's file differs in more than the image. */
-export function isNewImage(lacking: Lacking, before: Tree, after: Tree, path: Path): boolean {
-  const { presets, files, newFiles } = lacking;
+export function isNewImage(missing: MissingInputs, before: Tree, after: Tree, path: Path): boolean {
+  const { presets, files, newFiles } = missing;
   const isReplaced = presets.length === 0 && newFiles.length >= files.length;
   return isReplaced && differOnlyInImage(before, after, path);
 }
 
 /** Whether a new file stands for each missing one. A file that is still here can only have gone into a pipe. */
-function areRenamed(missing: readonly LackingFile[], newFiles: readonly GivenFile[]): boolean {
+function areRenamed(missing: readonly MissingFile[], newFiles: readonly GivenFile[]): boolean {
   const successors = newFiles.filter(({ kind }) => kind === 'user');
   const pipes = successors.filter(({ path }) => path === unnamedFile);
   const stillHere = missing.filter(({ here }) => here);

@@ -15,7 +15,7 @@ import type { Draft } from '../draft.ts';
 import { findMissing } from '../values-file/given-files.ts';
 import { listPaths } from '../values-file/list-paths.ts';
 import type { Judged } from './deploys.ts';
-import type { Lacking } from './lacking.ts';
+import type { MissingInputs } from './lacking.ts';
 
 /** A deploy that would lose values, although the user has deleted none. */
 export interface Loss {
@@ -71,15 +71,15 @@ function onLiveValues(target: Target): Command {
   );
 }
 
-export function describeLacking(
+export function describeMissingInputs(
   judged: Judged,
-  lacking: Lacking,
+  missing: MissingInputs,
   lost: readonly Difference[],
 ): Loss {
   const { given } = judged;
   const names = [
-    ...lacking.presets.map((name) => `the preset ${name}`),
-    ...lacking.files.map(({ path }) => nameFile(path)),
+    ...missing.presets.map((name) => `the preset ${name}`),
+    ...missing.files.map(({ path }) => nameFile(path)),
   ];
   const cause =
     names.length > 0
@@ -88,9 +88,9 @@ export function describeLacking(
   const blanks = describeBlanks(given);
   return {
     problem: `${cause} It changes ${listPaths(lost)}.`,
-    corrections: blanks.length > 0 ? blanks : adviseRepeating(judged, lacking),
+    corrections: blanks.length > 0 ? blanks : adviseRepeating(judged, missing),
     override: 'reset-values',
-    isSuspect: lacking.newFiles.some(({ kind }) => kind !== 'saved'),
+    isSuspect: missing.newFiles.some(({ kind }) => kind !== 'saved'),
   };
 }
 
@@ -105,15 +105,15 @@ const describeBlanks = ({ files }: Judged['given']): string[] =>
         `${typed} is blank. Check the step that writes it. If it should have no values, write {} into it.`,
     );
 
-function adviseRepeating(judged: Judged, lacking: Lacking): string[] {
+function adviseRepeating(judged: Judged, missing: MissingInputs): string[] {
   const { draft, last } = judged;
   const step = 'Give everything that the last deploy used';
   const preset = last.needsSavedFile ? [] : last.presets;
   // A command that adds no file and no preset would be refused again.
-  const addsAny = lacking.files.length > 0 || lacking.presets.some((name) => preset.includes(name));
-  const values = addsAny && findLastFiles(judged, lacking);
+  const addsAny = missing.files.length > 0 || missing.presets.some((name) => preset.includes(name));
+  const values = addsAny && findLastFiles(judged, missing);
   if (values) {
-    const added = lacking.newFiles.map(({ typed }) => typed);
+    const added = missing.newFiles.map(({ typed }) => typed);
     return [
       advise(step, typedCommand(draft.session.target, { values, preset })),
       ...(added.length > 0 ? [`To add ${joinWithAnd(added)}, give that as well.`] : []),
@@ -126,14 +126,14 @@ function adviseRepeating(judged: Judged, lacking: Lacking): string[] {
       'The saved file never gets a password or the text of --set-file, so repeat those flags.',
       'To add a file to the live values, use upgrade.',
     ];
-  const isGone = lacking.files.some(({ here }) => !here);
+  const isGone = missing.files.some(({ here }) => !here);
   return [`${step}.${isGone ? ' To retire a file, first deploy it with only {} in it.' : ''}`];
 }
 
 /** Returns the paths that lead to all files of the last deploy, if a command can safely name them. */
-function findLastFiles(judged: Judged, lacking: Lacking): string[] | undefined {
+function findLastFiles(judged: Judged, missing: MissingInputs): string[] | undefined {
   const { last, given } = judged;
-  if (lacking.newFiles.length > 0 && hasLostLines(judged)) return undefined;
+  if (missing.newFiles.length > 0 && hasLostLines(judged)) return undefined;
   // A note of 0.25.0 does not name the saved file.
   const savedFile = last.savedFile ?? given.files.find(({ kind }) => kind === 'saved')?.path;
   const overridesFile = Object.keys(last.ofFlags).some((name) =>
@@ -144,8 +144,8 @@ function findLastFiles(judged: Judged, lacking: Lacking): string[] | undefined {
 
   const paths = noted.map((path) => {
     if (path === undefined || path === unnamedFile) return undefined;
-    const lacked = lacking.files.find((file) => file.path === path);
-    if (lacked) return lacked.here;
+    const missingFile = missing.files.find((file) => file.path === path);
+    if (missingFile) return missingFile.here;
     const same = given.files.filter((file) => findMissing([path], [file.path]).length === 0);
     return (same.find((file) => file.path === path) ?? same[0])?.typed;
   });
@@ -153,14 +153,14 @@ function findLastFiles(judged: Judged, lacking: Lacking): string[] | undefined {
 }
 
 /** Whether a file that the command still gives has lost a value. A new file may have it now, and must then stay. */
-function hasLostLines({ draft, last, given, lacking }: Judged): boolean {
-  const kept = given.files.filter((file) => !lacking?.newFiles.includes(file));
+function hasLostLines({ draft, last, given, missing }: Judged): boolean {
+  const kept = given.files.filter((file) => !missing?.newFiles.includes(file));
   const layers = draft.layers.filter(({ origin }) =>
     kept.some(({ typed }) => origin.kind === 'file' && origin.path === typed),
   );
   const names = new Set(layers.flatMap(({ values }) => [...flatten(values).keys()]));
   const keptSources = last.files.filter(
-    (path) => !lacking?.files.some((file) => file.path === path),
+    (path) => !missing?.files.some((file) => file.path === path),
   );
   return Object.entries(last.ofFiles).some(
     ([name, { source = '' }]) => keptSources.includes(source) && !names.has(name),

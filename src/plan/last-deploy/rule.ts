@@ -27,12 +27,12 @@ import { refersToOwnSecret } from '../values/inherited-values.ts';
 import { choosesImage } from '../values-file/image-values.ts';
 import { isSavedName } from '../values-file/values-path.ts';
 import type { Judged } from './deploys.ts';
-import { findLacking, isNewImage } from './lacking.ts';
+import { findMissingInputs, isNewImage } from './lacking.ts';
 import {
   adviseStarting,
   describeEmptyTag,
-  describeLacking,
   describeLostPipeline,
+  describeMissingInputs,
   describeUndoneHotfixes,
   describeUnguarded,
   describeUnread,
@@ -75,10 +75,10 @@ export function findLostValues(context: CommandContext, planned: Planned): LostV
   if (emptyTag) return refuse(emptyTag);
   if (!given) return { warnings: [], undoneHotfixes: [] };
 
-  const lacking = request.startsFromLive
+  const missing = request.startsFromLive
     ? undefined
-    : findLacking(last, given, context.workingDirectory);
-  const judged = { ...planned, working, last, given, lacking, failed, between };
+    : findMissingInputs(last, given, context.workingDirectory);
+  const judged = { ...planned, working, last, given, missing, failed, between };
   const changes = withoutIdleRemovals(judged, allChanges).filter(
     (change) => !isHarmless(judged, change) && (repeatsUndone || !isPartOfFix(judged, change)),
   );
@@ -193,7 +193,7 @@ function isPartOfFix({ draft, last, failed }: Judged, change: Difference): boole
 
 /** Judges a deploy that starts from the defaults. */
 function findLoss(judged: Judged, changes: readonly Difference[]): Loss | undefined {
-  const { draft, files, working, last, given, lacking } = judged;
+  const { draft, files, working, last, given, missing } = judged;
   // A doubt says that an edit may undo a hotfix, which is a matter for rule 6.
   const saved = files.savedFile;
   const drift = saved && findDrift(saved.values, saved.live.values, withoutDoubts(saved.checksums));
@@ -211,10 +211,10 @@ function findLoss(judged: Judged, changes: readonly Difference[]): Loss | undefi
   if (!hasFile && dropped.length > 0) return describeWithoutFile(judged, dropped);
 
   // Rule 2: a deploy that lacks a file or a preset drops none of its values. If it is at hand, it changes none.
-  const lost = (lacking?.isAtHand ? unasked : dropped).filter((change) =>
-    followsFromLack(judged, change),
+  const lost = (missing?.isAtHand ? unasked : dropped).filter((change) =>
+    followsFromMissing(judged, change),
   );
-  if (lacking && lost.length > 0) return describeLacking(judged, lacking, lost);
+  if (missing && lost.length > 0) return describeMissingInputs(judged, missing, lost);
 
   const pipeline = String(getNode(working.values, ['pipeline', 'existingSecret']));
   const dropsPipeline =
@@ -225,37 +225,37 @@ function findLoss(judged: Judged, changes: readonly Difference[]): Loss | undefi
 /** The values whose very line the user has changed, according to the header of the given saved file. */
 type Edited = ReadonlySet<string>;
 
-function editsOfSavedFile({ files, last, lacking }: Judged, drift: Drift | undefined): Edited {
+function editsOfSavedFile({ files, last, missing }: Judged, drift: Drift | undefined): Edited {
   const { edits = [], newer = [] } = drift ?? {};
   // A header from before the last deploy does not know that a value has moved to another file.
   const isOld = (files.savedFile?.checksums.revision ?? 0) < last.revision;
   const hasMoved = (name: string) =>
-    lacking?.files.some(({ path }) => path === last.ofFiles[name]?.source && !isSavedName(path));
+    missing?.files.some(({ path }) => path === last.ofFiles[name]?.source && !isSavedName(path));
   const names = edits.map(nameOf).filter((name) => !(isOld && hasMoved(name)));
   return new Set(names).difference(new Set(newer.map(nameOf)));
 }
 
 /** Whether a lacking file or preset gave this value, or a file that stands in its place gives it now. */
-function followsFromLack(judged: Judged, change: Difference): boolean {
-  const { draft, working, last, lacking, failed } = judged;
-  if (!lacking || !isOfNewFile(judged, change)) return hasLostSource(judged, change);
-  if (isNewImage(lacking, working.values, draft.values, change.path)) return false;
+function followsFromMissing(judged: Judged, change: Difference): boolean {
+  const { draft, working, last, missing, failed } = judged;
+  if (!missing || !isOfNewFile(judged, change)) return hasLostSource(judged, change);
+  if (isNewImage(missing, working.values, draft.values, change.path)) return false;
   // A fix may return to the files from before the deploy that went wrong.
   return hasLostSource(judged, change) || !(last.restored || failed);
 }
 
-function isOfNewFile({ draft, lacking }: Judged, { path }: Difference): boolean {
+function isOfNewFile({ draft, missing }: Judged, { path }: Difference): boolean {
   const origin = originOf(draft.layers, path);
-  return origin?.kind === 'file' && !!lacking?.newFiles.some(({ typed }) => typed === origin.path);
+  return origin?.kind === 'file' && !!missing?.newFiles.some(({ typed }) => typed === origin.path);
 }
 
 /** A value without a known source may be of any file that is lacking. */
-function hasLostSource({ last, lacking }: Judged, change: Difference): boolean {
+function hasLostSource({ last, missing }: Judged, change: Difference): boolean {
   const entry = last.ofFiles[nameOf(change)];
-  if (!lacking || !entry) return false;
-  const missing = [...lacking.files.map(({ path }) => path), ...lacking.presets];
+  if (!missing || !entry) return false;
+  const sources = [...missing.files.map(({ path }) => path), ...missing.presets];
   const isKnown = [...last.files, ...last.presets].includes(entry.source ?? '');
-  return !isKnown || missing.includes(entry.source ?? '');
+  return !isKnown || sources.includes(entry.source ?? '');
 }
 
 /**

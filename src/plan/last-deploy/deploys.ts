@@ -6,7 +6,7 @@ import { readRevision, stateOf } from '../../release/record/working-revisions.ts
 import type { DeployRecords } from '../../release/types.ts';
 import { describeDeploy, type GivenDeploy, type PlannedCommand } from './given.ts';
 import { withSetFiles } from './known-values.ts';
-import type { MissingInputs } from './lacking.ts';
+import type { MissingInputs } from './missing-inputs.ts';
 import { hasFailed, type Past, readPast, recentRevisions } from './past.ts';
 import { recallLastDeploy, type StoredDeploy } from './recall.ts';
 

@@ -15,7 +15,7 @@ import type { Draft } from '../draft.ts';
 import { findMissing } from '../values-file/given-files.ts';
 import { listPaths } from '../values-file/list-paths.ts';
 import type { Judged } from './deploys.ts';
-import type { MissingInputs } from './lacking.ts';
+import type { MissingInputs } from './missing-inputs.ts';
 
 /** A deploy that would lose values, although the user has deleted none. */
 export interface Loss {

@@ -1,5 +1,5 @@
 // A deploy loses no value by a slip. docs/last-deploy.md states nine rules for that, and each
-// has one place here, apart from the first (`given.ts`) and the third (`lacking.ts`).
+// has one place here, apart from the first (`given.ts`) and the third (`missing-inputs.ts`).
 
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -27,7 +27,6 @@ import { refersToOwnSecret } from '../values/inherited-values.ts';
 import { choosesImage } from '../values-file/image-values.ts';
 import { isSavedName } from '../values-file/values-path.ts';
 import type { Judged } from './deploys.ts';
-import { findMissingInputs, isNewImage } from './lacking.ts';
 import {
   adviseStarting,
   describeEmptyTag,
@@ -40,6 +39,7 @@ import {
   type Loss,
   withCorrections,
 } from './messages.ts';
+import { findMissingInputs, isNewImage } from './missing-inputs.ts';
 import { unknownChecksum } from './recall.ts';
 
 export interface LostValues {

@@ -67,7 +67,7 @@ async function follow(
         !isDeepStrictEqual(value, other.value) &&
         (isNew || isDeepStrictEqual(other.value, getNode(effective, path))),
     );
-  const undoes = (other: Finding) => {
+  const undoesFix = (other: Finding) => {
     const isNew = failsMore(other);
     const hitsGuard = guards.includes(other.check) && objects(other);
     // A warning leaves the choice to the user, but the fix of a failure must be safe to take.
@@ -85,7 +85,7 @@ async function follow(
   return [
     ...after.filter(becomesUnknown),
     ...(stays ? after.filter((one) => one.check === finding.check && objects(one)) : []),
-    ...after.filter((one) => one.check !== finding.check && undoes(one)),
+    ...after.filter((one) => one.check !== finding.check && undoesFix(one)),
   ].map(({ check, message }) => `then ${check}: ${message}`);
 }
 

@@ -143,7 +143,7 @@ test.concurrent('a volume that cannot grow fails before the fix that brings it b
   return followAll('a larger volume and three replicas', { live: volume('1Gi') }, values);
 });
 
-test.concurrent.each(seeds)('seed %i: every fix works, and none is taken back', async (seed) => {
+test.concurrent.each(seeds)('seed %i: every fix works, and none is undone', async (seed) => {
   const { world, values } = await draw(seed);
   await followAll(`seed ${seed}`, world, values);
 });

@@ -17,7 +17,7 @@ import { type Environment, environments, secretForms } from './team-files.ts';
 
 const { constant, constantFrom: oneOf, tuple } = fc;
 
-/** The files may take back a backend that a flag has chosen, which is a danger. */
+/** The files may undo a backend that a flag has chosen, which is a danger. */
 const consent = fullConsent;
 
 /** Each of these makes the program create a Secret. */

@@ -203,7 +203,7 @@ const promises: Readonly<Record<number, Rule>> = {
       }
       const text = await readValuesFile(world);
       if (!text.includes(usersComment)) yield 'The comment is gone.';
-      // Once the edit has run, an install or a rollback may take it back.
+      // Once the edit has run, an install or a rollback may undo it.
       const mayHaveRun = world.transcript.some((line) => /-f \S*xerv-values\.yaml/.test(line));
       if (!mayHaveRun && !text.includes(usersEdit)) yield 'The edit is gone.';
       yield* lostOwnLines(evidence);

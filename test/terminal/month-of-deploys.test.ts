@@ -1,5 +1,5 @@
 // A job that refuses good deploys teaches teams to consent to everything. So a team lives with the manual's CI job
-// for a month, with a fresh checkout for each command. Only its slips may stop that job.
+// for a month, with a fresh checkout for each command. Only its mistakes may stop that job.
 // `helm test`, which erases our notes on helm's record, follows each deploy.
 
 import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
@@ -179,7 +179,7 @@ for (const helm of ['helm3', 'helm4'] as const)
         await ci.runs(`${deploy} --set image.tag=${tag}`);
       await push('image.tag', '0.1.2-1a7e');
 
-      // The slips: an outdated tag, staging's file, and flags without a file.
+      // The mistakes: an outdated tag, staging's file, and flags without a file.
       const current = await read(file);
       await edit(file, 'image.tag', '0.1.0');
       expect(consentIn(await ci.runs(`${deploy} --confirm=xerv:repair`, 2))).toContain('downgrade');
@@ -215,11 +215,11 @@ for (const helm of ['helm3', 'helm4'] as const)
       await push('secrets.yaml', 'extraEnv', [{ name: 'DB_PASSWORD', value: 'changed-again' }]);
       await push('orders.yaml', 'version', '1.1');
 
-      // A hotfix stops the job. The team takes it back on purpose.
+      // A hotfix stops the job. The team undoes it on purpose.
       await ci.runs('upgrade --xerv-version 0.1.2 -n prod --values-out /dev/null --yes');
       await ci.runs(`${deploy} ${consentIn(await ci.runs(deploy, 2))}`);
 
-      // The slips: a forgotten file, another environment's file, and a forgotten pipeline.
+      // The mistakes: a forgotten file, another environment's file, and a forgotten pipeline.
       for (const mistake of [
         deploy.replace(' -f secrets.yaml', ''),
         deploy.replace('prod.yaml', 'staging.yaml'),

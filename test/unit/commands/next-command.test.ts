@@ -25,7 +25,7 @@ test('the value of a mistyped flag does not hide that flag', async () => {
 });
 
 test.each([false, true])(
-  'status repeats the install that the uninstall advised (usual file taken: %s)',
+  'status repeats the install that the uninstall advised (default name taken: %s)',
   async (isTaken) => {
     const { run, directory, moveTo } = await openLab();
     await run(`${raft} --yes`);

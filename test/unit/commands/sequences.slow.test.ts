@@ -21,7 +21,7 @@ async function open(...history: string[]) {
   };
 }
 
-test('the user’s own files list the hotfix that they undo after a saved plan and a failure', async () => {
+test('the user’s files list the hotfix that they undo after a saved plan and a failure', async () => {
   const { run, write } = await open();
   await write('prod.yaml', 'podLabels: {tier: old}\n');
   const files = '--preset evaluation -f prod.yaml';

@@ -125,7 +125,7 @@ describe('a values file of another release', () => {
       await outputOf(lab, `${line} --yes`);
     expect([recordsOf(lab.api, 'flows').length, recordsOf(lab.api).length]).toEqual([1, 2]);
 
-    // The usual file now names a release that is not installed, and two files name flows.
+    // The file with the default name now names a release that is not installed, and two files name flows.
     await writeFile(file, own.replace('release: xerv', 'release: gone'));
     const { last } = await lab.wizard([], target);
     expect(last?.cursor).toMatch(/^flows in/);

@@ -449,7 +449,7 @@ describe('a release without a key, whose values are silent', () => {
     expect(await liveAuth(lab)).toEqual(off);
   });
 
-  test('returns as it was from its own file, which starts another release with a key', async () => {
+  test('returns as it was from its saved file, which starts another release with a key', async () => {
     const lab = await installSilently();
     await succeed(lab, 'uninstall --yes');
     await succeed(lab, 'install -f xerv-values.yaml --release two --yes');

@@ -1,5 +1,5 @@
 // A deploy loses no value that the user has not deleted. Each rule of docs/last-deploy.md
-// has its slips here, beside the good deploys that look like them.
+// has its mistakes here, beside the good deploys that look like them.
 
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -194,7 +194,7 @@ describe('2. a deploy that lacks a file or a preset', () => {
 });
 
 describe('3. a file', () => {
-  test('is lacking if it is blank, but not if it holds {} or a comment', async () => {
+  test('is missing if it is blank, but not if it holds {} or a comment', async () => {
     const lab = await openTeam();
     await save(lab, 'prod.yaml', '\n');
     expect(await outputOf(lab, job, 2)).toContain('prod.yaml is blank');

@@ -31,7 +31,7 @@ const finishUndo = /(?:Roll back to revision \d|[Ff]inish the rollback).*: creat
 const finishChange = /Finish the stopped change: create-xerv-deploy (.*)/;
 
 const savePlan = (flags: string) => (lab: Lab) => lab.run(`plan ${flags} --out plan.json`);
-const withOwnFile = (lab: Lab) =>
+const withSavedFile = (lab: Lab) =>
   lab.run('upgrade --log-level warn --values-out xerv-values.yaml --yes');
 
 const jobs: Record<string, Job> = {
@@ -81,7 +81,7 @@ const jobs: Record<string, Job> = {
   },
   'a failing upgrade that rolls back': {
     after: ['install'],
-    arrange: withOwnFile,
+    arrange: withSavedFile,
     line: undone,
     code: 4,
     finishedBy: finishUndo,

@@ -11,15 +11,15 @@ import { correctionOf, outputOf } from '../../support/memory/output-of.ts';
 import { read, save } from '../../support/memory/team.ts';
 
 const slow = { tags: 'slow' };
-const usual = 'xerv-values.yaml';
-const withMine = `install -f ${usual} -f mine.yaml`;
+const savedFile = 'xerv-values.yaml';
+const withMine = `install -f ${savedFile} -f mine.yaml`;
 const region = (name: string) => `--set extraEnv[0].name=REGION,extraEnv[0].value=${name}`;
 const link = 'https://docs.example/d/1BxiMVs0XRA5nFMdKvBdBZjgmUUqptlbs74OgvE2upms/edit';
 
 type Step = string | ((lab: Lab) => unknown);
 const helmTest: Step = ({ api }) => runHelmTest(api);
 const edit =
-  (from: string | RegExp, to: string, name = usual): Step =>
+  (from: string | RegExp, to: string, name = savedFile): Step =>
   async (lab) =>
     save(lab, name, (await read(lab, name)).replace(from, to));
 
@@ -38,7 +38,7 @@ async function play(...steps: readonly Step[]) {
 
 const commandIn = (text: string, words: string): string =>
   new RegExp(`${words} +create-xerv-deploy (.*)`).exec(text)?.[1] ?? `no command in: ${text}`;
-const headerCommand = async (lab: Lab, name = usual) =>
+const headerCommand = async (lab: Lab, name = savedFile) =>
   commandIn(await read(lab, name), 'To use them:');
 
 /** The command must pass as the next deploy, and give the same values on a new cluster. */
@@ -72,7 +72,7 @@ describe('the printed commands give the release’s values', () => {
     expectBothCommands(
       [
         'install --release staging --set podLabels.tier=staging',
-        `install -f mine.yaml -f ${usual} --release xerv`,
+        `install -f mine.yaml -f ${savedFile} --release xerv`,
       ],
       'xerv-values-lab.yaml',
     ),
@@ -84,7 +84,7 @@ describe('the printed commands give the release’s values', () => {
     ['a change beside --set-file', [setFile, 'upgrade --log-level debug']],
     ['a flag that replaces --set-file', [setFile, 'upgrade --set podAnnotations.note=a']],
     ['a deploy that adds a file', ['install --set podLabels.tier=saved', withMine]],
-    ['a deploy that drops a file', [preset, `install -f ${usual} --reset-values`]],
+    ['a deploy that drops a file', [preset, `install -f ${savedFile} --reset-values`]],
     ['a deploy with the header of 0.26.0', [preset, edit(' -f mine.yaml', ''), withMine]],
   ])('in the header after %s', slow, async (_, steps) => {
     const { lab } = await play(...steps);
@@ -123,9 +123,9 @@ describe('a value that the file must not get', () => {
     ['a placeholder', `--set podAnnotations.a=\${LOGIN}`],
   ])('costs only itself if it is %s', async (_, flag) => {
     const { lab, text } = await play(`install --log-level warn ${flag}`);
-    expect(text).toContain(`${usual} does not get podAnnotations.a`);
+    expect(text).toContain(`${savedFile} does not get podAnnotations.a`);
     expect(text).not.toContain('After an edit');
-    const saved = parse(await read(lab, usual));
+    const saved = parse(await read(lab, savedFile));
     expect([saved.monitoring.logging.level, saved.podAnnotations]).toEqual(['warn', undefined]);
   });
 
@@ -140,10 +140,10 @@ describe('a value that the file must not get', () => {
 
   test('does not stop a job that cannot write the file', slow, async () => {
     const { text } = await play(
-      ({ directory }) => mkdir(join(directory, usual)),
+      ({ directory }) => mkdir(join(directory, savedFile)),
       `install --set podAnnotations.a=${link}`,
     );
-    expect(text).toContain(`${usual} is not written`);
+    expect(text).toContain(`${savedFile} is not written`);
   });
 
   test.each([
@@ -152,10 +152,10 @@ describe('a value that the file must not get', () => {
     '--preset evaluation --set-file podAnnotations.a=note.txt',
   ])('makes no refusal print a command that is refused too: %s', slow, async (flags) => {
     const { lab } = await play(`install --log-level warn ${flags}`);
-    const refusal = await outputOf(lab, `install -f ${usual} --yes`, 2);
+    const refusal = await outputOf(lab, `install -f ${savedFile} --yes`, 2);
     expect(refusal).not.toMatch(/Give everything.*create-xerv-deploy/);
     expect(refusal).toContain('repeat those flags');
-    await outputOf(lab, `install -f ${usual} ${flags} --yes`);
+    await outputOf(lab, `install -f ${savedFile} ${flags} --yes`);
   });
 });
 
@@ -166,7 +166,7 @@ describe('a rollback', () => {
 
   async function expectRestored(...steps: readonly Step[]) {
     const { lab } = await play(first, ...steps);
-    expect(parse(await read(lab, usual))).toMatchObject({
+    expect(parse(await read(lab, savedFile))).toMatchObject({
       extraEnv: [{ name: 'REGION', value: 'north' }],
       podLabels: { zone: 'a' },
     });
@@ -179,7 +179,10 @@ describe('a rollback', () => {
     ['a hotfix and helm test', [hotfix, helmTest, 'rollback']],
     ['a file that an upgrade has added', ['upgrade -f mine.yaml', hotfix, 'rollback']],
     ['a deploy of edits', [withMine, ...edits, withMine, 'rollback']],
-    ['a deploy of edits and helm test', [...edits, `install -f ${usual}`, helmTest, 'rollback']],
+    [
+      'a deploy of edits and helm test',
+      [...edits, `install -f ${savedFile}`, helmTest, 'rollback'],
+    ],
     [
       'two hotfixes',
       [
@@ -206,10 +209,10 @@ describe('a rollback', () => {
       'upgrade --set podLabels.tier=hot',
       'rollback',
     );
-    expect(parse(await read(lab, usual)).podLabels?.tier).toBeUndefined();
+    expect(parse(await read(lab, savedFile)).podLabels?.tier).toBeUndefined();
   });
 
-  const withList = `install -f ${usual} -f list.yaml`;
+  const withList = `install -f ${savedFile} -f list.yaml`;
   const newList = 'upgrade --set-json extraEnv=[{"name":"A","value":"b"}]';
   const note = '--set-file podAnnotations.note=note.txt';
 
@@ -217,7 +220,7 @@ describe('a rollback', () => {
     ['a list that a flag has replaced', ['install', withList, newList]],
     [
       'a list that a file has lost',
-      [first, `install -f ${usual}`, withList, edit(/.*/, '{}', 'list.yaml'), withList],
+      [first, `install -f ${savedFile}`, withList, edit(/.*/, '{}', 'list.yaml'), withList],
     ],
     [
       'a value of a file that is gone',
@@ -225,7 +228,7 @@ describe('a rollback', () => {
         'install --set podLabels.tier=saved',
         edit('mine', 'hunter2', 'mine.yaml'),
         withMine,
-        `install -f ${usual} --reset-values`,
+        `install -f ${savedFile} --reset-values`,
       ],
     ],
     [
@@ -236,6 +239,6 @@ describe('a rollback', () => {
   ])('does not copy %s', slow, async (_, steps) => {
     const { lab } = await play(...steps, 'rollback');
     expect(JSON.stringify(deployedValues(lab.api))).toContain('hunter2');
-    expect(await read(lab, usual)).not.toContain('hunter2');
+    expect(await read(lab, savedFile)).not.toContain('hunter2');
   });
 });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { type Lab, openLab } from '../../support/memory/lab.ts';
 
-const usual = 'xerv-values.yaml';
+const defaultName = 'xerv-values.yaml';
 const slow = { tags: ['slow'] };
 
 async function succeed(lab: Lab, line: string): Promise<string> {
@@ -53,7 +53,7 @@ async function openBoth(...ofStaging: readonly string[]): Promise<Lab> {
   return lab;
 }
 
-/** Staging's file is the usual one. Production's cluster is empty, and its context is `prod`. */
+/** Staging's file has the default name. Production's cluster is empty, and its context is `prod`. */
 async function openTwoClusters(flags = '') {
   const staging = await openLab();
   await succeed(staging, `install ${flags} --yes`);
@@ -69,9 +69,9 @@ describe('without -n, a change does not guess', () => {
     'helm’s variable': async ({ env }: Lab) =>
       void Object.assign(env, { HELM_NAMESPACE: 'staging' }),
     'the folder': async (lab: Lab) => {
-      await succeed(lab, `upgrade --memory 3Gi --values-out ${usual} --yes`);
-      const text = (await read(lab, usual)).replace('namespace: xerv', 'namespace: staging');
-      await writeFile(join(lab.directory, usual), text);
+      await succeed(lab, `upgrade --memory 3Gi --values-out ${defaultName} --yes`);
+      const text = (await read(lab, defaultName)).replace('namespace: xerv', 'namespace: staging');
+      await writeFile(join(lab.directory, defaultName), text);
     },
   };
 
@@ -108,7 +108,7 @@ describe('without -n, a change does not guess', () => {
     await useStaging(lab);
 
     lab.env.HELM_NAMESPACE = 'xerv';
-    await succeed(lab, `upgrade --memory 3Gi --values-out ${usual} --yes`);
+    await succeed(lab, `upgrade --memory 3Gi --values-out ${defaultName} --yes`);
   });
 
   test('and the wizard asks', async () => {
@@ -160,15 +160,15 @@ describe('without -n, a change does not guess', () => {
 
   test('but a file with the release’s header names it, as in a CI job', async () => {
     const lab = await openBoth();
-    await succeed(lab, `upgrade --memory 3Gi --values-out ${usual} --yes`);
+    await succeed(lab, `upgrade --memory 3Gi --values-out ${defaultName} --yes`);
     await useStaging(lab);
 
-    await succeed(lab, `install -f ${usual} --yes`);
+    await succeed(lab, `install -f ${defaultName} --yes`);
   });
 
-  test('and a second file does not outweigh the usual one', slow, async () => {
+  test('and a second file does not outweigh the one with the default name', slow, async () => {
     const lab = await openBoth();
-    await succeed(lab, `upgrade --memory 3Gi --values-out ${usual} --yes`);
+    await succeed(lab, `upgrade --memory 3Gi --values-out ${defaultName} --yes`);
     await succeed(lab, 'install --release two --yes');
 
     await succeed(lab, 'restart --yes');
@@ -203,7 +203,7 @@ describe('with -n, a change does not guess the name', () => {
     expect(lab.api.names('Deployment')).toEqual(['shop-xerv']);
   });
 
-  test('but its own file there settles it, and so does a removed release', async () => {
+  test('but its saved file there settles it, and so does a removed release', async () => {
     const lab = await openShop();
     await succeed(lab, 'install --release xerv --yes');
     await succeed(lab, 'restart -n xerv --yes');
@@ -215,13 +215,16 @@ describe('with -n, a change does not guess the name', () => {
 });
 
 describe('another release’s file', () => {
-  test('does not change a release, and the correction names its own file', async () => {
+  test('does not change a release, and the correction names its saved file', async () => {
     const { production } = await openTwoClusters();
-    const first = `install -f ${usual} --memory 3Gi --context prod --yes`;
+    const first = `install -f ${defaultName} --memory 3Gi --context prod --yes`;
     await succeed(production, first);
     await succeed(production, first);
 
-    const text = await refuse(production, `install -f ${usual} --context prod --confirm=xerv:data`);
+    const text = await refuse(
+      production,
+      `install -f ${defaultName} --context prod --confirm=xerv:data`,
+    );
 
     expect(text).not.toMatch(/create-xerv-deploy .*xerv-values\.yaml/);
     const correction = commandAfter('For xerv in namespace xerv on prod', text);
@@ -233,14 +236,14 @@ describe('another release’s file', () => {
     const { production } = await openTwoClusters('--log-level warn');
     await succeed(production, 'install --memory 3Gi --yes');
 
-    expect(await refuse(production, `plan -f ${usual} --context prod`)).not.toContain(
+    expect(await refuse(production, `plan -f ${defaultName} --context prod`)).not.toContain(
       '--reset-values',
     );
   });
 
   test('may correct a first install that has not run', async () => {
     const { production } = await openTwoClusters();
-    const install = `install -f ${usual} --context prod --yes`;
+    const install = `install -f ${defaultName} --context prod --yes`;
     const failed = await production.run(`${install} --image registry.example/unpullable:1`);
     expect(failed.code).toBe(4);
 
@@ -250,7 +253,7 @@ describe('another release’s file', () => {
   test('gives a new release no host, unless the user names it', async () => {
     const { production } = await openTwoClusters('--ingress-host a.example.test --require-api-key');
 
-    const text = await refuse(production, `install -f ${usual} --context prod --yes`);
+    const text = await refuse(production, `install -f ${defaultName} --context prod --yes`);
 
     await succeed(
       production,
@@ -260,7 +263,7 @@ describe('another release’s file', () => {
 
   test('restores its host on a new cluster of the same name', async () => {
     const { production } = await openTwoClusters('--ingress-host a.example.test --require-api-key');
-    const restore = `install -f ${usual} --context lab --yes`;
+    const restore = `install -f ${defaultName} --context lab --yes`;
 
     expect(await succeed(production, restore)).toContain('The host a.example.test comes from');
     await succeed(production, restore);
@@ -271,7 +274,7 @@ describe('another release’s file', () => {
       '--backend redis --redis-url redis://a.example.test',
     );
 
-    const text = await refuse(production, `install -f ${usual} --context prod --yes`);
+    const text = await refuse(production, `install -f ${defaultName} --context prod --yes`);
 
     const url = 'redis://b.example.test';
     await succeed(production, commandAfter('Name the server', text).replace('URL', url));
@@ -281,7 +284,10 @@ describe('another release’s file', () => {
     const flags = '--backend redis --redis-url redis://redis.data.svc --skip-check XV-201=later';
     const { production } = await openTwoClusters(flags);
 
-    await succeed(production, `install -f ${usual} --skip-check XV-201=later --context prod --yes`);
+    await succeed(
+      production,
+      `install -f ${defaultName} --skip-check XV-201=later --context prod --yes`,
+    );
   });
 });
 
@@ -293,7 +299,11 @@ describe('one release has one file', () => {
 
     await succeed(production, 'upgrade --memory 3Gi --yes');
 
-    expect(await readdir(staging.directory)).toEqual(['home', 'xerv-values-prod.yaml', usual]);
+    expect(await readdir(staging.directory)).toEqual([
+      'home',
+      'xerv-values-prod.yaml',
+      defaultName,
+    ]);
     expect(await read(staging, 'xerv-values-prod.yaml')).toContain('3Gi');
   });
 

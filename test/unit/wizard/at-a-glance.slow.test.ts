@@ -58,7 +58,7 @@ describe('a fix', () => {
   });
 
   test.each(['--replicas 3', '--autoscaling hpa'])(
-    'that takes back %s leaves nothing to confirm',
+    'that undoes %s leaves nothing to confirm',
     async (flags) => {
       const { wizard } = await openLab(evaluation);
       const { last, screens } = await wizard(['enter', 'f'], `${here} ${flags}`);
@@ -67,7 +67,7 @@ describe('a fix', () => {
     },
   );
 
-  test('that takes back a ticked item leaves nothing to confirm', async () => {
+  test('that undoes a ticked item leaves nothing to confirm', async () => {
     const keys = ['Change settings', 'Observability', 'space Tracing', 'enter', 'Other…'];
     const { wizard } = await openLab(evaluation);
     const { last } = await wizard([...keys, 'http://tempo:4317', 'f'], here);
@@ -77,7 +77,7 @@ describe('a fix', () => {
   test.each([
     '--replicas 3 --log-level error',
     '--replicas 3 --set monitoring.tracing.endpoint=http://tempo:4317',
-  ])('that takes back half of %s leaves the rest to confirm', async (flags) => {
+  ])('that undoes half of %s leaves the rest to confirm', async (flags) => {
     const { last } = await (await openLab(evaluation)).wizard(['enter', 'f'], `${here} ${flags}`);
     expect(last).toMatchObject({ verb: 'upgrade', refusal: undefined });
   });

@@ -106,7 +106,7 @@ async function chooseAndUndo({ wizard }: Lab, topic: Topic, picks: readonly [str
   }, '--context lab --fresh --values-out /dev/null');
 
   const seen = screens.map((screen) => `${screen.title} ${screen.text}`).join('\n');
-  // The fix "turn the Ingress off" takes a choice back by itself, so the only sure sign of a change is its review.
+  // The fix "turn the Ingress off" undoes a choice by itself, so the only sure sign of a change is its review.
   expect(
     screens.some(({ verb }) => verb),
     seen,
@@ -116,7 +116,7 @@ async function chooseAndUndo({ wizard }: Lab, topic: Topic, picks: readonly [str
 }
 
 test.each(rows)(
-  '$topic: $on gives the same later as at the install, and can be taken back before and after it is applied',
+  '$topic: $on gives the same later as at the install, and can be undone before and after it is applied',
   async ({ topic, on, off, base = {}, gives, keeps }) => {
     const first = await deploy(await openLabWithAddOns(), ['Custom'], { ...base, [topic]: on });
     expect(first.answers).toMatchObject(gives);

@@ -167,7 +167,7 @@ test.each([
   expect(found.map(({ status }) => status)).toEqual(opens ? ['fail'] : []);
 });
 
-test('XV-720 fails if the change takes back an allow-list that someone narrowed with kubectl', async () => {
+test('XV-720 fails if the change undoes an allow-list that someone narrowed with kubectl', async () => {
   const current = currentOf([plain, balancerFor('192.0.2.0/25')], [plain, office]);
   const found = await judgeKeyFirst(office, current, podOf(podWithoutKey));
   expect(found).toMatchObject([{ status: 'fail' }]);

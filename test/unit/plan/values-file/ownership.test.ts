@@ -23,7 +23,7 @@ const headers: Record<string, { context: string; edit: (text: string) => string 
 };
 
 const files: Record<string, string> = {
-  usual: 'xerv-values.yaml',
+  first: 'xerv-values.yaml',
   renamed: 'dev.yaml',
   below: 'deploy/xerv-values.yaml',
 };
@@ -63,94 +63,94 @@ const warnings: Record<string, RegExp> = {
 const table = `
 header   | file    | installed | command         | files written      | warnings                       | exit
 
-none     | usual   | nothing   | install         | usual, usual.1     |                                | 0
-none     | usual   | nothing   | install -f      | usual              |                                | 0
-none     | usual   | other     | install         | usual, usual.1     |                                | 0
-none     | usual   | other     | upgrade         | usual, usual.1     |                                | 0
-none     | usual   | other     | install -f      | usual              |                                | 0
-none     | usual   | other     | fix -f here     | usual, usual.1     |                                | 0
+none     | first   | nothing   | install         | first, first.1     |                                | 0
+none     | first   | nothing   | install -f      | first              |                                | 0
+none     | first   | other     | install         | first, first.1     |                                | 0
+none     | first   | other     | upgrade         | first, first.1     |                                | 0
+none     | first   | other     | install -f      | first              |                                | 0
+none     | first   | other     | fix -f here     | first, first.1     |                                | 0
 none     | renamed | nothing   | install -f      |                    |                                | 0
 none     | renamed | other     | install -f      |                    |                                | 0
 none     | renamed | other     | fix -f here     | renamed, private.1 |                                | 0
 
-own      | usual   | nothing   | install         | usual, usual.1     |                                | 0
-own      | usual   | nothing   | install -f      |                    |                                | 0
-own      | usual   | other     | install         | usual              |                                | 0
-own      | usual   | other     | upgrade         | usual              |                                | 0
-own      | usual   | other     | install -f      | usual              |                                | 0
-own      | usual   | other     | fix -f here     | usual, usual.1     |                                | 0
+own      | first   | nothing   | install         | first, first.1     |                                | 0
+own      | first   | nothing   | install -f      |                    |                                | 0
+own      | first   | other     | install         | first              |                                | 0
+own      | first   | other     | upgrade         | first              |                                | 0
+own      | first   | other     | install -f      | first              |                                | 0
+own      | first   | other     | fix -f here     | first, first.1     |                                | 0
 own      | renamed | nothing   | install -f      |                    |                                | 0
 own      | renamed | other     | install -f      |                    |                                | 0
 own      | renamed | other     | fix -f here     | renamed, private.1 |                                | 0
-own      | below   | nothing   | install -f      | usual              | edit below                     | 0
+own      | below   | nothing   | install -f      | first              | edit below                     | 0
 own      | below   | other     | install -f      |                    |                                | 0
 
-previous | usual   | nothing   | install         | usual, usual.1     | takes over                     | 0
-previous | usual   | nothing   | install -f      | usual              | takes over                     | 0
-previous | usual   | nothing   | install -f here | usual              | takes over                     | 0
-previous | usual   | nothing   | change -f here  | usual, usual.1     | takes over                     | 0
-previous | usual   | nothing   | plan -f here    |                    |                                | 0
-previous | usual   | nothing   | fix -f here     | usual, usual.1     |                                | 0
-previous | usual   | same      | install         | usual, usual.1     |                                | 0
-previous | usual   | same      | upgrade         | usual, usual.1     |                                | 0
-previous | usual   | same      | install -f      |                    | takes over                     | 0
-previous | usual   | same      | install -f here |                    | takes over                     | 0
-previous | usual   | same      | change -f here  | usual, usual.1     | takes over                     | 0
-previous | usual   | same      | merge -f here   |                    | takes over                     | 0
-previous | usual   | same      | plan -f here    |                    | goes to usual                  | 0
-previous | usual   | same      | fix -f here     | second             |                                | 0
-previous | usual   | other     | install         |                    |                                | 0
-previous | usual   | other     | upgrade         |                    |                                | 0
-previous | usual   | other     | install -f      |                    | refuses                        | 2
-previous | usual   | other     | install -f here | usual              | takes over                     | 0
-previous | usual   | other     | change -f here  |                    |                                | 0
-previous | usual   | other     | merge -f here   | usual              | takes over                     | 0
-previous | usual   | other     | plan -f here    |                    |                                | 0
-previous | usual   | other     | fix -f here     | second             |                                | 0
-previous | usual   | other     | status          |                    |                                | 0
+previous | first   | nothing   | install         | first, first.1     | takes over                     | 0
+previous | first   | nothing   | install -f      | first              | takes over                     | 0
+previous | first   | nothing   | install -f here | first              | takes over                     | 0
+previous | first   | nothing   | change -f here  | first, first.1     | takes over                     | 0
+previous | first   | nothing   | plan -f here    |                    |                                | 0
+previous | first   | nothing   | fix -f here     | first, first.1     |                                | 0
+previous | first   | same      | install         | first, first.1     |                                | 0
+previous | first   | same      | upgrade         | first, first.1     |                                | 0
+previous | first   | same      | install -f      |                    | takes over                     | 0
+previous | first   | same      | install -f here |                    | takes over                     | 0
+previous | first   | same      | change -f here  | first, first.1     | takes over                     | 0
+previous | first   | same      | merge -f here   |                    | takes over                     | 0
+previous | first   | same      | plan -f here    |                    | goes to first                  | 0
+previous | first   | same      | fix -f here     | second             |                                | 0
+previous | first   | other     | install         |                    |                                | 0
+previous | first   | other     | upgrade         |                    |                                | 0
+previous | first   | other     | install -f      |                    | refuses                        | 2
+previous | first   | other     | install -f here | first              | takes over                     | 0
+previous | first   | other     | change -f here  |                    |                                | 0
+previous | first   | other     | merge -f here   | first              | takes over                     | 0
+previous | first   | other     | plan -f here    |                    |                                | 0
+previous | first   | other     | fix -f here     | second             |                                | 0
+previous | first   | other     | status          |                    |                                | 0
 previous | renamed | nothing   | install -f      |                    |                                | 0
 previous | renamed | nothing   | fix -f here     | renamed, private.1 |                                | 0
 previous | renamed | other     | install -f      |                    | refuses                        | 2
 previous | renamed | other     | install -f here |                    | old header                     | 0
 previous | renamed | other     | fix -f here     |                    | not yours                      | 2
-previous | below   | nothing   | install -f      | usual              |                                | 0
+previous | below   | nothing   | install -f      | first              |                                | 0
 previous | below   | nothing   | fix -f here     | below, below.1     |                                | 0
 previous | below   | other     | install -f      |                    | refuses                        | 2
 previous | below   | other     | install -f here |                    |                                | 0
 previous | below   | other     | fix -f here     |                    | not yours                      | 2
 
-namesake | usual   | nothing   | install         | second             | taken                          | 0
-namesake | usual   | nothing   | install -f      | second             | taken, goes to second          | 0
-namesake | usual   | nothing   | plan -f here    |                    | goes to second                 | 0
-namesake | usual   | other     | upgrade         |                    |                                | 0
-namesake | usual   | other     | install -f      |                    | refuses                        | 2
-namesake | usual   | other     | install -f here |                    | refuses                        | 2
-namesake | usual   | other     | fix -f here     | second             |                                | 0
-namesake | usual   | other     | status          |                    |                                | 0
+namesake | first   | nothing   | install         | second             | taken                          | 0
+namesake | first   | nothing   | install -f      | second             | taken, goes to second          | 0
+namesake | first   | nothing   | plan -f here    |                    | goes to second                 | 0
+namesake | first   | other     | upgrade         |                    |                                | 0
+namesake | first   | other     | install -f      |                    | refuses                        | 2
+namesake | first   | other     | install -f here |                    | refuses                        | 2
+namesake | first   | other     | fix -f here     | second             |                                | 0
+namesake | first   | other     | status          |                    |                                | 0
 namesake | renamed | nothing   | install -f      |                    | old header                     | 0
 namesake | renamed | other     | install -f here |                    | refuses                        | 2
 namesake | renamed | other     | fix -f here     |                    | not yours                      | 2
 
-cluster  | usual   | nothing   | install         | second             | taken                          | 0
-cluster  | usual   | nothing   | install -f      | second             | taken, goes to second          | 0
-cluster  | usual   | nothing   | plan -f here    |                    | goes to second                 | 0
-cluster  | usual   | other     | upgrade         |                    |                                | 0
-cluster  | usual   | other     | install -f      |                    | refuses                        | 2
-cluster  | usual   | other     | install -f here |                    | refuses                        | 2
-cluster  | usual   | other     | fix -f here     | second             |                                | 0
-cluster  | usual   | other     | status          |                    |                                | 0
+cluster  | first   | nothing   | install         | second             | taken                          | 0
+cluster  | first   | nothing   | install -f      | second             | taken, goes to second          | 0
+cluster  | first   | nothing   | plan -f here    |                    | goes to second                 | 0
+cluster  | first   | other     | upgrade         |                    |                                | 0
+cluster  | first   | other     | install -f      |                    | refuses                        | 2
+cluster  | first   | other     | install -f here |                    | refuses                        | 2
+cluster  | first   | other     | fix -f here     | second             |                                | 0
+cluster  | first   | other     | status          |                    |                                | 0
 cluster  | renamed | nothing   | install -f      |                    | old header                     | 0
 cluster  | renamed | other     | install -f here |                    | refuses                        | 2
 cluster  | renamed | other     | fix -f here     |                    | not yours                      | 2
 
-release  | usual   | nothing   | install         | second             | taken                          | 0
-release  | usual   | nothing   | install -f      | second             | taken, goes to second          | 0
-release  | usual   | nothing   | plan -f here    |                    | goes to second                 | 0
-release  | usual   | other     | upgrade         |                    |                                | 0
-release  | usual   | other     | install -f      |                    | refuses                        | 2
-release  | usual   | other     | install -f here |                    | refuses                        | 2
-release  | usual   | other     | fix -f here     | second             | mix-up                         | 0
-release  | usual   | other     | status          |                    | mix-up                         | 0
+release  | first   | nothing   | install         | second             | taken                          | 0
+release  | first   | nothing   | install -f      | second             | taken, goes to second          | 0
+release  | first   | nothing   | plan -f here    |                    | goes to second                 | 0
+release  | first   | other     | upgrade         |                    |                                | 0
+release  | first   | other     | install -f      |                    | refuses                        | 2
+release  | first   | other     | install -f here |                    | refuses                        | 2
+release  | first   | other     | fix -f here     | second             | mix-up                         | 0
+release  | first   | other     | status          |                    | mix-up                         | 0
 release  | renamed | nothing   | install -f      |                    | old header                     | 0
 release  | renamed | other     | install -f here |                    | refuses                        | 2
 release  | renamed | other     | fix -f here     |                    | mix-up, not yours              | 2
@@ -180,11 +180,11 @@ async function readFolder(folder: string): Promise<Map<string, string>> {
   return new Map(await Promise.all(names.sort().map(read)));
 }
 
-/** Writes "usual" for xerv-values.yaml, and "second" for the file that is named after the cluster. */
+/** Writes "first" for xerv-values.yaml, and "second" for the file that is named after the cluster. */
 const shorten = (path: string): string =>
   path
     .replace(/^(?:\.\/)?xerv-values-(?:kind-kind|default)\.yaml/, 'second')
-    .replace(/^(?:\.\/)?xerv-values\.yaml/, 'usual')
+    .replace(/^(?:\.\/)?xerv-values\.yaml/, 'first')
     .replace(/^(?:\.\/)?dev\.yaml/, 'renamed')
     .replace(/^xerv-private\/dev\.yaml/, 'private')
     .replace(/^(?:\.\/)?deploy\/xerv-values\.yaml/, 'below');
@@ -224,8 +224,8 @@ async function runRow([header = '', file = '', release = '', command = '']: read
 for (const line of table.trim().split('\n').slice(1).filter(Boolean)) {
   const cells = line.split('|').map((cell) => cell.trim());
   const [header, file, release, command] = cells;
-  // The usual file of a previous cluster has the most rules, so `npm test` runs its rows.
-  const tags = header === 'previous' && file === 'usual' ? [] : ['slow'];
+  // The first saved file of a previous cluster has the most rules, so `npm test` runs its rows.
+  const tags = header === 'previous' && file === 'first' ? [] : ['slow'];
   const name = `header ${header}, file ${file}, installed ${release}: ${command}`;
   test(name, { tags }, async () => {
     const { ending, text } = await runRow(cells);

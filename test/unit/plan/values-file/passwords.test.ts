@@ -27,7 +27,7 @@ const target = { context: 'lab', identity: 'ca:1', namespace: 'xerv', release: '
 const token = { name: 'API_TOKEN', value: 'hunter2' };
 const password: Tree = { extraEnv: [token] };
 const base: Tree = { replicaCount: 3 };
-const usual = 'xerv-values.yaml';
+const savedFile = 'xerv-values.yaml';
 
 const contextOf = (...args: string[]) =>
   ({
@@ -104,26 +104,29 @@ describe('a password that the values file lacks', () => {
   });
 
   it('leaves an existing file as it is', async () => {
-    write(usual, base);
+    write(savedFile, base);
     const { file, text } = await plan({}, { live: base, set: password });
     expect(file).toBeUndefined();
     expect(text).toContain('does not get extraEnv');
   });
 
   it('does not keep a change of another value out of the file', async () => {
-    write(usual, base);
+    write(savedFile, base);
     const { file } = await plan({}, { live: { ...base, ...password }, set: { a: 1 } });
     expect(file?.text).toContain('\na: 1\n');
     expectNoSecret(file?.text, 'hunter2');
   });
 
   it('stays out of a file that --values-out names', async () => {
-    const { file, text } = await plan({ 'b.yaml': password }, { args: ['--values-out', usual] });
+    const { file, text } = await plan(
+      { 'b.yaml': password },
+      { args: ['--values-out', savedFile] },
+    );
     expect([file, text]).toEqual([undefined, expect.stringContaining('is not written')]);
   });
 
   it('sends the kept values of an uninstall to the private folder', async () => {
-    write(usual, password);
+    write(savedFile, password);
     const claims = [{ name: 'data-xerv-0', owner: 'stateful-set', volume: { kind: 'known' } }];
     const release = { revision: 2, values: { ...base, ...password } };
     const kept = await planKeptValues(contextOf(), {
@@ -145,14 +148,14 @@ describe('a password that the values file holds', () => {
     ['moves in its list', { extraEnv: [{ name: 'A', value: '1' }, token] }, true],
     ['changes', { extraEnv: [{ ...token, value: 'hunter22' }] }, false],
   ])('gets a warning if it %s', async (_, set, isWritten) => {
-    write(usual, password);
+    write(savedFile, password);
     const { file, text } = await plan({}, { live: password, set });
     expect(file !== undefined).toBe(isWritten);
     expect(text).toMatch(/xerv-values.yaml holds a password: extraEnv/);
   });
 
   it('does not return if the user takes it out during the review', async () => {
-    write(usual, password);
+    write(savedFile, password);
     const set = { extraEnv: [token, { name: 'A', value: '1' }] };
     const { file } = await plan({}, { live: password, set });
     expect(file?.revise?.('replicaCount: 3\n')?.text).toBe('replicaCount: 3\n');

@@ -82,7 +82,7 @@ test.each<Row>([
     expected: answered,
   },
   {
-    title: 'the written file counts if the change began without one',
+    title: 'the saved file counts if the change began without one',
     choices: { ...answer, files: [] },
     planned: answered,
     edited: first,
@@ -90,7 +90,7 @@ test.each<Row>([
     replaced: 'podLabels.team',
   },
   {
-    title: 'the written file counts beside a pipe',
+    title: 'the saved file counts beside a pipe',
     choices: { files: ['/dev/fd/63'] },
     planned: first,
     edited: answered,

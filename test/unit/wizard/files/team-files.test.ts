@@ -70,7 +70,7 @@ describe('a saved plan', () => {
   });
 });
 
-test('a change names the team’s absent file, also if our own file was given beside it', async () => {
+test('a change names the team’s absent file, also if the saved file was given beside it', async () => {
   const { run, directory } = await deployTeamFile();
   await run('install -f xerv-values.yaml -f team.yaml --log-level warn --yes');
   await rm(join(directory, 'team.yaml'));

@@ -49,7 +49,7 @@ test('a reinstall asks for the deleted URL, and offers the saved pipeline', asyn
   expectNoSecret(end?.choices, 'hunter2');
 });
 
-test('it offers the user’s own file, of which the uninstall wrote no copy', async () => {
+test('it offers the user’s file, of which the uninstall wrote no copy', async () => {
   const { ui, seen } = followScript([[/saved pipeline/, '']]);
   const state = await stateWith(ui, { secretNames: { opaque: [], tls: [], registry: [] } });
   await writeFile(

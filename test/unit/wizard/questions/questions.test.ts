@@ -180,7 +180,7 @@ describe('the questions before the review', () => {
     expect(seen.at(-1)?.answers.Replicas).toBe('1: Memory runs in one pod');
   });
 
-  it('offer the values files of the folder, the usual one first', async () => {
+  it('offer the values files of the folder, the default name first', async () => {
     const files = {
       'a.yaml': 'replicaCount: 2',
       'compose.yaml': 'services: {}',

@@ -79,7 +79,7 @@ export function noteApiWrites(api: Api, writes: Writes): Api {
   };
 }
 
-/** A rollback takes this mark back if helm changes nothing, so the mark must not raise the exit code. */
+/** A rollback removes this mark if helm changes nothing, so the mark must not raise the exit code. */
 function isMarkLeft(body: unknown): boolean {
   const labels = getNode(body, ['metadata', 'labels']);
   return isTree(labels) && Object.keys(labels).join() === revisionLabels.left;

@@ -196,7 +196,7 @@ async function inputOfPlan(
   return { chosen, layers: stackLayers(chosen).layers, topmostFile, warnings: [] };
 }
 
-/** Reads the values file that the plan came from, so that the written file keeps its comments. */
+/** Reads the values file that the plan came from, so that the saved file keeps its comments. */
 async function readSourceFile({ stdin }: CommandContext, { valuesFrom }: PlanFile) {
   if (valuesFrom === undefined) return undefined;
   const text = await readTextFile(valuesFrom, { stdin }).catch(() => undefined);

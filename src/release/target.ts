@@ -8,7 +8,7 @@ import type { CommandTarget } from '../shell/cluster-commands.ts';
  */
 export interface Target extends CommandTarget, ClusterIdentity, ShownTarget {
   readonly server: string;
-  /** What the release's own values files call the context. A colleague's name may reveal production. */
+  /** What the headers of the release's values files call the context. A colleague's name may reveal production. */
   readonly fileContexts?: readonly string[];
 }
 

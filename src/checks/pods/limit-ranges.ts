@@ -199,7 +199,7 @@ interface Breach {
   readonly is: number | undefined;
 }
 
-/** Whether a fix would violate another bound, so that XV-803 would take it back. */
+/** Whether a fix would violate another bound, so that XV-803 would undo it. */
 export const leavesRanges = (
   before: ScheduledWorkload,
   after: ScheduledWorkload,

@@ -116,7 +116,7 @@ export async function compareChange(
   const isNeeded = ({ change: { path }, hidden, givenBy, isInSecret }: Row) => {
     // The files should have a changed API key, because helm and `render` do not keep it.
     if (!hidden || hidden === 'kept') return true;
-    // Files that are elsewhere may have got the hotfix which this change takes back.
+    // Files that are elsewhere may have got the hotfix which this change undoes.
     const isNew = !isDeepStrictEqual(getNode(change.before, path), getNode(change.values, path));
     return isNew && givenBy === 'absent file' && !isInSecret && !deployed.files.some(isHere);
   };
@@ -150,7 +150,7 @@ export async function describeLeftBehind(
   const chosen = updated ?? candidatesOf(files, comparison)[0];
   const assigned = chosen ? assignRows(rows, comparison, files, chosen) : [];
   const advice = assigned
-    // The plan of the written file says what that file does not get.
+    // The plan of the saved file says what that file does not get.
     .filter(({ file }) => file !== updated)
     .map((edits) => {
       const { file } = edits;

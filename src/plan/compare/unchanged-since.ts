@@ -46,7 +46,7 @@ export async function findChangeSinceReview(
     );
     if (!removed) return differences.map(({ path }) => `${name}: ${path}`);
 
-    // From here on, we may have written, too. A colleague's write counts even if it only took ours back.
+    // From here on, we may have written, too. A colleague's write counts even if it only undid ours.
     const writers = findNewWriters(
       { reviewed: before.object, live: current.object, wanted },
       isScaled,

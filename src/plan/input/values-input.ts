@@ -30,7 +30,7 @@ export interface ValuesInput {
   readonly chosen: ValueChoices;
   /** The layers of `chosen`, without the values of a live release. */
   readonly layers: Layers;
-  /** The strongest file, on which the written values file is based. */
+  /** The strongest file, on which a new values file is based. */
   readonly topmostFile: { readonly path: string; readonly document: ValuesDocument } | undefined;
   readonly warnings: readonly Problem[];
 }

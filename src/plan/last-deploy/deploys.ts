@@ -16,7 +16,7 @@ export interface Deploys extends DeployRecords {
   readonly given: GivenDeploy | undefined;
   /** The newest change, if it has failed. An automatic rollback may have undone it. */
   readonly failed: Release | undefined;
-  /** The hotfixes that ran after the last deploy, and before the revision that runs now. */
+  /** The revisions with hotfixes that ran after the last deploy, and before the revision that runs now. */
   readonly between: readonly Release[];
   /** The recent revisions, if one of them has failed. */
   readonly past: Past;

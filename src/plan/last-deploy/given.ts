@@ -27,6 +27,7 @@ export interface GivenFile {
    * - `empty`: it holds only `{}` or comments.
    * - `saved`: the program has saved it for this release.
    * - `foreign`: the program has saved it for another release, so no later deploy may give it.
+   * - `user`: it is one of the user's files, and has values.
    */
   readonly kind: 'blank' | 'empty' | 'saved' | 'foreign' | 'user';
 }

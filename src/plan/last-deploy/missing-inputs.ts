@@ -22,14 +22,14 @@ export interface MissingInputs {
   readonly presets: readonly string[];
   /** The files that the last deploy did not have. */
   readonly newFiles: readonly GivenFile[];
-  /** Whether the user surely has what is lacking, so that leaving it out is no way to retire it. */
+  /** Whether the user surely has what is missing, so that leaving it out is no way to retire it. */
   readonly isAtHand: boolean;
 }
 
 /**
- * Rule 3: a blank file counts as lacking. A file does not if it holds `{}` or a comment, if it is
+ * Rule 3: a blank file counts as missing. A file does not if it holds `{}` or a comment, if it is
  * renamed, or if its successor differs only in its path's version or in the image (`isNewImage`).
- * @returns undefined if nothing is lacking
+ * @returns undefined if nothing is missing
  */
 export function findMissingInputs(
   last: LastDeploy,

@@ -56,7 +56,7 @@ export function findFailure(past: Past, path: Path, node: TreeNode | undefined) 
   return before && hasValue(before) ? undefined : past[index].revision;
 }
 
-/** Returns the last revision that ran with this value, if a hotfix has replaced the value then. */
+/** Returns the last revision that ran with this value, if a hotfix rather than a deploy replaced it. */
 export function findReplaced(past: Past, path: Path, node: TreeNode | undefined) {
   const ran = past.filter((one) => !one.hasFailed);
   const index = ran.findIndex(having(path, node));

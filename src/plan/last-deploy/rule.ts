@@ -1,4 +1,4 @@
-// A deploy loses no value by a slip. docs/last-deploy.md states nine rules for that, and each
+// A deploy loses no value by mistake. docs/last-deploy.md states nine rules for that, and each
 // has one place here, apart from the first (`given.ts`) and the third (`missing-inputs.ts`).
 
 import { workloadsOf } from '../../cluster/objects/manifest.ts';
@@ -44,11 +44,11 @@ import { unknownChecksum } from './recall.ts';
 
 export interface LostValues {
   readonly warnings: readonly Warning[];
-  /** The paths of the values whose hotfix the change takes back. */
+  /** The paths of the values whose hotfix the change undoes. */
   readonly undoneHotfixes: readonly string[];
 }
 
-/** Finds the values that a command changes by a slip, or else the hotfixes that it takes back. */
+/** Finds the values that a command loses by mistake, or else the hotfixes that it undoes. */
 export function findLostValues(context: CommandContext, planned: Planned): LostValues {
   const { request, draft, working, deploys } = planned;
   const { last, given, failed, between, failure } = deploys;
@@ -86,7 +86,7 @@ export function findLostValues(context: CommandContext, planned: Planned): LostV
   const loss = request.startsFromLive ? undefined : findLoss(judged, changes);
   const undoing = changes.filter((change) => undoesHotfix(judged, change, edited));
 
-  // Rule 5: `--reset-values` turns the refusal of a slip into a warning. Some tools pass it in every run.
+  // Rule 5: `--reset-values` turns the refusal of a loss into a warning. Some tools pass it in every run.
   if (loss && !context.flags.isOn('reset-values'))
     return refuse(withCorrections(draft, loss, undoing));
   const unguarded = failure
@@ -235,7 +235,7 @@ function editsOfSavedFile({ files, last, missing }: Judged, drift: Drift | undef
   return new Set(names).difference(new Set(newer.map(nameOf)));
 }
 
-/** Whether a lacking file or preset gave this value, or a file that stands in its place gives it now. */
+/** Whether a missing file or preset gave this value, or a file that stands in its place gives it now. */
 function followsFromMissing(judged: Judged, change: Difference): boolean {
   const { draft, working, last, missing, failed } = judged;
   if (!missing || !isOfNewFile(judged, change)) return hasLostSource(judged, change);
@@ -249,7 +249,7 @@ function isOfNewFile({ draft, missing }: Judged, { path }: Difference): boolean 
   return origin?.kind === 'file' && !!missing?.newFiles.some(({ typed }) => typed === origin.path);
 }
 
-/** A value without a known source may be of any file that is lacking. */
+/** A value without a known source may be of any file that is missing. */
 function hasLostSource({ last, missing }: Judged, change: Difference): boolean {
   const entry = last.ofFiles[nameOf(change)];
   if (!missing || !entry) return false;
@@ -260,6 +260,7 @@ function hasLostSource({ last, missing }: Judged, change: Difference): boolean {
 
 /**
  * Rule 6: a deploy needs consent to bring back a value that a hotfix has replaced since the last deploy.
+ * A hotfix is a change to the release that the files of that deploy do not have.
  *
  * A job deploys 1Gi, and a flag then sets 2Gi. A file with 1Gi needs consent. One with 2Gi or 3Gi passes.
  *
@@ -296,7 +297,7 @@ function undoesHotfix(judged: Judged, change: Difference, edited: Edited): boole
 
   // Without a record, every running value stands for a flag, so only the files tell what was deployed.
   const deployed = last.isInferred ? ofFiles : (last.ofFlags[name] ?? ofFiles);
-  // An upgrade that merges a file on top of the others makes a hotfix, too.
+  // An upgrade that merges a file on top of the others also makes a change that those files do not have.
   const isHotfix = running !== deployed || next === replaced;
   // A value that changes only because its file is left out is no new value.
   const followsFromLostFile = hasLostSource(judged, change) && !isOfNewFile(judged, change);

@@ -35,7 +35,7 @@ export interface RollbackRequest {
   readonly onWait?: (message: string) => void;
   /** The result of `readSettled`, if the caller has just read it. */
   readonly liveState?: LiveState | undefined;
-  /** False if the user's own files take the place of the values file. */
+  /** False if the user's files take the place of the saved file. */
   readonly writesValuesFile?: boolean;
   /** Set for `--rollback-on-failure`: what the failed change had planned. */
   readonly failed?: Pick<Plan['change'], 'valuesFile' | 'live' | 'deploys'> & {

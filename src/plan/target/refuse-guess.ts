@@ -98,7 +98,7 @@ async function findRivals(
   if (owner) return owner.isTarget ? [] : [ofFile(owner)];
 
   const inFolder = await findFolderReleases(context, target, isOwnOrInheritable);
-  // If the target has a file here, too, the current context has chosen the cluster. On it, the usual file leads.
+  // If the target has a file here, too, the current context has chosen the cluster. On it, the default name wins.
   const hasSavedFile = inFolder.some(({ isTarget }) => isTarget);
   const others = inFolder.filter(
     ({ isTarget, wasApplied, file, place }) =>

@@ -14,7 +14,7 @@ import { includesFile } from './given-files.ts';
 import { isSavedName } from './values-path.ts';
 
 /**
- * Gives the line for the user's own files if they are silent on the API key. Without it, helm
+ * Gives the line for the user's files if they are silent on the API key. Without it, helm
  * would turn the key off, and an install elsewhere would turn it on.
  * @param written the file that this change writes, which gets the line anyway
  */

@@ -105,7 +105,7 @@ export function fileText(
   const text = maskComments(document.toString());
   // Users append lines to a release's file, and YAML allows none after `{}`.
   const body = header !== undefined && text.trim() === '{}' ? '' : text;
-  // Users lay out their own files, and our descriptions may be wrong for another chart.
+  // Users lay out their files themselves, and our descriptions may be wrong for another chart.
   if (base || !isBundledChart) return withHeader(body, header);
 
   const allValues = printCommands(listOfValues());

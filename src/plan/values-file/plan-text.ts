@@ -57,7 +57,7 @@ function planReplacement(wanted: WantedChange) {
   return { values, remarks: [], file };
 }
 
-/** A new file starts from the topmost given file, unless that may be one of the user's own. */
+/** A new file starts from the topmost given file, unless that may be one of the user's files. */
 function newText(wanted: WantedChange, values: Tree, checksums: Checksums): string {
   const { target, shown, topmostFile, mayWrite, isBundledChart } = wanted;
   const header = headerFor(target, shown, checksums, wanted.sources);

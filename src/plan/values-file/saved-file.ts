@@ -11,7 +11,7 @@ import { isOwn, type OwnershipRule, ownershipOf } from './ownership.ts';
 import { describeHeldPasswords } from './passwords.ts';
 import { choosePath } from './values-path.ts';
 
-/** The content of the path to which a values file is written. */
+/** What a path holds now, be it the saved file or any other values file. */
 export interface FileContent {
   readonly exists: boolean;
   readonly text: string;
@@ -44,7 +44,7 @@ export function parseEditable({ flags }: CommandContext, text: string): ValuesDo
 
 type ShownFile = FileContent & { readonly shown: string };
 
-/** Reads the release's values file in this folder. A previous cluster's file has not made this release. */
+/** Reads the release's saved file in this folder. A previous cluster's file has not made this release. */
 export const readSavedFile = (context: CommandContext, target: PartialTarget) =>
   readReleaseFile(context, target, isOwn);
 

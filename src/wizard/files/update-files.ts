@@ -1,4 +1,4 @@
-// The only place in which the wizard edits the user's own files. It writes nothing to the cluster.
+// The only place in which the wizard edits the user's files. It writes nothing to the cluster.
 
 import { realpathSync } from 'node:fs';
 import { relative, resolve } from 'node:path';

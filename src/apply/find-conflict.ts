@@ -29,7 +29,7 @@ const connectionFailures: readonly ApiFailure['kind'][] = [
  * @returns the conflict, or why the cluster cannot be reached; undefined if the release is
  *   unchanged, or if the user may not read helm's record (helm will report that)
  */
-export async function findConflict(
+export async function findReleaseConflict(
   { releases, access }: Pick<ReleaseReader, 'releases' | 'access'>,
   {
     target,
@@ -78,21 +78,21 @@ export async function findSwapConflict({
   return problem && { why: swapReason, isUnknown: true, problem };
 }
 
-/** Works like {@link findConflict}, and also reports the first step whose precondition no longer holds. */
-export async function findConflictWithSteps(
+/** Works like {@link findReleaseConflict}, and also reports the first step whose precondition no longer holds. */
+export async function findConflictBeforeHelm(
   deps: ReleaseWriter,
   change: Change,
   steps: readonly Step[],
 ): Promise<Conflict | undefined> {
   // The two checks run in parallel. A changed release is reported at once, because the preconditions
   // ask pods that may never answer.
-  const outdated = findOutdatedStep(deps, steps);
-  const conflict = (await findConflict(deps, change)) ?? (await outdated);
+  const outdated = findStepConflict(deps, steps);
+  const conflict = (await findReleaseConflict(deps, change)) ?? (await outdated);
   return conflict ?? (steps.some(isFinalHelm) ? findSwapConflict(deps) : undefined);
 }
 
-/** Works like {@link findConflictWithSteps} in the middle of a change, and allows for its own writes. */
-export async function findLaterConflict(attempt: Attempt): Promise<Conflict | undefined> {
+/** Works like {@link findConflictBeforeHelm} in the middle of a change, and allows for its own writes. */
+export async function findConflictMidway(attempt: Attempt): Promise<Conflict | undefined> {
   const { deps, change, steps, progress } = attempt;
   const { createdRevision, removedStatefulSets } = progress;
   const { namespace } = change.target;
@@ -105,12 +105,12 @@ export async function findLaterConflict(attempt: Attempt): Promise<Conflict | un
     ),
     ...idsOf(objectsNotIn(change.recorded, change.manifest.objects, namespace), namespace),
   ];
-  const outdated = await findOutdatedStep(deps, steps, removed);
+  const outdated = await findStepConflict(deps, steps, removed);
 
   // The record comes last, because the server may go away again while the pods are asked.
   const expected = { ...change, live: createdRevision ?? change.live };
   const allowMissing = change.copy !== undefined && !createdRevision;
-  const conflict = (await findConflict(deps, expected, { allowMissing })) ?? outdated;
+  const conflict = (await findReleaseConflict(deps, expected, { allowMissing })) ?? outdated;
   progress.hiccupsAtLastLook = deps.patience?.hiccups ?? 0;
   return conflict;
 }
@@ -121,7 +121,7 @@ export async function findForeignRevision({
   change,
   progress,
 }: Attempt): Promise<Conflict | undefined> {
-  const conflict = await findConflict(deps, {
+  const conflict = await findReleaseConflict(deps, {
     ...change,
     live: progress.createdRevision ?? change.live,
   });
@@ -139,10 +139,10 @@ export function withConflict(event: OutcomeEvent, { progress }: Attempt): Outcom
 export async function findConflictAfterWait(attempt: Attempt): Promise<Conflict | undefined> {
   const hasWaited =
     (attempt.deps.patience?.hiccups ?? 0) > (attempt.progress.hiccupsAtLastLook ?? 0);
-  return hasWaited ? findLaterConflict(attempt) : undefined;
+  return hasWaited ? findConflictMidway(attempt) : undefined;
 }
 
-async function findOutdatedStep(
+async function findStepConflict(
   deps: ReleaseWriter,
   steps: readonly Step[],
   removed?: readonly ObjectId[],

@@ -20,7 +20,7 @@ import type { PlanStep } from '../release/preview.ts';
 import type { Target } from '../release/target.ts';
 import type { ReleaseWriter } from '../release/types.ts';
 import { changeMetadata, type ManagedMetadata } from './field-manager.ts';
-import { concludeConflict, findConflict } from './find-conflict.ts';
+import { concludeConflict, findReleaseConflict } from './find-conflict.ts';
 import { forgetLastDeploy } from './record-deploy.ts';
 
 /** A live object of the release. */
@@ -110,7 +110,8 @@ export async function* handOverRelease(
   const { writes } = deps;
   const { target, owner } = plan;
   // Flux makes a revision whenever it likes, and none of them changes this plan.
-  const conflict = plan.record === 'used by Flux' ? undefined : await findConflict(deps, plan);
+  const conflict =
+    plan.record === 'used by Flux' ? undefined : await findReleaseConflict(deps, plan);
   if (conflict)
     return yield* concludeConflict(
       deps,
@@ -163,7 +164,7 @@ async function freeObjects(
 
 async function removeRecord(deps: ReleaseWriter, plan: HandOverPlan): Promise<Problem | undefined> {
   // A helm that has run meanwhile owns fields again, and its record names their objects.
-  const conflict = await findConflict(deps, plan);
+  const conflict = await findReleaseConflict(deps, plan);
   if (conflict) return conflict.problem;
   const { namespace, release: name } = plan.target;
   await forgetLastDeploy(deps, plan.target);

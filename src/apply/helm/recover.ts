@@ -8,7 +8,7 @@ import { isLostRace } from '../../cluster/writes.ts';
 import { isPending } from '../../release/record/release-state.ts';
 import { mixManifests } from '../../release/record/unfinished-rollback.ts';
 import { helmNameOf } from '../../release/target.ts';
-import { findLaterConflict } from '../find-conflict.ts';
+import { findConflictMidway } from '../find-conflict.ts';
 import type { Attempt, Conflict } from '../steps/step.ts';
 import { mayRunHooksOf } from './runs-hooks.ts';
 
@@ -46,7 +46,7 @@ export async function recoverChange(
   if (run.isLast) return 'stop';
 
   if (own && !(await keepBase(attempt, attempts, own))) return 'stop';
-  attempts.conflict = await findLaterConflict(attempt);
+  attempts.conflict = await findConflictMidway(attempt);
   return attempts.conflict ? 'stop' : 'repeat';
 }
 

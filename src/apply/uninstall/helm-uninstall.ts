@@ -18,7 +18,7 @@ import {
 import { helmNameOf } from '../../release/target.ts';
 import type { ReleaseWriter } from '../../release/types.ts';
 import { findNewHolders } from '../../release/volumes/find-holders.ts';
-import { checkPrecondition, concludeConflict, findConflict } from '../find-conflict.ts';
+import { checkPrecondition, concludeConflict, findReleaseConflict } from '../find-conflict.ts';
 import { withFailedHook } from '../helm/failed-hook.ts';
 import { notingHooks } from '../helm/note-hooks.ts';
 import { mayRunHooksOf } from '../helm/runs-hooks.ts';
@@ -75,7 +75,7 @@ async function findConflictAfterWait(
       findNewPipeline(reader, plan, plan.atRisk),
   );
   const reviewed = { target: plan.target, live: plan.release };
-  return (await findConflict(deps, reviewed, { allowMissing: true })) ?? outdated;
+  return (await findReleaseConflict(deps, reviewed, { allowMissing: true })) ?? outdated;
 }
 
 /** Decides whether helm may run again, apart from conflicts. An uninstall ignores helm's lock. */

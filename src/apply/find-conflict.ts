@@ -1,3 +1,16 @@
+// A conflict means that the user's consent no longer fits the cluster. Three things can cause one:
+// the release has changed, the kubeconfig was swapped, or a step's precondition no longer holds.
+// A change looks for them at four moments, and each moment has a function:
+//
+// | function                 | moment                            | release | swap | preconditions |
+// | ------------------------ | --------------------------------- | ------- | ---- | ------------- |
+// | `findConflictBeforeHelm` | first, and after each slow step   | yes     | yes  | yes           |
+// | `findConflictMidway`     | before helm runs again            | yes     |      | yes           |
+// | `findConflictAfterWait`  | before a write, after a hiccup    | yes     |      | yes           |
+// | `findForeignRevision`    | while Raft's members are scaled   | yes     |      |               |
+//
+// An uninstall and a hand-over have no such steps, so they call the single checks themselves.
+
 import type { Problem } from '../base/errors.ts';
 import { advise, ownCommand } from '../cli/own-command.ts';
 import { describeApiFailure } from '../cluster/failures/failure-problem.ts';
@@ -21,6 +34,63 @@ const connectionFailures: readonly ApiFailure['kind'][] = [
   'timeout',
   'unauthorized',
 ];
+
+/** Compares the cluster with what the user has reviewed. */
+export async function findConflictBeforeHelm(
+  deps: ReleaseWriter,
+  change: Change,
+  steps: readonly Step[],
+): Promise<Conflict | undefined> {
+  // The two checks run in parallel. A changed release is reported at once, because the preconditions
+  // ask pods that may never answer.
+  const outdated = findStepConflict(deps, steps);
+  const conflict = (await findReleaseConflict(deps, change)) ?? (await outdated);
+  return conflict ?? (steps.some(isFinalHelm) ? findSwapConflict(deps) : undefined);
+}
+
+/** Compares the cluster with what the change expects by now: its own revision, and the objects that it has removed. */
+export async function findConflictMidway(attempt: Attempt): Promise<Conflict | undefined> {
+  const { deps, change, steps, progress } = attempt;
+  const { createdRevision, removedStatefulSets } = progress;
+  const { namespace } = change.target;
+  const removed = [
+    ...removedStatefulSets.map((set) =>
+      workloadId(
+        { kind: 'StatefulSet', name: String(getNode(set, ['metadata', 'name'])) },
+        namespace,
+      ),
+    ),
+    ...idsOf(objectsNotIn(change.recorded, change.manifest.objects, namespace), namespace),
+  ];
+  const outdated = await findStepConflict(deps, steps, removed);
+
+  // The record comes last, because the server may go away again while the pods are asked.
+  const expected = { ...change, live: createdRevision ?? change.live };
+  const allowMissing = change.copy !== undefined && !createdRevision;
+  const conflict = (await findReleaseConflict(deps, expected, { allowMissing })) ?? outdated;
+  progress.hiccupsAtLastLook = deps.patience?.hiccups ?? 0;
+  return conflict;
+}
+
+/** Looks for a conflict if the change has waited for the API server since its last look. */
+export async function findConflictAfterWait(attempt: Attempt): Promise<Conflict | undefined> {
+  const hasWaited =
+    (attempt.deps.patience?.hiccups ?? 0) > (attempt.progress.hiccupsAtLastLook ?? 0);
+  return hasWaited ? findConflictMidway(attempt) : undefined;
+}
+
+/** Finds a revision that someone else has made during a long step. A failed read is left to the next step. */
+export async function findForeignRevision({
+  deps,
+  change,
+  progress,
+}: Attempt): Promise<Conflict | undefined> {
+  const conflict = await findReleaseConflict(deps, {
+    ...change,
+    live: progress.createdRevision ?? change.live,
+  });
+  return conflict?.isUnknown ? undefined : conflict;
+}
 
 /**
  * Checks whether someone changed the release after the plan was made. helm would continue from the
@@ -78,70 +148,7 @@ export async function findSwapConflict({
   return problem && { why: swapReason, isUnknown: true, problem };
 }
 
-/** Works like {@link findReleaseConflict}, and also reports the first step whose precondition no longer holds. */
-export async function findConflictBeforeHelm(
-  deps: ReleaseWriter,
-  change: Change,
-  steps: readonly Step[],
-): Promise<Conflict | undefined> {
-  // The two checks run in parallel. A changed release is reported at once, because the preconditions
-  // ask pods that may never answer.
-  const outdated = findStepConflict(deps, steps);
-  const conflict = (await findReleaseConflict(deps, change)) ?? (await outdated);
-  return conflict ?? (steps.some(isFinalHelm) ? findSwapConflict(deps) : undefined);
-}
-
-/** Works like {@link findConflictBeforeHelm} in the middle of a change, and allows for its own writes. */
-export async function findConflictMidway(attempt: Attempt): Promise<Conflict | undefined> {
-  const { deps, change, steps, progress } = attempt;
-  const { createdRevision, removedStatefulSets } = progress;
-  const { namespace } = change.target;
-  const removed = [
-    ...removedStatefulSets.map((set) =>
-      workloadId(
-        { kind: 'StatefulSet', name: String(getNode(set, ['metadata', 'name'])) },
-        namespace,
-      ),
-    ),
-    ...idsOf(objectsNotIn(change.recorded, change.manifest.objects, namespace), namespace),
-  ];
-  const outdated = await findStepConflict(deps, steps, removed);
-
-  // The record comes last, because the server may go away again while the pods are asked.
-  const expected = { ...change, live: createdRevision ?? change.live };
-  const allowMissing = change.copy !== undefined && !createdRevision;
-  const conflict = (await findReleaseConflict(deps, expected, { allowMissing })) ?? outdated;
-  progress.hiccupsAtLastLook = deps.patience?.hiccups ?? 0;
-  return conflict;
-}
-
-/** Finds a revision that someone else has made during a long step. A failed read is left to the next step. */
-export async function findForeignRevision({
-  deps,
-  change,
-  progress,
-}: Attempt): Promise<Conflict | undefined> {
-  const conflict = await findReleaseConflict(deps, {
-    ...change,
-    live: progress.createdRevision ?? change.live,
-  });
-  return conflict?.isUnknown ? undefined : conflict;
-}
-
-/** Marks a failure that a conflict has caused. Pods that fail are the change's own failure, even after a conflict. */
-export function withConflict(event: OutcomeEvent, { progress }: Attempt): OutcomeEvent {
-  const isConflict =
-    progress.foundConflict && event.outcome === 'failed' && event.diagnoses.length === 0;
-  return isConflict ? { ...event, brief: { ...event.brief, isConflict } } : event;
-}
-
-/** Looks for a conflict if the change has waited for the API server since its last look. */
-export async function findConflictAfterWait(attempt: Attempt): Promise<Conflict | undefined> {
-  const hasWaited =
-    (attempt.deps.patience?.hiccups ?? 0) > (attempt.progress.hiccupsAtLastLook ?? 0);
-  return hasWaited ? findConflictMidway(attempt) : undefined;
-}
-
+/** Reports the first precondition of the steps that no longer holds. */
 async function findStepConflict(
   deps: ReleaseWriter,
   steps: readonly Step[],
@@ -175,6 +182,13 @@ export async function checkPrecondition(
       problem: result.failure,
     }
   );
+}
+
+/** Marks a failure that a conflict has caused. Pods that fail are the change's own failure, even after a conflict. */
+export function withConflict(event: OutcomeEvent, { progress }: Attempt): OutcomeEvent {
+  const isConflict =
+    progress.foundConflict && event.outcome === 'failed' && event.diagnoses.length === 0;
+  return isConflict ? { ...event, brief: { ...event.brief, isConflict } } : event;
 }
 
 /**

@@ -22,8 +22,12 @@ import type { Attempt } from './steps/step.ts';
 type ResourceQuota = z.infer<typeof resourceQuota>;
 
 /**
- * Stores what a new revision would hide, because it may fail or be cancelled: the notes or the rollback from
- * which the plan has learnt of the last deploy, and the files of this deploy.
+ * Updates the record as soon as helm has made a revision. The change may still fail or be cancelled, and
+ * {@link recordDeploy} then never runs. The next command would lack two facts:
+ *
+ * - What the plan has learnt of the last deploy from the previous revision, such as that a rollback has
+ *   undone that deploy. The next command looks at the new revision instead.
+ * - Which files this change was given, if it is a deploy.
  */
 export async function keepLastDeploy(attempt: Attempt, revision: number): Promise<void> {
   const { deploys } = attempt.change;
@@ -31,11 +35,13 @@ export async function keepLastDeploy(attempt: Attempt, revision: number): Promis
   const { stored, failure, toKeep, last, next } = deploys;
   const record = next ? withStarted(deploys, next) : toKeep;
   const isNews = record && !isDeepStrictEqual(record, attempt.progress.storedDeploy ?? stored);
-  // A record that we cannot read may know more than this one.
+  // An unreadable record may know more than the plan does, so it is not overwritten.
   const problem = failure ?? (isNews && (await store(attempt, record, await readQuotas(attempt))));
-  if (problem || !(last ?? next)) await noteFiles(attempt, revision);
+  const knowsNoDeploy = !last && !next;
+  if (problem || knowsNoDeploy) await noteFiles(attempt, revision);
 }
 
+/** Returns the record of the last deploy, with the inputs of a deploy that has begun if they differ. */
 function withStarted({ last, stored }: DeployRecords, next: Deploy): LastDeploy | undefined {
   const { files, presets, needsSavedFile } = next;
   if (!last)

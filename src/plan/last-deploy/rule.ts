@@ -260,7 +260,7 @@ function hasLostSource({ last, missing }: Judged, change: Difference): boolean {
 
 /**
  * Rule 6: a deploy needs consent to bring back a value that a hotfix has replaced since the last deploy.
- * A hotfix is a change to the release that the files of that deploy do not have.
+ * A hotfix is a change to the release that does not come from the files of a deploy.
  *
  * A job deploys 1Gi, and a flag then sets 2Gi. A file with 1Gi needs consent. One with 2Gi or 3Gi passes.
  *
@@ -297,7 +297,7 @@ function undoesHotfix(judged: Judged, change: Difference, edited: Edited): boole
 
   // Without a record, every running value stands for a flag, so only the files tell what was deployed.
   const deployed = last.isInferred ? ofFiles : (last.ofFlags[name] ?? ofFiles);
-  // An upgrade that merges a file on top of the others also makes a change that those files do not have.
+  // An upgrade that merges a file on top of the others counts as a hotfix, too.
   const isHotfix = running !== deployed || next === replaced;
   // A value that changes only because its file is left out is no new value.
   const followsFromLostFile = hasLostSource(judged, change) && !isOfNewFile(judged, change);

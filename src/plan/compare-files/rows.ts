@@ -208,7 +208,9 @@ function flagsOfJob({ files }: DeployedFiles, wanted: Tree, { values, last }: Co
 
     const isSecret = refersToOwnSecret(values, path);
     // The record lists every Secret among the flags, even if an absent file has given its URL.
-    if (isSecret && name in last.ofFiles && !files.every(isHere)) return undefined;
+    const entry = last.ofFiles[name];
+    const isNamedHere = files.some((file) => isHere(file) && file.source === entry?.source);
+    if (isSecret && entry && !isNamedHere && !files.every(isHere)) return undefined;
     // Whoever gives a URL or a pipeline beside the files must give it each time.
     if (isSecret && !hasNode(wanted, path)) return last.ofJob[name] ?? last.ofFlags[name];
     // To a job that installs, the further flags of an upgrade are someone else's.

@@ -14,6 +14,7 @@ const timeout = 600_000;
 /** Unlike a seed, a written history stays the same if you change the steps or their weights. */
 const written = {
   'a rotated URL': 'saved hotfix-and-commit:url hotfix:url deploy update-my-files',
+  'a job’s new URL, seen from a clone': 'saved+secrets edit:url deploy status-in-clone',
   'a forgotten ignored file, and a plan with a key':
     'own+secrets deploy-without-ignored-file save-plan-for-git',
   'two hotfixes of a tag': 'saved+secrets hotfix-and-commit:tag hotfix:tag deploy apply-my-files',

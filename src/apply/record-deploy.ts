@@ -3,7 +3,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type * as z from 'zod/mini';
 import { paths } from '../cluster/api/paths.ts';
-import { toFilesNote } from '../cluster/helm/storage/files-note.ts';
 import type { RecordKind } from '../cluster/helm/storage/labels.ts';
 import {
   type Deploy,
@@ -29,16 +28,14 @@ type ResourceQuota = z.infer<typeof resourceQuota>;
  *   undone that deploy. The next command looks at the new revision instead.
  * - Which files this change was given, if it is a deploy.
  */
-export async function keepLastDeploy(attempt: Attempt, revision: number): Promise<void> {
+export async function keepLastDeploy(attempt: Attempt): Promise<void> {
   const { deploys } = attempt.change;
   if (!deploys) return;
-  const { stored, failure, toKeep, last, next } = deploys;
+  const { stored, failure, toKeep, next } = deploys;
   const record = next ? withStarted(deploys, next) : toKeep;
   const isNews = record && !isDeepStrictEqual(record, attempt.progress.storedDeploy ?? stored);
   // An unreadable record may know more than the plan does, so it is not overwritten.
-  const problem = failure ?? (isNews && (await store(attempt, record, await readQuotas(attempt))));
-  const knowsNoDeploy = !last && !next;
-  if (problem || knowsNoDeploy) await noteFiles(attempt, revision);
+  if (isNews && !failure) await store(attempt, record, await readQuotas(attempt));
 }
 
 /** Returns the record of the last deploy, with the inputs of a deploy that has begun if they differ. */
@@ -50,15 +47,6 @@ function withStarted({ last, stored }: DeployRecords, next: Deploy): LastDeploy 
   const newFlags = Object.keys(next.ofFlags).filter((name) => !(name in last.ofFlags));
   const isSame = isDeepStrictEqual([files, presets, newFlags], [last.files, last.presets, []]);
   return isSame ? record : { ...record, started: { files, presets, needsSavedFile, newFlags } };
-}
-
-/** Without our record, this note on helm's own still lets the next deploy notice a forgotten file. */
-async function noteFiles({ deps, change }: Attempt, revision: number): Promise<void> {
-  const deploy = change.deploys?.next ?? change.deploys?.last;
-  // After a failed first install, only the previous note knows the files.
-  const filesNote = deploy ? toFilesNote(deploy) : change.live?.filesNote;
-  if (filesNote)
-    await deps.releases.noteSources({ ...helmNameOf(change.target), revision }, { filesNote });
 }
 
 /**
@@ -83,7 +71,6 @@ export async function recordDeploy(
   const isNew = progress.createdRevision !== undefined || !isDeepStrictEqual(record, stored);
   const problem = record && isNew && (await store(attempt, record, quotas));
   if (!problem) return [];
-  if (progress.createdRevision) await noteFiles(attempt, own.revision);
   return [
     `This deploy is not recorded, so the next one may drop a value or undo a hotfix unasked. ${problem}`,
   ];

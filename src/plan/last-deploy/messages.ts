@@ -215,6 +215,3 @@ export const describeEmptyTag = (before: string, byDefault: string): string =>
 
 export const describeUnread = (failure: string): string =>
   `Could not read the record of the last deploy, so this one may undo a hotfix: ${failure}`;
-
-export const describeUnguarded = (dropped: readonly Difference[]): string =>
-  `The record of the last deploy is missing, so check that no file is forgotten. This removes ${listPaths(dropped)}.`;

@@ -7,6 +7,7 @@ import {
   readLastDeploy,
   type StoredRecord,
 } from '../../cluster/helm/storage/last-deploy.ts';
+import { notedFiles } from '../../cluster/helm/storage/values-note.ts';
 import type { ApiResult, Release, ReleaseHistory, StoredRelease } from '../../cluster/types.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { restoredRevision } from '../../release/record/description.ts';
@@ -65,17 +66,16 @@ function isCurrent(record: LastDeploy, history: ReleaseHistory, working: Release
 /** Stands for the value of a file, if a note says only that a hotfix has replaced it. */
 export const unknownChecksum = '*';
 
-/**
- * Finds the files of a deploy that has not been recorded as a success. 0.26.0 and older noted them on
- * helm's record, and so do we if our own record cannot be written.
- */
+/** Finds the files of a deploy whose record is missing, or has not seen it succeed. */
 async function findFiles(
   context: CommandContext,
   target: Target,
   { newest, deployRevisions = [] }: ReleaseHistory,
   stored: LastDeploy | undefined,
 ): Promise<FilesNote | undefined> {
-  if (newest.filesNote) return repeatableNote(context, target, newest.filesNote);
+  const noted = notedFiles(newest);
+  if (noted) return repeatableNote(context, target, noted);
+  // `helm test` erases the note.
   const isOfThisInstall =
     deployRevisions.length > 0 && ['', newest.installed].includes(stored?.installed);
   return stored && isOfThisInstall ? toFilesNote(stored.started ?? stored) : undefined;

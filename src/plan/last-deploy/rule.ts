@@ -33,7 +33,6 @@ import {
   describeLostPipeline,
   describeMissingInputs,
   describeUndoneHotfixes,
-  describeUnguarded,
   describeUnread,
   describeWithoutFile,
   type Loss,
@@ -89,10 +88,7 @@ export function findLostValues(context: CommandContext, planned: Planned): LostV
   // Rule 5: `--reset-values` turns the refusal of a loss into a warning. Some tools pass it in every run.
   if (loss && !context.flags.isOn('reset-values'))
     return refuse(withCorrections(draft, loss, undoing));
-  const unguarded = failure
-    ? describeUnread(failure)
-    : !deploys.stored && findUnguarded(judged, changes);
-  const warnings = [loss?.problem, unguarded].flatMap((text): Warning[] =>
+  const warnings = [loss?.problem, failure && describeUnread(failure)].flatMap((text): Warning[] =>
     text ? [{ text, kind: 'reset' }] : [],
   );
 
@@ -102,16 +98,6 @@ export function findLostValues(context: CommandContext, planned: Planned): LostV
     failed === draft.live && history?.deployRevisions?.includes(history.newest.revision);
   const consent = demandConsent(undoing, describe, mendsDeploy && !repeatsUndone);
   return { ...consent, warnings: [...warnings, ...consent.warnings] };
-}
-
-/** Without the record, a forgotten file looks like deleted lines. */
-function findUnguarded({ draft, last }: Judged, changes: readonly Difference[]) {
-  const hadRecord = Boolean(draft.state.history?.deployRevisions?.length);
-  const knowsNoFile = last.isInferred && last.files.length === 0;
-  const dropped = changes.filter(
-    (change) => removesValue(change) && !isSetByFlag(draft.layers, change.path),
-  );
-  return hadRecord && knowsNoFile && dropped.length > 0 ? describeUnguarded(dropped) : undefined;
 }
 
 const refuse = (text: string): LostValues => ({

@@ -214,7 +214,7 @@ function noteFiles({ api }: Lab, files: string[], changed: string[] = []): void 
   data[noteKey] = btoa(JSON.stringify({ files, changed }));
 }
 
-test('no deploy, hotfix or rollback repeats its files on helm’s records', async () => {
+test('no deploy, hotfix or rollback writes the former note on the files', async () => {
   const lab = await openTeam();
   for (const line of [`${job} --log-level warn`, 'upgrade --set podLabels.tier=hot', 'rollback'])
     await outputOf(lab, line.includes('--yes') ? line : `${line} --yes`);
@@ -289,14 +289,16 @@ describe('a forgotten file stops a deploy', () => {
   );
 });
 
-test('a deploy that removes values warns if the record has been deleted', slow, async () => {
+test.each(['deleted', 'damaged'])('a forgotten file stops even if it is %s', slow, async (fate) => {
   const lab = await openTeam();
-  lab.api.remove('Secret', name);
+  await outputOf(lab, 'upgrade --log-level warn --yes');
+  await outputOf(lab, 'upgrade --set image.pullPolicy=Never --rollback-on-failure --yes', 4);
+  if (fate === 'deleted') lab.api.remove('Secret', name);
+  else lab.api.patch('Secret', name, { stringData: { record: '{' } });
+  const forgetful = 'install -f prod.yaml --log-level warn --yes';
+  expect(await outputOf(lab, forgetful, 2)).toContain('used base.yaml');
   await push(lab, 'next');
-  expect(await outputOf(lab, `${job} --dry-run`)).not.toContain('is missing');
-  expect(await outputOf(lab, 'install -f prod.yaml --dry-run')).toContain(
-    'is missing, so check that no file is forgotten. This removes podLabels.team.',
-  );
+  await outputOf(lab, `${job} --log-level warn`);
 });
 
 describe('without it', () => {

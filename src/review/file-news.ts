@@ -1,6 +1,6 @@
 // Says that a command has changed a values file, and whether to commit it.
 
-import { sep } from 'node:path';
+import { relative, sep } from 'node:path';
 import type { CommandContext } from '../command-context.ts';
 import { privateFolder } from '../files/private-folder.ts';
 import { readAgain } from '../files/read-text.ts';
@@ -54,5 +54,8 @@ export async function belongsInGit(context: CommandContext, path: string): Promi
   // Git must also answer after Ctrl+C.
   const patient = { ...context, signal: new AbortController().signal };
   const { real, git } = await askGit(patient, { path, text });
-  return git !== 'ignores' && !real.split(sep).includes(privateFolder);
+  // The working directory may become a repository later. Another folder, such as the playground's, will not.
+  const isElsewhere =
+    git === 'outside' && relative(context.workingDirectory, path).startsWith('..');
+  return git !== 'ignores' && !isElsewhere && !real.split(sep).includes(privateFolder);
 }

@@ -91,6 +91,18 @@ describe('a command', () => {
     expect(newsIn(ignored)).toEqual([`Changed ./${file}.`]);
   });
 
+  test(
+    'does not advise committing a file in another folder without a repository',
+    slow,
+    async () => {
+      const lab = await openLab();
+      await save(lab, 'work/notes', '');
+      lab.moveTo(`${lab.directory}/work`);
+      const text = await outputOf(lab, 'install --values-out ../elsewhere.yaml --yes');
+      expect(newsIn(text)).toEqual([expect.stringMatching(/^Created \S*elsewhere\.yaml\.$/)]);
+    },
+  );
+
   test('check --fix says to commit the file', async () => {
     const lab = await openLab();
     await save(lab, 'mine.yaml', 'replicaCount: 3\n');

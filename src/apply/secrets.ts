@@ -30,9 +30,9 @@ function secretLabels(release: string): Readonly<Record<string, string>> {
 
 /**
  * Names each pending Secret. If a Secret of ours has the same content, we use it again, so that the
- * guard for hotfixes sees a replaced URL or pipeline return. Otherwise the name is new: a changed password then restarts the pods, and a rollback still
- * finds the old Secret. The suffix is random, because a hash would let anyone who can list names
- * test guesses of the password.
+ * guard for hotfixes sees a replaced URL or pipeline return. Otherwise the name is new: a changed
+ * password then restarts the pods, and a rollback still finds the old Secret. The suffix is random,
+ * because a hash would let anyone who can list names test guesses of the password.
  * @param running the user's values of the live release or, without a record, the Secrets of its workloads
  */
 export async function planSecrets(

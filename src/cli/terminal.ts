@@ -100,3 +100,7 @@ export function pipeAdvice({ redirected }: Pick<Terminal, 'redirected'>): string
     return 'The output goes to a pipe or a file. To get the questions, do not redirect it, or use tee and add --interactive.';
   return undefined;
 }
+
+/** Whether a person runs the command, and not a job. A person may send the output through tee. */
+export const isPerson = (terminal: Pick<Terminal, 'interactive' | 'redirected'>): boolean =>
+  terminal.interactive || terminal.redirected === 'output';

@@ -1,6 +1,7 @@
 // Says that a command has changed a values file, and whether to commit it.
 
 import { relative, sep } from 'node:path';
+import { isPerson } from '../cli/terminal.ts';
 import type { CommandContext } from '../command-context.ts';
 import { privateFolder } from '../files/private-folder.ts';
 import { readAgain } from '../files/read-text.ts';
@@ -38,7 +39,7 @@ async function describeChange(
   const text = readAgain(path);
   if (text === undefined || text === before) return undefined;
   // Each deploy renews the checksums, and no job commits them.
-  const isJob = !context.terminal.interactive && context.terminal.redirected !== 'output';
+  const isJob = !isPerson(context.terminal);
   if (isJob && before && withoutChecksums(text) === withoutChecksums(before)) return undefined;
 
   const news = `${before === undefined ? 'Created' : 'Changed'} ${shown}.`;

@@ -70,7 +70,7 @@ async function readBetween(
     .map(({ revision }) => revision)
     .filter((revision) => last.revision < revision && revision < working.revision)
     // Nobody marks a revision of plain helm, so it may well have run.
-    .filter((revision) => ['ran', 'unknown'].includes(stateOf(revisions, revision)))
+    .filter((revision) => !hasFailed(revisions, revision))
     .map((revision) => readRevision(draft.session, working, revision, signal));
   return (await Promise.all(reads)).filter((release) => release !== undefined);
 }

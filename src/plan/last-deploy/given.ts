@@ -1,6 +1,7 @@
 // A deploy is a command that has files, or starts from the defaults. This file says what one is given.
 
 import { posix } from 'node:path';
+import { isPerson } from '../../cli/terminal.ts';
 import { isPortablePath, unnamedFile } from '../../cluster/helm/storage/files-note.ts';
 import type { Deploy } from '../../cluster/helm/storage/last-deploy.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -59,8 +60,7 @@ export async function describeDeploy(
   const { file } = command.files.valuesFile;
   const shown = file?.withholds ? undefined : file?.shown;
   const savedFile = shown && !isStream(shown) && posix.normalize(portablePath(shown));
-  // A person stays a person if the output goes through tee.
-  const atTerminal = context.terminal.interactive || context.terminal.redirected === 'output';
+  const atTerminal = isPerson(context.terminal);
   const flags = checksumsFrom(draft, ['flag', 'set', 'secret']);
   const deploy: Deploy = {
     files: counted.filter(({ kind }) => kind !== 'foreign').map(({ path }) => path),

@@ -60,6 +60,8 @@ const identifierWord =
 /** These words count only at the end: CI_BUILD names a build, but BUILD_HMAC names a key. */
 const lastIdentifierWord =
   /^(?:build|release|number|image|tag|name|namespace|instance|zone|account|project|v)$/;
+/** A job restarts its pods with a value that changes in every run, such as helm's `rollme`. */
+const lastRestartWord = /^(?:rollme|rollout|restart|redeploy|reload|bust|buster)$/;
 
 /**
  * Whether a name such as CONFIG_VERSION explains a hexadecimal value. It exempts no other random
@@ -70,7 +72,8 @@ function isIdentifierName(name: string): boolean {
   const words = wordsOf(ownName);
   if (isSuspectedName(ownName)) return false;
   return (
-    words.some((word) => identifierWord.test(word)) || lastIdentifierWord.test(words.at(-1) ?? '')
+    words.some((word) => identifierWord.test(word)) ||
+    [lastIdentifierWord, lastRestartWord].some((pattern) => pattern.test(words.at(-1) ?? ''))
   );
 }
 

@@ -156,6 +156,7 @@ test.each([
   ...['CONFIG_VERSION', 'targetRevision', 'GIT_COMMIT_FULL', 'TENANT_ID', 'traceId', 'TRACEID'],
   ...['NODE_UUID', 'ETag', 'CONTENT_MD5', 'SHA256', 'configHash', 'IMAGE_TAG', 'CI_BUILD'],
   ...['BUILD_NUMBER', 'CERT_THUMBPRINT', 'namespace', 'CF_ZONE', 'CF_ACCOUNT', 'OS_PROJECT'],
+  ...['rollme', 'force-restart', 'CACHE_BUST'],
 ])('the name %s exempts a hexadecimal value', (name) => {
   for (const values of places(name, hex(16)))
     expect([findCredentials(values), maskValues(values)]).toEqual([[], values]);
@@ -177,6 +178,7 @@ test.each([
   ['commitSigningKey', hexKey],
   ['CONVERSION_HMAC', hexKey],
   ['BUILD_HMAC', hexKey],
+  ['RELOAD_HMAC', hexKey],
   ['ACCOUNT_SK', hexKey],
   ['version.acme.test/hmac', hexKey],
   ['LOGIN', `admin:${hexKey}`],

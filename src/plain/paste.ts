@@ -7,3 +7,10 @@ import { escapeSequence } from './line-reader.ts';
 export function looksPasted(piece: string): boolean {
   return [...piece.replace(escapeSequence, '').replace(/\p{Cc}/gu, '')].length > 1;
 }
+
+/**
+ * The same for a question that takes a name. A script or a slow connection sends the name together with
+ * Enter, and no stray paste holds exactly that name.
+ */
+export const hasSeveralLines = (piece: string): boolean =>
+  /[\r\n]./s.test(piece.replaceAll('\r\n', '\r'));

@@ -1,5 +1,5 @@
 import type { Key } from 'node:readline';
-import { looksPasted } from './paste.ts';
+import { hasSeveralLines, looksPasted } from './paste.ts';
 import { canSuspend } from './suspend.ts';
 
 interface PromptKeysOptions {
@@ -22,7 +22,7 @@ export function watchPromptKeys({ takesText, onSuspend }: PromptKeysOptions): Di
   let isUnmarked = false;
 
   const onPiece = (piece: Buffer | string) => {
-    isUnmarked = looksPasted(piece.toString());
+    isUnmarked = (takesText ? hasSeveralLines : looksPasted)(piece.toString());
   };
   const onKey = (_: unknown, key: Key) => {
     // Node's readline does not know the sequence that the keypad's Enter sends on some terminals.

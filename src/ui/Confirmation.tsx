@@ -3,7 +3,7 @@ import { useEffect, useState } from 'react';
 import { confirms } from '../plain/ask.ts';
 import { type Line, spellKeys } from '../plain/line.ts';
 import { countRows } from '../plain/measure.ts';
-import { looksPasted } from '../plain/paste.ts';
+import { hasSeveralLines, looksPasted } from '../plain/paste.ts';
 import { afterPendingInput } from '../plain/pending-input.ts';
 import type { Reply, ReviewScreen } from '../wizard/ui.ts';
 import { Lines } from './Lines.tsx';
@@ -63,7 +63,7 @@ export function Confirmation({ screen, onReply }: ConfirmationProps) {
 
   const submit = (text: string, piece: string) => {
     // A paste may fill in the name, but only the user's own Enter agrees.
-    if (looksPasted(piece)) return;
+    if (hasSeveralLines(piece)) return;
     if (typed && confirms(text, typed)) onReply({ kind: 'chosen', value: 'y' });
     else setIsWrong(text !== '');
   };

@@ -53,7 +53,8 @@ test.each<[keyof typeof prompts, string[], unknown]>([
   ['choose', ['other\r', '\r'], 'keep'],
   ['choose', ['\u001b[B\u001b[B\u001b[B\r'], 'overwrite'],
   ['typed', [marked('xerv\r'), '\u0015', '\r'], false],
-  ['typed', ['xerv\r', '\u0015', '\r'], false],
+  ['typed', ['xerv\rmore\r', '\u0015', '\r'], false],
+  ['typed', ['xerv\r'], true],
   ['typed', [marked('xerv\n'), '\r'], true],
 ])('only pressed keys answer %s: %j gives %s', async (name, pieces, expected) => {
   const { stdin, drawn, answer } = await openPrompt(prompts[name]);

@@ -33,10 +33,20 @@ test('a paste neither agrees to a review nor presses its other keys', async () =
   expect(await press('y')).toEqual({ kind: 'chosen', value: 'y' });
 });
 
-test.each([marked('prod\r'), 'prod\r'])('%j fills in a name, and waits for Enter', async (text) => {
-  const typed = { word: 'prod', reasons: ['Production.'] };
-  const press = await pasteInto((ui) => ui.review({ ...review, typed }), 'Type prod', text);
-  expect(await press('\r')).toEqual({ kind: 'chosen', value: 'y' });
+const askName = (ui: Ui) =>
+  ui.review({ ...review, typed: { word: 'prod', reasons: ['Production.'] } });
+
+test.each([marked('prod\r'), 'prod\r\r'])(
+  '%j fills in a name, and waits for Enter',
+  async (text) => {
+    const press = await pasteInto(askName, 'Type prod', text);
+    expect(await press('\r')).toEqual({ kind: 'chosen', value: 'y' });
+  },
+);
+
+test('a name and Enter may arrive together, as from a script or a slow connection', async () => {
+  const press = await pasteInto(askName, 'Type prod');
+  expect(await press('prod\r')).toEqual({ kind: 'chosen', value: 'y' });
 });
 
 test('a paste chooses nothing on a menu', async () => {

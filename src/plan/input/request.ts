@@ -34,7 +34,10 @@ export interface PlanRequest extends Omit<DraftRequest, 'withoutRecord' | 'liveS
   readonly layers?: Layers;
   /** A saved plan no longer has its files, so it stores what follows from them. */
   readonly saved?:
-    | Pick<PlanFile, 'filesNote' | 'valuesNote' | 'takenBack' | 'deploy' | 'typedPaths'>
+    | Pick<
+        PlanFile,
+        'filesNote' | 'valuesNote' | 'takenBack' | 'deploy' | 'typedPaths' | 'ofSetFiles'
+      >
     | undefined;
   readonly skips: Skips;
   /** `upgrade` fails if nothing is installed. The change's own `action` depends only on whether a release exists. */

@@ -5,7 +5,7 @@ import { restoredRevision } from '../../release/record/description.ts';
 import { readRevision, stateOf } from '../../release/record/working-revisions.ts';
 import type { DeployRecords } from '../../release/types.ts';
 import { describeDeploy, type GivenDeploy, type PlannedCommand } from './given.ts';
-import { withSetFiles } from './known-values.ts';
+import { checksumsOfSetFiles, withSetFiles } from './known-values.ts';
 import type { MissingInputs } from './missing-inputs.ts';
 import { hasFailed, type Past, readPast, recentRevisions } from './past.ts';
 import { recallLastDeploy, type StoredDeploy } from './recall.ts';
@@ -40,7 +40,8 @@ export async function readDeploys(
   ]);
   const given = request.saved ? undefined : await describeDeploy(context, command, recalled.last);
   const between = given ? await readBetween(command, recalled.last, context.signal) : [];
-  const afterHotfix = !given && recalled.last && withSetFiles(recalled.last, draft);
+  const ofSetFiles = request.saved?.ofSetFiles ?? checksumsOfSetFiles(draft);
+  const afterHotfix = !given && recalled.last && withSetFiles(recalled.last, ofSetFiles);
   return {
     ...recalled,
     ...(afterHotfix && afterHotfix !== recalled.last && { toKeep: afterHotfix }),

@@ -16,7 +16,7 @@ import { findMissing, isStream, toPortablePath } from '../values-file/given-file
 import { withoutOthersFiles } from '../values-file/others-files.ts';
 import { isOwnOrInheritable } from '../values-file/ownership.ts';
 import type { PlannedFiles } from '../values-file/plan-files.ts';
-import { withEarlierValues, withSetFiles } from './known-values.ts';
+import { checksumsOfSetFiles, withEarlierValues, withSetFiles } from './known-values.ts';
 
 /** One `-f` file of a command. */
 export interface GivenFile {
@@ -60,24 +60,28 @@ export async function describeDeploy(
   const { file } = command.files.valuesFile;
   const shown = file?.withholds ? undefined : file?.shown;
   const savedFile = shown && !isStream(shown) && posix.normalize(portablePath(shown));
-  const atTerminal = isPerson(context.terminal);
+  const { terminal } = context;
   const flags = checksumsFrom(draft, ['flag', 'set', 'secret']);
   const deploy: Deploy = {
     files: counted.filter(({ kind }) => kind !== 'foreign').map(({ path }) => path),
     presets: presetNamesOf(draft.layers),
     needsSavedFile: counted.length === 0 || counted.some(({ kind }) => kind === 'foreign'),
     ...(savedFile && isPortablePath(savedFile) && { savedFile }),
-    atTerminal,
+    atTerminal: terminal.interactive,
     checksum: checksumOf(draft.values),
     ofFiles: describeFileValues(draft, counted),
     ofFlags: flags,
-    ofJob: atTerminal ? pick(last?.ofJob ?? {}, (name) => name in flags) : flags,
+    ofJob: isPerson(terminal) ? pick(last?.ofJob ?? {}, (name) => name in flags) : flags,
+    ...(terminal.redirected === 'output' && { ofPipe: flags }),
   };
   const built =
     request.startsFromLive && last
       ? buildOn(withoutRemoved(last, deploy, draft), withoutKept(deploy, draft))
       : deploy;
-  return { files, deploy: withSetFiles(withEarlierValues(built, last), draft) };
+  return {
+    files,
+    deploy: withSetFiles(withEarlierValues(built, last), checksumsOfSetFiles(draft)),
+  };
 }
 
 async function readGivenFiles(
@@ -173,6 +177,7 @@ function buildOn(last: Deploy, deploy: Deploy): Deploy {
     ofFiles: { ...last.ofFiles, ...Object.fromEntries(merged) },
     ofFlags: { ...pick(last.ofFlags, isUntouched), ...deploy.ofFlags },
     ofJob: { ...pick(last.ofJob, isUntouched), ...deploy.ofJob },
+    ...(deploy.ofPipe && { ofPipe: { ...pick(last.ofPipe ?? {}, isUntouched), ...deploy.ofPipe } }),
     ofInstall: last.ofInstall ?? last.ofJob,
   };
 }

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { unnamedFile } from '../../cluster/helm/storage/files-note.ts';
 import type { Deploy, KnownValue, LastDeploy } from '../../cluster/helm/storage/last-deploy.ts';
-import { checksumOf, flatten } from '../../values/file/drift.ts';
+import { checksumsByPath } from '../../values/file/drift.ts';
 import { hasNode } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 
@@ -30,23 +30,23 @@ export function withEarlierValues(deploy: Deploy, last: Deploy | undefined): Dep
   return earlier.length > 0 ? { ...deploy, earlier: earlier.slice(-maxEarlier) } : deploy;
 }
 
-/** Adds the values that this command sets with `--set-file`, so that no rollback takes them for typed ones. */
-export function withSetFiles<T extends Deploy>(record: T, { layers, values }: Draft): T {
+/** Returns the checksums of the values that a command sets with `--set-file`, by their paths. */
+export function checksumsOfSetFiles({ layers, values }: Draft): Record<string, string> {
   const given = layers.filter(
     ({ origin }) => origin.kind === 'set' && origin.flag === '--set-file',
   );
-  if (given.length === 0) return record;
+  if (given.length === 0) return {};
+  return checksumsByPath(values, (path) => given.some((layer) => hasNode(layer.values, path)));
+}
+
+/** Adds the values of `--set-file`, so that no rollback takes them for typed ones. */
+export function withSetFiles<T extends Deploy>(
+  record: T,
+  checksums: Readonly<Record<string, string>>,
+): T {
   const known = listKnownValues(record);
-  const added = [...flatten(values)]
-    .filter(([, { path }]) => given.some((layer) => hasNode(layer.values, path)))
-    .map(
-      ([name, { node }]): KnownValue => ({
-        name,
-        checksum: checksumOf(node),
-        file: unnamedFile,
-        isSetFile: true,
-      }),
-    )
+  const added = Object.entries(checksums)
+    .map(([name, checksum]): KnownValue => ({ name, checksum, file: unnamedFile, isSetFile: true }))
     .filter(
       ({ name, checksum, file }) =>
         !known.some((one) => one.name === name && one.checksum === checksum && one.file === file),

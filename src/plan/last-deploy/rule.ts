@@ -257,7 +257,8 @@ function undoesHotfix(judged: Judged, change: Difference, edited: Edited): boole
   const name = nameOf(change);
   const [running, next] = [valueBefore(change), valueAfter(change)].map(checksumOf);
   // To a job that installs, the flags of an upgrade are someone else's.
-  const ofJob = request.startsFromLive ? last.ofJob : (last.ofInstall ?? last.ofJob);
+  const ofInstall = request.startsFromLive ? undefined : last.ofInstall;
+  const ofJob = ofInstall ?? last.ofJob;
   const repeatsFlag = next === last.ofFlags[name];
   const repeatsEarlierHotfix = between.some(({ values }) => isFrom(values, draft, change.path));
 
@@ -273,7 +274,9 @@ function undoesHotfix(judged: Judged, change: Difference, edited: Edited): boole
   if (repeatsEarlierHotfix) return true;
 
   // Rule 7: a job with files may leave out its own flags, except those for the image, a URL or the pipeline.
-  const isFlagOfJob = !given.deploy.atTerminal && running === ofJob[name];
+  // A script that runs at a terminal behind a pipe is its own job. To any other job, it is a person.
+  const ofScript = given.deploy.ofPipe && !ofInstall ? last.ofPipe : undefined;
+  const isFlagOfJob = !given.deploy.atTerminal && running === (ofScript ?? ofJob)[name];
   const isNeededFlag = choosesImage(change.path) || refersToOwnSecret(working.values, change.path);
   if (isFlagOfJob && !isNeededFlag) return false;
 

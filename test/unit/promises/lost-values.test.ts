@@ -661,6 +661,32 @@ describe('7. a job with files', () => {
     await expectHotfix(lab, job);
   });
 
+  test('keeps a change of its own flag that went through tee', slow, async () => {
+    const lab = await openTeam('--log-level warn');
+    lab.streams.redirected = 'output';
+    await outputOf(lab, `${job} --log-level debug`);
+    await outputOf(lab, `${job} --log-level debug --set podLabels.run=2`);
+    delete lab.streams.redirected;
+    await expectHotfix(lab, `${job} --log-level warn --set podLabels.run=2`);
+  });
+
+  test('may drop its flag if it always runs at a terminal, behind a pipe', async () => {
+    const lab = await openTeam();
+    lab.streams.redirected = 'output';
+    await outputOf(lab, `${job} --set podLabels.debug=on`);
+    await outputOf(lab, job);
+    expect(deployedValues(lab.api)).not.toHaveProperty('podLabels.debug');
+  });
+
+  test('may drop its flag after a person has repeated it through tee', slow, async () => {
+    const lab = await openTeam('--set podLabels.debug=on');
+    lab.streams.redirected = 'output';
+    await outputOf(lab, `${job} --set podLabels.debug=on --log-level debug`);
+    delete lab.streams.redirected;
+    await outputOf(lab, `${job} --log-level debug`);
+    expect(deployedValues(lab.api)).not.toHaveProperty('podLabels.debug');
+  });
+
   test('keeps a person’s change of its own flag', slow, async () => {
     const lab = await openTeam('--log-level warn');
     await runAsPerson(lab, `install ${both} --log-level debug`);

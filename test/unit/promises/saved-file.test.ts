@@ -235,6 +235,19 @@ describe('a rollback', () => {
       'a list that a hotfix has filled with --set-file',
       [first, 'upgrade --set-file extraEnv[0].value=note.txt', newList],
     ],
+    [
+      'a list that a saved plan has filled with --set-file',
+      [
+        first,
+        (lab) =>
+          outputOf(
+            lab,
+            'plan --reuse-values --set-file extraEnv[0].value=note.txt --out plan.json',
+          ),
+        'install --plan plan.json',
+        newList,
+      ],
+    ],
     ['the text of --set-file', [`install ${note}`, 'upgrade --set podAnnotations.note=a']],
   ])('does not copy %s', slow, async (_, steps) => {
     const { lab } = await play(...steps, 'rollback');

@@ -51,6 +51,8 @@ export const deploy = z.object({
   ofFlags: checksumsByPath,
   /** The flags of the last job. They outlast the deploy of a person who overrides them. */
   ofJob: checksumsByPath,
+  /** The flags of a command at a terminal whose output went into a pipe. It may be a person's, or a script's. */
+  ofPipe: z.optional(checksumsByPath),
   /** Set once an upgrade has merged its files into the live values: `ofJob` as the last install has left it. */
   ofInstall: z.optional(checksumsByPath),
 });

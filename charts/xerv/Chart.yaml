@@ -35,5 +35,3 @@ annotations:
       description: "The chart's proxy drops slow callers only above 2,000 connections, instead of 1,000. It waits 5 minutes for an upload, and passes WebSockets on a busy pod."
     - kind: changed
       description: "The chart's proxy accepts a body on the health and metrics paths if the caller has the key. Without the key, such a request gets 401 instead of 400."
-    - kind: changed
-      description: "The chart uses HAProxy 3.2.31 and NATS 2.15.4."

@@ -121,7 +121,7 @@ dispatch:
       # installer creates. With plain helm, create it yourself.
       existingSecret: ""
       # Its image; must contain sh, cat and nats-server.
-      image: docker.io/library/nats:2.15.4-alpine
+      image: docker.io/library/nats:2.15.3-alpine
       # Its requests and limits.
       resources:
         requests:
@@ -160,7 +160,7 @@ auth:
   # Key of that Secret that holds the API key.
   existingSecretKey: api-key
   # Image of the proxy; must contain sh, sleep, grep and haproxy 2.6 or newer.
-  image: docker.io/library/haproxy:3.2.31-alpine
+  image: docker.io/library/haproxy:3.2.27-alpine
   # Requests and limits of the proxy.
   resources:
     requests:

@@ -37,7 +37,7 @@ export const servers: Readonly<Record<ServerName, Server>> = {
     encrypted: ['tls', 'wss'],
     example: 'nats://nats:4222',
     takesToken: true,
-    image: 'docker.io/library/nats:2.15.4-alpine',
+    image: 'docker.io/library/nats:2.15.3-alpine',
   },
 };
 

@@ -38,7 +38,7 @@ listener.
 */}}
 {{- define "xerv.auth.container" -}}
 name: auth
-image: {{ include "xerv.mirrored" (list . (.Values.auth.image | default "docker.io/library/haproxy:3.2.31-alpine")) | quote }}
+image: {{ include "xerv.mirrored" (list . (.Values.auth.image | default "docker.io/library/haproxy:3.2.27-alpine")) | quote }}
 {{- with include "xerv.auth.securityContext" . }}
 securityContext:
   {{- . | nindent 2 }}

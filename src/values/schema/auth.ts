@@ -24,7 +24,7 @@ export const auth = {
       ),
       image: value(
         optionalImage,
-        'docker.io/library/haproxy:3.2.31-alpine',
+        'docker.io/library/haproxy:3.2.27-alpine',
         'Image of the proxy; must contain sh, sleep, grep and haproxy 2.6 or newer.',
       ),
       resources: value(

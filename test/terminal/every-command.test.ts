@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { CommandName } from '../../src/shell/typed-command.ts';
+import { type CommandName, commandNames } from '../../src/shell/typed-command.ts';
 import { describeCluster, makeNamespace } from '../support/cluster.ts';
 import { applyAsArgoCd } from '../support/gitops.ts';
 import { openWorkplace } from '../support/on-cluster.ts';
@@ -34,6 +34,7 @@ const steps: Readonly<Record<CommandName, Step>> = {
 
 describeCluster('every command', (cluster) => {
   test('works on one release', { tags: 'journey' }, async () => {
+    expect(Object.keys(steps).sort()).toEqual(commandNames.toSorted());
     const namespace = await makeNamespace(cluster);
     const { run, env, kubectl } = await openWorkplace(cluster, namespace);
     for (const [command, [args, says]] of Object.entries(steps)) {

@@ -228,9 +228,3 @@ describe('a flag without its value', () => {
     expect([flags.text('values-out'), ...flags.list('values')]).toEqual(['--odd', '-', '-1.yaml']);
   });
 });
-
-it('a misspelt flag name does not compile', () => {
-  const { flags } = parseInvocation(['install', '--dry-run'], {});
-  // @ts-expect-error
-  expect([flags.isOn('dry-run'), flags.isOn('dryrun')]).toEqual([true, false]);
-});

@@ -2,7 +2,7 @@ import { defineConfig } from 'vitest/config';
 import '../support/no-downloads.ts';
 import '../support/home.ts';
 
-/** The tests of `npm test` that concern the files in stryker.json. */
+/** The unit tests that concern the files in stryker.json, including their slow tables. */
 export default defineConfig({
   test: {
     include: [
@@ -11,6 +11,7 @@ export default defineConfig({
       'test/unit/plan/{on-failure,summary/dangers,compare/data,values-file/ownership}.test.ts',
       'test/unit/values/{mask,masked-manifest}.test.ts',
     ],
+    tags: [{ name: 'slow' }, { name: 'extended' }],
     setupFiles: ['test/support/seed.ts'],
     isolate: false,
     testTimeout: 180_000,

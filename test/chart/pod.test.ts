@@ -79,7 +79,7 @@ describe('the PodDisruptionBudget has one of its two fields', () => {
     [{ minAvailable: 0 }, { minAvailable: 0 }],
     [{ maxUnavailable: 0 }, { maxUnavailable: 0 }],
     [{ maxUnavailable: '25%' }, { maxUnavailable: '25%' }],
-  ])('%o', async (given, expected) => {
+  ])('%o', { tags: 'slow' }, async (given, expected) => {
     const rendering = await render({ podDisruptionBudget: { enabled: true, ...given } });
     const { minAvailable, maxUnavailable } = rendering.get('PodDisruptionBudget').spec;
     expect(JSON.parse(JSON.stringify({ minAvailable, maxUnavailable }))).toEqual(expected);
@@ -98,7 +98,7 @@ describe('the image', () => {
     [{ tag: `1.2@${digest}` }, `ghcr.io/ml-rust/xerv:1.2@${digest}`],
     [{ tag: `1.2@sha256:${'b'.repeat(64)}`, digest }, `ghcr.io/ml-rust/xerv:1.2@${digest}`],
     [{ tag: digest }, `ghcr.io/ml-rust/xerv@${digest}`],
-  ])('%o', async (image, expected) => {
+  ])('%o', { tags: 'slow' }, async (image, expected) => {
     expect((await render({ image })).container.image).toBe(expected);
   });
 });

@@ -4,7 +4,7 @@ import { newPlace, runWizard } from '../support/wizard.ts';
 
 describeCluster('the mission', (cluster) => {
   test('Raft is installed, grows, survives a typo and an uninstall, and is deleted beside a neighbour', {
-    tags: 'journey',
+    tags: 'strict',
   }, async () => {
     const place = await newPlace(cluster);
     const run = async (line: string, code = 0) => {

@@ -57,7 +57,9 @@ test.each([
   },
 );
 
-test('an endless Job triggers the automatic rollback, which waits for no Job', async () => {
+test('an endless Job triggers the automatic rollback, which waits for no Job', {
+  tags: 'slow',
+}, async () => {
   const { run, api, waited } = await openLab(`install ${withObjects(job)}`);
   const { code, text } = await run(
     'upgrade --log-level debug --wait-for-jobs --timeout 40s --atomic --yes',

@@ -31,7 +31,7 @@ test.each([
   { line: 'rollback --yes', before: [install, upgrade], count: 36 },
   { line: 'history', before: [install, upgrade], count: 4 },
   { line: 'uninstall --keep-data --yes', before: [install], count: 27 },
-])('$line waits for $count round trips', async ({ line, before, count }) => {
+])('$line waits for $count round trips', { tags: 'slow' }, async ({ line, before, count }) => {
   const rounds = await record(before, line);
   const timeline = rounds.map((requests, index) => `${index + 1}. ${requests.join('\n    ')}\n`);
   expect(rounds.length, timeline.join('')).toBe(count);

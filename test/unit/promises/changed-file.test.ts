@@ -47,7 +47,7 @@ describe('a command', () => {
     { line: `upgrade ${unpullable}`, code: 4, news: [unfinished] },
     { line: `upgrade ${unpullable} --rollback-on-failure`, code: 4, news: [] },
     { line: 'render --replicas 1 --values-out new.yaml', news: ['Commit it.'] },
-  ])('$line says $news', async ({ line, code, news }) => {
+  ])('$line says $news', slow, async ({ line, code, news }) => {
     const text = await outputOf(await openInstalled(), `${line} XERV_DEPLOY_YES=true`, code);
     expect(newsIn(text)).toEqual(news);
   });
@@ -103,13 +103,13 @@ describe('a command', () => {
     },
   );
 
-  test('check --fix says to commit the file', async () => {
+  test('check --fix says to commit the file', slow, async () => {
     const lab = await openLab();
     await save(lab, 'mine.yaml', 'replicaCount: 3\n');
     expect((await lab.run('check -f mine.yaml --fix')).text).toMatch(/mine\.yaml.*\. Commit it\./);
   });
 
-  test('a rollback says so, and keeps its copy out of git status', async () => {
+  test('a rollback says so, and keeps its copy out of git status', slow, async () => {
     const lab = await openInstalled();
     git(lab, 'init', '--quiet');
     await outputOf(lab, 'upgrade --log-level debug --yes');
@@ -122,7 +122,7 @@ describe('a command', () => {
 describe('the wizard', () => {
   const review = 'Review my changes';
 
-  test('says so on the home screen and at the end', async () => {
+  test('says so on the home screen and at the end', slow, async () => {
     const { wizard } = await openInstalled();
     const { last, stdout } = await wizard([review, 'y', 'esc'], '--context lab --log-level debug');
     const home = last?.panel?.notes.map(({ text }) => text).join('\n');
@@ -150,7 +150,7 @@ describe('the wizard', () => {
     expect(newsIn(stdout)).toEqual([changed]);
   });
 
-  test('leaves the lines to copy on the terminal if the folder has no file', async () => {
+  test('leaves the lines to copy on the terminal if the folder has no file', slow, async () => {
     const { wizard } = await openLab('install');
     const { stdout } = await wizard([review, 'y', 'esc'], '--context lab --log-level debug');
     expect(stdout).toMatch(/needs this change.*level: debug/s);

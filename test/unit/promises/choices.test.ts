@@ -102,14 +102,14 @@ test('the wizard’s review warns of a flag without effect', async () => {
   expect(warningsIn(last?.text ?? '')).toEqual([forPolicy]);
 });
 
-test('the wizard applies a flag that only a later flag makes count', async () => {
+test('the wizard applies a flag that only a later flag makes count', { tags: 'slow' }, async () => {
   const { wizard } = await openLab();
   const flags = '--preset redis --preset keda --redis-bundled --autoscaling none --replicas 3';
   const { last } = await wizard(['tab'], `--context lab ${flags}`);
   expect(last?.text).toMatch(/Replicas +3/);
 });
 
-test('--set changes one field in a list of the running release', async () => {
+test('--set changes one field in a list of the running release', { tags: 'slow' }, async () => {
   const sidecar = (index: number) =>
     `--set extraContainers[${index}].name=side-${index},extraContainers[${index}].image=side:1`;
   const { api, run } = await openLab(`install ${sidecar(0)} ${sidecar(1)}`);
@@ -128,7 +128,9 @@ test('--set changes one field in a list of the running release', async () => {
   ]);
 });
 
-test('the review does not mark the replicas that a new autoscaler starts with', async () => {
+test('the review does not mark the replicas that a new autoscaler starts with', {
+  tags: 'slow',
+}, async () => {
   const { run } = await openLab('install --backend redis --redis-bundled');
   const line = 'upgrade --replicas 4 --autoscaling hpa --skip-check XV-410=later --dry-run';
   const { text } = await run(line);

@@ -5,6 +5,8 @@ import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
 import { disturb, slowStart } from '../../support/memory/troubles.ts';
 import { rollOut } from '../../support/memory/workloads.ts';
 
+const slow = { tags: 'slow' };
+
 beforeEach(() => void vi.setSystemTime('2026-03-03T10:00:00Z'));
 afterEach(() => void vi.useRealTimers());
 
@@ -57,7 +59,7 @@ describe('a pull that outlasts the time limit', () => {
     expect(await statusOf(lab)).toMatchObject({ health: 'healthy', rollout: { state: 'ran' } });
   });
 
-  test('is no longer calm once it is overdue, but its revision has not failed', async () => {
+  test('is no longer calm once it is overdue, but its revision has not failed', slow, async () => {
     const lab = await openLab(raft);
     slowDown(lab);
     expect((await lab.run(`upgrade ${label} --yes`)).text).toContain('Roll back to revision 1');
@@ -75,7 +77,7 @@ describe('a pull that outlasts the time limit', () => {
     expect(last?.options?.[0]).toMatchObject({ hint: 'keep waiting for the pull' });
   });
 
-  test('does not count as having run once another revision replaces it', async () => {
+  test('does not count as having run once another revision replaces it', slow, async () => {
     const lab = await openLab('install');
     slowDown(lab);
     expect((await lab.run(`upgrade ${label} --yes`)).code).toBe(4);
@@ -97,7 +99,7 @@ describe('a pull that outlasts the time limit', () => {
         'create-xerv-deploy/pulling-revision': '2',
       },
     },
-  ])('has not run, even if kubectl undoes its rollout: $mark', async ({ labels }) => {
+  ])('has not run, even if kubectl undoes its rollout: $mark', slow, async ({ labels }) => {
     const lab = await openLab('install');
     const { api } = lab;
     const before = structuredClone(api.find('Deployment', 'xerv')?.spec);
@@ -112,14 +114,14 @@ describe('a pull that outlasts the time limit', () => {
     expect((await lab.run(next)).text).toMatch(/On failure +roll back to revision 1/);
   });
 
-  test('skips the same checks when it keeps waiting', async () => {
+  test('skips the same checks when it keeps waiting', slow, async () => {
     const lab = await openLab('install');
     slowDown(lab);
     const { text } = await lab.run(`upgrade ${label} --skip-check XV-810=known --yes`);
     expect(text).toMatch(/Keep waiting: .* upgrade .*--skip-check XV-810=known/);
   });
 
-  test('leaves the next change the way back, because its pod may still fail', async () => {
+  test('leaves the next change the way back, because its pod may still fail', slow, async () => {
     const lab = await openLab('install');
     slowDown(lab);
     await lab.run(`upgrade ${label} --yes`);
@@ -129,7 +131,7 @@ describe('a pull that outlasts the time limit', () => {
     expect(text).toMatch(/Revision 2 failed.*revision 1, which ran.*rollback 1/s);
   });
 
-  test('lets the wizard keep waiting first', async () => {
+  test('lets the wizard keep waiting first', slow, async () => {
     const lab = await openLab(raft);
     slowDown(lab);
     const { last } = await lab.wizard(['Review my changes', 'y'], label);
@@ -138,14 +140,14 @@ describe('a pull that outlasts the time limit', () => {
     expect(last?.text).toContain('The pull goes on');
   });
 
-  test('still offers the rollback after a second wait, which writes nothing', async () => {
+  test('still offers the rollback after a second wait, which writes nothing', slow, async () => {
     const lab = await openLab(raft);
     slowDown(lab);
     const { last } = await lab.wizard(['Review my changes', 'y', 'Try again', 'y'], label);
     expect(last?.options?.map(({ label }) => label)).toContain('Roll back to revision 1');
   });
 
-  test('stays on the last screen if the next attempt does not start', async () => {
+  test('stays on the last screen if the next attempt does not start', slow, async () => {
     const lab = await openLab(raft);
     slowDown(lab);
     const pending = ['Review my changes', 'y', 'Try again', 'y', 'Leave it as it is', 'esc'];
@@ -159,16 +161,20 @@ describe('a pull that outlasts the time limit', () => {
     expect(text).toMatch(/did not finish.*was not started/s);
   });
 
-  test('is not said to go on after an automatic rollback, which leaves a failed revision', async () => {
-    const lab = await openLab(raft);
-    slowDown(lab, 45);
+  test(
+    'is not said to go on after an automatic rollback, which leaves a failed revision',
+    slow,
+    async () => {
+      const lab = await openLab(raft);
+      slowDown(lab, 45);
 
-    const { text } = await lab.run(`upgrade ${label} --rollback-on-failure --yes`);
+      const { text } = await lab.run(`upgrade ${label} --rollback-on-failure --yes`);
 
-    expect(text).toMatch(/longer --timeout.*is rolled back/s);
-    expect(text.slice(text.indexOf('within 40 s'))).not.toMatch(/goes on|Keep waiting/);
-    expect((await lab.run('history')).text).toMatch(/^\W*2 .*failed/m);
-  });
+      expect(text).toMatch(/longer --timeout.*is rolled back/s);
+      expect(text.slice(text.indexOf('within 40 s'))).not.toMatch(/goes on|Keep waiting/);
+      expect((await lab.run('history')).text).toMatch(/^\W*2 .*failed/m);
+    },
+  );
 });
 
 test('status and the home screen quote a provisioner’s refusal, and nothing about the pod', async () => {

@@ -92,31 +92,35 @@ describe.each(teams)('with $kind', ({ open, file, files }) => {
     }
   });
 
-  test('a value that a job has rolled back is called failed, also by every review that repeats it', async () => {
-    const lab = await open();
-    await push(lab, broken, '--rollback-on-failure', 4);
-    for (const line of ['status', unrelated]) {
-      const text = await outputOf(lab, line);
-      expect(rowsIn(text)).toEqual([
-        expect.stringMatching(/^image.pullPolicy: Never .*\(failed in revision 2\)$/),
-      ]);
-      expect(text).not.toContain('This repeats');
-    }
+  test(
+    'a value that a job has rolled back is called failed, also by every review that repeats it',
+    slow,
+    async () => {
+      const lab = await open();
+      await push(lab, broken, '--rollback-on-failure', 4);
+      for (const line of ['status', unrelated]) {
+        const text = await outputOf(lab, line);
+        expect(rowsIn(text)).toEqual([
+          expect.stringMatching(/^image.pullPolicy: Never .*\(failed in revision 2\)$/),
+        ]);
+        expect(text).not.toContain('This repeats');
+      }
 
-    for (const line of [
-      `install ${files} --dry-run`,
-      `upgrade ${files} --dry-run`,
-      `plan ${files}`,
-      'upgrade --set image.pullPolicy=Never --dry-run',
-    ])
-      expect(await outputOf(lab, line)).toContain(
-        'This repeats what failed in revision 2: image.pullPolicy.',
-      );
-    await edit(lab, { image: { pullPolicy: 'Always' } });
-    expect(await outputOf(lab, `plan ${files}`)).not.toContain('This repeats');
-  });
+      for (const line of [
+        `install ${files} --dry-run`,
+        `upgrade ${files} --dry-run`,
+        `plan ${files}`,
+        'upgrade --set image.pullPolicy=Never --dry-run',
+      ])
+        expect(await outputOf(lab, line)).toContain(
+          'This repeats what failed in revision 2: image.pullPolicy.',
+        );
+      await edit(lab, { image: { pullPolicy: 'Always' } });
+      expect(await outputOf(lab, `plan ${files}`)).not.toContain('This repeats');
+    },
+  );
 
-  test('an edit back to an earlier value is a difference', async () => {
+  test('an edit back to an earlier value is a difference', slow, async () => {
     const lab = await open();
     await push(lab, tier('next'));
     await edit(lab, tier('prod'));
@@ -265,32 +269,36 @@ async function openRepository(): Promise<Lab> {
 }
 
 describe('with an ignored file', () => {
-  test('an edited or rotated URL is a difference, and no output shows a password', async () => {
-    const lab = await openRepository();
-    const outputs = [await outputOf(lab, 'status')];
-    await save(lab, 'secrets.yaml', secretsWith('second-password', 'hunter3'));
-    outputs.push(await outputOf(lab, 'status'));
-    await save(lab, 'secrets.yaml', secretsWith('first-password'));
-    outputs.push(
-      await outputOf(lab, `XERV_DEPLOY_REDIS_URL=${url('third-password')} upgrade --yes`),
-    );
-    outputs.push(await outputOf(lab, 'status'));
+  test(
+    'an edited or rotated URL is a difference, and no output shows a password',
+    slow,
+    async () => {
+      const lab = await openRepository();
+      const outputs = [await outputOf(lab, 'status')];
+      await save(lab, 'secrets.yaml', secretsWith('second-password', 'hunter3'));
+      outputs.push(await outputOf(lab, 'status'));
+      await save(lab, 'secrets.yaml', secretsWith('first-password'));
+      outputs.push(
+        await outputOf(lab, `XERV_DEPLOY_REDIS_URL=${url('third-password')} upgrade --yes`),
+      );
+      outputs.push(await outputOf(lab, 'status'));
 
-    const [same, edited = '', review, rotated = ''] = outputs;
-    expect(same).not.toContain('differ');
-    const row = 'dispatch.redis.url: one in your files, another in the release';
-    expect(rowsIn(edited)).toEqual([row, 'extraEnv: one in your files, another in the release']);
-    expect(review).toContain('Set dispatch.redis.url in secrets.yaml');
-    expect(rowsIn(rotated)).toEqual([`${row} (hotfix)`]);
-    expectNoSecret(
-      outputs,
-      'first-password',
-      'second-password',
-      'third-password',
-      'hunter2',
-      'hunter3',
-    );
-  });
+      const [same, edited = '', review, rotated = ''] = outputs;
+      expect(same).not.toContain('differ');
+      const row = 'dispatch.redis.url: one in your files, another in the release';
+      expect(rowsIn(edited)).toEqual([row, 'extraEnv: one in your files, another in the release']);
+      expect(review).toContain('Set dispatch.redis.url in secrets.yaml');
+      expect(rowsIn(rotated)).toEqual([`${row} (hotfix)`]);
+      expectNoSecret(
+        outputs,
+        'first-password',
+        'second-password',
+        'third-password',
+        'hunter2',
+        'hunter3',
+      );
+    },
+  );
 
   test('no output shows its values if Git cannot say that it is ignored', slow, async () => {
     const lab = await openRepository();
@@ -332,7 +340,7 @@ describe('with an ignored file', () => {
     expect(review).toContain('prod.yaml cannot be read, and needs this change');
   });
 
-  test('a clone without it compares the other files', async () => {
+  test('a clone without it compares the other files', slow, async () => {
     const lab = await openRepository();
     await remove(lab, 'secrets.yaml');
     expect(await outputOf(lab, 'status')).not.toMatch(/differ|secrets\.yaml/);
@@ -385,33 +393,41 @@ describe('the advice for a change without the files', () => {
     expect(text).not.toContain('not here');
   });
 
-  test('and status name a removed value of a flag, or of a file that is not here', async () => {
-    const lab = await openTeam('--set podLabels.build=one');
-    await remove(lab, 'prod.yaml');
-    const advice = await outputOf(
-      lab,
-      'upgrade --set podLabels.build=null,podLabels.tier=null --yes',
-    );
-    expect(advice).toContain('podLabels.build comes from a flag or a variable of your job');
-    expect(advice).toContain('prod.yaml is not here, and needs this change');
-    expect(await rowsOfStatus(lab)).toHaveLength(2);
+  test(
+    'and status name a removed value of a flag, or of a file that is not here',
+    slow,
+    async () => {
+      const lab = await openTeam('--set podLabels.build=one');
+      await remove(lab, 'prod.yaml');
+      const advice = await outputOf(
+        lab,
+        'upgrade --set podLabels.build=null,podLabels.tier=null --yes',
+      );
+      expect(advice).toContain('podLabels.build comes from a flag or a variable of your job');
+      expect(advice).toContain('prod.yaml is not here, and needs this change');
+      expect(await rowsOfStatus(lab)).toHaveLength(2);
 
-    await remove(lab, 'base.yaml');
-    expect(await outputOf(lab, 'status')).toMatch(/since its deploy from .*podLabels\.tier/);
-  });
+      await remove(lab, 'base.yaml');
+      expect(await outputOf(lab, 'status')).toMatch(/since its deploy from .*podLabels\.tier/);
+    },
+  );
 
-  test('names a saved file that the user has renamed, because the program no longer writes it', async () => {
-    const lab = await openSaved();
-    const hotfix = 'upgrade --set podLabels.tier=hot --dry-run';
-    expect(await outputOf(lab, hotfix)).not.toContain('lacks');
+  test(
+    'names a saved file that the user has renamed, because the program no longer writes it',
+    slow,
+    async () => {
+      const lab = await openSaved();
+      const hotfix = 'upgrade --set podLabels.tier=hot --dry-run';
+      expect(await outputOf(lab, hotfix)).not.toContain('lacks');
 
-    await save(lab, 'prod.yaml', await read(lab, saved));
-    await remove(lab, saved);
-    await outputOf(lab, 'install -f prod.yaml --yes');
-    expect(await outputOf(lab, hotfix)).toMatch(
-      /prod\.yaml lacks this change.*\n +podLabels:\n +tier: hot\n/,
-    );
-  });
+      await save(lab, 'prod.yaml', await read(lab, saved));
+      await remove(lab, saved);
+      await outputOf(lab, 'install -f prod.yaml --yes');
+      expect(await outputOf(lab, hotfix)).toMatch(
+        /prod\.yaml lacks this change.*\n +podLabels:\n +tier: hot\n/,
+      );
+    },
+  );
 
   test('overrides a removed value of the shared file', slow, async () => {
     const text = await outputOf(await openOwn(), 'upgrade --set podLabels.team=null --dry-run');

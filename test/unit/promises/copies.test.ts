@@ -8,6 +8,8 @@ import { expectMode } from '../../support/file-mode.ts';
 import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
 import type { Seen } from '../../support/memory/user.ts';
 
+const slow = { tags: 'slow' };
+
 const file = 'xerv-values.yaml';
 const here = '--context lab';
 const label = 'podLabels: {team: orders}\n';
@@ -68,24 +70,28 @@ test('a description that goes with its key needs no copy', async () => {
 });
 
 describe('a rollback', () => {
-  test('keeps the lines that it takes out in a private copy, after the older copies', async () => {
-    const { run, read, path, directory, readHidden, writeHidden } = await withAppliedEdit();
-    writeHidden(4, 'older');
-    await chmod(path, 0o644);
-    const before = read();
-    const { code, stdout } = await run('rollback --yes');
-    expect([code, readHidden(4), readHidden(5)]).toEqual([0, 'older', before]);
-    expect(read()).not.toContain('orders');
-    expect(stdout.match(/^ *Values file .*/m)?.[0]).toContain(inReview(5, hidden));
-    expect(stdout.split('is restored').at(-1)).toContain(inOutcome(5, hidden));
-    expectMode(path, 0o644);
-    expectMode(join(directory, `${hidden}.5`), 0o600);
-  });
+  test(
+    'keeps the lines that it takes out in a private copy, after the older copies',
+    slow,
+    async () => {
+      const { run, read, path, directory, readHidden, writeHidden } = await withAppliedEdit();
+      writeHidden(4, 'older');
+      await chmod(path, 0o644);
+      const before = read();
+      const { code, stdout } = await run('rollback --yes');
+      expect([code, readHidden(4), readHidden(5)]).toEqual([0, 'older', before]);
+      expect(read()).not.toContain('orders');
+      expect(stdout.match(/^ *Values file .*/m)?.[0]).toContain(inReview(5, hidden));
+      expect(stdout.split('is restored').at(-1)).toContain(inOutcome(5, hidden));
+      expectMode(path, 0o644);
+      expectMode(join(directory, `${hidden}.5`), 0o600);
+    },
+  );
 
   test.each([
     { does: 'changes a value', flags: '--log-level debug', count: 1 },
     { does: 'only adds a value', flags: '--set podLabels=null', count: 0 },
-  ])('that $does makes $count copies', async ({ flags, count }) => {
+  ])('that $does makes $count copies', slow, async ({ flags, count }) => {
     const { run, copies } = await withAppliedEdit(label);
     await run(`upgrade ${flags} --yes`);
     const { code, stdout } = await run('rollback --yes');
@@ -104,7 +110,7 @@ describe('a rollback', () => {
 
   test.each(['done', 'failed', 'cancelled'])(
     'names the copy in JSON if %s',
-    { tags: 'slow' },
+    slow,
     async (outcome) => {
       const { run, api, pressCtrlC } = await withAppliedEdit();
       api.onRequest = (request) => {
@@ -140,7 +146,7 @@ describe('a rollback', () => {
   });
 });
 
-describe('--rollback-on-failure', { tags: 'slow' }, () => {
+describe('--rollback-on-failure', slow, () => {
   test('needs no copy of a file that the failed change created', async () => {
     const { run, copies } = withFiles(await openLab('install'));
     const line = 'upgrade --image registry.example/unpullable:1 --rollback-on-failure --yes';
@@ -157,7 +163,7 @@ describe('--rollback-on-failure', { tags: 'slow' }, () => {
   });
 });
 
-describe('the wizard', { tags: 'slow' }, () => {
+describe('the wizard', slow, () => {
   const keys = [
     'Compare my files',
     'Apply my files',
@@ -252,15 +258,13 @@ describe('an install from other files into a file that --values-out names', () =
     return text;
   }
 
-  test('keeps a copy of the lines that the user has applied', async () => {
+  test('keeps a copy of the lines that the user has applied', slow, async () => {
     const lab = await withAppliedEdit(label);
     expect(await deploy(lab, { 'team.yaml': level })).toContain(inReview());
     expect(lab.read('.1')).toContain(label);
   });
 
-  test('keeps a copy of the lines that were applied since the same files ran', {
-    tags: 'slow',
-  }, async () => {
+  test('keeps a copy of the lines that were applied since the same files ran', slow, async () => {
     const lab = await withEdit('', 'install');
     await deploy(lab, { 'team.yaml': level });
     appendFileSync(lab.path, label);
@@ -287,7 +291,7 @@ describe('an install from other files into a file that --values-out names', () =
     },
     { way: 'an item of another name', team: level + variable('TEAM'), lines: [install] },
     { way: 'a null', team: `${level}extraEnv: null`, lines: [install] },
-  ])('keeps a copy of a list item that $way removes', { tags: 'slow' }, async ({ team, lines }) => {
+  ])('keeps a copy of a list item that $way removes', slow, async ({ team, lines }) => {
     const { run, read, directory } = await withAppliedEdit(variable('MINE'), 'install');
     writeFileSync(join(directory, 'team.yaml'), team);
     for (const line of lines) expect(await run(line)).toMatchObject({ code: 0 });
@@ -303,22 +307,22 @@ describe('an install from other files into a file that --values-out names', () =
     expect(changes.map(removesValue)).toEqual([removes]);
   });
 
-  test('makes no copy if the team swaps its own list items, also through a saved plan', {
-    tags: 'slow',
-  }, async () => {
-    const lab = await withEdit('', 'install');
-    for (const name of ['A', 'B'])
-      await deploy(lab, { 'team.yaml': variable(name) + toleration(name) });
-    writeFileSync(join(lab.directory, 'team.yaml'), toleration('LAST'));
-    await lab.run('plan -f team.yaml --out plan.json');
-    await lab.run(`install --plan plan.json ${named} --yes`);
-    expect(lab.read()).toContain('LAST');
-    expect(lab.copies()).toEqual([]);
-  });
+  test(
+    'makes no copy if the team swaps its own list items, also through a saved plan',
+    slow,
+    async () => {
+      const lab = await withEdit('', 'install');
+      for (const name of ['A', 'B'])
+        await deploy(lab, { 'team.yaml': variable(name) + toleration(name) });
+      writeFileSync(join(lab.directory, 'team.yaml'), toleration('LAST'));
+      await lab.run('plan -f team.yaml --out plan.json');
+      await lab.run(`install --plan plan.json ${named} --yes`);
+      expect(lab.read()).toContain('LAST');
+      expect(lab.copies()).toEqual([]);
+    },
+  );
 
-  test('makes no copy if a flag gives an extra object its next image', {
-    tags: 'slow',
-  }, async () => {
+  test('makes no copy if a flag gives an extra object its next image', slow, async () => {
     const { run, copies, directory } = await withEdit('', 'install');
     const spec = { restartPolicy: 'Never', containers: [{ name: 'migrate', image: 'migrate:0' }] };
     const metadata = { name: 'migrate', annotations: { 'helm.sh/hook': 'pre-upgrade' } };
@@ -342,7 +346,7 @@ describe('an install from other files into a file that --values-out names', () =
     { cause: 'a deleted line', next: { 'a.yaml': level, 'b.yaml': level }, count: 0 },
     { cause: 'a forgotten file', next: { 'a.yaml': level }, count: 1 },
     { cause: 'emptied files', next: { 'a.yaml': '', 'b.yaml': '' }, count: 1 },
-  ])('makes $count copies after $cause', { tags: 'slow' }, async ({ next, count }) => {
+  ])('makes $count copies after $cause', slow, async ({ next, count }) => {
     const lab = withFiles(await openWithTwoFiles());
     await deploy(lab, next);
     expect(lab.read()).not.toContain('orders');
@@ -350,11 +354,15 @@ describe('an install from other files into a file that --values-out names', () =
   });
 });
 
-test('an install from the values file makes no copy for a list that a flag shortens', async () => {
-  const { run, copies } = await withAppliedEdit(variable('MINE'), 'install');
-  const { code } = await run(`install -f ${file} --set-json extraEnv=[] --yes`);
-  expect([code, copies()]).toEqual([0, []]);
-});
+test(
+  'an install from the values file makes no copy for a list that a flag shortens',
+  slow,
+  async () => {
+    const { run, copies } = await withAppliedEdit(variable('MINE'), 'install');
+    const { code } = await run(`install -f ${file} --set-json extraEnv=[] --yes`);
+    expect([code, copies()]).toEqual([0, []]);
+  },
+);
 
 test.each(['text', 'json'])('an uninstall names its copy, as %s', async (format) => {
   const { run, directory } = await withEdit(label, raft);

@@ -4,6 +4,8 @@ import type { MemoryApi } from '../../support/memory/api.ts';
 import { openLab, raft } from '../../support/memory/lab.ts';
 import { printed } from '../../support/printed.ts';
 
+const slow = { tags: 'slow' };
+
 const cordon = (api: MemoryApi, ...numbers: number[]) => {
   for (const number of numbers)
     api.patch('Node', `node-${number}`, { spec: { unschedulable: true } });
@@ -100,7 +102,7 @@ describe('a pending pod', () => {
     expect((await lab.run('status')).text.match(/uncordon node-/g)).toHaveLength(1);
   });
 
-  test('names each node once on the home screen', async () => {
+  test('names each node once on the home screen', slow, async () => {
     const { lab } = await openDrained();
     const { last } = await lab.wizard(['wait'], '--context lab');
     const notes = JSON.stringify(printed(last?.panel?.notes));
@@ -108,7 +110,7 @@ describe('a pending pod', () => {
     expect(notes.match(/node-3/g)).toHaveLength(1);
   });
 
-  test('keeps its own command if another pod waits for as many other nodes', async () => {
+  test('keeps its own command if another pod waits for as many other nodes', slow, async () => {
     const { lab, api, pending } = await openDrained();
     cordon(api, 1);
     api.patch('Pod', 'xerv-1', pending);
@@ -125,7 +127,7 @@ describe('a pending pod', () => {
     expect(pages.join().match(/uncordon node-/g)).toHaveLength(2);
   });
 
-  test('gets the command on the home screen, and no fix of the values', async () => {
+  test('gets the command on the home screen, and no fix of the values', slow, async () => {
     const { lab } = await openDrained();
     const { last } = await lab.wizard(['wait'], '--context lab');
     expect(printed(last?.panel?.notes[1]?.text)).toContain('uncordon node-2 node-3 node-4');
@@ -144,7 +146,7 @@ describe('XV-801', () => {
     expect(flat(text)).toMatch(/Nodes node-2 and node-3 are cordoned.*uncordon node-2 node-3 Or /);
   });
 
-  test('names none if the pods would not fit with them either', async () => {
+  test('names none if the pods would not fit with them either', slow, async () => {
     const lab = await openLab();
     cordon(lab.api, 2, 3, 4);
     const { code, text } = await lab.run(`${apart.replace('--replicas 3', '--replicas 7')} --yes`);
@@ -172,16 +174,20 @@ describe('XV-801', () => {
     ['', [2, 3, 4], '3 suitable nodes are cordoned.'],
     ['', [4], 'Node node-4 is cordoned.'],
     ['--plain', [2, 3, 4], 'Nodes node-2, node-3 and node-4 are cordoned.'],
-  ])('the wizard with the flags "%s" says of nodes %j: %s', async (flags, numbers, sentence) => {
-    const lab = await openLab(apart.replace('--replicas 3', '--replicas 5'));
-    lab.streams.columns = 80;
-    cordon(lab.api, ...numbers);
-    const line = `--context lab --log-level warn ${flags}`;
-    const { last } = await lab.wizard(['Review my changes'], line);
-    expect(JSON.stringify(printed(last))).toContain(sentence);
-  });
+  ])(
+    'the wizard with the flags "%s" says of nodes %j: %s',
+    slow,
+    async (flags, numbers, sentence) => {
+      const lab = await openLab(apart.replace('--replicas 3', '--replicas 5'));
+      lab.streams.columns = 80;
+      cordon(lab.api, ...numbers);
+      const line = `--context lab --log-level warn ${flags}`;
+      const { last } = await lab.wizard(['Review my changes'], line);
+      expect(JSON.stringify(printed(last))).toContain(sentence);
+    },
+  );
 
-  test('has no key for a fix of the values in the wizard', async () => {
+  test('has no key for a fix of the values in the wizard', slow, async () => {
     const lab = await openLab(apart);
     cordon(lab.api, 2, 3, 4);
     const { last } = await lab.wizard(['Review my changes'], '--context lab --log-level warn');

@@ -4,6 +4,8 @@ import { expectDanger, expectNoDanger, fileWith } from '../../support/memory/dan
 import { openLab, unpullable } from '../../support/memory/lab.ts';
 import { setImage } from '../../support/memory/others.ts';
 
+const slow = { tags: 'slow' };
+
 const single = 'install --persistence --xerv-version 0.1.1';
 
 test('an older XERV on used volumes needs consent, and only once', async () => {
@@ -14,7 +16,7 @@ test('an older XERV on used volumes needs consent, and only once', async () => {
   await expectNoDanger(lab, 'upgrade --xerv-version 0.1.0-aaaa');
 });
 
-test('a version whose pods never started has used no volume', async () => {
+test('a version whose pods never started has used no volume', slow, async () => {
   const lab = await openLab(single, `upgrade ${unpullable}.0.0`);
   const text = await expectNoDanger(lab, 'upgrade --image ghcr.io/ml-rust/xerv:0.1.1');
   expect(text).not.toContain('has written');
@@ -26,7 +28,7 @@ test('an image from kubectl that never started has used none, either', async () 
   await expectNoDanger(lab, 'upgrade --manual-changes overwrite');
 });
 
-test('the kept volumes remember their version', async () => {
+test('the kept volumes remember their version', slow, async () => {
   const lab = await openLab(single);
   expect(await expectNoDanger(lab, 'uninstall')).toContain("annotated with XERV's version, 0.1.1");
   const text = await expectDanger(lab, 'install --persistence', 'xerv:downgrade');
@@ -40,7 +42,7 @@ test('an uninstall succeeds even if it may not note the version', async () => {
   expect(await expectNoDanger(lab, 'uninstall')).toContain('Could not note XERV 0.1.1');
 });
 
-test('a rename needs consent, unless it follows the advice and keeps the PVC', async () => {
+test('a rename needs consent, unless it follows the advice and keeps the PVC', slow, async () => {
   const lab = await openLab(single);
   const rename = 'upgrade --set fullnameOverride=flows';
   const { code, text } = await lab.run(`${rename} --yes`);
@@ -64,14 +66,14 @@ test.each([
   '--persistence --replicas 2 --backend redis --redis-bundled',
   '--persistence --set extraEnv[0].name=XERV_DATA_DIR,extraEnv[0].value=/var/lib/xerv',
   '--backend raft --replicas 3 --set extraEnv[0].name=XERV_DATA_DIR,extraEnv[0].value=/tmp',
-])('no install puts the data beside its volume: %s', async (flags) => {
+])('no install puts the data beside its volume: %s', slow, async (flags) => {
   const { run } = await openLab();
   const { code, text, writes } = await run(`install ${flags} --yes`);
   expect([code === 0, writes], text).toEqual([false, []]);
   expect(text).toContain('XV-303');
 });
 
-test('an automatic rollback undoes both dangers without further consent', async () => {
+test('an automatic rollback undoes both dangers without further consent', slow, async () => {
   const job = jobManifest({ name: 'seed', labels: { 'app.kubernetes.io/managed-by': 'Helm' } });
   const { run } = await openLab(`${single} ${withObjects(job)}`);
   const folder = '--set extraEnv[0].name=XERV_DATA_DIR,extraEnv[0].value=/data/new';

@@ -11,6 +11,8 @@ import {
 } from '../../support/memory/dead-node.ts';
 import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
 
+const slow = { tags: 'slow' };
+
 const installs = {
   Raft: raft,
   'a Deployment': 'install',
@@ -64,7 +66,7 @@ describe('status', () => {
   test.each<[Kind, string[]]>([
     ['a Deployment', []],
     ['a Deployment with a volume', ['XV-304']],
-  ])('only notes a pod of %s that has a successor', async (kind, checks) => {
+  ])('only notes a pod of %s that has a successor', slow, async (kind, checks) => {
     const { lab } = await openOutage(kind, 'after');
     const { code, diagnoses, notices, findings } = await statusOf(lab);
     expect({ code, diagnoses }).toEqual({ code: 0, diagnoses: [] });
@@ -72,7 +74,7 @@ describe('status', () => {
     expect(findings.map(({ check }: Stored) => check)).toEqual(checks);
   });
 
-  test('offers no restart that would stop healthy replicas', async () => {
+  test('offers no restart that would stop healthy replicas', slow, async () => {
     const lab = await openLab('install --backend redis --redis-bundled --replicas 3');
     const [first] = lab.api.all('Pod').filter(({ workload }) => workload === 'Deployment/xerv');
     for (const pod of lab.api.all('Pod')) pod.spec.nodeName = pod === first ? 'node-0' : 'node-1';
@@ -82,7 +84,7 @@ describe('status', () => {
     expect(diagnoses[0].next).not.toContain('restart');
   });
 
-  test('offers no restart beside the advice against it', async () => {
+  test('offers no restart beside the advice against it', slow, async () => {
     const lab = await openLab('install --backend redis --redis-bundled --replicas 1');
     for (const pod of lab.api.all('Pod')) pod.spec.nodeName = 'node-0';
     killNode(lab.api, 'node-0');
@@ -91,7 +93,7 @@ describe('status', () => {
     expect(text).not.toContain('To replace it now');
   });
 
-  test('does not fail for a removed member, and promises no successor', async () => {
+  test('does not fail for a removed member, and promises no successor', slow, async () => {
     const lab = await openLab(`${raft} --replicas 5`);
     keepListed(lab.api, killNode(lab.api, lab.api.find('Pod', 'xerv-4')?.spec.nodeName));
     await lab.run('upgrade --replicas 3 --confirm=xerv');
@@ -106,7 +108,7 @@ describe('status', () => {
     [{ key: 'node.kubernetes.io/unreachable', operator: 'Exists', tolerationSeconds: 30 }, '30 s'],
     [{ operator: 'Exists' }, 'tolerates a dead node, so Kubernetes replaces the pod only once'],
     [{ key: 'gpu', operator: 'Exists' }, '5 minutes'],
-  ])('reads the time of the eviction from the toleration %o', async (toleration, outlook) => {
+  ])('reads the time of the eviction from the toleration %o', slow, async (toleration, outlook) => {
     const { lab, dead } = await openOutage('a Deployment', 'before');
     dead.spec.tolerations = [toleration];
     expect((await statusOf(lab)).diagnoses[0].next).toContain(outlook);
@@ -122,7 +124,7 @@ describe('status', () => {
   });
 });
 
-describe('a mark that outlasts the outage', () => {
+describe('a mark that outlasts the outage', slow, () => {
   const ends = { returned: reviveNode, 'been deleted': deleteNode };
 
   describe.each(Object.entries(ends))('of a node that has %s', (how, end) => {
@@ -284,7 +286,7 @@ describe('the home screen', () => {
     expect((await lab.wizard([])).last?.cursor).toBe('Restart');
   });
 
-  test('starts on "Try again" once the node has failed a change', async () => {
+  test('starts on "Try again" once the node has failed a change', slow, async () => {
     const { lab } = await openOutage('Raft', 'after');
     await lab.run(`${change} --confirm=xerv`);
     expect((await lab.wizard([])).last?.cursor).toBe('Try again');
@@ -331,6 +333,7 @@ describe('a change', () => {
 
   test.each(['upgrade --set service.annotations.team=a', `${change} --replicas 0`])(
     'is not refused if it needs no new pod: %s',
+    slow,
     async (line) => {
       const { lab } = await openOutage('a Deployment with a volume', 'after');
       const { code, text } = await lab.run(`${line} --confirm=xerv`);
@@ -356,6 +359,7 @@ describe('a change', () => {
   const moments: Moment[] = ['before', 'after'];
   test.each(moments.flatMap((moment) => commands.map((line) => [line, moment] as const)))(
     'of a Deployment without a volume passes the checks: %s, %s the eviction',
+    slow,
     async (line, moment) => {
       const { lab } = await openOutage('a Deployment', moment);
       const { code, text } = await lab.run(`${line} --dry-run`);
@@ -364,7 +368,7 @@ describe('a change', () => {
     },
   );
 
-  test.each(['marked', 'unmarked'])('outlasts a leftover pod that is %s', async (mark) => {
+  test.each(['marked', 'unmarked'])('outlasts a leftover pod that is %s', slow, async (mark) => {
     const { lab, api, dead } = await openOutage('a Deployment', 'after');
     if (mark === 'unmarked') dead.status.conditions[0].reason = 'ContainersNotReady';
     const keep = api.onRequest;
@@ -380,6 +384,7 @@ describe('a change', () => {
 
   test.each(moments.flatMap((moment) => commands.map((line) => [line, moment] as const)))(
     'of Raft gives the node five minutes, and blames no value: %s, %s the eviction',
+    slow,
     async (line, moment) => {
       const { lab } = await openOutage('Raft', moment);
       const { code, stdout } = await lab.run(`${line} --confirm=xerv -o json`);
@@ -406,14 +411,14 @@ describe('a change', () => {
     expect(text).not.toContain('cannot finish');
   });
 
-  test('says why its automatic rollback has failed, too', async () => {
+  test('says why its automatic rollback has failed, too', slow, async () => {
     const { lab } = await openOutage('Raft', 'after');
     const { code, text } = await lab.run(`${change} --rollback-on-failure --confirm=xerv`);
     expect(code, text).toBe(4);
     expect(text).toMatch(/and so did the rollback[\s\S]*Node node-0[\s\S]*out-of-service/);
   });
 
-  test('names the node before any value if the members no longer fit', async () => {
+  test('names the node before any value if the members no longer fit', slow, async () => {
     const lab = await openLab(
       'install --backend raft --replicas 5 --set podAntiAffinity.type=required',
     );

@@ -6,6 +6,8 @@ import { checksumsOf } from '../../../src/values/file/drift.ts';
 import { addRevision, editRecord, loseRecord, recordsOf } from '../../support/memory/helm.ts';
 import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
 
+const slow = { tags: 'slow' };
+
 async function succeed(lab: Lab, line: string): Promise<string> {
   const { code, text } = await lab.run(line);
   expect(code, text).toBe(0);
@@ -37,7 +39,7 @@ describe('a new release', () => {
     if (line.startsWith('install')) expect(await savedAuth(lab)).toEqual(auth);
   });
 
-  test('prints the line for the user’s file, until the file has it', async () => {
+  test('prints the line for the user’s file, until the file has it', slow, async () => {
     const lab = await openLab();
     await write(lab, 'my.yaml', 'podLabels: {team: a}\n');
     const line = 'auth: { enabled: true }';
@@ -52,7 +54,7 @@ describe('a new release', () => {
     expect(await succeed(lab, 'render -f my.yaml')).not.toContain('requires no API key');
   });
 
-  test('never advises a line that would turn another release’s key off', async () => {
+  test('never advises a line that would turn another release’s key off', slow, async () => {
     const lab = await openLab();
     await write(lab, 'my.yaml', 'podLabels: {team: a}\n');
     await succeed(lab, 'install -f my.yaml --no-require-api-key --yes');
@@ -62,14 +64,14 @@ describe('a new release', () => {
     expect(text).not.toContain('enabled: false');
   });
 
-  test('is refused with its own args, and learns the way out', async () => {
+  test('is refused with its own args, and learns the way out', slow, async () => {
     const lab = await openLab();
     const { code, text } = await lab.run('install --set args={serve} --yes');
     expect(code, text).toBe(2);
     expect(text).toContain('--no-require-api-key');
   });
 
-  test('learns of the key if its container or its Secret is in the way', async () => {
+  test('learns of the key if its container or its Secret is in the way', slow, async () => {
     const lab = await openLab();
     const sidecar = '--set extraContainers[0].name=auth,extraContainers[0].image=login:1';
     expect((await lab.run(`install ${sidecar} --yes`)).text).toContain('--no-require-api-key');
@@ -80,7 +82,7 @@ describe('a new release', () => {
     await succeed(lab, 'install --no-require-api-key --yes');
   });
 
-  test('names both ways out if HAProxy cannot be pulled', async () => {
+  test('names both ways out if HAProxy cannot be pulled', slow, async () => {
     const lab = await openLab();
     const { code, text } = await lab.run(
       'install --set auth.image=registry.example/unpullable:1 --yes',
@@ -92,14 +94,14 @@ describe('a new release', () => {
   test.each([
     ['', on],
     ['--no-require-api-key', off],
-  ])('keeps its decision after “install %s” has failed', async (flag, auth) => {
+  ])('keeps its decision after “install %s” has failed', slow, async (flag, auth) => {
     const lab = await openLab();
     expect((await lab.run(`install ${flag} ${unpullable} --yes`)).code).toBe(4);
     await succeed(lab, 'install --image registry.example/xerv:0.1.0 --yes');
     expect(await liveAuth(lab)).toEqual(auth);
   });
 
-  test('gets the key in the wizard, with no flag in the equivalent command', async () => {
+  test('gets the key in the wizard, with no flag in the equivalent command', slow, async () => {
     const lab = await openLab();
     const { code, text, screens } = await lab.wizard(['Evaluation', 'y']);
     expect(code, text).toBe(0);
@@ -144,7 +146,7 @@ describe('a running key', () => {
     expect(await liveAuth(lab)).toEqual(off);
   });
 
-  test('that has failed goes in the automatic rollback', async () => {
+  test('that has failed goes in the automatic rollback', slow, async () => {
     const lab = await openLab(keyless);
     const failing = '--require-api-key --set auth.image=registry.example/unpullable:1';
     const { code, text } = await lab.run(`upgrade ${failing} --rollback-on-failure --yes`);
@@ -154,7 +156,7 @@ describe('a running key', () => {
   });
 });
 
-describe('a revert to silent values', () => {
+describe('a revert to silent values', slow, () => {
   const fail = async (lab: Lab, flag = '') =>
     expect((await lab.run(`upgrade ${flag} ${unpullable} --yes`)).code).toBe(4);
 
@@ -278,6 +280,7 @@ describe('after plain helm has dropped the key', () => {
 
   test.each(['', '--rollback-on-failure'])(
     'a deploy restores it even if an earlier one has failed %s',
+    slow,
     async (flag) => {
       const lab = await dropKey('podLabels: {team: a}\n');
       expect((await lab.run(`${deploy} ${unpullable} ${flag}`)).code).toBe(4);
@@ -287,28 +290,28 @@ describe('after plain helm has dropped the key', () => {
     },
   );
 
-  test('an explicit false wins, also after helm has dropped that', async () => {
+  test('an explicit false wins, also after helm has dropped that', slow, async () => {
     const lab = await dropKey();
     await upgradeWithHelm(lab, `${exposed}auth: {enabled: false}\n`);
     await upgradeWithHelm(lab);
     expect(await succeed(lab, deploy)).toContain('Already up to date');
   });
 
-  test('a confirmed rollback to helm’s revision wins', async () => {
+  test('a confirmed rollback to helm’s revision wins', slow, async () => {
     const lab = await dropKey();
     await succeed(lab, deploy);
     await succeed(lab, 'rollback 2 --confirm=xerv:access');
     expect(await succeed(lab, deploy)).toContain('Already up to date');
   });
 
-  test('helm’s own rollback to a revision without the key wins', async () => {
+  test('helm’s own rollback to a revision without the key wins', slow, async () => {
     const lab = await openLab(keyless, 'upgrade --require-api-key');
     editRecord(lab.api, 1, (record) => Object.assign(record, { config: {} }));
     await upgradeWithHelm(lab, '{}', 'Rollback to 1');
     expect(await succeed(lab, 'upgrade --yes')).toContain('Already up to date');
   });
 
-  test('a release that only helm has deployed stays as it is', async () => {
+  test('a release that only helm has deployed stays as it is', slow, async () => {
     const lab = await openLab();
     await write(lab, 'my.yaml', exposed);
     await upgradeWithHelm(lab, `${exposed}auth: {enabled: true}\n`);
@@ -325,7 +328,7 @@ describe('after plain helm has dropped the key', () => {
   });
 });
 
-describe('check, with a file that publishes the API and is silent on the key', () => {
+describe('check, with a file that publishes the API and is silent on the key', slow, () => {
   const warning = 'helm or a GitOps tool would publish the API without a key';
 
   test('warns in each format, until the file has the line', async () => {
@@ -361,7 +364,7 @@ describe('check, with a file that publishes the API and is silent on the key', (
   });
 });
 
-test('a reinstall on kept volumes warns if it adds the key unasked', async () => {
+test('a reinstall on kept volumes warns if it adds the key unasked', slow, async () => {
   const lab = await openLab('install --persistence --no-require-api-key');
   await succeed(lab, 'uninstall --yes');
   await write(lab, 'my.yaml', 'persistence: {enabled: true}\n');
@@ -376,37 +379,45 @@ test('a reinstall on kept volumes warns if it adds the key unasked', async () =>
     expect(await succeed(lab, `plan -f my.yaml ${more}`)).not.toContain(warning);
 });
 
-test('a restore on a new cluster gets no key, so its address needs the typed name', async () => {
-  const lab = await openLab();
-  const consent = '--confirm=xerv:access';
-  await succeed(lab, `install --expose load-balancer --no-require-api-key ${consent}`);
-  const silent = (await readSaved(lab)).replace(authLines, '');
+test(
+  'a restore on a new cluster gets no key, so its address needs the typed name',
+  slow,
+  async () => {
+    const lab = await openLab();
+    const consent = '--confirm=xerv:access';
+    await succeed(lab, `install --expose load-balancer --no-require-api-key ${consent}`);
+    const silent = (await readSaved(lab)).replace(authLines, '');
 
-  const rebuilt = await openLab();
-  await write(rebuilt, 'old.yaml', silent);
-  const refused = await rebuilt.run('install -f old.yaml --yes');
-  expect(refused.text).toContain(consent);
-  expect(refused.writes).toEqual([]);
-  await succeed(rebuilt, `install -f old.yaml ${consent}`);
-  expect(await liveAuth(rebuilt)).toEqual(off);
-});
+    const rebuilt = await openLab();
+    await write(rebuilt, 'old.yaml', silent);
+    const refused = await rebuilt.run('install -f old.yaml --yes');
+    expect(refused.text).toContain(consent);
+    expect(refused.writes).toEqual([]);
+    await succeed(rebuilt, `install -f old.yaml ${consent}`);
+    expect(await liveAuth(rebuilt)).toEqual(off);
+  },
+);
 
-test('history names the key only where it changes, and marks what a revision removes', async () => {
-  const lab = await openLab(
-    'install --no-require-api-key',
-    'upgrade --require-api-key',
-    'upgrade --expose load-balancer --known-addresses 203.0.113.0/24',
-    'upgrade --set service.loadBalancerSourceRanges=null',
-    'upgrade --expose none --no-require-api-key',
-  );
-  const lines = (await succeed(lab, 'history')).trim().split('\n').slice(2);
-  expect(lines.map((line) => line.split(/ {2,}/).at(-1))).toEqual([
-    'API key',
-    'Load balancer, allow-list 203.0.113.0/24',
-    'allow-list 203.0.113.0/24 (removed)',
-    'Load balancer (removed), API key (removed)',
-  ]);
-});
+test(
+  'history names the key only where it changes, and marks what a revision removes',
+  slow,
+  async () => {
+    const lab = await openLab(
+      'install --no-require-api-key',
+      'upgrade --require-api-key',
+      'upgrade --expose load-balancer --known-addresses 203.0.113.0/24',
+      'upgrade --set service.loadBalancerSourceRanges=null',
+      'upgrade --expose none --no-require-api-key',
+    );
+    const lines = (await succeed(lab, 'history')).trim().split('\n').slice(2);
+    expect(lines.map((line) => line.split(/ {2,}/).at(-1))).toEqual([
+      'API key',
+      'Load balancer, allow-list 203.0.113.0/24',
+      'allow-list 203.0.113.0/24 (removed)',
+      'Load balancer (removed), API key (removed)',
+    ]);
+  },
+);
 
 describe('a release without a key, whose values are silent', () => {
   /** Leaves the record and the saved file as 0.24.0 did. */
@@ -449,15 +460,19 @@ describe('a release without a key, whose values are silent', () => {
     expect(await liveAuth(lab)).toEqual(off);
   });
 
-  test('returns as it was from its saved file, which starts another release with a key', async () => {
-    const lab = await installSilently();
-    await succeed(lab, 'uninstall --yes');
-    await succeed(lab, 'install -f xerv-values.yaml --release two --yes');
-    await succeed(lab, 'install -f xerv-values.yaml --release xerv --yes');
-    expect(lab.api.names('Secret').filter((name) => name.endsWith('api-key'))).toEqual([
-      'two-api-key',
-    ]);
-  });
+  test(
+    'returns as it was from its saved file, which starts another release with a key',
+    slow,
+    async () => {
+      const lab = await installSilently();
+      await succeed(lab, 'uninstall --yes');
+      await succeed(lab, 'install -f xerv-values.yaml --release two --yes');
+      await succeed(lab, 'install -f xerv-values.yaml --release xerv --yes');
+      expect(lab.api.names('Secret').filter((name) => name.endsWith('api-key'))).toEqual([
+        'two-api-key',
+      ]);
+    },
+  );
 });
 
 test('a release returns with its key, although the user has deleted the line', async () => {
@@ -474,7 +489,7 @@ test('a release returns with its key, although the user has deleted the line', a
 test.each([
   { history: [], code: 2 },
   { history: [keyless], code: 0 },
-])('check, its saved facts and plan agree after $history', async ({ history, code }) => {
+])('check, its saved facts and plan agree after $history', slow, async ({ history, code }) => {
   const lab = await openLab(...history);
   await succeed(lab, 'check --facts-out facts.json');
   // The chart refuses args exactly if the key is on.

@@ -6,6 +6,8 @@ import { runAsJob } from '../../support/memory/cancel.ts';
 import { type Lab, openLab } from '../../support/memory/lab.ts';
 import { disturb, slowStart } from '../../support/memory/troubles.ts';
 
+const slow = { tags: 'slow' };
+
 beforeEach(() => void vi.setSystemTime('2026-03-03T10:00:00Z'));
 afterEach(() => void vi.useRealTimers());
 
@@ -93,8 +95,10 @@ const kinds: [kind: string, history: string, crash: Crash][] = [
   ['a sidecar', withContainer('extraContainers'), { container: 'helper', startup: 0 }],
 ];
 
-describe.each(kinds)('the earlier crash of %s', (_, history, kind) => {
-  test('does not undo its cure', async () => {
+describe.each(kinds)('the earlier crash of %s', (name, history, kind) => {
+  const tags = name === 'XERV' ? [] : ['slow'];
+
+  test('does not undo its cure', { tags }, async () => {
     const lab = await openLab(history);
     crash(lab, kind);
 
@@ -105,7 +109,7 @@ describe.each(kinds)('the earlier crash of %s', (_, history, kind) => {
     expect(text).not.toMatch(blame);
   });
 
-  test('does not excuse the next one', async () => {
+  test('does not excuse the next one', { tags }, async () => {
     const lab = await openLab(history);
     crash(lab, { ...kind, lifetime: 5 });
 
@@ -150,7 +154,7 @@ test('a container that was healthy before the change answers for its next crash'
   expect(text).toContain('The rollout failed');
 });
 
-test('a crash while helm is at work is no verdict either', async () => {
+test('a crash while helm is at work is no verdict either', slow, async () => {
   const lab = await openLab(install);
   crash(lab, { pause: 10, lifetime: 5 });
   delayHelm(lab, 20);
@@ -160,19 +164,23 @@ test('a crash while helm is at work is no verdict either', async () => {
   expect(outcome.rollback).toEqual({ result: 'skipped' });
 });
 
-test('the pod of a failed revision gets one more start, and then leads back to the one that ran', async () => {
-  const lab = await openLab(install);
-  disturb(lab, slowStart);
-  await lab.run('upgrade --set podLabels.team=a --timeout 10s --yes');
-  crash(lab, { pause: 20, lifetime: 5 });
+test(
+  'the pod of a failed revision gets one more start, and then leads back to the one that ran',
+  slow,
+  async () => {
+    const lab = await openLab(install);
+    disturb(lab, slowStart);
+    await lab.run('upgrade --set podLabels.team=a --timeout 10s --yes');
+    crash(lab, { pause: 20, lifetime: 5 });
 
-  const { code, text } = await lab.run(`${grow} --yes`);
+    const { code, text } = await lab.run(`${grow} --yes`);
 
-  expect(code).toBe(4);
-  expect(text).toMatch(/crashed before.*rollout failed.*podLabels.*Roll back to revision 1/s);
-});
+    expect(code).toBe(4);
+    expect(text).toMatch(/crashed before.*rollout failed.*podLabels.*Roll back to revision 1/s);
+  },
+);
 
-test('a volume that has yet to grow leaves a way to finish the change', async () => {
+test('a volume that has yet to grow leaves a way to finish the change', slow, async () => {
   const lab = await openLab('install --backend raft --replicas 1');
   crash(lab);
 
@@ -191,7 +199,7 @@ test('a container that its node cannot create gets only the usual wait', async (
   expect(text).toMatch(/The rollout failed: .* cannot start/);
 });
 
-test('a rollback that leaves the pod in place waits, too', async () => {
+test('a rollback that leaves the pod in place waits, too', slow, async () => {
   const lab = await openLab(install, 'upgrade --set networkPolicy.enabled=true');
   crash(lab);
 
@@ -237,14 +245,14 @@ describe('a time limit that ends before the next start', () => {
   test.each([
     [Infinity, 0, /1 of 1/],
     [5, 1, /keeps restarting \(7 restarts.*Roll back to revision 1/s],
-  ])('lets status judge a next run of %d s', async (lifetime, code, said) => {
+  ])('lets status judge a next run of %d s', slow, async (lifetime, code, said) => {
     const { lab } = await timeOut({ lifetime });
     passSeconds(200);
 
     expect(await lab.run('status')).toMatchObject({ code, text: expect.stringMatching(said) });
   });
 
-  test('lets the wizard offer the restart first, after the change and at home', async () => {
+  test('lets the wizard offer the restart first, after the change and at home', slow, async () => {
     const lab = await openLab(install);
     crash(lab);
 
@@ -257,7 +265,7 @@ describe('a time limit that ends before the next start', () => {
     expect(`${last?.text}${JSON.stringify(home.last?.panel)}`).not.toMatch(/Changes since/);
   });
 
-  test('lets the wizard try a failed restart again, instead of rolling back', async () => {
+  test('lets the wizard try a failed restart again, instead of rolling back', slow, async () => {
     const lab = await openLab(install);
     crash(lab);
     const { onRequest } = lab.api;

@@ -36,15 +36,19 @@ describe('a field that the live workload lacks', () => {
   test.each([
     { field: 'minReadySeconds', value: 10 },
     { field: 'revisionHistoryLimit', value: 0 },
-  ])('is a manual change if the API server stores $field: $value', async ({ field, value }) => {
-    const lab = await openLab(`install --set ${field}=${value}`);
-    delete lab.api.find('Deployment', 'xerv')?.spec[field];
+  ])(
+    'is a manual change if the API server stores $field: $value',
+    { tags: 'slow' },
+    async ({ field, value }) => {
+      const lab = await openLab(`install --set ${field}=${value}`);
+      delete lab.api.find('Deployment', 'xerv')?.spec[field];
 
-    const { code, text } = await lab.run('upgrade --log-level warn --yes');
+      const { code, text } = await lab.run('upgrade --log-level warn --yes');
 
-    expect(code).toBe(3);
-    expect(text).toContain(`${field} is not set; the release has ${value}`);
-  });
+      expect(code).toBe(3);
+      expect(text).toContain(`${field} is not set; the release has ${value}`);
+    },
+  );
 });
 
 /** Replaces our mark on the first revision, which ran. */
@@ -78,7 +82,7 @@ describe.each(['install', raft])('ready pods after %s', (line) => {
     { mark: 'failed', isAvailable: true, state: 'ran', health: 'healthy', list: 'running' },
     { mark: 'failed', isAvailable: false, state: 'failed', health: 'failing', list: 'failed' },
     { mark: 'ran', isAvailable: false, state: 'ran', health: 'healthy', list: 'running' },
-  ])('are $health with the mark $mark (available: $isAvailable)', async (row) => {
+  ])('are $health with the mark $mark (available: $isAvailable)', { tags: 'slow' }, async (row) => {
     const lab = await openLab(line);
     markFirstRevision(lab, row.mark);
     if (!row.isAvailable) makeUnavailable(lab);

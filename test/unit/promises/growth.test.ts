@@ -10,6 +10,8 @@ import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
 import { postPipeline } from '../../support/memory/others.ts';
 import { xervIn } from '../../support/memory/workloads.ts';
 
+const slow = { tags: 'slow' };
+
 test.each<[string, Growth['state'] | undefined, boolean]>([
   ['grown', undefined, false],
   ['resizing', 'growing', false],
@@ -108,7 +110,7 @@ async function openWithEvent(install: string, code: string, time: string) {
 const upTo64 = (request: string) => (Number.parseInt(request, 10) > 64 ? 'refused' : 'grown');
 
 describe.each(backends)('$name', ({ install, flag }) => {
-  test('a healthy growth is awaited', async () => {
+  test('a healthy growth is awaited', slow, async () => {
     const lab: Lab = await openDisks(install, () => (lab.waited() < 80 ? 'pending' : 'grown'));
     const { code, text } = await lab.run(`upgrade ${flag} 20Gi --yes`);
     expect(code, text).toBe(0);
@@ -118,23 +120,27 @@ describe.each(backends)('$name', ({ install, flag }) => {
   const podsOf = ({ api }: Lab) => api.all('Pod').map(({ metadata }) => metadata.uid);
   const withRestart = `upgrade ${flag} 20Gi --log-level debug --yes`;
 
-  test('a file system that fails to grow keeps its pod, also in a change that replaces pods', async () => {
-    const lab = await openDisks(install, () => 'damaged');
-    await lab.run('upgrade --set service.annotations.team=a --yes');
-    const pods = podsOf(lab);
+  test(
+    'a file system that fails to grow keeps its pod, also in a change that replaces pods',
+    slow,
+    async () => {
+      const lab = await openDisks(install, () => 'damaged');
+      await lab.run('upgrade --set service.annotations.team=a --yes');
+      const pods = podsOf(lab);
 
-    const { code, text } = await lab.run(withRestart);
-    expect([code, podsOf(lab)], text).toEqual([4, pods]);
-    expect(text).toContain('Do not stop a pod');
-    expect((await lab.run('rollback --yes')).text).toMatch(
-      /Nothing (?:to roll back|was rolled back)/,
-    );
-    expect((await lab.run(withRestart)).text).toMatch(/XV-312.*--confirm/s);
+      const { code, text } = await lab.run(withRestart);
+      expect([code, podsOf(lab)], text).toEqual([4, pods]);
+      expect(text).toContain('Do not stop a pod');
+      expect((await lab.run('rollback --yes')).text).toMatch(
+        /Nothing (?:to roll back|was rolled back)/,
+      );
+      expect((await lab.run(withRestart)).text).toMatch(/XV-312.*--confirm/s);
 
-    const harmless = await lab.run('upgrade --set service.annotations.team=b --yes');
-    expect(harmless.code, harmless.text).toBe(0);
-    expect(harmless.text).toContain('no restarts');
-  });
+      const harmless = await lab.run('upgrade --set service.annotations.team=b --yes');
+      expect(harmless.code, harmless.text).toBe(0);
+      expect(harmless.text).toContain('no restarts');
+    },
+  );
 
   test.for([
     ['pending', 80, 0],
@@ -155,33 +161,44 @@ describe.each(backends)('$name', ({ install, flag }) => {
     expect(text.includes('Volumes grew to 20Gi.')).toBe(wanted === 0);
   });
 
-  test('a cancelled job waits for the growth again, and no pod stops while the disk grows', async () => {
-    let cancels = true;
-    const lab: Lab = await openDisks(install, () => {
-      if (cancels && lab.waited() > 5) lab.pressCtrlC();
-      if (lab.waited() < 170) expect(podsOf(lab)).toEqual(pods);
-      return lab.waited() < 170 ? 'resizing' : 'grown';
-    });
-    const pods = podsOf(lab);
-    expect((await lab.run(withRestart)).code).toBe(130);
+  test(
+    'a cancelled job waits for the growth again, and no pod stops while the disk grows',
+    slow,
+    async () => {
+      let cancels = true;
+      const lab: Lab = await openDisks(install, () => {
+        if (cancels && lab.waited() > 5) lab.pressCtrlC();
+        if (lab.waited() < 170) expect(podsOf(lab)).toEqual(pods);
+        return lab.waited() < 170 ? 'resizing' : 'grown';
+      });
+      const pods = podsOf(lab);
+      expect((await lab.run(withRestart)).code).toBe(130);
 
-    cancels = false;
-    const { code, text } = await lab.run(withRestart);
-    expect(code, text).toBe(0);
-    expect(text).toContain('Volumes grew to 20Gi.');
-  });
+      cancels = false;
+      const { code, text } = await lab.run(withRestart);
+      expect(code, text).toBe(0);
+      expect(text).toContain('Volumes grew to 20Gi.');
+    },
+  );
 
-  test('a disk that hangs holds back neither the rest of the change nor a later one', async () => {
-    const lab = await openDisks(install, () => 'resizing');
-    const { code, text } = await lab.run(withRestart);
-    expect(code, text).toBe(install === members.install ? 4 : 0);
-    expect(text).toContain('has not grown from 10Gi to 20Gi');
-    expect(JSON.stringify(lab.api.all('Pod'))).toContain('debug');
-    expect([(await lab.run('upgrade --log-level warn --yes')).code, lab.waited()]).toEqual([0, 0]);
-  });
+  test(
+    'a disk that hangs holds back neither the rest of the change nor a later one',
+    slow,
+    async () => {
+      const lab = await openDisks(install, () => 'resizing');
+      const { code, text } = await lab.run(withRestart);
+      expect(code, text).toBe(install === members.install ? 4 : 0);
+      expect(text).toContain('has not grown from 10Gi to 20Gi');
+      expect(JSON.stringify(lab.api.all('Pod'))).toContain('debug');
+      expect([(await lab.run('upgrade --log-level warn --yes')).code, lab.waited()]).toEqual([
+        0, 0,
+      ]);
+    },
+  );
 
   test.each(['refused', 'ebs'])(
     '%s ends the wait at once, and a smaller size works',
+    slow,
     async (no) => {
       const lab = await openDisks(install, (request) => (request === '500Gi' ? no : 'grown'));
       const refused = await lab.run(`upgrade ${flag} 500Gi --yes`);
@@ -205,34 +222,42 @@ describe.each(backends)('$name', ({ install, flag }) => {
     },
   );
 
-  test('after a refusal, the wizard rules out only the sizes that Kubernetes does', async () => {
-    const lab = await openDisks(install, upTo64);
-    await lab.run(`upgrade ${flag} 500Gi --yes`);
-    const blocked = await blockedSizes(lab);
-    expect(blocked).toEqual(flag === single.flag ? ['10Gi: a growth cannot be cancelled'] : []);
-  });
+  test(
+    'after a refusal, the wizard rules out only the sizes that Kubernetes does',
+    slow,
+    async () => {
+      const lab = await openDisks(install, upTo64);
+      await lab.run(`upgrade ${flag} 500Gi --yes`);
+      const blocked = await blockedSizes(lab);
+      expect(blocked).toEqual(flag === single.flag ? ['10Gi: a growth cannot be cancelled'] : []);
+    },
+  );
 
-  test('a volume that has grown cannot shrink, in a command or in the wizard', async () => {
+  test('a volume that has grown cannot shrink, in a command or in the wizard', slow, async () => {
     const lab = await openDisks(install, upTo64);
     await lab.run(`upgrade ${flag} 20Gi --yes`);
     expect((await lab.run(`upgrade ${flag} 15Gi --yes`)).code).toBe(3);
     expect(await blockedSizes(lab)).toEqual(['10Gi: volumes cannot shrink']);
   });
 
-  test('a job that was cancelled before the refusal still fails when it is retried', async () => {
-    let state = 'resizing';
-    const lab: Lab = await openDisks(install, () => {
-      if (state === 'resizing' && lab.waited() > 5) lab.pressCtrlC();
-      return state;
-    });
-    expect((await lab.run(withRestart)).code).toBe(130);
+  test(
+    'a job that was cancelled before the refusal still fails when it is retried',
+    slow,
+    async () => {
+      let state = 'resizing';
+      const lab: Lab = await openDisks(install, () => {
+        if (state === 'resizing' && lab.waited() > 5) lab.pressCtrlC();
+        return state;
+      });
+      expect((await lab.run(withRestart)).code).toBe(130);
 
-    state = 'refused';
-    expect((await lab.run(withRestart)).code).toBe(4);
-    expect((await lab.run('upgrade --log-level warn --yes')).code).toBe(0);
-  });
+      state = 'refused';
+      expect((await lab.run(withRestart)).code).toBe(4);
+      expect((await lab.run('upgrade --log-level warn --yes')).code).toBe(0);
+    },
+  );
 
-  test('a job that only sets the size fails again after its automatic rollback', async () => {
+  test('a job that only sets the size fails again after its automatic rollback', slow, async () => {
     const lab = await openDisks(install, () => 'damaged');
     const job = `upgrade ${flag} 20Gi --rollback-on-failure --yes`;
     expect((await lab.run(job)).code).toBe(4);
@@ -256,7 +281,7 @@ describe.each(backends)('$name', ({ install, flag }) => {
 
   const failures = ['refused', 'cooldown', 'offline', 'azure'];
 
-  test.each(failures)('%s fails no later change', async (state) => {
+  test.each(failures)('%s fails no later change', slow, async (state) => {
     const lab = await openDisks(install, () => state);
     const first = await lab.run(`upgrade ${flag} 20Gi --yes`);
     expect(first.code, first.text).toBe(4);
@@ -274,7 +299,7 @@ describe.each(backends)('$name', ({ install, flag }) => {
     expect((await lab.run('upgrade --yes')).code, 'only repeats the growth').toBe(3);
   });
 
-  test('a disk that was rounded up costs no restart, and no wait', async () => {
+  test('a disk that was rounded up costs no restart, and no wait', slow, async () => {
     const lab = await openDisks(install, () => 'tiers-loop');
     const { code, text } = await lab.run(`upgrade ${flag} 20Gi --yes`);
     expect([code, lab.waited(), evictions(lab.requested)], text).toEqual([
@@ -286,7 +311,7 @@ describe.each(backends)('$name', ({ install, flag }) => {
     expect((await lab.run('status')).text).toContain('rounded the disk up');
   });
 
-  test('the steps for a disk that grows only offline say what happens', async () => {
+  test('the steps for a disk that grows only offline say what happens', slow, async () => {
     let state = 'offline';
     const lab = await openDisks(install, () => state);
     const { text } = await lab.run(`upgrade ${flag} 20Gi --yes`);
@@ -304,7 +329,7 @@ describe.each(backends)('$name', ({ install, flag }) => {
     expect(started.text).toContain('Volumes grew to 20Gi.');
   });
 
-  test('no pod stops for a damaged file system without the typed name', async () => {
+  test('no pod stops for a damaged file system without the typed name', slow, async () => {
     const lab = await openDisks(install, () => 'damaged');
     const grown = await lab.run(`upgrade ${flag} 20Gi --yes`);
     expect([grown.code, evictions(lab.requested)], grown.text).toEqual([4, []]);
@@ -336,7 +361,7 @@ async function blockedSizes(lab: Lab) {
   return last?.options?.flatMap(({ label, blocked }) => (blocked ? `${label}: ${blocked}` : []));
 }
 
-describe('Raft', () => {
+describe('Raft', slow, () => {
   test('restarts a member whose driver only needs that', async () => {
     const lab = await openDisks(members.install, () => 'at-mount');
     await lab.run('upgrade --storage-size 20Gi --yes');
@@ -420,6 +445,7 @@ test.each([
   ['silent', '', 15, /describe pvc/],
 ])(
   'the single PVC only warns of %s %s, and keeps its pod',
+  slow,
   async (state, flags, seconds, advice) => {
     const lab = await openDisks(single.install, () => state);
     const { code, text } = await lab.run(`upgrade --persistence-size 20Gi ${flags} --yes`);
@@ -453,7 +479,7 @@ describe('someone else has asked the single PVC to grow', () => {
   test.each([
     ['pending', true],
     ['refused', false],
-  ])('while it is %s, a fix takes that size: %s', async (state, isOffered) => {
+  ])('while it is %s, a fix takes that size: %s', slow, async (state, isOffered) => {
     const { text } = await (await openGrowing(state)).run('upgrade --log-level debug --dry-run');
     expect(text).toContain('XV-903');
     expect(text.includes('persistence.size=20Gi'), text).toBe(isOffered);
@@ -463,7 +489,7 @@ describe('someone else has asked the single PVC to grow', () => {
 test.each([
   ['an earlier growth', 'ResourceExhausted', '09:59:00'],
   ['an earlier size', 'InvalidArgument', '10:00:01'],
-])('the event of %s fails no slow growth', async (_, answer, time) => {
+])('the event of %s fails no slow growth', slow, async (_, answer, time) => {
   const lab = await openWithEvent(single.install, answer, time);
   const { code, text } = await lab.run('upgrade --persistence-size 20Gi --yes');
   expect([code, text.includes('Quota')], text).toEqual([0, false]);
@@ -504,7 +530,7 @@ test('--timeout shortens the wait for a file system that grows only under a new 
 test.each([
   ['at-mount', 'continuing in 0:20'],
   ['cooldown', 'giving up in 0:20'],
-])('the wait for a volume in the state %s says how it ends: %s', async (state, end) => {
+])('the wait for a volume in the state %s says how it ends: %s', slow, async (state, end) => {
   const lab = await openDisks(single.install, () => state);
   const seen = vi.spyOn(liveProgress, 'advance');
   await lab.run('upgrade --persistence-size 20Gi --timeout 20s --yes');
@@ -530,12 +556,16 @@ test('a change that someone makes while the volume grows stops the upgrade', asy
   expect(text).toContain('stopped after a wait');
 });
 
-test('the pipelines are back before the wait for the single PVC, which may fail', async () => {
-  const { api, run } = await openDisks(single.install, upTo64);
-  const podName = (): string => api.all('Pod')[0]?.metadata.name;
-  postPipeline(api, podName());
-  const { code, text } = await run('upgrade --persistence-size 100Gi --log-level debug --yes');
-  expect(code, text).toBe(4);
-  const { body } = xervIn(api, podName()).answer({ method: 'GET', url: '/api/v1/pipelines' }, '');
-  expect(JSON.stringify(body), text).toContain('hello');
-});
+test(
+  'the pipelines are back before the wait for the single PVC, which may fail',
+  slow,
+  async () => {
+    const { api, run } = await openDisks(single.install, upTo64);
+    const podName = (): string => api.all('Pod')[0]?.metadata.name;
+    postPipeline(api, podName());
+    const { code, text } = await run('upgrade --persistence-size 100Gi --log-level debug --yes');
+    expect(code, text).toBe(4);
+    const { body } = xervIn(api, podName()).answer({ method: 'GET', url: '/api/v1/pipelines' }, '');
+    expect(JSON.stringify(body), text).toContain('hello');
+  },
+);

@@ -54,13 +54,17 @@ test('with a partition, the printed command finishes the rollout', async () => {
   expect(await say(lab, 'status')).not.toContain('partition');
 });
 
-test('old pods of the same version are told apart by their settings', async () => {
+test('old pods of the same version are told apart by their settings', {
+  tags: 'slow',
+}, async () => {
   expect(await say(await openLab(onDelete), 'upgrade --set podLabels.team=a --yes')).toContain(
     '3 pods run 0.1.0 with older settings, and none runs 0.1.0 with the new settings.',
   );
 });
 
-test('a revision has run only once its pods have, so a rollback skips one that never started', async () => {
+test('a revision has run only once its pods have, so a rollback skips one that never started', {
+  tags: 'slow',
+}, async () => {
   const lab = await openLab(onDelete, upgrade);
   expect(await revisionState(lab)).toBe('unknown');
   deleteAllPods(lab);
@@ -99,7 +103,7 @@ test('without helm’s record, status names the next pod to delete', async () =>
 test.each([
   ['leaves the pod template alone', onDelete, '--set service.annotations.team=a', '3 of 3 ready'],
   ['has no pods', 'install', '--set replicaCount=0,image.tag=0.1.1', 'Upgraded to 0.1.1.'],
-])('a revision that %s has run', async (_, install, flags, outcome) => {
+])('a revision that %s has run', { tags: 'slow' }, async (_, install, flags, outcome) => {
   const lab = await openLab(install);
   const said = await say(lab, `upgrade ${flags} --confirm xerv`);
   expect(said).toContain(outcome);

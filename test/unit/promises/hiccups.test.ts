@@ -10,6 +10,8 @@ import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts
 import { lockRecord, postPipeline, upgradeAsColleague } from '../../support/memory/others.ts';
 import { release, storeRelease } from '../apply/stored-release.ts';
 
+const slow = { tags: 'slow' };
+
 const upgrade = 'upgrade --log-level warn --yes';
 const waits = /The cluster is not answering/g;
 const added = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'added' } };
@@ -73,6 +75,7 @@ describe('a hiccup drops no safeguard', () => {
 
   test.each([upgrade, 'uninstall'])(
     'a proxy that cuts every exec is not a hiccup, and does not block %s',
+    slow,
     async (line) => {
       const lab = await openLab(raft, 'upgrade --log-level debug');
       lab.api.cutsExec = () => true;
@@ -95,17 +98,21 @@ describe('a hiccup drops no safeguard', () => {
   test.each([
     { change: '--xerv-version 0.1.1', missesTrial: true },
     { change: '--log-level warn', missesTrial: false },
-  ])('without the right to list pods, $change only warns', async ({ change, missesTrial }) => {
-    const { api, run } = await openLab(raft);
-    api.refuse(/^GET pods$/);
-    const { code, text } = await run(`upgrade ${change} --dry-run`);
-    expect(code, text).toBe(0);
-    expect(text.includes('no trial. They may stop with the new image untried')).toBe(missesTrial);
-  });
+  ])(
+    'without the right to list pods, $change only warns',
+    slow,
+    async ({ change, missesTrial }) => {
+      const { api, run } = await openLab(raft);
+      api.refuse(/^GET pods$/);
+      const { code, text } = await run(`upgrade ${change} --dry-run`);
+      expect(code, text).toBe(0);
+      expect(text.includes('no trial. They may stop with the new image untried')).toBe(missesTrial);
+    },
+  );
 });
 
 describe('after consent, requests wait', () => {
-  test('and the program says so once', async () => {
+  test('and the program says so once', slow, async () => {
     const lab = await openLab(raft);
     postPipeline(lab.api);
     goAway(lab, /^POST secrets\/xerv-saved/, { seconds: 55 });
@@ -133,13 +140,13 @@ describe('after consent, requests wait', () => {
     },
   );
 
-  test('for a busy server, too', async () => {
+  test('for a busy server, too', slow, async () => {
     const { api, run, waited } = await openLab('install --require-api-key');
     api.onRequest = (request) => request === 'PATCH secrets/xerv-api-key' && waited() < 20 && 429;
     expect(await run('upgrade --new-api-key --confirm=xerv')).toMatchObject({ code: 0 });
   });
 
-  test('in the plan of an automatic rollback, too', { tags: 'slow' }, async () => {
+  test('in the plan of an automatic rollback, too', slow, async () => {
     const lab = await openLab('install');
     lab.api.before(/^helm upgrade/, () => goAway(lab, /^GET ingresses$/, { seconds: 40 }));
     const { text } = await lab.run(`upgrade ${unpullable} --rollback-on-failure --yes`);
@@ -147,7 +154,7 @@ describe('after consent, requests wait', () => {
     expect(text.match(waits)).toHaveLength(1);
   });
 
-  test('until Ctrl+C', async () => {
+  test('until Ctrl+C', slow, async () => {
     const lab = await openLab(raft);
     goAway(lab, /^helm upgrade/, { seconds: Infinity, meanwhile: lab.pressCtrlC });
     const { code, text } = await lab.run(upgrade);
@@ -159,16 +166,20 @@ describe('after consent, requests wait', () => {
   test.each([
     { seconds: 58, says: 'The trial failed' },
     { seconds: Infinity, says: 'The upgrade stopped before helm was started' },
-  ])('an outage of $seconds s lets no bad image past its trial', async ({ seconds, says }) => {
-    const lab = await openLab(raft);
-    goAway(lab, /^GET pods\/.*trial/, { seconds });
-    const { code, text, writes } = await lab.run(`upgrade ${unpullable} --yes`);
-    expect({ code, helm: helmRuns(writes) }).toEqual({ code: 4, helm: [] });
-    expect(text).toContain(says);
-    expect(text).not.toContain('without the trial');
-  });
+  ])(
+    'an outage of $seconds s lets no bad image past its trial',
+    slow,
+    async ({ seconds, says }) => {
+      const lab = await openLab(raft);
+      goAway(lab, /^GET pods\/.*trial/, { seconds });
+      const { code, text, writes } = await lab.run(`upgrade ${unpullable} --yes`);
+      expect({ code, helm: helmRuns(writes) }).toEqual({ code: 4, helm: [] });
+      expect(text).toContain(says);
+      expect(text).not.toContain('without the trial');
+    },
+  );
 
-  test('but a trial does not wait for events', async () => {
+  test('but a trial does not wait for events', slow, async () => {
     const { api, run, waited } = await openLab(raft);
     api.refuse(/^GET events$/, 429);
     expect((await run(`upgrade ${unpullable} --yes`)).text).toContain('The trial failed');
@@ -177,6 +188,7 @@ describe('after consent, requests wait', () => {
 
   test.each([false, true])(
     'and the data stays only if XERV is back by then: %s',
+    slow,
     async (isBack) => {
       const lab = await openLab(`${raft} --require-api-key`);
       let record: Stored = {};
@@ -191,7 +203,7 @@ describe('after consent, requests wait', () => {
   );
 });
 
-describe('behind a gateway that answers in its own words', { tags: 'slow' }, () => {
+describe('behind a gateway that answers in its own words', slow, () => {
   /** Takes the server away for eight seconds at the first request that matches. */
   function loseServer({ api, waited }: Lab, at: RegExp, status: number, first: unknown): void {
     api.onRequest = (request) => {
@@ -224,7 +236,7 @@ describe('if the server answers after helm has failed in unknown words', () => {
   test.each([
     { mishap: 'unclear', code: 4, runs: 1 },
     { mishap: 'unclear with lock', code: 0, runs: 2 },
-  ])('only a pending record shows a hiccup: $mishap', async ({ mishap, code, runs }) => {
+  ])('only a pending record shows a hiccup: $mishap', slow, async ({ mishap, code, runs }) => {
     const { api, run } = await openLab(raft);
     const mishaps = [mishap];
     api.onRequest = (request) => request.startsWith('helm') && mishaps.pop();
@@ -236,7 +248,7 @@ describe('if the server answers after helm has failed in unknown words', () => {
 describe('a write without an answer', () => {
   const install = 'install --require-api-key --yes';
 
-  test('counts as ours if the Secret has our reservation', async () => {
+  test('counts as ours if the Secret has our reservation', slow, async () => {
     const lab = await openLab();
     goAway(lab, /^POST secrets\/xerv-api-key/, { first: 'lost' });
     expect(await lab.run(install)).toMatchObject({ code: 0 });
@@ -250,7 +262,7 @@ describe('a write without an answer', () => {
     expect({ code, writes }).toEqual({ code: 4, writes: [] });
   });
 
-  test('is not repeated in a pod', async () => {
+  test('is not repeated in a pod', slow, async () => {
     const { api, run } = await openLab(raft);
     postPipeline(api);
     const posts: string[] = [];
@@ -270,20 +282,25 @@ describe('helm runs again', () => {
     expect(helmRuns(writes)).toHaveLength(2);
   });
 
-  test('in an upgrade, and a rollback then returns to the revision before the change', async () => {
-    const lab = await openLab(raft);
-    goAway(lab, /^helm /);
-    const { code, text, writes } = await lab.run(upgrade);
-    expect(code, text).toBe(0);
-    expect(helmRuns(writes)).toHaveLength(2);
-    expect(text).toContain('“helm rollback” now needs a number: 1');
+  test(
+    'in an upgrade, and a rollback then returns to the revision before the change',
+    slow,
+    async () => {
+      const lab = await openLab(raft);
+      goAway(lab, /^helm /);
+      const { code, text, writes } = await lab.run(upgrade);
+      expect(code, text).toBe(0);
+      expect(helmRuns(writes)).toHaveLength(2);
+      expect(text).toContain('“helm rollback” now needs a number: 1');
 
-    lab.api.onRequest = () => {};
-    expect((await lab.run('rollback --confirm=xerv')).writes).toContain('helm rollback xerv 1');
-  });
+      lab.api.onRequest = () => {};
+      expect((await lab.run('rollback --confirm=xerv')).writes).toContain('helm rollback xerv 1');
+    },
+  );
 
   test.each([upgrade, 'rollback --yes', 'uninstall --yes'])(
     'unless %s only missed its last answer',
+    slow,
     async (line) => {
       const lab = await openLab(raft, 'upgrade --log-level debug');
       goAway(lab, /^helm /, { first: 'lost' });
@@ -293,7 +310,7 @@ describe('helm runs again', () => {
     },
   );
 
-  test('five times at most, and leaves no lock', async () => {
+  test('five times at most, and leaves no lock', slow, async () => {
     const lab = await openLab(raft);
     lab.api.onRequest = (request) => request.startsWith('helm') && 'cut';
     expect(await lab.run(upgrade)).toMatchObject({ code: 4 });
@@ -303,7 +320,7 @@ describe('helm runs again', () => {
   test.each<[string, (record: Stored) => unknown]>([
     ['other values', ({ config }) => (config.replicaCount = 7)],
     ['a hook', (record) => (record.hooks = [storedHook('test,pre-upgrade')])],
-  ])('but the lock of a record with %s stays', async (_, edit) => {
+  ])('but the lock of a record with %s stays', slow, async (_, edit) => {
     const lab = await openLab(raft);
     goAway(lab, /^helm /, { meanwhile: () => editRecord(lab.api, 2, edit) });
     expect((await lab.run(upgrade)).code).not.toBe(0);
@@ -355,7 +372,7 @@ describe('helm runs again', () => {
     { what: 'a pipeline', line: upgrade, act: post },
     { what: 'a revision', line: 'uninstall --yes', act: revise },
     { what: 'a pipeline', line: 'uninstall --yes', act: post },
-  ])('unless a colleague adds $what during $line', { tags: 'slow' }, async ({ line, act }) => {
+  ])('unless a colleague adds $what during $line', slow, async ({ line, act }) => {
     const lab = await openLab(raft);
     goAway(lab, /^helm /, { meanwhile: () => act(lab) });
     const { code, text, writes } = await lab.run(line);
@@ -370,6 +387,7 @@ describe('helm runs again', () => {
     { replicas: 7, code: 4 },
   ])(
     'after an earlier kubectl scale, $replicas replicas give exit code $code',
+    slow,
     async ({ replicas, code }) => {
       const lab = await openLab(raft);
       const entry = {
@@ -389,17 +407,21 @@ describe('helm runs again', () => {
   test.each([
     { line: 'upgrade --storage-size 20Gi --yes', at: /^POST secrets\/xerv-saved/ },
     { line: 'uninstall --yes', at: /^GET pods\/xerv-0/ },
-  ])('and does not start if a colleague came during a wait in $line', async ({ line, at }) => {
-    const lab = await openLab(raft);
-    postPipeline(lab.api);
-    goAway(lab, at, { meanwhile: () => post(lab) });
-    const { text, writes } = await lab.run(line);
-    expect(text).toContain('in the meantime');
-    expect(writes.filter((write) => /^(helm|DELETE)/.test(write))).toEqual([]);
-  });
+  ])(
+    'and does not start if a colleague came during a wait in $line',
+    slow,
+    async ({ line, at }) => {
+      const lab = await openLab(raft);
+      postPipeline(lab.api);
+      goAway(lab, at, { meanwhile: () => post(lab) });
+      const { text, writes } = await lab.run(line);
+      expect(text).toContain('in the meantime');
+      expect(writes.filter((write) => /^(helm|DELETE)/.test(write))).toEqual([]);
+    },
+  );
 });
 
-describe('what a successful helm has left undone', { tags: 'slow' }, () => {
+describe('what a successful helm has left undone', slow, () => {
   const afterHelm = ({ api }: Lab, act: () => unknown) =>
     api.before(/^helm /, () => api.before(/^GET/, act));
 
@@ -448,7 +470,7 @@ describe('what a successful helm has left undone', { tags: 'slow' }, () => {
   });
 });
 
-describe('if the server stays away', { tags: 'slow' }, () => {
+describe('if the server stays away', slow, () => {
   test('the outcome names the lock and the command that finishes the change', async () => {
     const lab = await openLab(raft);
     goAway(lab, /^helm /, { seconds: Infinity });

@@ -82,7 +82,7 @@ describe.each([drop, 'rollback --yes', keep])('%s', (line) => {
     ]);
   });
 
-  test('removes a StatefulSet, and detaches its PVC first', async () => {
+  test('removes a StatefulSet, and detaches its PVC first', { tags: 'slow' }, async () => {
     const { api, succeed } = await deploy(workerSet);
     api.patch(pvc, 'work-worker-0', { metadata: ownedBy(api.find('StatefulSet', 'worker') ?? {}) });
     const { text } = await succeed(line);
@@ -176,7 +176,7 @@ test.each([null, 'Keep'])('XERV’s PVC stays if its live resource policy is %s'
   expect(text).not.toMatch(/kubectl.* delete/);
 });
 
-test('a PVC in a List stays, although helm ignores its own policy', async () => {
+test('a PVC in a List stays, although helm ignores its own policy', { tags: 'slow' }, async () => {
   const annotations = { 'helm.sh/resource-policy': 'keep' };
   const items = [claim('store', { annotations }), database()];
   const { api, succeed } = await deploy({ apiVersion: 'v1', kind: 'List', items });
@@ -313,7 +313,7 @@ describe('--delete-data', () => {
     expect(api.names('Namespace')).toContain('jobs');
   });
 
-  test('is not stopped by the marks of an interrupted uninstall', async () => {
+  test('is not stopped by the marks of an interrupted uninstall', { tags: 'slow' }, async () => {
     const { api, run, succeed } = await deployDatabase();
     api.refuse(/^helm/);
     await run(keep);

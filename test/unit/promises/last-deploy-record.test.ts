@@ -214,7 +214,7 @@ function noteFiles({ api }: Lab, files: string[], changed: string[] = []): void 
   data[noteKey] = btoa(JSON.stringify({ files, changed }));
 }
 
-test('no deploy, hotfix or rollback writes the former note on the files', async () => {
+test('no deploy, hotfix or rollback writes the former note on the files', slow, async () => {
   const lab = await openTeam();
   for (const line of [`${job} --log-level warn`, 'upgrade --set podLabels.tier=hot', 'rollback'])
     await outputOf(lab, line.includes('--yes') ? line : `${line} --yes`);
@@ -267,6 +267,7 @@ describe('a forgotten file stops a deploy', () => {
 
   test.each(['a failed first install', 'a cancelled deploy that has added the file'] as const)(
     'after %s',
+    slow,
     (history) => expectStop(history, true),
   );
 
@@ -316,7 +317,7 @@ describe('without it', () => {
   }
   const of025 = { replaced: { 'podLabels.tier': ['FIRST', 'any'] } };
 
-  test('a hotfix of 0.25.0 stops the first deploy, but a new value passes', async () => {
+  test('a hotfix of 0.25.0 stops the first deploy, but a new value passes', slow, async () => {
     const lab = await openEarlier(of025);
     expect(await outputOf(lab, job, 2)).toContain('xerv:hotfix');
     await push(lab, 'newer');

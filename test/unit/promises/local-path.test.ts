@@ -8,6 +8,8 @@ import { root } from '../../../scripts/setup.mjs';
 import type { Stored } from '../../support/memory/api.ts';
 import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
 
+const slow = { tags: 'slow' };
+
 const recorded = (name: string): Stored =>
   JSON.parse(readFileSync(join(root, `test/fixtures/local-path/${name}.json`), 'utf8'));
 
@@ -52,6 +54,7 @@ describe('a volume that cannot grow', () => {
     { allowVolumeExpansion: true, code: 0 },
   ])(
     'may be a local disk, whose class gets no patch: %o',
+    slow,
     async ({ allowVolumeExpansion, code }) => {
       const { api, run } = await openLab(withRaft);
       const provisioner = 'kubernetes.io/no-provisioner';
@@ -90,7 +93,7 @@ describe('a volume that cannot grow', () => {
     },
   );
 
-  test('is not awaited beside one that grows', async () => {
+  test('is not awaited beside one that grows', slow, async () => {
     const { api, run } = await onLocalPath(withRaft, true);
     api.patch('PersistentVolumeClaim', 'data-xerv-2', { metadata: { annotations: null } });
     api.before(/^helm upgrade/, () =>
@@ -116,7 +119,7 @@ test('the outcome does not say that a volume grew if it cannot read the PVC', as
 test.each([
   ['10Gi', 'The volume still has 10Gi, not 20Gi.'],
   ['20Gi', 'Volumes grew to 20Gi.'],
-])('the outcome tells the size of a single volume that has %s', async (storage, sentence) => {
+])('the outcome tells the size of a single volume that has %s', slow, async (storage, sentence) => {
   const { api, run } = await openLab(withVolume);
   api.before(/^helm upgrade/, () =>
     api.patch('PersistentVolumeClaim', 'xerv-data', { status: { capacity: { storage } } }),
@@ -143,6 +146,7 @@ describe('a PVC that never got a volume', () => {
 
   test.each(backends.flatMap((one) => changes.map((change) => ({ ...one, change }))))(
     'can be replaced: $change of $backend',
+    slow,
     async ({ install, section, change }) => {
       const { api, run } = await withRefused(install);
       const upgrade = `upgrade --set ${section}.${change} --yes`;
@@ -170,7 +174,7 @@ describe('a PVC that never got a volume', () => {
     expect(text.match(/delete pvc/g), text).toHaveLength(1);
   });
 
-  test.each(changes)('can be replaced after an uninstall of Raft: %s', async (change) => {
+  test.each(changes)('can be replaced after an uninstall of Raft: %s', slow, async (change) => {
     const { run } = await withRefused(withRaft);
     await run('uninstall --keep-data --yes');
     const { text } = await run(`${raft} --set storage.size=10Gi,storage.${change} --dry-run`);

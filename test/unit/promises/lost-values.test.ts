@@ -33,7 +33,7 @@ async function openFromFlags(): Promise<Lab> {
 }
 
 describe('1. the last deploy is recorded', () => {
-  test('and helm test erases neither its files nor a hotfix', async () => {
+  test('and helm test erases neither its files nor a hotfix', slow, async () => {
     const lab = await openTeam();
     runHelmTest(lab.api);
     await outputOf(lab, 'install -f base.yaml --yes', 2);
@@ -83,7 +83,7 @@ describe('2. a deploy that lacks a file or a preset', () => {
     expect(labelsOf(lab)).toEqual({ team: 'orders', tier: 'prod' });
   });
 
-  test('may change them once it is deleted, but drops none', async () => {
+  test('may change them once it is deleted, but drops none', slow, async () => {
     const lab = await openTeam();
     await remove(lab, 'base.yaml');
     const refusal = await outputOf(lab, 'install -f prod.yaml --yes', 2);
@@ -121,7 +121,7 @@ describe('2. a deploy that lacks a file or a preset', () => {
     await outputOf(lab, 'install -f base.yaml --yes');
   });
 
-  test('takes no other environment’s file, and no printed command does', async () => {
+  test('takes no other environment’s file, and no printed command does', slow, async () => {
     const lab = await openTeam();
     const line = 'install -f base.yaml -f staging.yaml --yes';
     expect(await outputOf(lab, line, 2)).not.toMatch(/create-xerv-deploy .*staging/);
@@ -177,7 +177,7 @@ describe('2. a deploy that lacks a file or a preset', () => {
     expect(deployedValues(lab.api).pipeline).toBeUndefined();
   });
 
-  test('may still edit the saved file', async () => {
+  test('may still edit the saved file', slow, async () => {
     const lab = await openFromFlags();
     const saved = await read(lab, 'xerv-values.yaml');
     await save(lab, 'xerv-values.yaml', saved.replace(/podLabels:\n.*\n/, 'replicaCount: 1\n'));
@@ -221,7 +221,7 @@ describe('3. a file', () => {
     expect(labelsOf(lab)).toBeUndefined();
   });
 
-  test('may be renamed, and lose a line', async () => {
+  test('may be renamed, and lose a line', slow, async () => {
     const lab = await openTeam();
     await remove(lab, 'base.yaml');
     await save(lab, 'common.yaml', 'podLabels: {tier: test}');
@@ -243,7 +243,7 @@ describe('3. a file', () => {
     await outputOf(lab, 'install -f - -f prod.yaml --yes');
   });
 
-  test('may give way to one with another image, but with nothing else', async () => {
+  test('may give way to one with another image, but with nothing else', slow, async () => {
     const lab = await openTeam();
     await save(lab, 'v1.yaml', 'image: {tag: 0.1.1}');
     await save(lab, 'v2.yaml', 'image: {tag: 0.1.2}');
@@ -445,7 +445,7 @@ describe.each([
 });
 
 describe('6. a hotfix', () => {
-  test('may be edited back once it is committed', async () => {
+  test('may be edited back once it is committed', slow, async () => {
     const lab = await openLab();
     await outputOf(lab, 'install --set podLabels.value=a --yes');
     await outputOf(lab, 'upgrade --set podLabels.value=hot --yes');
@@ -475,7 +475,7 @@ describe('6. a hotfix', () => {
     expect(await expectHotfix(lab, job)).toContain('extraEnv');
   });
 
-  test('to zero replicas gives way to a flag, but not to a file', async () => {
+  test('to zero replicas gives way to a flag, but not to a file', slow, async () => {
     const lab = await openTeam('--replicas 1');
     await outputOf(lab, 'upgrade --replicas 0 --yes');
     await save(lab, 'prod.yaml', 'podLabels: {tier: next}');
@@ -696,7 +696,7 @@ describe('7. a job with files', () => {
 });
 
 describe('8. an image’s tag', () => {
-  test('never becomes empty, whatever the flags', async () => {
+  test('never becomes empty, whatever the flags', slow, async () => {
     const lab = await openTeam('--xerv-version 0.1.1');
     const line = `${job} --set image.tag= --reset-values --confirm=xerv:hotfix`;
     expect(await outputOf(lab, line, 2)).toContain('from 0.1.1 to 0.1.0');
@@ -732,7 +732,7 @@ describe('9. after a rollback', () => {
     return lab;
   }
 
-  test('the same deploy stops, as the outcome says, and a fix passes', async () => {
+  test('the same deploy stops, as the outcome says, and a fix passes', slow, async () => {
     const lab = await openDeployed();
     expect(await outputOf(lab, 'rollback --yes')).toContain('the same values will now stop');
     expect(await expectHotfix(lab, job)).toContain('that a rollback has undone');
@@ -806,7 +806,7 @@ describe('after a failed change', () => {
     await outputOf(lab, `${job} --log-level debug`);
   });
 
-  test('a revert of a deploy passes at once, and warns of the hotfix that goes', async () => {
+  test('a revert of a deploy passes at once, and warns of the hotfix that goes', slow, async () => {
     const lab = await openTeam();
     await outputOf(lab, 'upgrade --set podLabels.tier=hot --yes');
     await outputOf(lab, `${job} --set podLabels.tier=hot ${failing}`, 4);

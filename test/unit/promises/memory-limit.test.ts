@@ -25,9 +25,13 @@ test.each([
   ['--memory 512Mi', []],
   ['--memory 2Gi --set resources.limits.memory=null', []],
   ['--cpu 500m', []],
-])('only a higher memory request with a lower limit gets a warning: %s', async (flags, warns) => {
-  expect(await warningsAfter([install], flags)).toEqual(warns);
-});
+])(
+  'only a higher memory request with a lower limit gets a warning: %s',
+  { tags: 'slow' },
+  async (flags, warns) => {
+    expect(await warningsAfter([install], flags)).toEqual(warns);
+  },
+);
 
 test('a first limit counts as a lower one', async () => {
   expect(
@@ -47,10 +51,14 @@ test.each([
   ['512Mi:1Gi', '1Gi:4Gi', 'XERV_DEPLOY_MEMORY=2Gi', [`${halved} ${byAnswer}`]],
   ['2Gi', '1Gi:4Gi', '--memory 2Gi', []],
   ['1Gi:4Gi', '2Gi:2Gi', '--log-level warn', []],
-])('after %s ran and %s failed, %s is compared with both', async (ran, failed, flags, warns) => {
-  const history = [`install --memory ${ran}`, `upgrade --memory ${failed} ${unpullable}`];
-  expect(await warningsAfter(history, flags)).toEqual(warns);
-});
+])(
+  'after %s ran and %s failed, %s is compared with both',
+  { tags: 'slow' },
+  async (ran, failed, flags, warns) => {
+    const history = [`install --memory ${ran}`, `upgrade --memory ${failed} ${unpullable}`];
+    expect(await warningsAfter(history, flags)).toEqual(warns);
+  },
+);
 
 test('a rollback shows the earlier limit, without a warning', async () => {
   const { run } = await openLab('install --memory 2Gi', 'upgrade --memory 1Gi:4Gi');
@@ -59,7 +67,9 @@ test('a rollback shows the earlier limit, without a warning', async () => {
   expect(text).not.toContain('request rises');
 });
 
-test('the result and the history name each new limit, also beside other changes', async () => {
+test('the result and the history name each new limit, also beside other changes', {
+  tags: 'slow',
+}, async () => {
   const { run } = await openLab(`${install} --no-require-api-key`);
 
   const { stdout } = await run('upgrade --cpu 2 --memory 2Gi:2Gi --require-api-key --yes');

@@ -4,6 +4,8 @@ import type { Stored } from '../../support/memory/api.ts';
 import type { Lab } from '../../support/memory/lab.ts';
 import { disturb } from '../../support/memory/troubles.ts';
 
+const slow = { tags: 'slow' };
+
 const istio = '--mesh istio --istio-revision canary';
 const proxy = { name: 'istio-proxy', image: 'istio/proxyv2:1.30.4' };
 
@@ -52,14 +54,14 @@ describe('joining Istio', () => {
     ['only HTTP/2', withoutTls, true],
     ['the fix', `${withoutTls} ${withoutHttp2}`, false],
     ['no DestinationRule', `--set ${rule}.enabled=false`, false],
-  ] as const)('with %s', async ([, flags, warns]) => {
+  ] as const)('with %s', slow, async ([, flags, warns]) => {
     const { run } = await openWith('install');
     const { code, text } = await run(`upgrade ${istio} ${flags} --yes`);
     expect(code, text).toBe(0);
     expect(text.includes(warning), text).toBe(warns);
   });
 
-  test('warns neither an install, nor pods that have the sidecar', async () => {
+  test('warns neither an install, nor pods that have the sidecar', slow, async () => {
     const lab = await openWith();
     injectSidecars(lab);
     expect((await lab.run(`install ${istio} --yes`)).text).not.toContain(warning);
@@ -104,13 +106,13 @@ describe('a NetworkPolicy that cuts off the namespace’s mesh', () => {
     },
   );
 
-  test.for(['status', 'restart --yes'])('%s judges the live policy', async (line) => {
+  test.for(['status', 'restart --yes'])('%s judges the live policy', slow, async (line) => {
     const { api, run } = await openCutOff();
     api.patch('NetworkPolicy', 'xerv', { spec: { ingress: [{}], policyTypes: ['Ingress'] } });
     expect((await run(line)).text).not.toContain('XV-710');
   });
 
-  test('the command that status prints ends the warning', async () => {
+  test('the command that status prints ends the warning', slow, async () => {
     const { run } = await openCutOff();
     const [upgrade = ''] = /upgrade .*serviceMesh.*/.exec((await run('status')).text) ?? [];
     const { code, text } = await run(`${upgrade} --yes`);
@@ -123,19 +125,24 @@ describe('a NetworkPolicy that cuts off the namespace’s mesh', () => {
     ['restart', 'linkerd-proxy', true],
     ['rollback', 'linkerd-proxy', true],
     ['restart', 'xerv', false],
-  ] as const)('a failed %s, with %s not ready, repeats it: %s', async ([line, name, repeats]) => {
-    const lab = await openCutOff();
-    disturb(lab, { containerStatuses: [{ name, ready: false, state: { running: {} } }] });
-    // The lab replaces no pod in a restart, so the running one counts as new.
-    if (line === 'restart') for (const pod of lab.api.all('Pod')) pod.metadata.uid += '-successor';
-    const { code, text } = await lab.run(`${line} --yes --timeout 30s`);
-    expect(code, text).toBe(4);
-    const failure = text.slice(text.indexOf('did not finish'));
-    expect(warning.test(failure), text).toBe(repeats);
-    expect(failure).toContain('See why');
-    expect(failure.includes('--set serviceMesh.provider=linkerd'), text).toBe(repeats);
-    expect((await lab.run('status')).text).toMatch(warning);
-  });
+  ] as const)(
+    'a failed %s, with %s not ready, repeats it: %s',
+    slow,
+    async ([line, name, repeats]) => {
+      const lab = await openCutOff();
+      disturb(lab, { containerStatuses: [{ name, ready: false, state: { running: {} } }] });
+      // The lab replaces no pod in a restart, so the running one counts as new.
+      if (line === 'restart')
+        for (const pod of lab.api.all('Pod')) pod.metadata.uid += '-successor';
+      const { code, text } = await lab.run(`${line} --yes --timeout 30s`);
+      expect(code, text).toBe(4);
+      const failure = text.slice(text.indexOf('did not finish'));
+      expect(warning.test(failure), text).toBe(repeats);
+      expect(failure).toContain('See why');
+      expect(failure.includes('--set serviceMesh.provider=linkerd'), text).toBe(repeats);
+      expect((await lab.run('status')).text).toMatch(warning);
+    },
+  );
 });
 
 describe('the resources of Linkerd’s proxy', () => {
@@ -169,7 +176,7 @@ describe('the resources of Linkerd’s proxy', () => {
       ({ api }) => api.refuse(/configmaps\/linkerd-config/),
       ['unknown', 'unknown'],
     ],
-  ])('%s', async ([, prepare, expected]) => {
+  ])('%s', slow, async ([, prepare, expected]) => {
     const lab = await openWith();
     const hard = { 'requests.cpu': '50', 'limits.memory': '50Gi' };
     lab.api.put({

@@ -2,6 +2,8 @@ import { expect, test } from 'vitest';
 import { expectNoDanger, fileWith } from '../../support/memory/dangers.ts';
 import { type Lab, openLab } from '../../support/memory/lab.ts';
 
+const slow = { tags: 'slow' };
+
 const own = (kind: string, annotations = {}) => ({
   apiVersion: 'v1',
   kind,
@@ -39,7 +41,7 @@ test.each([
   await expectKept(lab, await deploy(lab, use), kind, 'flow');
 });
 
-test('a pull Secret counts, too', async () => {
+test('a pull Secret counts, too', slow, async () => {
   const use = { imagePullSecrets: [{ name: 'flow' }] };
   const stringData = { '.dockerconfigjson': '{"auths":{"ghcr.io":{"auth":"dTpw"}}}' };
   const login = { ...own('Secret'), type: 'kubernetes.io/dockerconfigjson', stringData };
@@ -47,13 +49,17 @@ test('a pull Secret counts, too', async () => {
   await expectKept(lab, await deploy(lab, use), 'Secret', 'flow');
 });
 
-test('the chart’s own object does not go when the values name it as an existing one', async () => {
-  const lab = await openLab('install');
-  const line = 'upgrade --set serviceAccount.create=false,serviceAccount.name=xerv';
-  await expectKept(lab, line, 'ServiceAccount', 'xerv');
-});
+test(
+  'the chart’s own object does not go when the values name it as an existing one',
+  slow,
+  async () => {
+    const lab = await openLab('install');
+    const line = 'upgrade --set serviceAccount.create=false,serviceAccount.name=xerv';
+    await expectKept(lab, line, 'ServiceAccount', 'xerv');
+  },
+);
 
-test('a rollback keeps a Secret that the release has adopted since', async () => {
+test('a rollback keeps a Secret that the release has adopted since', slow, async () => {
   const lab = await openLab();
   lab.env.XERV_DEPLOY_VALUES_OUT = '/dev/null';
   lab.api.put({
@@ -72,7 +78,7 @@ test('a rollback keeps a Secret that the release has adopted since', async () =>
   await expectKept(lab, 'rollback', 'Secret', 'flow');
 });
 
-test('a Secret that becomes a hook needs the annotation there', async () => {
+test('a Secret that becomes a hook needs the annotation there', slow, async () => {
   const lab = await openWith({ ...fromSecret, extraObjects: [own('Secret')] });
   const asHook = (more = {}) => {
     const hook = own('Secret', { 'helm.sh/hook': 'pre-upgrade', ...more });

@@ -6,6 +6,8 @@ import { openLabWithAddOns } from '../../support/memory/add-on-lab.ts';
 import type { MemoryApi, Stored } from '../../support/memory/api.ts';
 import { type Lab, openLab, raft } from '../../support/memory/lab.ts';
 
+const slow = { tags: 'slow' };
+
 const secondRevision = 'upgrade --log-level debug';
 const commands = ['restart', 'rollback'];
 
@@ -188,9 +190,7 @@ describe('a restart', () => {
     expect(await expectRefusal(lab, 'restart', 'XV-801')).toContain('Node node-1 is cordoned');
   });
 
-  test('stops if the injector no longer adds the proxy that the pods have', {
-    tags: 'slow',
-  }, async () => {
+  test('stops if the injector no longer adds the proxy that the pods have', slow, async () => {
     const lab = await openMeshed('--mesh linkerd');
     const inject = (pod: Stored) => {
       pod.spec.containers = [
@@ -209,20 +209,22 @@ describe('a restart', () => {
 });
 
 describe.each(commands)('%s', (command) => {
-  test('stops for a refused pod and for cordoned nodes, unless the user skips the checks', {
-    tags: 'slow',
-  }, async () => {
-    const lab = await open();
-    refusePods("ValidatingAdmissionPolicy 'team' denied")(lab.api);
-    await expectAdvice(lab, command, 'XV-102', 'exemption');
+  test(
+    'stops for a refused pod and for cordoned nodes, unless the user skips the checks',
+    slow,
+    async () => {
+      const lab = await open();
+      refusePods("ValidatingAdmissionPolicy 'team' denied")(lab.api);
+      await expectAdvice(lab, command, 'XV-102', 'exemption');
 
-    const skipping = `${command} --skip-check XV-102=known`;
-    patchNodes(cordon)(lab.api);
-    await expectAdvice(lab, skipping, 'XV-801', 'uncordon node-0');
-    await expectReview(lab, `${skipping} --skip-check XV-801=known`);
-  });
+      const skipping = `${command} --skip-check XV-102=known`;
+      patchNodes(cordon)(lab.api);
+      await expectAdvice(lab, skipping, 'XV-801', 'uncordon node-0');
+      await expectReview(lab, `${skipping} --skip-check XV-801=known`);
+    },
+  );
 
-  test('stops if the Istio revision of the pods is gone', { tags: 'slow' }, async () => {
+  test('stops if the Istio revision of the pods is gone', slow, async () => {
     const lab = await openMeshed('--mesh istio --istio-revision canary');
     await expectReview(lab, command);
     for (const { kind, metadata } of istio({ revision: 'canary' }))
@@ -250,22 +252,18 @@ test.each(doomed)('a rollback only warns of %s if no pod is ready', async (_, ch
 test.each([
   ['XV-502', 'istio-proxy', 'podLabels={"sidecar.istio.io/inject":"true"}'],
   ['XV-520', 'linkerd-proxy', 'podAnnotations={"linkerd.io/inject":"enabled"}'],
-])(
-  'without a mesh, %s misses %s only if a pod has it',
-  { tags: 'slow' },
-  async (check, proxy, mark) => {
-    const lab = await openLab(`${raft} --set-json ${mark}`, secondRevision);
-    for (const command of commands) expect(await expectReview(lab, command)).not.toContain(check);
-    expect((await lab.run('status')).text).not.toMatch(new RegExp(`${check}|${proxy}`));
+])('without a mesh, %s misses %s only if a pod has it', slow, async (check, proxy, mark) => {
+  const lab = await openLab(`${raft} --set-json ${mark}`, secondRevision);
+  for (const command of commands) expect(await expectReview(lab, command)).not.toContain(check);
+  expect((await lab.run('status')).text).not.toMatch(new RegExp(`${check}|${proxy}`));
 
-    const initContainers = [{ name: proxy, image: 'proxy:1.0.0', restartPolicy: 'Always' }];
-    lab.api.patch('Pod', 'xerv-0', { spec: { initContainers } });
-    await expectRefusal(lab, 'rollback', check);
-    expect((await lab.run('status')).text).toContain(`2 pods have no ${proxy}`);
-  },
-);
+  const initContainers = [{ name: proxy, image: 'proxy:1.0.0', restartPolicy: 'Always' }];
+  lab.api.patch('Pod', 'xerv-0', { spec: { initContainers } });
+  await expectRefusal(lab, 'rollback', check);
+  expect((await lab.run('status')).text).toContain(`2 pods have no ${proxy}`);
+});
 
-test('a rollback needs a node only for the Raft members that it replaces', async () => {
+test('a rollback needs a node only for the Raft members that it replaces', slow, async () => {
   const lab = await openLab(raft);
   const earlier = [...lab.api.all('ControllerRevision'), ...lab.api.all('Pod').slice(0, 2)];
   await lab.run(`${secondRevision} --yes`);
@@ -281,7 +279,7 @@ test('a rollback needs a node only for the Raft members that it replaces', async
   expect(await expectRefusal(lab, 'rollback', 'XV-801')).toContain('Node node-2 is cordoned');
 });
 
-test('a policy against pods without an owner refuses only the trial pod', async () => {
+test('a policy against pods without an owner refuses only the trial pod', slow, async () => {
   const lab = await openLab('install --persistence');
   lab.api.admit = ({ metadata }) =>
     metadata.ownerReferences ? undefined : "ValidatingAdmissionPolicy 'owned' denied";
@@ -296,7 +294,7 @@ test('a missing ConfigMap stops a restart even if no pod is ready', async () => 
   await expectRefusal(lab, 'restart', 'XV-202');
 });
 
-test('a rollback that replaces no pod only warns of cordoned nodes', async () => {
+test('a rollback that replaces no pod only warns of cordoned nodes', slow, async () => {
   const lab = await openLab('install', 'upgrade --set service.annotations.team=flows');
   patchNodes(cordon)(lab.api);
   expect(await expectReview(lab, 'rollback')).toContain('XV-801');
@@ -336,17 +334,22 @@ test('the printed restart skips every failed check, also those that another one 
 test.each([
   [1000, 0],
   [0, 3],
-])('on full nodes, an upgrade of pods with priority %i exits with %i', async (value, code) => {
-  const lab = await openLab('install --set priorityClassName=flows');
-  lab.api.put({ kind: 'PriorityClass', metadata: { name: 'flows' }, value });
-  fillNodes(lab.api);
-  const result = await lab.run(`${secondRevision} --dry-run`);
-  expect(result.code, result.text).toBe(code);
-  expect(result.text).toContain('XV-801');
-});
+])(
+  'on full nodes, an upgrade of pods with priority %i exits with %i',
+  slow,
+  async (value, code) => {
+    const lab = await openLab('install --set priorityClassName=flows');
+    lab.api.put({ kind: 'PriorityClass', metadata: { name: 'flows' }, value });
+    fillNodes(lab.api);
+    const result = await lab.run(`${secondRevision} --dry-run`);
+    expect(result.code, result.text).toBe(code);
+    expect(result.text).toContain('XV-801');
+  },
+);
 
 test.each(['Restart', 'Roll back'])(
   '%s in the wizard offers to skip the check that it shows',
+  slow,
   async (entry) => {
     const lab = await openLab('install', secondRevision);
     lab.api.put(limitRange('10Mi'));

@@ -2,6 +2,8 @@
 import { expect, test } from 'vitest';
 import { type Lab, openLab } from '../../support/memory/lab.ts';
 
+const slow = { tags: 'slow' };
+
 const digest = `sha256:${'a'.repeat(64)}`;
 const pinned = `install --image x.test/xerv:1.0.0@${digest}`;
 const redis = 'install --backend redis --redis-url redis://redis.test:6379';
@@ -52,7 +54,7 @@ test.for([
     '--persistence --log-level warn',
     'upgrade --log-level warn --context',
   ],
-] as const)('after %s, %s becomes %s', { tags: 'slow' }, async ([install, flags, corrected]) => {
+] as const)('after %s, %s becomes %s', slow, async ([install, flags, corrected]) => {
   expect(await correct(await openLab(install), `upgrade ${flags}`)).toContain(corrected);
 });
 
@@ -60,14 +62,14 @@ test.each([
   ['XERV_DEPLOY_STORAGE_SIZE=30Gi', true],
   ['--set storage.size=30Gi', true],
   ['--memory 256Mi:2Gi --set resources.limits.memory=3Gi', false],
-])('%s passes', async (flags, warns) => {
+])('%s passes', slow, async (flags, warns) => {
   const { code, text } = await (await openLab('install --persistence')).run(
     `upgrade ${flags} --yes`,
   );
   expect([code, text.includes('No effect')], text).toEqual([0, warns]);
 });
 
-test('a new tag needs a new digest, or none', async () => {
+test('a new tag needs a new digest, or none', slow, async () => {
   const lab = await openLab(pinned);
   const line = 'upgrade --set image.tag=2.0.0';
   expect((await lab.run(`${line},image.digest=${digest} --dry-run`)).code).toBe(0);
@@ -79,7 +81,7 @@ test('a new tag needs a new digest, or none', async () => {
 test.each([
   ['--memory 256Mi:2Gi', '2Gi'],
   ['--set resources.limits.memory=null', undefined],
-])('one amount of memory does not lower the limit of %s', async (flags, limit) => {
+])('one amount of memory does not lower the limit of %s', slow, async (flags, limit) => {
   const lab = await openLab(`install ${flags}`);
   expect((await lab.run('upgrade --memory 768Mi:768Mi --dry-run')).code).toBe(0);
 
@@ -111,7 +113,7 @@ test.for([
   ['install --persistence', '--storage-size 30Gi --api-clients shop'],
   ['install --memory 256Mi:2Gi', '--memory 512Mi'],
   [pinned, '--set image.tag=2.0.0'],
-] as const)('after %s, the wizard’s command for %s runs', async ([install, flags]) => {
+] as const)('after %s, the wizard’s command for %s runs', slow, async ([install, flags]) => {
   const lab = await openLab(install);
   const { last, pages } = await lab.wizard(['Review my changes', 'd'], flags);
   const shown = JSON.stringify([last, pages]);
@@ -122,7 +124,7 @@ test.for([
   expect(code, text).toBe(0);
 });
 
-test('a check’s fix names the typed flag that it overrides', async () => {
+test('a check’s fix names the typed flag that it overrides', slow, async () => {
   const { run } = await openLab();
   const { text } = await run('install --replicas 3 --log-level warn --yes');
   expect(text).toMatch(/--set replicaCount=1\n +leave out --replicas\n/);

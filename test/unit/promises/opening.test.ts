@@ -10,6 +10,8 @@ import { cacheLab } from '../../support/cached-lab.ts';
 import { type Lab, openLab, unpullable } from '../../support/memory/lab.ts';
 import { object } from '../../support/network-situations.ts';
 
+const slow = { tags: 'slow' };
+
 // Without the API key, every new or changed outside address needs the typed name.
 
 const office = '192.0.2.0/24';
@@ -143,7 +145,7 @@ test.each([
   expect(code, text).toBe(0);
 });
 
-test('a rollback that brings an address back needs the typed name', async () => {
+test('a rollback that brings an address back needs the typed name', slow, async () => {
   const lab = await labWith(nginx, noKey);
   expect(await lab.run(`${upgrade} --yes`)).toMatchObject({ code: 0 });
   await expectRefusal(lab, 'rollback');
@@ -154,27 +156,35 @@ test.each([
   ['the removal of an address with a login', nginx, noKey, true],
   ['a first login', ingress('nginx', {}), nginx, false],
   ['the removal of an open address', ingress('nginx', {}), noKey, false],
-])('an automatic rollback undoes %s unless that opens the API', async (_, before, after, runs) => {
-  const { run } = await labWith(before, after);
-  const flags = `${unpullable} --rollback-on-failure --confirm=xerv:access`;
-  const { code, text, writes } = await run(`${upgrade} ${flags}`);
-  expect([code, writes.includes('helm rollback xerv 1')], text).toEqual([4, runs]);
-});
+])(
+  'an automatic rollback undoes %s unless that opens the API',
+  slow,
+  async (_, before, after, runs) => {
+    const { run } = await labWith(before, after);
+    const flags = `${unpullable} --rollback-on-failure --confirm=xerv:access`;
+    const { code, text, writes } = await run(`${upgrade} ${flags}`);
+    expect([code, writes.includes('helm rollback xerv 1')], text).toEqual([4, runs]);
+  },
+);
 
-test('an automatic rollback restores no address that an earlier command has removed', async () => {
-  const { api, run } = await labWith(nginx, noKey);
-  expect((await run(`${upgrade} ${unpullable} --yes`)).code).toBe(4);
-  const { text } = await run('upgrade --log-level debug --rollback-on-failure --yes');
-  expect(text).toContain('The rollback needs separate consent');
-  expect(api.names('Ingress')).toEqual([]);
-});
+test(
+  'an automatic rollback restores no address that an earlier command has removed',
+  slow,
+  async () => {
+    const { api, run } = await labWith(nginx, noKey);
+    expect((await run(`${upgrade} ${unpullable} --yes`)).code).toBe(4);
+    const { text } = await run('upgrade --log-level debug --rollback-on-failure --yes');
+    expect(text).toContain('The rollback needs separate consent');
+    expect(api.names('Ingress')).toEqual([]);
+  },
+);
 
-test('the refusal names the field that changes', async () => {
+test('the refusal names the field that changes', slow, async () => {
   const lab = await labWith(nginx, { ...nginx, commonAnnotations: { 'a.example/commit': 'b' } });
   expect(await expectRefusal(lab, upgrade)).toMatch(/Ingress xerv \(\S*a\.example\/commit/);
 });
 
-test('a saved plan says what it opens, and needs the typed name', async () => {
+test('a saved plan says what it opens, and needs the typed name', slow, async () => {
   const lab = await labWith(nginx, traefik);
   const { stdout } = await lab.run('plan -f after.yaml --reset-values --out plan.json -o json');
   expect(JSON.parse(stdout).opens).toEqual([expect.stringContaining('Ingress xerv')]);
@@ -184,7 +194,7 @@ test('a saved plan says what it opens, and needs the typed name', async () => {
 test.each([
   { answer: 'y', runs: false },
   { answer: 'xerv', runs: true },
-])('the wizard opens an address after $answer: $runs', async ({ answer, runs }) => {
+])('the wizard opens an address after $answer: $runs', slow, async ({ answer, runs }) => {
   const lab = await labWith(nginx, traefik);
   const answers = [answer];
   const { writes, screens } = await lab.wizard(
@@ -195,7 +205,7 @@ test.each([
   expect(writes.length > 0).toBe(runs);
 });
 
-test('a login that was added by hand, and stays, needs no typed name', async () => {
+test('a login that was added by hand, and stays, needs no typed name', slow, async () => {
   const open = ingress('nginx', {});
   const { api, run } = await labWith(open, { ...open, podLabels: { a: 'b' } });
   api.patch('Ingress', 'xerv', { metadata: { annotations: login } });
@@ -203,21 +213,25 @@ test('a login that was added by hand, and stays, needs no typed name', async () 
   expect(code, text).toBe(0);
 });
 
-test('overwriting a class that was corrected by hand needs the typed name', async () => {
+test('overwriting a class that was corrected by hand needs the typed name', slow, async () => {
   const lab = await labWith(traefik, traefik);
   lab.api.patch('Ingress', 'xerv', { spec: { ingressClassName: 'nginx' } });
   await expectRefusal(lab, `${upgrade} --manual-changes overwrite`);
 });
 
-test('turning off the key behind someone else’s open route needs the typed name', async () => {
-  const lab = await labWith(key, noKey);
-  const defaultBackend = { service: { name: 'xerv', port: { number: 8080 } } };
-  const metadata = { name: 'mine', namespace: 'xerv' };
-  lab.api.put({ kind: 'Ingress', metadata, spec: { defaultBackend } });
-  await expectRefusal(lab, upgrade);
-});
+test(
+  'turning off the key behind someone else’s open route needs the typed name',
+  slow,
+  async () => {
+    const lab = await labWith(key, noKey);
+    const defaultBackend = { service: { name: 'xerv', port: { number: 8080 } } };
+    const metadata = { name: 'mine', namespace: 'xerv' };
+    lab.api.put({ kind: 'Ingress', metadata, spec: { defaultBackend } });
+    await expectRefusal(lab, upgrade);
+  },
+);
 
-test('an Ingress that loses its last host says that it serves every one', async () => {
+test('an Ingress that loses its last host says that it serves every one', slow, async () => {
   const { run, api } = await openLab(
     'install --require-api-key --ingress-host a.example,b.example',
   );

@@ -40,7 +40,7 @@ describe('a copy of the chart', () => {
     },
     { harm: 'a new backend', flags: '--backend redis --redis-bundled', code: 2, says: 'XV-206' },
     { harm: 'a doomed pod', flags: '--set nodeSelector.pool=none', code: 3, says: 'XV-801' },
-  ])('stops $harm, as the bundled chart does', async ({ flags, code, says }) => {
+  ])('stops $harm, as the bundled chart does', { tags: 'slow' }, async ({ flags, code, says }) => {
     const { run } = await openLab('install --persistence');
     for (const chart of ['', copy]) {
       const result = await run(`upgrade ${chart} ${flags} --yes`);

@@ -7,6 +7,8 @@ import { openLab, raft, unpullable } from '../../support/memory/lab.ts';
 import { postPipeline, upgradeAsColleague } from '../../support/memory/others.ts';
 import { statusOfPod } from '../../support/memory/workloads.ts';
 
+const slow = { tags: 'slow' };
+
 const upgrade = 'upgrade --log-level warn';
 
 interface Meanwhile {
@@ -52,7 +54,7 @@ test.each([upgrades, deletesService])(
 test.each([
   { line: 'install', code: 0, status: 0 },
   { line: `install ${unpullable}`, code: 4, status: 1 },
-])('status agrees with $line, and so does a second run', async ({ line, code, status }) => {
+])('status agrees with $line, and so does a second run', slow, async ({ line, code, status }) => {
   const { run } = await openLab();
   expect(await run(`${line} --yes`)).toMatchObject({ code });
   expect(await run('status')).toMatchObject({ code: status });
@@ -97,7 +99,7 @@ test.each([upgrade, 'restart'])('%s warns if Raft would lose its majority', asyn
   expect((await run(`${line} --dry-run`)).text).toContain('majority');
 });
 
-test('the loss of Raft’s majority opens the plan', async () => {
+test('the loss of Raft’s majority opens the plan', slow, async () => {
   const { api, run } = await openLab(raft);
   api.patch('Pod', 'xerv-0', { status: { conditions: [] } });
   expect((await run('plan --reuse-values --log-level warn')).stdout).toMatch(/majority.*\nPlan: /s);
@@ -110,6 +112,7 @@ test.each([
   { flags: '', code: 2, deletions: 0 },
 ])(
   'a repeated install pulls again only with consent: $flags',
+  slow,
   async ({ flags, code, deletions }) => {
     const { run } = await openLab(`install ${unpullable}`);
     const again = await run(`install ${unpullable} ${flags}`);
@@ -129,7 +132,7 @@ test('a repeated command leaves the pods of a revision that ran alone', async ()
   expect((await run('install --dry-run')).text).toContain('Nothing would change');
 });
 
-test('a repeated pull promises no rollback', async () => {
+test('a repeated pull promises no rollback', slow, async () => {
   const { run } = await openLab('install', `upgrade ${unpullable}`);
   const { code, text } = await run(`upgrade ${unpullable} --rollback-on-failure --yes`);
   expect(code).toBe(4);
@@ -140,7 +143,7 @@ test('a repeated pull promises no rollback', async () => {
 test.each([
   { before: 1, after: 5, step: 'add raft members: 1 → 3 → 4 → 5' },
   { before: 5, after: 1, step: 'remove raft members: 5 → 4 → 3 → 1' },
-])('the plan shows the real sizes: $step', async ({ before, after, step }) => {
+])('the plan shows the real sizes: $step', slow, async ({ before, after, step }) => {
   const { run } = await openLab(`install --backend raft --replicas ${before}`);
   const { text } = await run(`plan --reuse-values --replicas ${after}`);
   expect(text).toContain(step);

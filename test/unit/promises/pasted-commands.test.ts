@@ -9,6 +9,8 @@ import { type Lab, openLab, unpullable } from '../../support/memory/lab.ts';
 import { lockRecord } from '../../support/memory/others.ts';
 import { outputOf } from '../../support/memory/output-of.ts';
 
+const slow = { tags: 'slow' };
+
 /** The program's commands in a text or in JSON, without its name. */
 const commandsIn = (text: string): string[] =>
   [...text.matchAll(/create-xerv-deploy ([^\n"\\]+)/g)].map(([, line = '']) =>
@@ -40,6 +42,7 @@ describe('behind helm’s lock', () => {
 
   test.each(['--yes', '--yes -o json', '--yes --context prod', '--dry-run'])(
     'a harmless change with %s gets a command that finishes it',
+    slow,
     async (flags) => {
       const lab = await openLocked();
       const refusal = await outputOf(lab, `upgrade --log-level debug ${flags}`, 3);
@@ -74,7 +77,7 @@ describe('behind helm’s lock', () => {
     },
   );
 
-  test('a terminal asks for the repair, and again for the danger', async () => {
+  test('a terminal asks for the repair, and again for the danger', slow, async () => {
     const lab = await openLocked();
     const { asked } = await lab.run(opening, ['xerv', '']);
     expect(asked).toMatch(/It takes a minute.*has an outside address/s);
@@ -102,6 +105,7 @@ describe('behind helm’s lock', () => {
 
   test.each(['status', 'plan', 'check --reuse-values', 'restart --confirm=xerv'])(
     '%s does not consent to the change that was interrupted',
+    slow,
     async (line) => {
       const lab = await openWithDangerousRecord();
       const { text } = await lab.run(line);
@@ -109,7 +113,7 @@ describe('behind helm’s lock', () => {
     },
   );
 
-  test('a script gets from status to a running release', async () => {
+  test('a script gets from status to a running release', slow, async () => {
     const lab = await openLocked();
     const refusal = await outputOf(
       lab,
@@ -120,18 +124,22 @@ describe('behind helm’s lock', () => {
     await outputOf(lab, 'status');
   });
 
-  test('a rollback does not consent to the upgrade that keeps a half-removed release', async () => {
-    const lab = await openWithDangerousRecord();
-    editRecord(lab.api, recordsOf(lab.api).length, ({ info }) => {
-      info.status = 'uninstalling';
-    });
-    const refusal = await outputOf(lab, 'rollback 1 --yes', 3);
-    expect(refusal).toContain('Or keep the release');
-    await expectNoPasteWrites(lab, refusal);
-  });
+  test(
+    'a rollback does not consent to the upgrade that keeps a half-removed release',
+    slow,
+    async () => {
+      const lab = await openWithDangerousRecord();
+      editRecord(lab.api, recordsOf(lab.api).length, ({ info }) => {
+        info.status = 'uninstalling';
+      });
+      const refusal = await outputOf(lab, 'rollback 1 --yes', 3);
+      expect(refusal).toContain('Or keep the release');
+      await expectNoPasteWrites(lab, refusal);
+    },
+  );
 });
 
-test('the command that replaces a copied record is a dry run', async () => {
+test('the command that replaces a copied record is a dry run', slow, async () => {
   const lab = await openLab(`install ${exposed} --require-api-key`);
   editRecord(lab.api, 1, (record) => {
     record.namespace = 'production';
@@ -151,7 +159,7 @@ describe('the example that drops a value', () => {
     { flags: '', env: { XERV_DEPLOY_YES: 'true' } },
     { flags: '--yes', env: { XERV_DEPLOY_YES: 'true' } },
     { flags: '', env: { XERV_DEPLOY_CONFIRM: 'xerv' } },
-  ])('drops nothing when pasted after $flags $env', async ({ flags, env }) => {
+  ])('drops nothing when pasted after $flags $env', slow, async ({ flags, env }) => {
     const lab = await openLab('install --require-api-key --set podLabels.old=a');
     const hasLabel = () => deployedValues(lab.api).podLabels.old === 'a';
     Object.assign(lab.env, env);
@@ -176,21 +184,17 @@ test.each([
   { line: 'upgrade xerv xerv/xerv --version 0.1.1 --yes', label: 'For XERV 0.1.1' },
   { line: 'uninstall -n XERV --yes', label: 'With a valid name' },
   { line: 'uninstall -n default --yes', label: 'Release xerv in namespace xerv' },
-])(
-  'what $line suggests needs consent of its own',
-  { tags: 'slow' },
-  async ({ flags = '', line, label }) => {
-    const lab = await openLab();
-    await outputOf(lab, `install --log-level warn ${flags} --yes`);
-    const suggestion = commandAfter(label, (await lab.run(line)).text);
+])('what $line suggests needs consent of its own', slow, async ({ flags = '', line, label }) => {
+  const lab = await openLab();
+  await outputOf(lab, `install --log-level warn ${flags} --yes`);
+  const suggestion = commandAfter(label, (await lab.run(line)).text);
 
-    const pasted = await lab.run(suggestion);
-    expect(pasted, suggestion).toMatchObject({ code: 2, writes: [] });
-    expect(pasted.text).toContain('Preview it with --dry-run');
-  },
-);
+  const pasted = await lab.run(suggestion);
+  expect(pasted, suggestion).toMatchObject({ code: 2, writes: [] });
+  expect(pasted.text).toContain('Preview it with --dry-run');
+});
 
-test('a file of another release leads to neither release without consent', async () => {
+test('a file of another release leads to neither release without consent', slow, async () => {
   const lab = await openLab('install');
   await outputOf(lab, 'install --release shop --values-out shop.yaml --yes');
   await writeFile(join(lab.directory, 'more.yaml'), 'podLabels: {team: flows}\n');

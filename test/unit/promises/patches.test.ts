@@ -11,6 +11,8 @@ import { addRevision, editRecord } from '../../support/memory/helm.ts';
 import { type Lab, openLab } from '../../support/memory/lab.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 
+const slow = { tags: 'slow' };
+
 const blame = 'A post-renderer';
 const allClear = 'Nothing else changes';
 const upgrade = 'upgrade --memory 2Gi --dry-run';
@@ -56,7 +58,7 @@ const configMap = (name: string, data: object) => ({
   data,
 });
 
-test('a command, plan and the wizard name the patched field, and no other', async () => {
+test('a command, plan and the wizard name the patched field, and no other', slow, async () => {
   const lab = await open(addAlias);
   const { last } = await lab.wizard(['Review my changes'], '--context lab --memory 2Gi');
   const texts = [
@@ -138,7 +140,7 @@ test('a release of plain helm gets no blame', async () => {
   expect(text).toContain(allClear);
 });
 
-test('a newer Kubernetes gets no blame, and hides no patch', async () => {
+test('a newer Kubernetes gets no blame, and hides no patch', slow, async () => {
   const lab = await openLab(
     'install --backend memory --set podDisruptionBudget.enabled=true --set podDisruptionBudget.unhealthyPodEvictionPolicy=AlwaysAllow',
   );
@@ -150,7 +152,7 @@ test('a newer Kubernetes gets no blame, and hides no patch', async () => {
   expect(await review(lab)).toContain(`may have set them: ${lostAlias} To keep them`);
 });
 
-test('an API that the cluster has gained gets no blame', async () => {
+test('an API that the cluster has gained gets no blame', slow, async () => {
   const lab = await open();
   const { renderValues } = render;
   vi.spyOn(render, 'renderValues').mockImplementation((helm, values, options) => {
@@ -164,20 +166,24 @@ test('an API that the cluster has gained gets no blame', async () => {
   expect(text).not.toContain(blame);
 });
 
-test('a revision of ours costs no render, unless it restores an earlier manifest', async () => {
-  const lab = await open(addAlias);
-  await review(lab, 'upgrade --log-level warn --confirm=xerv:patches');
-  const renders = vi.spyOn(render, 'renderValues');
-  const limits = () => renders.mock.calls.map(([, values]) => JSON.stringify(values.resources));
-  expect(await review(lab)).toContain(allClear);
-  expect(limits()).toEqual([expect.stringContaining('2Gi')]);
+test(
+  'a revision of ours costs no render, unless it restores an earlier manifest',
+  slow,
+  async () => {
+    const lab = await open(addAlias);
+    await review(lab, 'upgrade --log-level warn --confirm=xerv:patches');
+    const renders = vi.spyOn(render, 'renderValues');
+    const limits = () => renders.mock.calls.map(([, values]) => JSON.stringify(values.resources));
+    expect(await review(lab)).toContain(allClear);
+    expect(limits()).toEqual([expect.stringContaining('2Gi')]);
 
-  await review(lab, 'rollback 2 --yes');
-  editRecord(lab.api, 4, ({ info }) => Object.assign(info, { description: 'Rollback to 2' }));
-  expect(await review(lab)).toContain(lostAlias);
-});
+    await review(lab, 'rollback 2 --yes');
+    editRecord(lab.api, 4, ({ info }) => Object.assign(info, { description: 'Rollback to 2' }));
+    expect(await review(lab)).toContain(lostAlias);
+  },
+);
 
-test('a failed render blames nothing, promises nothing, and stops nothing', async () => {
+test('a failed render blames nothing, promises nothing, and stops nothing', slow, async () => {
   const lab = await open(addAlias);
   editRecord(lab.api, 2, ({ config }) => Object.assign(config, { extraObjects: ['{{ fail }}'] }));
   const text = await review(lab, 'upgrade --reset-values --backend memory --dry-run');
@@ -191,17 +197,21 @@ const templates = [
   '{{ randAlpha 8 }}',
 ];
 
-test.for(templates)('an extra object with %s gets no blame, and hides no patch', async (word) => {
-  const lab = await open((objects) => {
-    objects.push(configMap('copy', { word: 'earlier' }));
-    addAlias(objects);
-  });
-  const extraObjects = [JSON.stringify(configMap('copy', { word }))];
-  editRecord(lab.api, 2, ({ config }) => Object.assign(config, { extraObjects }));
-  expect(await review(lab)).toContain(`may have set them: ${lostAlias} To keep them`);
-});
+test.for(templates)(
+  'an extra object with %s gets no blame, and hides no patch',
+  slow,
+  async (word) => {
+    const lab = await open((objects) => {
+      objects.push(configMap('copy', { word: 'earlier' }));
+      addAlias(objects);
+    });
+    const extraObjects = [JSON.stringify(configMap('copy', { word }))];
+    editRecord(lab.api, 2, ({ config }) => Object.assign(config, { extraObjects }));
+    expect(await review(lab)).toContain(`may have set them: ${lostAlias} To keep them`);
+  },
+);
 
-test('a container with the revision’s number gets no blame, and no promise', async () => {
+test('a container with the revision’s number gets no blame, and no promise', slow, async () => {
   const sidecar = (word: string) => ({ name: 'side', image: 'busybox:1.37', args: [word] });
   const lab = await open((objects) => podOf(objects).containers.push(sidecar('run-2')));
   const extraContainers = [sidecar('run-{{ .Release.Revision }}')];
@@ -236,7 +246,7 @@ async function openOlder(source: string, patch?: Patch): Promise<Lab> {
   return lab;
 }
 
-test('an older chart gets no blame, and hides no patch', async () => {
+test('an older chart gets no blame, and hides no patch', slow, async () => {
   expect(await review(await openOlder('default'))).toContain(allClear);
 
   const lab = await openOlder('default', addAlias);
@@ -251,9 +261,13 @@ test('an older chart that renders differently each time gets no blame, and no pr
   expect(text).not.toContain(allClear);
 });
 
-test('the other tool’s revision does not become ours if helm fails before it makes a new one', async () => {
-  const lab = await open(addAlias);
-  lab.api.refuse(/^helm upgrade/);
-  expect((await lab.run('upgrade --log-level warn --confirm=xerv:patches')).code).toBe(4);
-  expect(await review(lab)).toContain(lostAlias);
-});
+test(
+  'the other tool’s revision does not become ours if helm fails before it makes a new one',
+  slow,
+  async () => {
+    const lab = await open(addAlias);
+    lab.api.refuse(/^helm upgrade/);
+    expect((await lab.run('upgrade --log-level warn --confirm=xerv:patches')).code).toBe(4);
+    expect(await review(lab)).toContain(lostAlias);
+  },
+);

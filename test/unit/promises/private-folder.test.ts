@@ -9,6 +9,8 @@ import { type Lab, openLab } from '../../support/memory/lab.ts';
 import { pipeline } from '../../support/pipeline.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 
+const slow = { tags: 'slow' };
+
 const password = 'hunter2secret';
 const kept = 'xerv-values-lab-xerv-xerv-kept.yaml';
 const copy = 'xerv-hello-pipeline.yaml';
@@ -60,7 +62,7 @@ describe.each(['DB_PASSWORD', 'STRIPE_SK'])('an uninstall of a release with %s',
   });
 });
 
-test('a folder that the user already has becomes private, and keeps its rules', async () => {
+test('a folder that the user already has becomes private, and keeps its rules', slow, async () => {
   const lab = await install('DB_PASSWORD');
   const folder = join(lab.directory, 'xerv-private');
   mkdirSync(folder, { mode: 0o755 });
@@ -74,21 +76,25 @@ test('a folder that the user already has becomes private, and keeps its rules', 
   for (const file of [kept, copy]) expectMode(join(folder, file), 0o600);
 });
 
-test('Reinstall finds the files where 0.24.0 saved them, and newer private ones outrank them', async () => {
-  const lab = await install('DB_PASS');
-  await lab.run('uninstall --yes');
-  const folder = join(lab.directory, 'xerv-private');
-  for (const file of [kept, copy]) renameSync(join(folder, file), join(lab.directory, file));
-  rmSync(folder, { recursive: true });
-  await lab.wizard(['Reinstall', 'hello', 'y'], '--context lab');
-  expectRestored(lab);
+test(
+  'Reinstall finds the files where 0.24.0 saved them, and newer private ones outrank them',
+  slow,
+  async () => {
+    const lab = await install('DB_PASS');
+    await lab.run('uninstall --yes');
+    const folder = join(lab.directory, 'xerv-private');
+    for (const file of [kept, copy]) renameSync(join(folder, file), join(lab.directory, file));
+    rmSync(folder, { recursive: true });
+    await lab.wizard(['Reinstall', 'hello', 'y'], '--context lab');
+    expectRestored(lab);
 
-  await lab.run('uninstall --yes');
-  const advice = adviceIn((await lab.run('status')).text);
-  expect(advice).toMatch(/-f \S*xerv-private/);
-});
+    await lab.run('uninstall --yes');
+    const advice = adviceIn((await lab.run('status')).text);
+    expect(advice).toMatch(/-f \S*xerv-private/);
+  },
+);
 
-test('the private file stays up to date after the password has left the values', async () => {
+test('the private file stays up to date after the password has left the values', slow, async () => {
   const lab = await install('DB_PASSWORD');
   await lab.run(`${adviceIn((await lab.run('uninstall --yes')).text)} --yes`);
   editRecord(lab.api, 1, ({ config }) => Object.assign(config, { extraEnv: [] }));
@@ -96,7 +102,7 @@ test('the private file stays up to date after the password has left the values',
   expectNoSecret(readFileSync(join(lab.directory, 'xerv-private', kept), 'utf8'), password);
 });
 
-test('the wizard saves a password that the team’s file lacks', async () => {
+test('the wizard saves a password that the team’s file lacks', slow, async () => {
   const lab = await openLab();
   writeFileSync(join(lab.directory, 'prod.yaml'), 'persistence: {enabled: true}');
   await lab.run('install -f prod.yaml --yes --values-out /dev/null');
@@ -114,7 +120,7 @@ test('the numbered copy of an ignored file with a variable is ignored, too', asy
   expectNoSecret(staged(lab), password);
 });
 
-test('an uninstall saves the values under the longest names, too', async () => {
+test('an uninstall saves the values under the longest names, too', slow, async () => {
   const lab = await openLab();
   const context = `arn:aws:eks:eu-central-1:123456789012:cluster/${'c'.repeat(190)}`;
   const path = lab.env.KUBECONFIG ?? '';
@@ -132,7 +138,7 @@ describe('an uninstall that cannot save a password', () => {
   const installed = cacheLab(() => install('DB_PASS'));
   const block = ({ directory }: Lab) => writeFileSync(join(directory, 'xerv-private'), '');
 
-  test('advises helm’s `get values`, because ours masks it', async () => {
+  test('advises helm’s `get values`, because ours masks it', slow, async () => {
     const lab = await installed();
     block(lab);
     const { text } = await lab.run('uninstall --dry-run');
@@ -157,15 +163,19 @@ describe('an uninstall that cannot save a password', () => {
 test.each([
   ['DB_PASSWORD', 2],
   ['TZ', 0],
-])('if the values with %s cannot be saved, uninstall --yes exits with %d', async (name, code) => {
-  const lab = await install(name);
-  // Root may write to any folder, but cannot create one where a file is.
-  writeFileSync(join(lab.directory, 'xerv-private'), '');
+])(
+  'if the values with %s cannot be saved, uninstall --yes exits with %d',
+  slow,
+  async (name, code) => {
+    const lab = await install(name);
+    // Root may write to any folder, but cannot create one where a file is.
+    writeFileSync(join(lab.directory, 'xerv-private'), '');
 
-  const first = await lab.run('uninstall --yes');
-  expect(first, first.text).toMatchObject({ code });
-  expect(first.text).toContain('cannot be saved');
-  if (code === 0) return;
-  expect(first).toMatchObject({ writes: [], text: expect.stringContaining('--confirm=xerv') });
-  expect(await lab.run('uninstall --confirm=xerv')).toMatchObject({ code: 0 });
-});
+    const first = await lab.run('uninstall --yes');
+    expect(first, first.text).toMatchObject({ code });
+    expect(first.text).toContain('cannot be saved');
+    if (code === 0) return;
+    expect(first).toMatchObject({ writes: [], text: expect.stringContaining('--confirm=xerv') });
+    expect(await lab.run('uninstall --confirm=xerv')).toMatchObject({ code: 0 });
+  },
+);

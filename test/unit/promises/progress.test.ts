@@ -9,6 +9,8 @@ import { busyRegistry, disturb, slowStart, taint, waiting } from '../../support/
 import type { Seen } from '../../support/memory/user.ts';
 import { statusOfPod } from '../../support/memory/workloads.ts';
 
+const slow = { tags: 'slow' };
+
 // Only the waits move the clock, so a busy machine changes no result.
 beforeEach(() => void vi.setSystemTime('2026-03-03T10:00:00Z'));
 afterEach(() => void vi.useRealTimers());
@@ -47,12 +49,12 @@ describe('the bar', () => {
     expect(await barsOf(lab, label)).toEqual(['watch: 2 of 3 ready', 'watch: 3 of 3 ready']);
   });
 
-  test('is not filled by old members while others leave', async () => {
+  test('is not filled by old members while others leave', slow, async () => {
     const bars = await barsOf(await openLab(fiveMembers), '--replicas 3');
     expect(bars.filter((bar) => !bar.startsWith('watch'))).toEqual([]);
   });
 
-  test('counts towards the final number of members in a guided upgrade', async () => {
+  test('counts towards the final number of members in a guided upgrade', slow, async () => {
     const bars = await barsOf(await openLab(raft), '--replicas 5 --log-level debug');
     expect(bars).toContain('watch: 3 of 5 ready');
     expect(bars.join()).not.toContain('of 3');
@@ -72,7 +74,7 @@ describe('the bar', () => {
 test.each([
   { timeout: '', seconds: 300 },
   { timeout: '--timeout 45s', seconds: 45 },
-])('a trouble counts down to the second at which the wait ends: $seconds', async (row) => {
+])('a trouble counts down to the second at which the wait ends: $seconds', slow, async (row) => {
   const lab = await openLab(raft);
   disturb(lab, taint);
   const ends = new Set<number>();
@@ -99,7 +101,7 @@ test.each([
     .concat(trial)
     .map((row) => ({ ...row, status: busyRegistry, says: 'cannot be pulled', within: 30 })),
   ...waits.map((row) => ({ ...row, status: slowStart, says: 'is not ready', within: 45 })),
-])('Esc during $during fails the step with $says, and no later one runs', async (row) => {
+])('Esc during $during fails the step with $says, and no later one runs', slow, async (row) => {
   const lab = await openLab(row.before);
   disturb(lab, row.status, Infinity, row.pods);
   let writesAtEsc: string[] | undefined;
@@ -130,7 +132,7 @@ test.each([
   { ...member, status: taint, seconds: 120, withEsc: ['watch the pods'] },
   { ...member, status: slowStart, seconds: 60, withEsc: [] },
   { ...trial, status: slowStart, seconds: 120, withEsc: [] },
-])('Esc is not offered where the end of the wait lets $during continue', async (row) => {
+])('Esc is not offered where the end of the wait lets $during continue', slow, async (row) => {
   const lab = await openLab(row.before);
   disturb(lab, row.status, row.seconds, row.pods);
   const steps = new Set<string | undefined>();
@@ -157,7 +159,7 @@ describe('the note on slow pods', () => {
     expect([code, text.match(note)?.length ?? 0]).toEqual([0, count]);
   });
 
-  test.each([true, false])('reaches the last screen only after Ctrl+C: %s', async (quits) => {
+  test.each([true, false])('reaches the last screen only after Ctrl+C: %s', slow, async (quits) => {
     const lab = await openLab(raft);
     disturb(lab, slowStart, 90);
     const { text } = await change(
@@ -171,14 +173,18 @@ describe('the note on slow pods', () => {
 
 const twoRevisions = '--replicas 5 --log-level debug';
 
-test('Ctrl+C between two revisions says what serves, and how to finish the change', async () => {
-  const lab = await openLab(raft);
-  disturb(lab, slowStart);
-  const { text } = await change(lab, twoRevisions, ({ note }) => note && lab.pressCtrlC());
-  expect(text).toMatch(
-    /Stopped before all pods were added.*2 of 3 pods are ready.*Finish it.*See the state/s,
-  );
-});
+test(
+  'Ctrl+C between two revisions says what serves, and how to finish the change',
+  slow,
+  async () => {
+    const lab = await openLab(raft);
+    disturb(lab, slowStart);
+    const { text } = await change(lab, twoRevisions, ({ note }) => note && lab.pressCtrlC());
+    expect(text).toMatch(
+      /Stopped before all pods were added.*2 of 3 pods are ready.*Finish it.*See the state/s,
+    );
+  },
+);
 
 test.each([
   {
@@ -190,6 +196,7 @@ test.each([
   { line: label, recovers: false, says: /✗ The rollout failed/ },
 ])(
   'after Esc in $line, the last screen knows whether the pods recovered: $recovers',
+  slow,
   async (row) => {
     const lab = await openLab(raft);
     disturb(lab, slowStart);
@@ -223,20 +230,26 @@ test('“still up” counts old and new pods', async () => {
   expect(text).toContain('XERV is still up: 2 of 3 pods are ready, 1 of them new.');
 });
 
-test('after Ctrl+C, the last screen has the trouble and the lines that the user’s file lacks', async () => {
-  const lab = await openLab();
-  await writeFile(
-    join(lab.directory, 'prod.yaml'),
-    'replicaCount: 3\ndispatch:\n  backend: raft\n',
-  );
-  await lab.run('install -f prod.yaml --yes');
-  disturb(lab, busyRegistry);
+test(
+  'after Ctrl+C, the last screen has the trouble and the lines that the user’s file lacks',
+  slow,
+  async () => {
+    const lab = await openLab();
+    await writeFile(
+      join(lab.directory, 'prod.yaml'),
+      'replicaCount: 3\ndispatch:\n  backend: raft\n',
+    );
+    await lab.run('install -f prod.yaml --yes');
+    disturb(lab, busyRegistry);
 
-  const { code, text } = await change(lab, label, ({ trouble }) => trouble && lab.pressCtrlC());
+    const { code, text } = await change(lab, label, ({ trouble }) => trouble && lab.pressCtrlC());
 
-  expect(code).toBe(130);
-  expect(text).toMatch(/Stopped watching.*cannot be pulled.*is busy or down.*prod\.yaml.*team: a/s);
-});
+    expect(code).toBe(130);
+    expect(text).toMatch(
+      /Stopped watching.*cannot be pulled.*is busy or down.*prod\.yaml.*team: a/s,
+    );
+  },
+);
 
 describe('a revision whose pod does not start', () => {
   const commit = '--set podAnnotations.commit=1a2b3c';
@@ -254,7 +267,7 @@ describe('a revision whose pod does not start', () => {
     return lab;
   }
 
-  test('only waits for a busy registry, and the fix comes before the rollback', async () => {
+  test('only waits for a busy registry, and the fix comes before the rollback', slow, async () => {
     const lab = await openWaiting(waiting.message, true, commit);
 
     const { code, text } = await lab.run('status');
@@ -299,7 +312,7 @@ describe('a revision whose pod does not start', () => {
     }
   });
 
-  test('waits for an image without a promise, if a changed value may be why', async () => {
+  test('waits for an image without a promise, if a changed value may be why', slow, async () => {
     const value = 'serviceAccount.annotations.role';
     const lab = await openWaiting(waiting.message, true, `--set ${value}=other`);
 
@@ -323,7 +336,7 @@ describe('a revision whose pod does not start', () => {
       pressesCtrlC: true,
     },
     { why: 'the cause is no trouble', message: 'x509: unknown authority', pressesCtrlC: true },
-  ])('has failed if $why', async ({ message, pressesCtrlC }) => {
+  ])('has failed if $why', slow, async ({ message, pressesCtrlC }) => {
     const { run } = await openWaiting(message, pressesCtrlC);
     expect((await run('status')).text).toContain('✗ Revision 2 failed; revision 1 still serves.');
   });

@@ -56,7 +56,7 @@ test.each([
   'restart --confirm=xerv',
   'status',
   'status -o json',
-])('%s masks the password of the running revision', async (line) => {
+])('%s masks the password of the running revision', { tags: 'slow' }, async (line) => {
   const lab = await openRelease();
   crash(lab);
   await expectMasked(lab, line);
@@ -69,7 +69,7 @@ test('without a record, status learns the password from the pods', async () => {
   await expectMasked(lab, 'status');
 });
 
-test('the wizard masks the password after a failed install', async () => {
+test('the wizard masks the password after a failed install', { tags: 'slow' }, async () => {
   const lab = await openLab();
   crash(lab);
   forgetPasswords();
@@ -103,7 +103,9 @@ test('a refusal of a Secret masks the password that has moved there', async () =
   await expectMasked(lab, `XERV_DEPLOY_REDIS_URL=redis://:${password}@cache check --backend redis`);
 });
 
-test('a masked name does not turn an object that helm will create into a missing one', async () => {
+test('a masked name does not turn an object that helm will create into a missing one', {
+  tags: 'slow',
+}, async () => {
   const lab = await openLab();
   const message = 'pods "a" is forbidden: no PriorityClass with name shop-app was found';
   answerWith(lab, /pods\?dryRun/, 403, JSON.stringify({ kind: 'Status', message }));

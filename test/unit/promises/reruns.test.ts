@@ -72,7 +72,6 @@ const jobs: Record<string, Job> = {
     arrange: savePlan('--log-level debug'),
     line: 'install --plan plan.json',
     finishedBy: finishChange,
-    isCore: true,
   },
   'a saved plan of a first install': {
     arrange: savePlan('--require-api-key'),
@@ -85,7 +84,6 @@ const jobs: Record<string, Job> = {
     line: undone,
     code: 4,
     finishedBy: finishUndo,
-    isCore: true,
   },
   'a failing upgrade of Raft that rolls back': {
     after: [raft],

@@ -27,6 +27,7 @@ async function openInChart(...history: string[]) {
 
 test.each(['upgrade', 'saved plan'])(
   '%s: a chart that changes at the prompt stops it',
+  { tags: 'slow' },
   async (way) => {
     const { run, onPrompt, chart, addTemplate } = await openInChart('install');
     const flags = `--chart ${chart} --log-level debug`;
@@ -59,7 +60,9 @@ test('a change right after the render counts', async () => {
   expect(result.text).toContain(refusal);
 });
 
-test("a plan, a log and the values file may lie in the chart's folder", async () => {
+test("a plan, a log and the values file may lie in the chart's folder", {
+  tags: 'slow',
+}, async () => {
   const { run, onPrompt, chart } = await openInChart();
   await run(`plan --chart ${chart} --out plan.json`);
   onPrompt(() => appendFileSync(join(chart, 'log'), 'review'));
@@ -82,7 +85,9 @@ test('an older plan, which has hashed the whole folder, works until the folder c
   expect((await run(line)).text).toMatch(/has\s+changed\s+since/);
 });
 
-test('the wizard refuses a rebuilt archive, and applies it after a new review', async () => {
+test('the wizard refuses a rebuilt archive, and applies it after a new review', {
+  tags: 'slow',
+}, async () => {
   const { wizard, api, directory, addTemplate } = await openInChart();
   const file = join(directory, 'xerv.tgz');
   const build = () => createSync({ file, cwd: directory, gzip: true }, ['xerv']);

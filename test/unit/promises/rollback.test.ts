@@ -310,7 +310,7 @@ describe('--rollback-on-failure', () => {
     },
   );
 
-  test('shows the rollback, and restores the values file', async () => {
+  test('shows the rollback, and restores the values file', { tags: 'slow' }, async () => {
     const { run, directory } = await openLab();
     await run('install --log-level warn --yes');
     const { stdout } = await run(`${bad} --rollback-on-failure --yes -o json`);
@@ -347,7 +347,7 @@ describe('--rollback-on-failure', () => {
   });
 });
 
-test('a rollback says that it returns to the previous password', async () => {
+test('a rollback says that it returns to the previous password', { tags: 'slow' }, async () => {
   const url = (word: string) => `XERV_DEPLOY_REDIS_URL=redis://:${word}@redis.example:6379`;
   const { run } = await openLab(
     `install --backend redis ${url('old-word')}`,

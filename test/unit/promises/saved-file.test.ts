@@ -172,8 +172,9 @@ describe('a rollback', () => {
     });
   }
 
-  test('puts typed lists and removals back beside a file of the user’s', () =>
-    expectRestored(withMine, hotfix, 'rollback'));
+  test('puts typed lists and removals back beside a file of the user’s', slow, () =>
+    expectRestored(withMine, hotfix, 'rollback'),
+  );
 
   test.each<[string, Step[]]>([
     ['a hotfix and helm test', [hotfix, helmTest, 'rollback']],
@@ -202,7 +203,7 @@ describe('a rollback', () => {
     ],
   ])('puts them back after %s', slow, (_, steps) => expectRestored(...steps));
 
-  test('copies no value of the user’s file that a flag has overridden', async () => {
+  test('copies no value of the user’s file that a flag has overridden', slow, async () => {
     const { lab } = await play(
       'install --log-level warn',
       withMine,

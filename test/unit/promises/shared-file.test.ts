@@ -9,6 +9,8 @@ import { addRevision, editRecord, recordsOf } from '../../support/memory/helm.ts
 import { openLab } from '../../support/memory/lab.ts';
 import { upgradeAsColleague } from '../../support/memory/others.ts';
 
+const slow = { tags: 'slow' };
+
 const label = (pairs: string) => `upgrade --yes --set ${pairs.replace(/\w+=/g, 'podLabels.$&')}`;
 
 async function openWithFile() {
@@ -32,7 +34,7 @@ function loseTo({ api }: Awaited<ReturnType<typeof openLab>>, podLabels: object,
 }
 
 describe('a command that loses a race', () => {
-  test('gives the file its old text back, with the user’s edits', async () => {
+  test('gives the file its old text back, with the user’s edits', slow, async () => {
     const lab = await openWithFile();
     lab.edit('a: old', 'a: edited # by hand');
     const before = lab.read();
@@ -57,6 +59,7 @@ describe('a command that loses a race', () => {
     { recordAfter: Infinity, labels: { shared: 'yes', own: 'yes' } },
   ])(
     'of first installs keeps $labels if the winner’s record takes $recordAfter s',
+    slow,
     async ({ recordAfter, labels }) => {
       const { api, run, directory, waited } = await openLab();
       const config = { auth: { enabled: true }, podLabels: { shared: 'yes' } };
@@ -79,14 +82,14 @@ describe('a command that loses a race', () => {
     { wrote: 'another value', to: 'a: mine\n  b: theirs', theirs: { b: 'theirs' } },
     { wrote: 'over it', to: 'a: theirs', theirs: { a: 'theirs' } },
     { wrote: 'the same', to: 'a: mine', theirs: { a: 'mine' } },
-  ])('keeps the values of a winner who wrote $wrote', async ({ to, theirs }) => {
+  ])('keeps the values of a winner who wrote $wrote', slow, async ({ to, theirs }) => {
     const lab = await openWithFile();
     loseTo(lab, theirs, () => lab.edit('a: mine', to));
     await lab.run(label('a=mine,c=mine'));
     expect(parse(lab.read()).podLabels).toEqual({ a: 'old', ...theirs });
   });
 
-  test('restores the winner’s value that it has overwritten', async () => {
+  test('restores the winner’s value that it has overwritten', slow, async () => {
     const lab = await openWithFile();
     lab.onPrompt(() => lab.edit('a: old', 'a: theirs'));
     loseTo(lab, { a: 'theirs' }, () => lab.edit('a: mine', 'a: third'));
@@ -106,7 +109,7 @@ test('a command keeps what another one writes at the same moment', async () => {
   expect(parse(read()).podLabels).toEqual({ a: 'theirs', c: 'mine' });
 });
 
-describe('Git’s conflict markers', () => {
+describe('Git’s conflict markers', slow, () => {
   const named = /xerv-values\.yaml has Git’s conflict markers at line 6\./g;
   async function openWithConflict() {
     const lab = await openWithFile();

@@ -102,21 +102,25 @@ test('a new image that its node cannot reach is no mistake while XERV is up', as
 test.each([
   { when: 'is ready', pods: /^xerv-2$/, leavesAt: 20 },
   { when: 'returns', pods: /^xerv-[12]$/, leavesAt: 120 },
-])('a member leaves Raft after $leavesAt s if a majority $when', async ({ pods, leavesAt }) => {
-  const lab = await openLab('install --backend raft --replicas 5');
-  disturb(lab, taint, 120, pods);
-  const { onChange } = lab.api;
-  let leftAt = 0;
-  lab.api.onChange = (before) => {
-    if (before.spec?.replicas === 4) leftAt = lab.waited();
-    onChange(before);
-  };
+])(
+  'a member leaves Raft after $leavesAt s if a majority $when',
+  { tags: 'slow' },
+  async ({ pods, leavesAt }) => {
+    const lab = await openLab('install --backend raft --replicas 5');
+    disturb(lab, taint, 120, pods);
+    const { onChange } = lab.api;
+    let leftAt = 0;
+    lab.api.onChange = (before) => {
+      if (before.spec?.replicas === 4) leftAt = lab.waited();
+      onChange(before);
+    };
 
-  const { code, text } = await lab.run('upgrade --replicas 3 --confirm=xerv');
+    const { code, text } = await lab.run('upgrade --replicas 3 --confirm=xerv');
 
-  expect(code, text).toBe(0);
-  expect(leftAt).toBeCloseTo(leavesAt, -1);
-});
+    expect(code, text).toBe(0);
+    expect(leftAt).toBeCloseTo(leavesAt, -1);
+  },
+);
 
 test('the trial waits for a busy registry as long as --timeout says, and its pod lives longer', {
   tags: 'slow',
@@ -135,7 +139,9 @@ test('the trial waits for a busy registry as long as --timeout says, and its pod
   expect(deadline).toBeGreaterThan(lab.waited());
 });
 
-test('a new toleration does not shorten the wait for nodes that are starting', async () => {
+test('a new toleration does not shorten the wait for nodes that are starting', {
+  tags: 'slow',
+}, async () => {
   const lab = await openLab(raft);
   disturb(lab, startingNodes, 90);
   const { code, text } = await lab.run(`${toleration} --confirm=xerv`);
@@ -148,6 +154,7 @@ test.each([
   ['500 Internal Server Error', '--xerv-version 0.1.1', false],
 ])(
   'the warning of a %s with the flags “%s” says how to build the image: %s',
+  { tags: 'slow' },
   async (answer, flags, builds) => {
     const lab = await openLab();
     const state = { waiting: { reason: 'ErrImagePull', message: `unexpected status: ${answer}` } };

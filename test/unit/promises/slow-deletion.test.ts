@@ -2,6 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { loseRecord } from '../../support/memory/helm.ts';
 import { type Lab, openLab, unpullable } from '../../support/memory/lab.ts';
 
+const slow = { tags: 'slow' };
+
 const install = 'install --persistence';
 const erase = 'uninstall --delete-data --confirm=xerv';
 const service = { kind: 'Service', name: 'xerv', shown: 'Service xerv' };
@@ -102,7 +104,7 @@ describe('an uninstall', () => {
     expectWaited(lab, 70);
   });
 
-  test('waits for a Namespace that goes with the data', async () => {
+  test('waits for a Namespace that goes with the data', slow, async () => {
     const jobs = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'jobs' } };
     const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
     const metadata = { name: 'cache', namespace: 'jobs' };
@@ -147,7 +149,7 @@ describe('an object that is still being deleted', () => {
   const dropAccount = 'upgrade --reuse-values --set serviceAccount.create=false';
   const account = { kind: 'ServiceAccount', name: 'xerv', shown: 'ServiceAccount xerv' };
 
-  test('stops an upgrade that adds it again', async () => {
+  test('stops an upgrade that adds it again', slow, async () => {
     const { run } = await openHeld(account);
     await run(`${dropAccount} --yes`);
     const text = expect.stringContaining(`${account.shown} is still being deleted.`);
@@ -155,7 +157,7 @@ describe('an object that is still being deleted', () => {
     expect(await run(`${addAccount} --yes`)).toMatchObject({ code: 3, text, writes: [] });
   });
 
-  test('does not stop a rollback, whose outcome says how to get it back', async () => {
+  test('does not stop a rollback, whose outcome says how to get it back', slow, async () => {
     const { api, run } = await openHeld(account);
     await run(`${dropAccount} --yes`);
 
@@ -177,7 +179,7 @@ describe('an object that is still being deleted', () => {
     expect(await run('rollback --confirm=xerv')).toMatchObject({ code: 3, text, writes: [] });
   });
 
-  test('does not stop an automatic rollback', async () => {
+  test('does not stop an automatic rollback', slow, async () => {
     const { api, run } = await openHeld(account);
     // The upgrade fails, because its Service is missing.
     api.onRequest = () =>

@@ -4,6 +4,8 @@ import { expect, test } from 'vitest';
 import type { Stored } from '../../support/memory/api.ts';
 import { type Lab, openLab } from '../../support/memory/lab.ts';
 
+const slow = { tags: 'slow' };
+
 const upgrade = 'upgrade -f mine.yaml --yes';
 const sidecar =
   'podLabels: {team: flows}\nextraContainers:\n  - {name: shipper, image: own/shipper:1}\n';
@@ -64,23 +66,23 @@ test('a sidecar that recovers is a success, and the outcome names its restarts',
 test.each([
   { course: steady, code: 0 },
   { course: recovers, code: 4 },
-])('the time limit ends the wait with $code', async ({ course, code }) => {
+])('the time limit ends the wait with $code', slow, async ({ course, code }) => {
   const lab = await openWith(course);
   expect(await lab.run(`${upgrade} --timeout 11s`)).toMatchObject({ code });
 });
 
-test('after the time limit, the first line names the container', async () => {
+test('after the time limit, the first line names the container', slow, async () => {
   const { text } = await (await openWith(recovers)).run(`${upgrade} --timeout 11s`);
   expect(text).toMatch(/did not finish within 11 s: .*ontainer shipper /);
 });
 
-test('standard error names the value', async () => {
+test('standard error names the value', slow, async () => {
   const lab = await openWith(keepsDying);
   const { stderr } = await lab.run(upgrade);
   expect(stderr).toContain('extraContainers[0] (mine.yaml, line 3)');
 });
 
-test('the wizard’s failure screen has the advice that no option carries out', async () => {
+test('the wizard’s failure screen has the advice that no option carries out', slow, async () => {
   const lab = await openWith(() => ({ restarts: 2, isDown: true, exitCode: 0 }));
   const edit = '--set extraContainers[0].name=shipper,extraContainers[0].image=own/shipper:1';
   const { last } = await lab.wizard(['Review my changes', 'y'], `--context lab ${edit}`);
@@ -113,7 +115,7 @@ test('--rollback-on-failure undoes a sidecar that keeps dying, and repeats the v
 test.each([
   { when: 'a failure', flags: '' },
   { when: 'an automatic rollback', flags: ' --rollback-on-failure' },
-])('after $when, every named line is that of the file as it stands', async ({ flags }) => {
+])('after $when, every named line is that of the file as it stands', slow, async ({ flags }) => {
   const lab = await openWith(keepsDying);
   const file = join(lab.directory, 'xerv-values.yaml');
   await writeFile(file, sidecar);
@@ -128,28 +130,24 @@ test.each([
 test.each([
   ['{name: shipper, image: own/shipper:2}', ['xerv', 'auth', 'own/shipper:2']],
   ['', ['xerv', 'auth']],
-])(
-  'the wizard edits the value that has failed: "%s"',
-  { tags: 'slow' },
-  async (typed, expected) => {
-    const lab = await openWith(keepsDying);
-    await lab.run(upgrade);
-    const failure = await lab.wizard(['Correct the values', typed, 'y'], '--context lab');
+])('the wizard edits the value that has failed: "%s"', slow, async (typed, expected) => {
+  const lab = await openWith(keepsDying);
+  await lab.run(upgrade);
+  const failure = await lab.wizard(['Correct the values', typed, 'y'], '--context lab');
 
-    const [home, field] = failure.screens;
-    expect(home?.panel?.notes.map(({ text }) => text)).toContain(
-      'Check the value extraContainers[0].',
-    );
-    expect(field).toMatchObject({
-      title: 'Edit extraContainers[0]',
-      value: expect.stringContaining('shipper:1'),
-    });
-    const { containers } = lab.api.find('Deployment', 'xerv')?.spec.template.spec ?? {};
-    expect(
-      containers.map(({ name, image }: Stored) => (name === 'shipper' ? image : name)),
-    ).toEqual(expected);
-  },
-);
+  const [home, field] = failure.screens;
+  expect(home?.panel?.notes.map(({ text }) => text)).toContain(
+    'Check the value extraContainers[0].',
+  );
+  expect(field).toMatchObject({
+    title: 'Edit extraContainers[0]',
+    value: expect.stringContaining('shipper:1'),
+  });
+  const { containers } = lab.api.find('Deployment', 'xerv')?.spec.template.spec ?? {};
+  expect(containers.map(({ name, image }: Stored) => (name === 'shipper' ? image : name))).toEqual(
+    expected,
+  );
+});
 
 test('logs names the init container at which a pod waits', async () => {
   const { api, run } = await openLab('install');

@@ -26,7 +26,7 @@ test.each([
   expect(await run(`${line} --yes`)).toMatchObject({ code: 2, writes: [] });
 });
 
-test('a take-over tries its image first', async () => {
+test('a take-over tries its image first', { tags: 'slow' }, async () => {
   const { api, run } = await openLab(raft);
   loseRecord(api);
   const { code, writes, text } = await run(`${raft} ${unpullable} --yes`);
@@ -49,7 +49,7 @@ test.each([
   expect((await run('status')).text).not.toContain('REPOSITORY');
 });
 
-test('members leave under the policy that the review showed', async () => {
+test('members leave under the policy that the review showed', { tags: 'slow' }, async () => {
   const { api, run } = await openLab(`${five} ${deletes}`);
   api.refuse(/^helm/);
   expect((await run(`${raft} --set storage.retentionPolicy=null --yes`)).text).toContain(
@@ -181,7 +181,9 @@ describe('under a tool', () => {
     },
   );
 
-  test('whose labels are gone, commands say that it may still manage XERV', async () => {
+  test('whose labels are gone, commands say that it may still manage XERV', {
+    tags: 'slow',
+  }, async () => {
     const { api, run } = await openLab(raft);
     api.patch('StatefulSet', 'xerv', {
       metadata: { managedFields: [{ manager: 'helm' }, { manager: 'kustomize-controller' }] },

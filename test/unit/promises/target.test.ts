@@ -104,6 +104,7 @@ describe('a values file', () => {
     { of: 'a cluster of the same name', uninstallWarns: false },
   ] as const)(
     'of $of does not stop an uninstall that names its namespace, nor a new install',
+    { tags: 'slow' },
     async ({ of, uninstallWarns }) => {
       const { run } = await openWithFile(of);
       expect((await run('uninstall -n xerv --yes')).stderr.includes('another release')).toBe(
@@ -178,6 +179,7 @@ describe('a hand-over', () => {
     { controller: 'helm', isRecordOfFlux: true },
   ] as const)(
     'to the $controller controller keeps the record: $isRecordOfFlux',
+    { tags: 'slow' },
     async ({ controller, isRecordOfFlux }) => {
       const { api, run } = await openLab(raft, 'install --release two');
       syncWithFlux(api, controller);

@@ -4,6 +4,8 @@ import { loseRecord } from '../../support/memory/helm.ts';
 import { openLab, raft } from '../../support/memory/lab.ts';
 import { bindClaim, statusOfPod } from '../../support/memory/workloads.ts';
 
+const slow = { tags: 'slow' };
+
 const single = 'install --persistence';
 const debug = 'upgrade --log-level debug';
 const skip = '--skip-check XV-312=unneeded';
@@ -47,7 +49,7 @@ describe.each(['restart', 'rollback', 'upgrade --log-level warn'])('%s', (comman
     expect(text).toContain('DELETED, the data is lost (xerv-data)');
   });
 
-  test('warns with Retain, and needs the name', async () => {
+  test('warns with Retain, and needs the name', slow, async () => {
     const { run } = await openDeleted('Retain');
     const { code, text, writes } = await run(`${command} --yes`);
     expect({ code, writes }).toEqual({ code: 2, writes: [] });
@@ -67,7 +69,7 @@ test('an unreadable policy counts as Delete', async () => {
 test.each([
   { install: single, claim: 'xerv-data' },
   { install: raft, claim: 'data-xerv-0' },
-])('no advice deletes the ended pod that still holds $claim', async ({ install, claim }) => {
+])('no advice deletes the ended pod that still holds $claim', slow, async ({ install, claim }) => {
   const { api, run } = await openLab(install);
   const [pod = {}] = api.all('Pod');
   pod.status = { phase: 'Failed', reason: 'Evicted' };
@@ -92,22 +94,18 @@ test.each([
   { change: '--storage-size 20Gi', claim: 'data-xerv-0', code: 3 },
   { change: '--new-api-key', claim: 'data-xerv-0', code: 3 },
   { change: '--backend memory --replicas 1', claim: 'data-xerv-0', code: 3 },
-])(
-  'upgrade $change exits with $code while $claim is being deleted',
-  { tags: 'slow' },
-  async (row) => {
-    const { api, run } = await openLab(
-      'install --backend raft --replicas 5 --storage-size 10Gi --require-api-key',
-    );
-    // Only a pod that has started holds the old API key.
-    for (const { status } of api.all('Pod'))
-      status.containerStatuses[0].state.running.startedAt = new Date().toISOString();
-    deleteClaim(api, row.claim);
-    const { code, text } = await run(`upgrade ${row.change} --confirm=xerv --dry-run`);
-    expect(code, text).toBe(row.code);
-    expect(text).toContain(`PVC ${row.claim} is being deleted`);
-  },
-);
+])('upgrade $change exits with $code while $claim is being deleted', slow, async (row) => {
+  const { api, run } = await openLab(
+    'install --backend raft --replicas 5 --storage-size 10Gi --require-api-key',
+  );
+  // Only a pod that has started holds the old API key.
+  for (const { status } of api.all('Pod'))
+    status.containerStatuses[0].state.running.startedAt = new Date().toISOString();
+  deleteClaim(api, row.claim);
+  const { code, text } = await run(`upgrade ${row.change} --confirm=xerv --dry-run`);
+  expect(code, text).toBe(row.code);
+  expect(text).toContain(`PVC ${row.claim} is being deleted`);
+});
 
 test.each(['restart', 'uninstall'])(
   '%s notices a PVC that someone has mounted by hand',
@@ -123,7 +121,7 @@ test.each(['restart', 'uninstall'])(
   },
 );
 
-test('an existingClaim counts, and a neighbour’s PVC does not', async () => {
+test('an existingClaim counts, and a neighbour’s PVC does not', slow, async () => {
   const { api, run } = await openLab();
   for (const name of ['mine', 'theirs']) addClaim(api, name);
   await run(`${single} --set persistence.existingClaim=mine --yes`);
@@ -159,7 +157,7 @@ test('a change that stops no pod runs with a warning', async () => {
   expect(text).toContain(patch);
 });
 
-test('the name lets a change run, and helm’s record names the skipped check', async () => {
+test('the name lets a change run, and helm’s record names the skipped check', slow, async () => {
   const { run } = await openDeleted();
   expect(await run(`upgrade --log-level warn ${skip} --confirm=xerv:data`)).toMatchObject({
     code: 0,
@@ -225,7 +223,7 @@ test('a change that did not start offers no way back, even after an earlier one'
 test.each([
   { install: single, claim: 'xerv-data' },
   { install: raft, claim: 'data-xerv-1' },
-])('status and check say how to save $claim', async ({ install, claim }) => {
+])('status and check say how to save $claim', slow, async ({ install, claim }) => {
   const { api, run } = await openLab(install);
   deleteClaim(api, claim);
   for (const command of ['status', 'check --reuse-values']) {
@@ -240,6 +238,7 @@ test.each([
   ['a partition', 'rollingUpdate.partition=3', 'Finish the rollout'],
 ])(
   'where a tool syncs the release, no advice replaces a pod that %s has kept',
+  slow,
   async (_, strategy, advice) => {
     const install = `${raft} --set updateStrategy.${strategy}`;
     const { api, run } = await openLab(install, 'upgrade --set image.tag=0.1.1');
@@ -279,22 +278,29 @@ describe('uninstall --keep-data', () => {
   });
 });
 
-test('an automatic rollback does not stop a pod whose PVC was deleted meanwhile', async () => {
-  const { api, run } = await openLab(raft);
-  // The trial passes, so that the rollout itself fails.
-  api.onCreate = (object) => {
-    if (object.kind !== 'Pod') return;
-    const containers = object.spec.containers.map(({ name }: Stored) => ({ name, image: 'xerv' }));
-    object.status = statusOfPod({ ...object.spec, containers });
-  };
-  api.before(/^helm upgrade/, () => deleteClaim(api, 'data-xerv-2'));
-  const { code, text, writes } = await run(
-    'upgrade --set image.pullPolicy=Never --rollback-on-failure --yes',
-  );
-  expect(code).toBe(4);
-  expect(text).toContain('XV-312');
-  expect(writes.join()).not.toContain('helm rollback');
-});
+test(
+  'an automatic rollback does not stop a pod whose PVC was deleted meanwhile',
+  slow,
+  async () => {
+    const { api, run } = await openLab(raft);
+    // The trial passes, so that the rollout itself fails.
+    api.onCreate = (object) => {
+      if (object.kind !== 'Pod') return;
+      const containers = object.spec.containers.map(({ name }: Stored) => ({
+        name,
+        image: 'xerv',
+      }));
+      object.status = statusOfPod({ ...object.spec, containers });
+    };
+    api.before(/^helm upgrade/, () => deleteClaim(api, 'data-xerv-2'));
+    const { code, text, writes } = await run(
+      'upgrade --set image.pullPolicy=Never --rollback-on-failure --yes',
+    );
+    expect(code).toBe(4);
+    expect(text).toContain('XV-312');
+    expect(writes.join()).not.toContain('helm rollback');
+  },
+);
 
 test('a plan does not call the PVC kept when the chart drops it', async () => {
   const { run } = await openDeleted();

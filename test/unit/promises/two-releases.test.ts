@@ -118,7 +118,7 @@ describe('without -n, a change does not guess', () => {
     expect((await lab.wizard([])).last?.title).toBe('Which namespace?');
   });
 
-  test('even if only the other release exists', async () => {
+  test('even if only the other release exists', slow, async () => {
     const lab = await openLab();
     await succeed(lab, 'install --release shop --yes');
 
@@ -203,7 +203,7 @@ describe('with -n, a change does not guess the name', () => {
     expect(lab.api.names('Deployment')).toEqual(['shop-xerv']);
   });
 
-  test('but its saved file there settles it, and so does a removed release', async () => {
+  test('but its saved file there settles it, and so does a removed release', slow, async () => {
     const lab = await openShop();
     await succeed(lab, 'install --release xerv --yes');
     await succeed(lab, 'restart -n xerv --yes');
@@ -232,16 +232,20 @@ describe('another release’s file', () => {
     expect(await succeed(production, `${correction} --yes`)).not.toContain('The last deploy');
   });
 
-  test('is the only mistake that the command names, since the others follow from it', async () => {
-    const { production } = await openTwoClusters('--log-level warn');
-    await succeed(production, 'install --memory 3Gi --yes');
+  test(
+    'is the only mistake that the command names, since the others follow from it',
+    slow,
+    async () => {
+      const { production } = await openTwoClusters('--log-level warn');
+      await succeed(production, 'install --memory 3Gi --yes');
 
-    expect(await refuse(production, `plan -f ${defaultName} --context prod`)).not.toContain(
-      '--reset-values',
-    );
-  });
+      expect(await refuse(production, `plan -f ${defaultName} --context prod`)).not.toContain(
+        '--reset-values',
+      );
+    },
+  );
 
-  test('may correct a first install that has not run', async () => {
+  test('may correct a first install that has not run', slow, async () => {
     const { production } = await openTwoClusters();
     const install = `install -f ${defaultName} --context prod --yes`;
     const failed = await production.run(`${install} --image registry.example/unpullable:1`);
@@ -261,7 +265,7 @@ describe('another release’s file', () => {
     );
   });
 
-  test('restores its host on a new cluster of the same name', async () => {
+  test('restores its host on a new cluster of the same name', slow, async () => {
     const { production } = await openTwoClusters('--ingress-host a.example.test --require-api-key');
     const restore = `install -f ${defaultName} --context lab --yes`;
 
@@ -269,7 +273,7 @@ describe('another release’s file', () => {
     await succeed(production, restore);
   });
 
-  test('gives a new release no server', async () => {
+  test('gives a new release no server', slow, async () => {
     const { production } = await openTwoClusters(
       '--backend redis --redis-url redis://a.example.test',
     );
@@ -307,7 +311,7 @@ describe('one release has one file', () => {
     expect(await read(staging, 'xerv-values-prod.yaml')).toContain('3Gi');
   });
 
-  test('and its header reveals production', async () => {
+  test('and its header reveals production', slow, async () => {
     const lab = await openLab();
     await succeed(lab, 'install --context prod --yes');
 
@@ -317,7 +321,7 @@ describe('one release has one file', () => {
     expect((await lab.run('upgrade --memory 3Gi', ['prod'])).code).toBe(0);
   });
 
-  test('which the wizard’s list repeats', async () => {
+  test('which the wizard’s list repeats', slow, async () => {
     const lab = await openLab();
     await succeed(lab, 'install --release two --yes');
     await succeed(lab, 'install -n xerv --release xerv --context prod --yes');

@@ -46,6 +46,7 @@ test.for([
 
 test.for(['status', 'rollback --dry-run', 'upgrade --log-level error --yes', 'uninstall --yes'])(
   'an unreadable workload in helm’s record does not stop %s, which names it',
+  { tags: 'slow' },
   async (line) => {
     const lab = await openLab('install', 'upgrade --log-level warn');
     for (const revision of [1, 2])
@@ -144,7 +145,9 @@ test('a List that is cut short is unreadable', () => {
 
 const cutData = `data:\n  config.json: '{\n    "a": 1\n  }'\n`;
 
-test('a ConfigMap that is cut short only warns, and a change behind the cut is applied', async () => {
+test('a ConfigMap that is cut short only warns, and a change behind the cut is applied', {
+  tags: 'slow',
+}, async () => {
   const { run, directory } = await openLab();
   const chart = join(directory, 'fork');
   await cp(join(root, 'charts/xerv'), chart, { recursive: true });

@@ -121,34 +121,38 @@ const situations: readonly Situation[] = [
 const warningsIn = (review: string): string[] =>
   [...review.matchAll(/^ ! (.*?)(?: \(XV-\d+\))?$/gm)].map(([, text = '']) => text);
 
-test.each(situations)('plan has every warning of a dry run: $name', async (situation) => {
-  const { open = openLab, prepare, line, warns, stream = 'stdout' } = situation;
-  const lab = await open();
-  lab.env.XERV_DEPLOY_VALUES_OUT = '/dev/null';
-  await prepare?.(lab);
-  const planLine = line.replace('install', 'plan').replace('upgrade', 'plan --reuse-values');
+for (const situation of situations) {
+  const tags = situation.comparesJson ? [] : ['slow'];
+  test(`plan has every warning of a dry run: ${situation.name}`, { tags }, async () => {
+    const { open = openLab, prepare, line, warns, stream = 'stdout' } = situation;
+    const lab = await open();
+    lab.env.XERV_DEPLOY_VALUES_OUT = '/dev/null';
+    await prepare?.(lab);
+    const planLine = line.replace('install', 'plan').replace('upgrade', 'plan --reuse-values');
 
-  const review = (await lab.run(`${line} --dry-run`)).stdout;
-  const plan = await lab.run(planLine);
+    const review = (await lab.run(`${line} --dry-run`)).stdout;
+    const plan = await lab.run(planLine);
 
-  const expected = warningsIn(review);
-  expect(review).toContain(warns);
-  expect(expected).not.toEqual([]);
-  for (const warning of expected) expect(plan.text.split(warning), warning).toHaveLength(2);
-  expect(plan[stream]).toContain(warns);
-  if (!situation.comparesJson) return;
+    const expected = warningsIn(review);
+    expect(review).toContain(warns);
+    expect(expected).not.toEqual([]);
+    for (const warning of expected) expect(plan.text.split(warning), warning).toHaveLength(2);
+    expect(plan[stream]).toContain(warns);
+    if (!situation.comparesJson) return;
 
-  const events = (await lab.run(`${line} --dry-run -o json`)).stdout;
-  const json = await lab.run(`${planLine} -o json`);
-  expect(events).toMatch(new RegExp(`"level":"warning".*${warns}`));
-  expect(json.stderr.includes(warns)).toBe(stream === 'stderr');
-  expect(planOutput.parse(JSON.parse(json.stdout)).warnings).toEqual(
-    expected.map((warning) => expect.stringContaining(warning)),
-  );
-});
+    const events = (await lab.run(`${line} --dry-run -o json`)).stdout;
+    const json = await lab.run(`${planLine} -o json`);
+    expect(events).toMatch(new RegExp(`"level":"warning".*${warns}`));
+    expect(json.stderr.includes(warns)).toBe(stream === 'stderr');
+    expect(planOutput.parse(JSON.parse(json.stdout)).warnings).toEqual(
+      expected.map((warning) => expect.stringContaining(warning)),
+    );
+  });
+}
 
 test.each(['plan', 'plan --reset-values -f xerv-values.yaml', 'plan --reuse-values --memory 2Gi'])(
   '%s has no warning for a healthy release',
+  { tags: 'slow' },
   async (line) => {
     const { run } = await openLab();
     await run('install --log-level warn --yes');
@@ -158,6 +162,7 @@ test.each(['plan', 'plan --reset-values -f xerv-values.yaml', 'plan --reuse-valu
 
 test.each(['install', 'upgrade', 'install -o json'])(
   '%s reminds a person only once of a flag beside a file',
+  { tags: 'slow' },
   async (command) => {
     const lab = await openDeployed();
     const { code, text } = await lab.run(`${command} -f team.yaml --log-level warn --yes`, []);

@@ -77,7 +77,7 @@ test.each([
   ],
   ['of names takes two digits as text', servers, '12', { value: 'other', typed: '12' }],
   ['of names deletes a digit', servers, '1\u0015a', { value: 'other', typed: 'a' }],
-])('typing on a list %s', async (_, options, keys, expected) => {
+])('typing on a list %s', { tags: 'slow' }, async (_, options, keys, expected) => {
   const { ui, stdin, untilDrawn } = openScreens();
   const reply = ui.choose({ title: 'How much memory?', options, actions: [edit] });
   await untilDrawn('How much memory?');
@@ -220,6 +220,7 @@ test.each([
 
 test.each([5, 50])(
   'the bar, a trouble and the unready pods stay in sight beside %i pods',
+  { tags: 'slow' },
   async (wanted) => {
     const { ui, stdin, untilDrawn, rowsDrawn } = openScreens();
     const pods = Array.from({ length: wanted }, (_, n) =>

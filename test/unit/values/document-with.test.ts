@@ -69,7 +69,7 @@ describe('the difference to the requested values', () => {
     expect(edit(text, wanted)).toBe(expected);
   });
 
-  it('can edit any document to any values, and its text agrees', async () => {
+  it('can edit any document to any values, and its text agrees', { tags: 'slow' }, async () => {
     const key = fc.constantFrom('a', 'b', 'yes', '1', 'x.y', '');
     const { node } = fc.letrec((tie) => ({
       node: fc.oneof(

@@ -59,7 +59,7 @@ const aliasesOf = (text: string, count: number) =>
   `name: &a ${text}\nlist: [${Array<string>(count).fill('*a').join(', ')}]\n`;
 const large = 'x'.repeat(500_000);
 
-test('aliases count by their bytes', () => {
+test('aliases count by their bytes', { tags: 'slow' }, () => {
   expect(problemOf(aliasesOf(large, 7))).toBeUndefined();
   expect(problemOf(aliasesOf(large, 8))?.message).toBe(tooLarge);
   expect(problemOf(aliasesOf('small', 5_000))).toBeUndefined();

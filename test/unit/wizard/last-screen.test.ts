@@ -150,19 +150,23 @@ test.each([
   { home: 'still shows', replicas: 1, isCut: false, isKept: true },
   { home: 'has dropped', replicas: 3, isCut: false, isKept: false },
   { home: 'cannot check', replicas: 1, isCut: true, isKept: true },
-])('a warning that the home screen $home is kept: $isKept', async ({ replicas, isCut, isKept }) => {
-  const lab = await openLabWithAddOns();
-  await lab.run(
-    'install --yes --backend redis --redis-url redis://cache.test --autoscaling hpa --min-replicas 3',
-  );
-  const act = () => {
-    for (const { spec } of lab.api.all('Deployment')) Object.assign(spec ?? {}, { replicas });
-    lab.api.onRequest = () => isCut && 'cut';
-  };
-  const { stdout } = await walk(lab, ['Restart', 'y', act, 'wait', 'esc']);
-  expect(stdout).toContain('Restarted the pods.');
-  expect(stdout.match(/below the minimum/g) ?? []).toHaveLength(isKept ? 2 : 0);
-});
+])(
+  'a warning that the home screen $home is kept: $isKept',
+  { tags: 'slow' },
+  async ({ replicas, isCut, isKept }) => {
+    const lab = await openLabWithAddOns();
+    await lab.run(
+      'install --yes --backend redis --redis-url redis://cache.test --autoscaling hpa --min-replicas 3',
+    );
+    const act = () => {
+      for (const { spec } of lab.api.all('Deployment')) Object.assign(spec ?? {}, { replicas });
+      lab.api.onRequest = () => isCut && 'cut';
+    };
+    const { stdout } = await walk(lab, ['Restart', 'y', act, 'wait', 'esc']);
+    expect(stdout).toContain('Restarted the pods.');
+    expect(stdout.match(/below the minimum/g) ?? []).toHaveLength(isKept ? 2 : 0);
+  },
+);
 
 const fiveMembers = 'install --backend raft --replicas 5';
 const deletion = /back them up first.*delete pvc data-xerv-3 data-xerv-4\n/s;

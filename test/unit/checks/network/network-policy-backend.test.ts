@@ -59,7 +59,9 @@ test.for<[Tree, string]>([
   expect((await judgeRule('redis://10.0.0.9', rule))?.status).toBe(status);
 });
 
-test('an upgrade that cuts off a hosted Redis offers the value that opens its port', async () => {
+test('an upgrade that cuts off a hosted Redis offers the value that opens its port', {
+  tags: 'slow',
+}, async () => {
   const lab = await openLab(`XERV_DEPLOY_REDIS_URL=${hosted} install --backend redis`);
   const upgrade = 'upgrade --dry-run --set networkPolicy.enabled=true';
   const closed = await lab.run(upgrade);

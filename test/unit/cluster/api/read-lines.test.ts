@@ -79,7 +79,9 @@ describe.skipIf(process.platform === 'win32').each(Object.entries(kubectls))(
       };
     }
 
-    test('a slow reader applies backpressure, and only a silent sender times out', async () => {
+    test('a slow reader applies backpressure, and only a silent sender times out', {
+      tags: 'slow',
+    }, async () => {
       const { directory, lines } = await connect(limit);
       const line = `${'ü'.repeat(499)}.`;
       await writeFile(join(directory, 'log'), `${`${line}\n`.repeat(megabytes * 1000)}last`);

@@ -141,19 +141,23 @@ describe.skipIf(process.platform === 'win32')('exec', () => {
   test.each([
     ['the time limit', 'timedOut'],
     ['an abort', 'cancelled'],
-  ])('%s also ends what outlives the child and holds its output open', async (_, how) => {
-    const controller = new AbortController();
-    // It speaks once the child has ended, and then stays for longer than the test may take.
-    const orphan =
-      'while kill -0 $$ 2>/dev/null; do sleep 0.05; done; echo alone >&2; exec sleep 100';
-    const result = await shell(`(${orphan}) & echo done`, {
-      // The child must end within the limit, which takes it a few milliseconds.
-      timeoutMilliseconds: how === 'timedOut' ? 3_000 : 600_000,
-      signal: controller.signal,
-      onStderrLine: () => how === 'cancelled' && controller.abort(),
-    });
-    expect(result).toMatchObject({ exitCode: 0, stdout: 'done\n', [how]: true });
-  });
+  ])(
+    '%s also ends what outlives the child and holds its output open',
+    { tags: 'slow' },
+    async (_, how) => {
+      const controller = new AbortController();
+      // It speaks once the child has ended, and then stays for longer than the test may take.
+      const orphan =
+        'while kill -0 $$ 2>/dev/null; do sleep 0.05; done; echo alone >&2; exec sleep 100';
+      const result = await shell(`(${orphan}) & echo done`, {
+        // The child must end within the limit, which takes it a few milliseconds.
+        timeoutMilliseconds: how === 'timedOut' ? 3_000 : 600_000,
+        signal: controller.signal,
+        onStderrLine: () => how === 'cancelled' && controller.abort(),
+      });
+      expect(result).toMatchObject({ exitCode: 0, stdout: 'done\n', [how]: true });
+    },
+  );
 
   test('starts the child in its own process group', async () => {
     const { stdout } = await shell('ps -o pgid= -p $$; echo $$');

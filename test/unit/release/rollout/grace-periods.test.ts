@@ -205,7 +205,9 @@ const slowRollouts: Record<keyof GracePeriods, readonly [SlowRollout, ...SlowRol
 const periods = Object.keys(defaultGracePeriods) as (keyof GracePeriods)[];
 
 describe.each(periods)('the grace period %s', (period) => {
-  test('lets a rollout recover at the last moment, and is announced once', async () => {
+  test('lets a rollout recover at the last moment, and is announced once', {
+    tags: 'slow',
+  }, async () => {
     const [{ timeline, failsAt }] = slowRollouts[period];
     const limit = period === 'newNode' ? '5 minutes' : `${defaultGracePeriods[period]} s`;
 

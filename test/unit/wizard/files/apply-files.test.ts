@@ -33,7 +33,7 @@ test('edits and deleted lines are ticked at first, and a hotfix stays', async ()
   await lab.expectIdleJob();
 });
 
-test('a value that has failed is not ticked, and its review says so', async () => {
+test('a value that has failed is not ticked, and its review says so', slow, async () => {
   const lab = await deployRepository(files);
   // Without a trial pod, the failure reaches the release.
   lab.api.refuse(/^POST pods/);

@@ -207,7 +207,7 @@ describe('no file that Git sees gets', () => {
     return ended.stdout;
   }
 
-  test('a recognised password', async () => {
+  test('a recognised password', slow, async () => {
     const lab = await deployRepository(files);
     await lab.hotfix('--set extraEnv[0].name=DB_PASSWORD,extraEnv[0].value=hunter2');
     const said = await updateAll(lab);
@@ -215,7 +215,7 @@ describe('no file that Git sees gets', () => {
     expectNoSecret(said, 'hunter2');
   });
 
-  test('an item of an ignored file’s list', async () => {
+  test('an item of an ignored file’s list', slow, async () => {
     const lab = await deployRepository({ 'secrets.yaml': variable, ...files });
     await lab.hotfix(addVariable);
     expect(await updateAll(lab)).toContain('Changed secrets.yaml. Git ignores it');
@@ -241,7 +241,7 @@ describe('no file that Git sees gets', () => {
     }
     const other = 'podAnnotations: {other: a}\n';
 
-    test('from an ignored file that no longer has it', async () => {
+    test('from an ignored file that no longer has it', slow, async () => {
       const lab = await rollBackAfter(licence, other);
       await updateAll(lab);
       expect(await read(lab, 'secrets.yaml')).toBe(licence);

@@ -9,7 +9,9 @@ const toConnection = ['Change settings', 'Connection'];
 const labelsOf = (screen: Seen | undefined) => screen?.options?.map(({ label }) => label);
 const installWith = (url: string) => `install --backend redis XERV_DEPLOY_REDIS_URL=${url}`;
 
-test('a new password keeps the rest of the URL, and no screen shows a login', async () => {
+test('a new password keeps the rest of the URL, and no screen shows a login', {
+  tags: 'slow',
+}, async () => {
   const { wizard, api } = await openLab(installWith('redis://alice:hunter2@cache.internal:6380/2'));
 
   const keys = [...toConnection, 'New password…', 'swordfish', 'y'];

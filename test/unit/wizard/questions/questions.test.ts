@@ -99,18 +99,22 @@ describe('the questions before the review', () => {
   it.each([
     ['3', 'KEDA', 'KEDA, 3 to 10 replicas'],
     ['10', 'HPA', 'HPA, 10 to 20 replicas'],
-  ])('start the autoscaler from %s replicas', async (replicas, scaler, Autoscaling) => {
-    const seen = await answer(
-      ...toReplicas,
-      [/How many replicas/, replicas],
-      [/mesh/, ''],
-      [/autoscaling/, scaler],
-      ...(scaler === 'KEDA' ? ([[/What should replicas scale on/, 'CPU']] as const) : []),
-      [/minimum/, ''],
-      [/maximum/, ''],
-    );
-    expect(seen.at(-1)?.answers).toMatchObject({ Backend: 'Redis, run for you', Autoscaling });
-  });
+  ])(
+    'start the autoscaler from %s replicas',
+    { tags: 'slow' },
+    async (replicas, scaler, Autoscaling) => {
+      const seen = await answer(
+        ...toReplicas,
+        [/How many replicas/, replicas],
+        [/mesh/, ''],
+        [/autoscaling/, scaler],
+        ...(scaler === 'KEDA' ? ([[/What should replicas scale on/, 'CPU']] as const) : []),
+        [/minimum/, ''],
+        [/maximum/, ''],
+      );
+      expect(seen.at(-1)?.answers).toMatchObject({ Backend: 'Redis, run for you', Autoscaling });
+    },
+  );
 
   it('accept ticks, ask where traces go, and allow unticking', async () => {
     const seen = await answer(

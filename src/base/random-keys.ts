@@ -60,8 +60,13 @@ const identifierWord =
 /** These words count only at the end: CI_BUILD names a build, but BUILD_HMAC names a key. */
 const lastIdentifierWord =
   /^(?:build|release|number|image|tag|name|namespace|instance|zone|account|project|v)$/;
-/** A job restarts its pods with a value that changes in every run, such as helm's `rollme`. */
-const lastRestartWord = /^(?:rollme|rollout|restart|redeploy|reload|bust|buster)$/;
+/** These count within a word, too, unless the name also suggests a key. Jobs restart their pods with a new hash. */
+const hashOrRestart =
+  /hash|checksum|sha(?:sum|$)|roll-?me|rollout|restart|redeploy|reload|cache_?bust/i;
+
+const keyWord = /^(?:hmac|sk|key|salt|signature|signing)$/;
+const suggestsKey = (name: string): boolean =>
+  isSuspectedName(name) || wordsOf(name).some((word) => keyWord.test(word));
 
 /**
  * Whether a name such as CONFIG_VERSION explains a hexadecimal value. It exempts no other random
@@ -73,9 +78,21 @@ function isIdentifierName(name: string): boolean {
   if (isSuspectedName(ownName)) return false;
   return (
     words.some((word) => identifierWord.test(word)) ||
-    [lastIdentifierWord, lastRestartWord].some((pattern) => pattern.test(words.at(-1) ?? ''))
+    lastIdentifierWord.test(words.at(-1) ?? '') ||
+    (hashOrRestart.test(ownName) && !suggestsKey(ownName))
   );
 }
+
+const metadataKey = /(?:labels|annotations|selector|tolerations|affinity)$/i;
+
+/**
+ * Whether a value is a hash that marks or places an object. No program reads a key from there, so the
+ * value needs a name such as `license-key` to count as one. `sha256sum` ends the hash of its input with a dash.
+ */
+export const isMarker = (path: readonly (string | number)[], text: string): boolean =>
+  isHexKey(text.replace(/ +-$/, '')) &&
+  path.slice(0, -1).some((step) => metadataKey.test(String(step))) &&
+  !suggestsKey(withoutDomain(String(path.at(-1))));
 
 /** Texts that look random, but open nothing. */
 const publicForms: readonly RegExp[] = [

@@ -156,13 +156,28 @@ test.each([
   ...['CONFIG_VERSION', 'targetRevision', 'GIT_COMMIT_FULL', 'TENANT_ID', 'traceId', 'TRACEID'],
   ...['NODE_UUID', 'ETag', 'CONTENT_MD5', 'SHA256', 'configHash', 'IMAGE_TAG', 'CI_BUILD'],
   ...['BUILD_NUMBER', 'CERT_THUMBPRINT', 'namespace', 'CF_ZONE', 'CF_ACCOUNT', 'OS_PROJECT'],
-  ...['rollme', 'force-restart', 'CACHE_BUST'],
+  ...['rollme', 'force-restart', 'CACHEBUST', 'RESTART_TRIGGER', 'confighash', 'gitsha'],
 ])('the name %s exempts a hexadecimal value', (name) => {
   for (const values of places(name, hex(16)))
     expect([findCredentials(values), maskValues(values)]).toEqual([[], values]);
   for (const [flag, typed] of flagsFor(name, hexKey)) expect(maskSet(flag, typed)).toBe(typed);
   expect(changeOf(name, 'short', hexKey)).toEqual(['short', hexKey]);
 });
+
+test.each(['hash/config', 'force-update', 'kubectl.kubernetes.io/restartedAt'])(
+  'a hash in the annotation %s stays readable',
+  (name) => {
+    const values = {
+      podAnnotations: { [name]: hexKey },
+      nodeSelector: { pool: hex(16) },
+      tolerations: [{ key: 'pool', value: hex(16) }],
+    };
+    expect([findCredentials(values), maskValues(values)]).toEqual([[], values]);
+    expect(maskSet('--set', `podAnnotations.${name.replaceAll('.', '\\.')}=${hexKey}`)).toContain(
+      hexKey,
+    );
+  },
+);
 
 test('the checksum of a config stays readable', () => {
   const values = { podAnnotations: { 'checksum/config': hexKey, 'checksum/secret-env': hex(16) } };
@@ -181,6 +196,7 @@ test.each([
   ['RELOAD_HMAC', hexKey],
   ['ACCOUNT_SK', hexKey],
   ['version.acme.test/hmac', hexKey],
+  ['license-key', hexKey],
   ['LOGIN', `admin:${hexKey}`],
   ['SETTINGS', `HMAC=${hexKey}  REGION=north`],
   ['HOOK', `https://host.test/hook?signature=${hexKey}`],

@@ -1,6 +1,7 @@
 // A deploy is a command that has files, or starts from the defaults. This file says what one is given.
 
 import { posix } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { isPerson } from '../../cli/terminal.ts';
 import { isPortablePath, unnamedFile } from '../../cluster/helm/storage/files-note.ts';
 import type { Deploy } from '../../cluster/helm/storage/last-deploy.ts';
@@ -62,7 +63,7 @@ export async function describeDeploy(
   const savedFile = shown && !isStream(shown) && posix.normalize(portablePath(shown));
   const { terminal } = context;
   const flags = checksumsFrom(draft, ['flag', 'set', 'secret']);
-  const deploy: Deploy = {
+  const inputs = {
     files: counted.filter(({ kind }) => kind !== 'foreign').map(({ path }) => path),
     presets: presetNamesOf(draft.layers),
     needsSavedFile: counted.length === 0 || counted.some(({ kind }) => kind === 'foreign'),
@@ -71,17 +72,34 @@ export async function describeDeploy(
     checksum: checksumOf(draft.values),
     ofFiles: describeFileValues(draft, counted),
     ofFlags: flags,
-    ofJob: isPerson(terminal) ? pick(last?.ofJob ?? {}, (name) => name in flags) : flags,
-    ...(terminal.redirected === 'output' && { ofPipe: flags }),
   };
-  const built =
-    request.startsFromLive && last
-      ? buildOn(withoutRemoved(last, deploy, draft), withoutKept(deploy, draft))
+  const follow = (before: Deploy | undefined, isJob: boolean): Deploy => {
+    const ofJob = isJob ? flags : pick(before?.ofJob ?? {}, (name) => name in flags);
+    const deploy = { ...inputs, ofJob };
+    return request.startsFromLive && before
+      ? buildOn(withoutRemoved(before, deploy, draft), withoutKept(deploy, draft))
       : deploy;
+  };
+  const built = withPiped(
+    follow(last, !isPerson(terminal)),
+    follow(last && seenFromPipe(last), !terminal.interactive),
+  );
   return {
     files,
     deploy: withSetFiles(withEarlierValues(built, last), checksumsOfSetFiles(draft)),
   };
+}
+
+/**
+ * At a terminal, a command behind a pipe may come from a person or from a script. A job in CI must not undo
+ * the person's flags, but the script may change its own. So such a command reads a list of flags of its own.
+ */
+export const seenFromPipe = <T extends Deploy>(last: T): T =>
+  last.piped ? { ...last, ofInstall: undefined, ...last.piped } : last;
+
+function withPiped(deploy: Deploy, { ofJob, ofInstall }: Deploy): Deploy {
+  const isSame = isDeepStrictEqual([ofJob, ofInstall], [deploy.ofJob, deploy.ofInstall]);
+  return isSame ? deploy : { ...deploy, piped: { ofJob, ...(ofInstall && { ofInstall }) } };
 }
 
 async function readGivenFiles(
@@ -177,7 +195,6 @@ function buildOn(last: Deploy, deploy: Deploy): Deploy {
     ofFiles: { ...last.ofFiles, ...Object.fromEntries(merged) },
     ofFlags: { ...pick(last.ofFlags, isUntouched), ...deploy.ofFlags },
     ofJob: { ...pick(last.ofJob, isUntouched), ...deploy.ofJob },
-    ...(deploy.ofPipe && { ofPipe: { ...pick(last.ofPipe ?? {}, isUntouched), ...deploy.ofPipe } }),
     ofInstall: last.ofInstall ?? last.ofJob,
   };
 }

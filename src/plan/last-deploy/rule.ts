@@ -27,6 +27,7 @@ import { refersToOwnSecret } from '../values/inherited-values.ts';
 import { choosesImage } from '../values-file/image-values.ts';
 import { isSavedName } from '../values-file/values-path.ts';
 import type { Judged } from './deploys.ts';
+import { seenFromPipe } from './given.ts';
 import {
   adviseStarting,
   describeEmptyTag,
@@ -77,7 +78,8 @@ export function findLostValues(context: CommandContext, planned: Planned): LostV
   const missing = request.startsFromLive
     ? undefined
     : findMissingInputs(last, given, context.workingDirectory);
-  const judged = { ...planned, working, last, given, missing, failed, between };
+  const seen = context.terminal.redirected === 'output' ? seenFromPipe(last) : last;
+  const judged = { ...planned, working, last: seen, given, missing, failed, between };
   const changes = withoutIdleRemovals(judged, allChanges).filter(
     (change) => !isHarmless(judged, change) && (repeatsUndone || !isPartOfFix(judged, change)),
   );
@@ -257,8 +259,7 @@ function undoesHotfix(judged: Judged, change: Difference, edited: Edited): boole
   const name = nameOf(change);
   const [running, next] = [valueBefore(change), valueAfter(change)].map(checksumOf);
   // To a job that installs, the flags of an upgrade are someone else's.
-  const ofInstall = request.startsFromLive ? undefined : last.ofInstall;
-  const ofJob = ofInstall ?? last.ofJob;
+  const ofJob = request.startsFromLive ? last.ofJob : (last.ofInstall ?? last.ofJob);
   const repeatsFlag = next === last.ofFlags[name];
   const repeatsEarlierHotfix = between.some(({ values }) => isFrom(values, draft, change.path));
 
@@ -274,9 +275,7 @@ function undoesHotfix(judged: Judged, change: Difference, edited: Edited): boole
   if (repeatsEarlierHotfix) return true;
 
   // Rule 7: a job with files may leave out its own flags, except those for the image, a URL or the pipeline.
-  // A script that runs at a terminal behind a pipe is its own job. To any other job, it is a person.
-  const ofScript = given.deploy.ofPipe && !ofInstall ? last.ofPipe : undefined;
-  const isFlagOfJob = !given.deploy.atTerminal && running === (ofScript ?? ofJob)[name];
+  const isFlagOfJob = !given.deploy.atTerminal && running === ofJob[name];
   const isNeededFlag = choosesImage(change.path) || refersToOwnSecret(working.values, change.path);
   if (isFlagOfJob && !isNeededFlag) return false;
 

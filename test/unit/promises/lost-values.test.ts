@@ -678,6 +678,31 @@ describe('7. a job with files', () => {
     expect(deployedValues(lab.api)).not.toHaveProperty('podLabels.debug');
   });
 
+  test('may revert its flag behind a pipe', slow, async () => {
+    const lab = await openTeam('--log-level warn');
+    lab.streams.redirected = 'output';
+    await outputOf(lab, `${job} --log-level debug`);
+    await outputOf(lab, `${job} --log-level warn`);
+    expect(deployedValues(lab.api)).toHaveProperty('monitoring.logging.level', 'warn');
+  });
+
+  test.for(['upgrade', 'person'])(
+    'may drop its flag behind a pipe after: %s',
+    slow,
+    async (between) => {
+      const lab = await openTeam();
+      const flag = '--set podLabels.debug=on';
+      lab.streams.redirected = 'output';
+      await outputOf(lab, `${job} ${flag}`);
+      if (between === 'upgrade') await outputOf(lab, `upgrade ${both} --yes`);
+      delete lab.streams.redirected;
+      if (between === 'person') await runAsPerson(lab, `install ${both} ${flag} --yes`);
+      lab.streams.redirected = 'output';
+      await outputOf(lab, job);
+      expect(deployedValues(lab.api)).not.toHaveProperty('podLabels.debug');
+    },
+  );
+
   test('may drop its flag after a person has repeated it through tee', slow, async () => {
     const lab = await openTeam('--set podLabels.debug=on');
     lab.streams.redirected = 'output';

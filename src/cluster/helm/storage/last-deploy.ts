@@ -51,10 +51,10 @@ export const deploy = z.object({
   ofFlags: checksumsByPath,
   /** The flags of the last job. They outlast the deploy of a person who overrides them. */
   ofJob: checksumsByPath,
-  /** The flags of a command at a terminal whose output went into a pipe. It may be a person's, or a script's. */
-  ofPipe: z.optional(checksumsByPath),
   /** Set once an upgrade has merged its files into the live values: `ofJob` as the last install has left it. */
   ofInstall: z.optional(checksumsByPath),
+  /** Both of those for a command at a terminal behind a pipe, if they differ. To that command, others of its kind are jobs. */
+  piped: z.optional(z.object({ ofJob: checksumsByPath, ofInstall: z.optional(checksumsByPath) })),
 });
 
 export type Deploy = z.infer<typeof deploy>;

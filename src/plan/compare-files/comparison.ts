@@ -177,8 +177,8 @@ export function describeComparison(
   const lines = rows.flatMap((row) => describeRow(row).map((text) => withFact(`  ${text}`, row)));
   const named = rows.map((row) => withFact(printPath(pathOf(row)), row));
   const subject = here.length === 1 ? here[0]?.path : 'Your files';
-  // A narrow home screen may cut off every name.
-  const count = rows.length > 1 ? `${rows.length} values: ` : '';
+  // A full home screen shows only the first sentence.
+  const count = rows.length > 1 ? `${rows.length} values. They are ` : '';
   const text = [
     `${subject} and the release differ in ${count}${rows.length > 3 ? paths : joinWithAnd(named)}.`,
     ...cut(lines, maxListed),

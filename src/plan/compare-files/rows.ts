@@ -18,7 +18,7 @@ import { type Layers, originOf, userValues } from '../../values/layers.ts';
 import { coalesce } from '../../values/merge.ts';
 import { printPath } from '../../values/path.ts';
 import { extractSecrets, type GivenSecret } from '../../values/secrets.ts';
-import { getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
+import { getNode, hasNode, isTree, type Path, type Tree } from '../../values/tree.ts';
 import { removeRefusedNulls } from '../../values/validate.ts';
 import { stackLayers } from '../input/stack-layers.ts';
 import { findFailure, findReplaced, type Past } from '../last-deploy/past.ts';
@@ -157,7 +157,13 @@ const followsName = ({ isInSecret, change: { path } }: Pick<Row, 'isInSecret' | 
 const failingNow = 'failing now';
 
 const isFailing = (change: Difference, { values, working = values }: ComparedValues): boolean =>
-  !isDeepStrictEqual(getNode(working, change.path), valueBefore(change));
+  !isDeepStrictEqual(leafAt(working, change.path), valueBefore(change));
+
+/** If null replaces a map, the map's values have rows of their own, and the row of the null has no other side. */
+function leafAt(values: Tree, path: Path) {
+  const node = getNode(values, path);
+  return isTree(node) ? undefined : node;
+}
 
 /**
  * The last deploy had 1Gi in each example.
@@ -179,7 +185,7 @@ function findFact(
   const { values, working = values, last, past = [], chartDefaults } = compared;
   const { path } = change;
   const inFiles = valueAfter(change);
-  const [ofFiles, ofWorking] = [inFiles, getNode(working, path)].map(checksumOf);
+  const [ofFiles, ofWorking] = [inFiles, leafAt(working, path)].map(checksumOf);
   const deployed = last?.ofFiles[printPath(path)]?.checksum ?? '';
   const isEdited = ofFiles !== deployed && deployed !== unknownChecksum;
 

@@ -1,5 +1,6 @@
 // One entry shows how the user's files and the release differ, and leads in either direction.
 
+import { isDeepStrictEqual } from 'node:util';
 import { counted, joinWithAnd } from '../../base/text.ts';
 import type { Line } from '../../plain/line.ts';
 import { formatTable } from '../../plain/table.ts';
@@ -14,10 +15,9 @@ import type { Direction, Row } from '../../plan/compare-files/rows.ts';
 import { hasFailed } from '../../plan/last-deploy/past.ts';
 import { isPending } from '../../release/record/release-state.ts';
 import { helmNameOf } from '../../release/target.ts';
-import { valueAfter, valueBefore } from '../../values/file/drift.ts';
+import { valueBefore } from '../../values/file/drift.ts';
 import { printPath } from '../../values/path.ts';
-import { getNode } from '../../values/tree.ts';
-import { addEdits, toEdits } from '../choices/edits.ts';
+import { withRows } from '../files/apply-rows.ts';
 import { updateFiles } from '../files/update-files.ts';
 import type { ReviewResult } from '../results.ts';
 import { reviewPlan } from '../review-plan.ts';
@@ -130,7 +130,7 @@ async function chooseUpdate(state: WizardState, comparison: FileComparison) {
   return lines && ({ kind: 'up-to-date', lines } as const);
 }
 
-async function chooseApply(state: WizardState, comparison: FileComparison) {
+async function chooseApply(state: ConnectedState, comparison: FileComparison) {
   const offered = comparison.rows.filter(({ givenBy }) => !givenBy);
   if (offered.length === 0) {
     const text = 'Only your job has the values that differ. Run it to apply them.';
@@ -138,11 +138,16 @@ async function chooseApply(state: WizardState, comparison: FileComparison) {
   }
   const ticked = await tickRows(state, offered, 'apply');
   if (ticked.length === 0) return undefined;
+  // A value that a colleague has changed meanwhile is not the one that the user has ticked.
+  const now = (await state.ui.busy('Reading your files', () => compareNow(state)))?.comparison;
+  const sideOf = ({ change }: Row) => [change.path, valueBefore(change)];
+  const isTicked = (row: Row) => ticked.some((one) => isDeepStrictEqual(sideOf(one), sideOf(row)));
+  if (!now?.rows.some(isTicked)) return undefined;
   const fresh = withChoices(withoutChoices(state), {
     intent: 'change',
     skips: state.choices.skips,
   });
-  return reviewPlan(withRows(fresh, comparison, ticked));
+  return reviewPlan(withRows(fresh, now, now.rows.filter(isTicked)));
 }
 
 const split = <T>(items: readonly T[], isFirst: (item: T) => boolean) =>
@@ -164,43 +169,4 @@ async function tickRows({ ui }: WizardState, rows: readonly Row[], direction: Di
   });
   const ticked = reply.kind === 'chosen' ? reply.value.split(',') : [];
   return rows.filter((_, index) => ticked.includes(String(index)));
-}
-
-/**
- * Chooses the files on top of the live values, so that the release gets these rows and no others. The merge
- * would apply every value of the files, and keep every other value. Edits correct both.
- */
-export function withRows(
-  state: WizardState,
-  { all, rows, files, presets, chartDefaults }: FileComparison,
-  applied: readonly Row[],
-): WizardState {
-  // The keys of a reference to a Secret go together.
-  const parentOf = ({ change }: Row) => change.path.slice(0, -1).join('.');
-  const secrets = applied.filter(({ isInSecret }) => isInSecret).map(parentOf);
-  const isApplied = (row: Row) =>
-    applied.includes(row) || (row.isInSecret === true && secrets.includes(parentOf(row)));
-
-  const edits = all.flatMap((row) => {
-    const { change } = row;
-    const isMerged = valueAfter(change) !== undefined;
-    if (isApplied(row) === isMerged || row.hidden === 'default') return [];
-    const kept = isMerged ? valueBefore(change) : undefined;
-    // Null would also remove the chart's default.
-    return [
-      [change.path, kept === undefined ? getNode(chartDefaults, change.path) : kept] as const,
-    ];
-  });
-  // Otherwise the record would call these values deployed, and the release's values a hotfix.
-  const unticked = rows
-    .filter((row) => !isApplied(row))
-    .map((row) => ({ kind: 'removed', path: pathOf(row), before: null }) as const);
-  return withChoices(
-    { ...state, files: { ...state.files, unticked } },
-    {
-      presets: presets.map(({ name }) => name),
-      files: files.filter(isHere).map(({ path }) => path),
-      edits: addEdits(toEdits(edits), state.choices.edits),
-    },
-  );
 }

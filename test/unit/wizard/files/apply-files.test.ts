@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { deployedValues } from '../../../support/memory/helm.ts';
+import { deployedValues, editRecord } from '../../../support/memory/helm.ts';
+import { upgradeAsColleague } from '../../../support/memory/others.ts';
 import { outputOf } from '../../../support/memory/output-of.ts';
 import {
   applyMyFiles,
@@ -152,6 +153,85 @@ test('an edit of the saved file is applied, and a colleague’s hotfix stays', s
 
   expect(ticked).toEqual(['podLabels.team']);
   expect(labelsOf(lab)).toEqual({ team: 'sales', tier: 'silver' });
+});
+
+test('lines that are deleted from the saved file stay deleted', slow, async () => {
+  const lab = await openRepository({});
+  await outputOf(lab, 'install --set podDisruptionBudget.enabled=true,podLabels.a=b --yes');
+  const name = 'xerv-values.yaml';
+  await save(lab, name, (await read(lab, name)).replace(/^podDisruptionBudget:\n( .*\n)+/m, ''));
+
+  const { home, review } = await applyMyFiles(lab, 'enter', 'y');
+
+  expect(home?.cursor).toBe('Compare my files');
+  expect(review?.text).not.toMatch(/removes no value|your job/);
+  expect(deployedValues(lab.api)).not.toHaveProperty('podDisruptionBudget');
+  expect(await read(lab, name)).not.toContain('podDisruptionBudget');
+});
+
+describe.for(['', '--set image.tag=0.1.1'])(
+  'a null in place of a map, with the flags %j',
+  slow,
+  (flags) => {
+    const base = 'resources: {limits: {cpu: "2", memory: 2Gi}}\n';
+    const [withNull, other] = ['resources: {limits: null}\n', 'podLabels: {tier: gold}\n'];
+    const limits = { cpu: '2', memory: '2Gi' };
+    const untick = ['limits.memory', 'limits.cpu', 'limits'].map(
+      (name) => `space resources.${name}`,
+    );
+
+    test.for([
+      ['is applied', '{}', withNull, [], null],
+      ['stays out if it is unticked', '{}', withNull, untick, limits],
+      ['is taken back', withNull, '', [], limits],
+      ['stays if its removal is unticked', withNull, '', untick, null],
+    ] as const)('%s', async ([, before, after, keys, expected]) => {
+      const lab = await deployRepository({ 'base.yaml': base, 'prod.yaml': before }, flags);
+      await save(lab, 'prod.yaml', after + other);
+
+      const { table, ticked } = await applyMyFiles(lab, ...keys, 'enter', 'y');
+
+      expect(table?.text).not.toContain('failing now');
+      expect(ticked).toHaveLength(4);
+      expect(deployedValues(lab.api)).toHaveProperty('resources', { limits: expected });
+    });
+  },
+);
+
+test(
+  'a review claims no harmless merge if a deleted line brings a default back',
+  slow,
+  async () => {
+    const lab = await deployRepository(
+      { 'prod.yaml': 'minReadySeconds: 3\n' },
+      '--set image.tag=0.1.1',
+    );
+    await save(lab, 'prod.yaml', '{}\n');
+
+    const { review } = await applyMyFiles(lab, 'enter');
+
+    expect(review?.text).toContain('Merges prod.yaml');
+    expect(review?.text).not.toContain('removes no value');
+  },
+);
+
+test('a colleague’s change stays if it comes while the list is open', slow, async () => {
+  const lab = await deployRepository(files);
+  await save(lab, 'prod.yaml', 'podLabels: {tier: iron}\n');
+  const keys = ['Compare my files', 'Apply my files', 'enter'];
+
+  const { last } = await lab.wizard(() => {
+    if (keys[0] === 'enter') {
+      upgradeAsColleague(lab.api);
+      editRecord(lab.api, 2, ({ config }) => {
+        config.podLabels.team = 'sales';
+      });
+    }
+    return keys.shift();
+  }, here);
+
+  expect(last?.text).toContain('podLabels.tier: gold → iron');
+  expect(last?.text).not.toContain('podLabels.team');
 });
 
 describe('Try again', slow, () => {

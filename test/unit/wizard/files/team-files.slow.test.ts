@@ -21,7 +21,7 @@ describe('the home screen', () => {
     const { run, write, readNotes, moveTo, directory } = await deployTeamFile();
     await run('upgrade --set podLabels.team=b,podLabels.tier=gold --yes');
     expect(await readNotes()).toEqual([
-      'team.yaml and the release differ in 2 values: podLabels.team (hotfix) and podLabels.tier (hotfix).',
+      'team.yaml and the release differ in 2 values. They are podLabels.team (hotfix) and podLabels.tier (hotfix).',
     ]);
 
     await write('podLabels: {team: b, tier: gold}');

@@ -21,6 +21,7 @@ const [mode = '', ...names] = args;
 /**
  * The projects of `test:slow` and `test:extended`, in the groups that run together. vitest keeps every
  * project's cluster up for a whole run: idle ones still take CPU time, and busy ones starve real containers.
+ * It starts a run's files in the alphabetical order of their projects, so `unit` meets only the last files of `nodes`.
  */
 const stages = {
   cluster: ['chart', 'cluster'],

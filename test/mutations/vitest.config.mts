@@ -8,7 +8,7 @@ export default defineConfig({
     include: [
       'test/unit/promises/{consent,data,rerun-limits,rollback,secrets,target}.test.ts',
       'test/unit/apply/{delete-secrets,uninstall/delete-claims}.test.ts',
-      'test/unit/plan/{on-failure,summary/dangers,compare/data,values-file/ownership}.test.ts',
+      'test/unit/plan/{on-failure,summary/dangers,compare/data,values-file/ownership.slow}.test.ts',
       'test/unit/values/{mask,masked-manifest}.test.ts',
     ],
     tags: [{ name: 'slow' }, { name: 'extended' }],

@@ -82,7 +82,7 @@ describe.each([drop, 'rollback --yes', keep])('%s', (line) => {
     ]);
   });
 
-  test('removes a StatefulSet, and detaches its PVC first', { tags: 'slow' }, async () => {
+  test('removes a StatefulSet, and detaches its PVC first', async () => {
     const { api, succeed } = await deploy(workerSet);
     api.patch(pvc, 'work-worker-0', { metadata: ownedBy(api.find('StatefulSet', 'worker') ?? {}) });
     const { text } = await succeed(line);

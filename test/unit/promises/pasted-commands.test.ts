@@ -194,7 +194,7 @@ test.each([
   expect(pasted.text).toContain('Preview it with --dry-run');
 });
 
-test('a file of another release leads to neither release without consent', slow, async () => {
+test('a file of another release leads to neither release without consent', async () => {
   const lab = await openLab('install');
   await outputOf(lab, 'install --release shop --values-out shop.yaml --yes');
   await writeFile(join(lab.directory, 'more.yaml'), 'podLabels: {team: flows}\n');

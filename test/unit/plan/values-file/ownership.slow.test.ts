@@ -1,3 +1,4 @@
+// @module-tag slow
 // Whose values file is this? Each row runs one command beside one file, which holds `--memory 3Gi`.
 
 import { appendFile, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
@@ -224,10 +225,8 @@ async function runRow([header = '', file = '', release = '', command = '']: read
 for (const line of table.trim().split('\n').slice(1).filter(Boolean)) {
   const cells = line.split('|').map((cell) => cell.trim());
   const [header, file, release, command] = cells;
-  // The first saved file of a previous cluster has the most rules, so `npm test` runs its rows.
-  const tags = header === 'previous' && file === 'first' ? [] : ['slow'];
   const name = `header ${header}, file ${file}, installed ${release}: ${command}`;
-  test(name, { tags }, async () => {
+  test(name, async () => {
     const { ending, text } = await runRow(cells);
     expect(ending, text).toEqual(cells.slice(4));
   });

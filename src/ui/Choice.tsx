@@ -227,9 +227,12 @@ function useChoice({ screen: initialScreen, folders, onReply }: ChoiceProps) {
     if (!takesText && isStrayText(piece)) return;
     const shown = optionsFor(newestScreen(), newestText());
     const isMoving = /[jk]$/.test(pendingKeys.current);
-    const hasPaused = performance.now() - lastKeyAt.current > restMilliseconds;
-    lastKeyAt.current = performance.now();
     const field = shown[newestIndex()]?.isField ? shown[newestIndex()] : undefined;
+    // Keys that began on a field are its text, however slowly they come, unless they have led to another field.
+    const isSlowText =
+      restedOn.current !== undefined && (!field || field.value === restedOn.current.value);
+    const hasPaused = performance.now() - lastKeyAt.current > restMilliseconds && !isSlowText;
+    lastKeyAt.current = performance.now();
     // A slowly typed address or version keeps its first digit, so only a letter ends a pending digit.
     if (field && hasPaused && (isMoving || /^\p{Letter}/u.test(input))) pendingKeys.current = '';
     if (pendingKeys.current === '') restedOn.current = field;

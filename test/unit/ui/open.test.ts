@@ -101,6 +101,23 @@ test.each([
   expect(await reply).toMatchObject(expected);
 });
 
+test.each(['2fa', '12a'])(
+  'a list that opens on a field keeps %s, however slowly it is typed',
+  { tags: 'slow' },
+  async (typed) => {
+    const { ui, stdin, untilDrawn } = openScreens();
+    const reply = ui.choose({ title: 'Where?', options: servers, selected: 'other' });
+    await untilDrawn('❯ Other');
+
+    for (const key of `${typed}\r`) {
+      stdin.write(key);
+      await setTimeout(600);
+    }
+
+    expect(await reply).toEqual({ kind: 'chosen', value: 'other', typed });
+  },
+);
+
 test.each([
   { keys: 'jj', later: 'redis://cache', expected: { value: 'url', typed: 'redis://cache' } },
   { keys: 'j', later: 'j', expected: { value: 'url' } },

@@ -76,7 +76,7 @@ function hasUnicodeLocale(env: Readonly<Record<string, string | undefined>>): bo
 }
 
 /** Like the package is-in-ci: any other value means CI, even an empty one. */
-function isCi({ CI, CONTINUOUS_INTEGRATION }: Streams['env']): boolean {
+export function isCi({ CI, CONTINUOUS_INTEGRATION }: Streams['env']): boolean {
   return [CI, CONTINUOUS_INTEGRATION].some(
     (value) => value !== undefined && value !== '0' && value !== 'false',
   );

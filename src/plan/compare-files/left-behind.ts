@@ -4,11 +4,12 @@ import { isDeepStrictEqual } from 'node:util';
 import { unnamedFile } from '../../cluster/helm/storage/files-note.ts';
 import type { Deploy } from '../../cluster/helm/storage/last-deploy.ts';
 import type { CommandContext } from '../../command-context.ts';
+import { isInstalled } from '../../release/record/release-state.ts';
 import type { ChangeWithoutFiles } from '../../release/types.ts';
 import { printPath } from '../../values/path.ts';
 import { getNode, type Path } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
-import type { StoredDeploy } from '../last-deploy/recall.ts';
+import { recallLastDeploy, type StoredDeploy } from '../last-deploy/recall.ts';
 import { changesOf, isFrom, isSetByFlag } from '../values/changed-values.ts';
 import { refersToOwnSecret } from '../values/inherited-values.ts';
 import { choosesImage } from '../values-file/image-values.ts';
@@ -63,11 +64,9 @@ export async function findLeftBehind(
   const advised = paths.filter(
     (path) => !next || !(choosesImage(path) || isFrom(before, draft, path)),
   );
-  // Until a first deploy has run, only its own record knows its files.
-  const first = stored?.ok && stored.value?.revision === 0 ? stored.value : undefined;
   const withoutFiles = {
     target,
-    last: next ?? last ?? first,
+    last: next ?? last ?? (stored && (await recallFirstDeploy(context, draft, stored))),
     paths,
     advised,
     before,
@@ -97,6 +96,18 @@ export async function findLeftBehind(
     otherDifferences: describeComparison(current, target, others),
     withoutFiles,
   };
+}
+
+/** Until a first deploy has run, only its own record or the note on helm's record knows its files. */
+async function recallFirstDeploy(
+  context: CommandContext,
+  { session, state }: Draft,
+  stored: StoredDeploy,
+) {
+  if (stored.ok && stored.value?.revision === 0) return stored.value;
+  const { history } = state;
+  if (!isInstalled(history)) return undefined;
+  return (await recallLastDeploy(context, session.target, history, history.newest, stored)).last;
 }
 
 function isAmong(paths: readonly Path[]): (path: Path) => boolean {

@@ -90,7 +90,24 @@ export function findRows(deployed: DeployedFiles, layers: Layers, compared: Comp
   const wanted = userValues(layers);
   const [running, next] = [values, wanted].map((tree) => coalesce(chartDefaults, tree));
   const ofJob = flagsOfJob(deployed, wanted, compared);
+  const isEditedBelowFlag = editsBelowFlags(deployed, layers, compared);
   const mayApply = last !== undefined && !last.isInferred && !deployed.isStandIn;
+
+  const flagRow = (
+    common: Pick<Row, 'change' | 'source' | 'isInSecret'>,
+    checksum: string,
+  ): Row => {
+    const { change, source, isInSecret } = common;
+    const row = givenRow({ ...common, givenBy: 'flag' }, checksum, compared);
+    const isUnknown = isInSecret || (source && overrides(source, deployed, layers, change.path));
+    if (!row.hidden || isUnknown || !isEditedBelowFlag(change)) return row;
+    return {
+      ...common,
+      fact: 'set by a flag',
+      isEdited: true,
+      suggests: mayApply ? 'apply' : undefined,
+    };
+  };
 
   const toRow = (change: Difference): Row => {
     const { path } = change;
@@ -103,7 +120,7 @@ export function findRows(deployed: DeployedFiles, layers: Layers, compared: Comp
     const common = { change, source, isInSecret: isSecret };
 
     const ofFlag = hasFileUrl ? undefined : ofJob(name, path);
-    if (ofFlag !== undefined) return givenRow({ ...common, givenBy: 'flag' }, ofFlag, compared);
+    if (ofFlag !== undefined) return flagRow(common, ofFlag);
     if (source && overrides(source, deployed, layers, path)) {
       const checksum = last?.ofFiles[name]?.checksum;
       return givenRow({ ...common, givenBy: 'absent file' }, checksum, compared);
@@ -224,6 +241,28 @@ function flagsOfJob({ files }: DeployedFiles, wanted: Tree, { values, last }: Co
     return name in ofInstall || isSecret || choosesImage(path)
       ? (ofJob[name] ?? ofInstall[name])
       : undefined;
+  };
+}
+
+/** Returns a test of whether the user has edited a value since a deploy overrode it by flag. */
+function editsBelowFlags(
+  { files }: DeployedFiles,
+  layers: Layers,
+  { values, last }: ComparedValues,
+) {
+  const saved = files.find(({ isSaved }) => isSaved);
+  const checksums = parseChecksums(saved?.text ?? '');
+  const { edits = [] } = saved && checksums ? findDrift(saved.values, values, checksums) : {};
+  const editedInSaved = new Set(edits.map(({ path }) => printPath(path)));
+  const hasFollowed = (checksums?.revision ?? 0) >= (last?.revision ?? Infinity);
+
+  return (change: Difference): boolean => {
+    const name = printPath(change.path);
+    const isNew = checksumOf(valueAfter(change)) !== last?.ofFiles[name]?.checksum;
+    const origin = originOf(layers, change.path);
+    if (origin?.kind !== 'file') return false;
+    // A deploy writes its flags into the saved file, so only the header tells them from edits.
+    return origin.path === saved?.path ? editedInSaved.has(name) && (isNew || hasFollowed) : isNew;
   };
 }
 

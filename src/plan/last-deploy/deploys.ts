@@ -5,7 +5,7 @@ import { restoredRevision } from '../../release/record/description.ts';
 import { readRevision, stateOf } from '../../release/record/working-revisions.ts';
 import type { DeployRecords } from '../../release/types.ts';
 import { describeDeploy, type GivenDeploy, type PlannedCommand } from './given.ts';
-import { checksumsOfSetFiles, withSetFiles } from './known-values.ts';
+import { learnValues, withKnownValues } from './known-values.ts';
 import type { MissingInputs } from './missing-inputs.ts';
 import { hasFailed, type Past, readPast, recentRevisions } from './past.ts';
 import { recallLastDeploy, type StoredDeploy } from './recall.ts';
@@ -33,15 +33,17 @@ export async function readDeploys(
   stored: StoredDeploy,
 ): Promise<Deploys> {
   const { request, draft, revisions, working } = command;
-  const [recalled, failed, past] = await Promise.all([
+  const [recalled, failed, past, learnt] = await Promise.all([
     recallLastDeploy(context, draft.session.target, revisions, working, stored),
     readFailedChange(command, context.signal),
     readPastOfFailures(command, context.signal),
+    learnValues(context, request, draft, command.files.typed),
   ]);
-  const given = request.saved ? undefined : await describeDeploy(context, command, recalled.last);
+  const given = request.saved
+    ? undefined
+    : await describeDeploy(context, command, recalled.last, learnt);
   const between = given ? await readBetween(command, recalled.last, context.signal) : [];
-  const ofSetFiles = request.saved?.ofSetFiles ?? checksumsOfSetFiles(draft);
-  const afterHotfix = !given && recalled.last && withSetFiles(recalled.last, ofSetFiles);
+  const afterHotfix = !given && recalled.last && withKnownValues(recalled.last, learnt);
   return {
     ...recalled,
     ...(afterHotfix && afterHotfix !== recalled.last && { toKeep: afterHotfix }),

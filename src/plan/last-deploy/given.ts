@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { isPerson } from '../../cli/terminal.ts';
 import { isPortablePath, unnamedFile } from '../../cluster/helm/storage/files-note.ts';
-import type { Deploy } from '../../cluster/helm/storage/last-deploy.ts';
+import type { Deploy, KnownValue } from '../../cluster/helm/storage/last-deploy.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { portablePath } from '../../files/stored-path.ts';
 import { checksumOf, checksumsByPath, flatten } from '../../values/file/drift.ts';
@@ -17,7 +17,7 @@ import { findMissing, isStream, toPortablePath } from '../values-file/given-file
 import { withoutOthersFiles } from '../values-file/others-files.ts';
 import { isOwnOrInheritable } from '../values-file/ownership.ts';
 import type { PlannedFiles } from '../values-file/plan-files.ts';
-import { checksumsOfSetFiles, withEarlierValues, withSetFiles } from './known-values.ts';
+import { withEarlierValues, withKnownValues } from './known-values.ts';
 
 /** One `-f` file of a command. */
 export interface GivenFile {
@@ -51,6 +51,7 @@ export async function describeDeploy(
   context: CommandContext,
   command: PlannedCommand,
   last: Deploy | undefined,
+  learnt: readonly KnownValue[],
 ): Promise<GivenDeploy | undefined> {
   const { draft, request } = command;
   const files = await readGivenFiles(context, command);
@@ -84,10 +85,7 @@ export async function describeDeploy(
     follow(last, !isPerson(terminal)),
     follow(last && seenFromPipe(last), !terminal.interactive),
   );
-  return {
-    files,
-    deploy: withSetFiles(withEarlierValues(built, last), checksumsOfSetFiles(draft)),
-  };
+  return { files, deploy: withKnownValues(withEarlierValues(built, last), learnt) };
 }
 
 /**

@@ -3,9 +3,20 @@
 import { isDeepStrictEqual } from 'node:util';
 import { unnamedFile } from '../../cluster/helm/storage/files-note.ts';
 import type { Deploy, KnownValue, LastDeploy } from '../../cluster/helm/storage/last-deploy.ts';
-import { checksumsByPath } from '../../values/file/drift.ts';
-import { hasNode } from '../../values/tree.ts';
+import type { CommandContext } from '../../command-context.ts';
+import {
+  checksumOf,
+  checksumsByPath,
+  compareValues,
+  valueAfter,
+  valueBefore,
+} from '../../values/file/drift.ts';
+import { printPath } from '../../values/path.ts';
+import { getNode, hasNode, isList } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
+import type { PlanRequest } from '../input/request.ts';
+import { readSavedFile } from '../values-file/saved-file.ts';
+import type { Typed } from '../values-file/typed-values.ts';
 
 /** Keeps the record small. helm prunes old revisions, so a rollback needs only the newest entries. */
 const maxEarlier = 500;
@@ -39,18 +50,40 @@ export function checksumsOfSetFiles({ layers, values }: Draft): Record<string, s
   return checksumsByPath(values, (path) => given.some((layer) => hasNode(layer.values, path)));
 }
 
-/** Adds the values of `--set-file`, so that no rollback takes them for typed ones. */
-export function withSetFiles<T extends Deploy>(
-  record: T,
-  checksums: Readonly<Record<string, string>>,
-): T {
-  const known = listKnownValues(record);
-  const added = Object.entries(checksums)
-    .map(([name, checksum]): KnownValue => ({ name, checksum, file: unnamedFile, isSetFile: true }))
-    .filter(
-      ({ name, checksum, file }) =>
-        !known.some((one) => one.name === name && one.checksum === checksum && one.file === file),
+/**
+ * Lists what a command shows of its values' sources, beside what the record of a deploy holds anyway.
+ * A rollback may write a typed value into the saved file, but never the text of `--set-file`.
+ */
+export async function learnValues(
+  context: CommandContext,
+  { saved }: PlanRequest,
+  draft: Draft,
+  typed: Typed,
+): Promise<KnownValue[]> {
+  const ofSetFiles = Object.entries(saved?.ofSetFiles ?? checksumsOfSetFiles(draft)).map(
+    ([name, checksum]): KnownValue => ({ name, checksum, file: unnamedFile, isSetFile: true }),
+  );
+  if (typed.kind === 'none' || !draft.live) return ofSetFiles;
+
+  const inFile = (await readSavedFile(context, draft.session.target))?.document?.toTree() ?? {};
+  const ofTyped = compareValues(draft.live.values, draft.values).flatMap((change) => {
+    const wasSaved = isDeepStrictEqual(getNode(inFile, change.path), valueBefore(change));
+    const isTyped = typed.kind === 'all' || typed.mayWrite(change, inFile);
+    return (
+      [wasSaved ? valueBefore(change) : undefined, isTyped ? valueAfter(change) : undefined]
+        // Without a file of the user's, a rollback doubts only lists. That spares most changes a write.
+        .filter((node) => (typed.kind === 'all' ? isList(node) : node !== undefined))
+        .map((node) => ({ name: printPath(change.path), checksum: checksumOf(node) }))
     );
+  });
+  return [...ofSetFiles, ...ofTyped];
+}
+
+/** Returns the same record if it knows all of these values. */
+export function withKnownValues<T extends Deploy>(record: T, values: readonly KnownValue[]): T {
+  const keyOf = ({ name, checksum, file }: KnownValue) => JSON.stringify([name, checksum, file]);
+  const known = new Set(listKnownValues(record).map(keyOf));
+  const added = values.filter((value) => !known.has(keyOf(value)));
   if (added.length === 0) return record;
   return { ...record, earlier: [...(record.earlier ?? []), ...added].slice(-maxEarlier) };
 }

@@ -59,6 +59,21 @@ describe.each(teams)('with $kind', ({ open, file, files }) => {
     await save(lab, file, document.with(mergeTrees(document.toTree(), values)).toString());
   }
 
+  test('an edit shows even if the last deploy gave that value by flag', slow, async () => {
+    const lab = await open();
+    await outputOf(lab, `${deploy} --set podLabels.tier=flag`);
+    expect(await rowsOfStatus(lab)).toEqual([]);
+
+    await edit(lab, tier('edited'));
+    expect(await rowsOfStatus(lab)).toEqual([
+      'podLabels.tier: edited in your files, flag in the release (set by a flag)',
+    ]);
+
+    await outputOf(elsewhere(lab), `${deploy} --set podLabels.tier=next`);
+    delete lab.env.XERV_DEPLOY_VALUES_OUT;
+    expect(await rowsOfStatus(lab)).toEqual([]);
+  });
+
   /** Runs a command in a folder whose file stays as it is. */
   async function runElsewhere(lab: Lab, line: string, exitCode = 0): Promise<string> {
     const text = await read(lab, file);
@@ -467,13 +482,18 @@ describe('the advice for a change without the files', () => {
     expectNoSecret(text, 'hunter2');
   });
 
-  test('names the file after a first install has failed', slow, async () => {
-    const lab = elsewhere(await openLab());
-    await save(lab, 'prod.yaml', 'image: {repository: registry.example/unpullable, tag: "1"}');
-    await outputOf(lab, 'install -f prod.yaml --yes', 4);
-    const text = await outputOf(lab, 'upgrade --image registry.example/xerv:1 --yes');
-    expect(text).toMatch(/prod\.yaml lacks this change.*repository: registry\.example\/xerv/s);
-  });
+  test.for([true, false])(
+    'names the file after a first install has failed, with a record: %s',
+    slow,
+    async (hasRecord) => {
+      const lab = elsewhere(await openLab());
+      await save(lab, 'prod.yaml', 'image: {repository: registry.example/unpullable, tag: "1"}');
+      await outputOf(lab, 'install -f prod.yaml --yes', 4);
+      if (!hasRecord) lab.api.remove('Secret', 'create-xerv-deploy.last-deploy.xerv');
+      const text = await outputOf(lab, 'upgrade --image registry.example/xerv:1 --yes');
+      expect(text).toMatch(/prod\.yaml lacks this change.*repository: registry\.example\/xerv/s);
+    },
+  );
 
   test('is silent on a default that the files get anyway', slow, async () => {
     const text = await outputOf(await openOwn(), 'upgrade --set service.type=ClusterIP --dry-run');

@@ -159,6 +159,14 @@ describe('a value that the file must not get', () => {
   });
 });
 
+test('a job in CI leaves the header’s command as it is', slow, async () => {
+  const { lab } = await play('install');
+  const before = await headerCommand(lab);
+  lab.env.CI = 'true';
+  expect(await outputOf(lab, `${withMine} --yes`)).not.toContain('Commit it');
+  expect(await headerCommand(lab)).toBe(before);
+});
+
 describe('a rollback', () => {
   const first = `install ${region('north')} --set podLabels.zone=a`;
   const hotfix = `upgrade ${region('south')} --set podLabels.zone=null`;
@@ -247,6 +255,29 @@ describe('a rollback', () => {
           ),
         'install --plan plan.json',
         newList,
+      ],
+    ],
+    [
+      'a list that an upgrade has merged from the release',
+      [
+        'install',
+        'upgrade -f list.yaml',
+        ({ api }) => api.remove('Secret', 'create-xerv-deploy.last-deploy.xerv'),
+        edit(/$/, 'podLabels: {zone: a}\n'),
+        `upgrade -f ${savedFile}`,
+        newList,
+      ],
+    ],
+    [
+      'a value that the record has forgotten',
+      [
+        'install --set podLabels.tier=saved',
+        edit('mine', 'hunter2', 'mine.yaml'),
+        withMine,
+        edit(/.*/, '{}', 'mine.yaml'),
+        ({ api }) => api.remove('Secret', 'create-xerv-deploy.last-deploy.xerv'),
+        `${withMine} --confirm=xerv:hotfix`,
+        ({ api }) => api.remove('Secret', 'create-xerv-deploy.last-deploy.xerv'),
       ],
     ],
     ['the text of --set-file', [`install ${note}`, 'upgrade --set podAnnotations.note=a']],

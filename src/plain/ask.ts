@@ -2,7 +2,7 @@ import { confirm, input, select } from '@inquirer/prompts';
 import { toAscii, toTerminal } from '../base/printable.ts';
 import type { Terminal } from '../cli/terminal.ts';
 import { type LineInput, type LineReader, openLineReader } from './line-reader.ts';
-import { watchPromptKeys } from './prompt-keys.ts';
+import { type PromptKind, watchPromptKeys } from './prompt-keys.ts';
 import { suspend } from './suspend.ts';
 import { wrap } from './wrap.ts';
 
@@ -53,19 +53,19 @@ export function createAsk(
   return {
     confirm: (question) => {
       const prompt = { message: toMessage(question), default: false, theme };
-      return answered((context) => confirm(prompt, context), { signal });
+      return answered((context) => confirm(prompt, context), { signal, kind: 'confirm' });
     },
     choose: (question, given) => {
       const choices = given.map((choice) => ({ ...choice, name: spell(choice.name) }));
       const prompt = { message: toMessage(question), choices, theme };
-      return answered((context) => select(prompt, context), { signal });
+      return answered((context) => select(prompt, context), { signal, kind: 'choice' });
     },
     typed: async (question, expected) => {
       const validate = (text: string) =>
         text.trim() === '' || confirms(text, expected) || toMessage(describeWrongWord(expected));
       const clearing = { ...theme, validationFailureMode: 'clear' } as const;
       const prompt = { message: toMessage(question), validate, theme: clearing };
-      const text = await answered((context) => input(prompt, context), { signal, takesText: true });
+      const text = await answered((context) => input(prompt, context), { signal, kind: 'text' });
       return confirms(text, expected);
     },
   };
@@ -99,7 +99,7 @@ export async function openForQuestion(stdin: LineInput): Promise<LineReader> {
 /** Shows a prompt until it has an answer. It starts again when a stopped job continues, because the shell has used the terminal. */
 async function answered<T>(
   ask: (context: { signal: AbortSignal }) => Promise<T>,
-  { signal, takesText = false }: { signal: AbortSignal; takesText?: boolean },
+  { signal, kind }: { signal: AbortSignal; kind: PromptKind },
 ): Promise<T> {
   for (;;) {
     (await openForQuestion(process.stdin)).close();
@@ -107,7 +107,7 @@ async function answered<T>(
     const onContinue = () => left.abort();
     process.once('SIGCONT', onContinue);
     try {
-      using _keys = watchPromptKeys({ takesText, onSuspend: () => left.abort('suspend') });
+      using _keys = watchPromptKeys({ kind, onSuspend: () => left.abort('suspend') });
       return await ask({ signal: AbortSignal.any([signal, left.signal]) });
     } catch (error) {
       const name = error instanceof Error ? error.name : '';

@@ -2,9 +2,18 @@ import type { Key } from 'node:readline';
 import { hasSeveralLines, looksPasted } from './paste.ts';
 import { canSuspend } from './suspend.ts';
 
+/** For each kind of prompt, whether a piece of input is a paste. A script sends its whole answer at once. */
+const unmarkedPastes = {
+  confirm: (piece: string) => looksPasted(piece) && !/^(?:yes|no)\r?\n?$/i.test(piece),
+  choice: looksPasted,
+  text: hasSeveralLines,
+};
+
+export type PromptKind = keyof typeof unmarkedPastes;
+
 interface PromptKeysOptions {
-  /** Whether a paste fills the prompt. Otherwise the prompt ignores it. */
-  readonly takesText: boolean;
+  /** A paste fills a prompt for text. The others ignore it. */
+  readonly kind: PromptKind;
   /** Called for Ctrl+Z. */
   readonly onSuspend: () => void;
 }
@@ -16,13 +25,13 @@ const [markPastes, stopMarkingPastes] = ['\u001b[?2004h', '\u001b[?2004l'];
 const noKey: Key = { name: undefined, sequence: '', ctrl: true, shift: false };
 
 /** Corrects the keys before one of Inquirer's prompts sees them, until the result is disposed. */
-export function watchPromptKeys({ takesText, onSuspend }: PromptKeysOptions): Disposable {
+export function watchPromptKeys({ kind, onSuspend }: PromptKeysOptions): Disposable {
   const { stdin, stdout } = process;
   let isMarked = false;
   let isUnmarked = false;
 
   const onPiece = (piece: Buffer | string) => {
-    isUnmarked = (takesText ? hasSeveralLines : looksPasted)(piece.toString());
+    isUnmarked = unmarkedPastes[kind](piece.toString());
   };
   const onKey = (_: unknown, key: Key) => {
     // Node's readline does not know the sequence that the keypad's Enter sends on some terminals.
@@ -30,7 +39,7 @@ export function watchPromptKeys({ takesText, onSuspend }: PromptKeysOptions): Di
     if (key.name === 'paste-start') isMarked = true;
     if (key.name === 'paste-end') isMarked = false;
 
-    const isText = takesText && !['return', 'enter'].includes(key.name ?? '');
+    const isText = kind === 'text' && !['return', 'enter'].includes(key.name ?? '');
     if ((isMarked || isUnmarked) && !isText && !key.ctrl) Object.assign(key, noKey);
     // Node's readline would stop only this process, and leave the input paused afterwards.
     if (key.ctrl && key.name === 'z' && canSuspend) {

@@ -1,4 +1,5 @@
 import { advise, ownCommand } from '../../cli/own-command.ts';
+import { keyOf } from '../../cluster/objects/manifest.ts';
 import type { Pod } from '../../cluster/objects/objects.ts';
 import type { InputDigests, ReadApi, Release } from '../../cluster/types.ts';
 import type { CommandTarget } from '../../shell/cluster-commands.ts';
@@ -50,9 +51,18 @@ export async function findOutdated(
   const affected = workloads.filter((one) => stale.some(({ pod }) => one.pods.includes(pod)));
   const missing = stale.filter(({ state }) => state === 'missing');
 
+  const isApiKey = (name: string) => name === apiKeySecretName(target.release);
+  const isRegenerated = ({ name }: ComparedInput) =>
+    isApiKey(name) ||
+    workloads.some(({ server }) => server && name === passwordSecretName(target.release, server));
+  const isWrittenByChange = (input: ComparedInput) =>
+    isRegenerated(input) ||
+    manifest.objects.some((object) => keyOf(object) === `${input.kind}/${input.name}`);
+
   // Only the old pods have content that is known to work. But if a pod that is not ready has old content,
   // too, then the write came after the change, and may well be its repair.
-  const isUnfinished = status !== 'deployed' || workloads.some(awaitsNewPod);
+  const isUnfinished =
+    (status !== 'deployed' && stale.some(isWrittenByChange)) || workloads.some(awaitsNewPod);
   const isRepair = stale.some(({ pod }) => workloads.some((one) => isUnreadyNewPod(one, pod)));
   const overwritten =
     isUnfinished && !isRepair ? stale.filter(({ state }) => state !== 'missing') : [];
@@ -60,10 +70,6 @@ export async function findOutdated(
   const restartHarms = overwritten.length > 0;
 
   // After a restart, pods would wait for a missing object. Only generated Secrets are recreated.
-  const isApiKey = (name: string) => name === apiKeySecretName(target.release);
-  const isRegenerated = ({ name }: ComparedInput) =>
-    isApiKey(name) ||
-    workloads.some(({ server }) => server && name === passwordSecretName(target.release, server));
   const restartHelps = stale.length > 0 && !restartHarms && missing.every(isRegenerated);
 
   const describe = (input: ComparedInput) =>

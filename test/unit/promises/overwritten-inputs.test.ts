@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import { runAsJob } from '../../support/memory/cancel.ts';
 import { expectNoDanger, fileWith } from '../../support/memory/dangers.ts';
+import { editRecord } from '../../support/memory/helm.ts';
 import { type Lab, openLab, unpullable } from '../../support/memory/lab.ts';
 
 const warningOf = (kind: string) =>
@@ -79,3 +80,24 @@ test.each([
   expect(code, text).toBe(4);
   expect(text).not.toContain('old content');
 });
+
+test.for([
+  ['its own', warningOf('Secret')],
+  ['another', 'Restart the pods'],
+] as const)(
+  'if helm alone has failed, and %s Secret has changed',
+  { tags: 'slow' },
+  async ([whose, expected]) => {
+    const lab = await openWith('Secret');
+    editRecord(lab.api, 1, (record) => {
+      record.info.status = 'failed';
+      if (whose === 'another')
+        record.manifest = record.manifest.replace(
+          /(kind: Secret\n(?:.*\n)*? {2}name:) flow/,
+          '$1 other',
+        );
+    });
+    lab.api.patch('Secret', 'flow', { data: { DSN: btoa('rotated') } });
+    expect((await lab.run('status')).text).toContain(expected);
+  },
+);

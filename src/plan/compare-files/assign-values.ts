@@ -1,6 +1,7 @@
 // Decides which file gets each of the release's values, for the wizard and for printed advice alike.
 // Other environments may share the earlier files, so one file overrides them.
 
+import { basename } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { mayHoldPassword } from '../../values/credentials.ts';
 import type { Difference } from '../../values/diff.ts';
@@ -23,6 +24,8 @@ export function candidatesOf(files: readonly GitFile[], { all }: FileComparison)
       : all.filter(({ source }) => source?.path === file.path);
     const isPassword = ({ change, isInSecret }: Pick<Row, 'change' | 'isInSecret'>) =>
       isInSecret || mayHoldPassword(withEdits({}, [toEdit(change)]));
+    // Of an absent file we know little more than its name.
+    if (!isHere(file) && /secret/i.test(basename(file.path))) return true;
     return !file.isSaved && ofFile.length > 0 && ofFile.every(isPassword);
   };
   const fitting = files.filter((file) => file.git !== 'ignores' && !hasOnlyPasswords(file));
@@ -59,9 +62,12 @@ export function assignRows(
   return [...byFile].map(([file, rowsOfFile]) => {
     const earlier = [...presets, ...files.slice(0, files.indexOf(file))];
     const isInherited = ({ path }: Difference) => earlier.some((one) => hasNode(one.values, path));
-    const edits = rowsOfFile.map(({ change }): Difference => {
+    const edits = rowsOfFile.map(({ change, source }): Difference => {
       const edit = toEdit(change);
-      if (edit.kind !== 'removed' || !isInherited(edit)) return edit;
+      const isOfAbsent = earlier.some(
+        (one) => 'path' in one && one.path === source?.path && !isHere(one),
+      );
+      if (edit.kind !== 'removed' || !(isInherited(edit) || isOfAbsent)) return edit;
       // Without a line, the value of the earlier file would count.
       return { kind: 'added', path: edit.path, after: getNode(chartDefaults, edit.path) ?? null };
     });

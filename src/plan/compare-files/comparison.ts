@@ -11,15 +11,15 @@ import { ranBefore, readRevision } from '../../release/record/working-revisions.
 import type { Target } from '../../release/target.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
 import { sidesOf } from '../../values/diff.ts';
-import { flatten } from '../../values/file/drift.ts';
+import { flatten, valueAfter, valueBefore } from '../../values/file/drift.ts';
 import { printPath } from '../../values/path.ts';
-import { hasNode, type Path } from '../../values/tree.ts';
+import { hasNode, isList, type Path } from '../../values/tree.ts';
 import { hasFailed, readPast } from '../last-deploy/past.ts';
 import { readStoredDeploy, recallLastDeploy, type StoredDeploy } from '../last-deploy/recall.ts';
 import type { Session } from '../session.ts';
 import { listPaths } from '../values-file/list-paths.ts';
 import { type DeployedFiles, isHere, nameOf, readDeployedFiles } from './deployed-files.ts';
-import { askGit, isKeptFromGit } from './git.ts';
+import { askGit, type GitFile, isKeptFromGit, isTracked } from './git.ts';
 import { type ComparedValues, findRows, type Row, stackFiles } from './rows.ts';
 
 export interface FileComparison extends DeployedFiles, Pick<ComparedValues, 'chartDefaults'> {
@@ -103,21 +103,38 @@ export async function compareFiles(
     Promise.all(deployed.files.map((file) => askGit(context, file))),
   ]);
   const before = past.find(({ revision }) => revision === last?.revision)?.values;
-  const mayBePrivate = files.filter(
+  const rows = findRows(deployed, layers, { ...compared, past, before });
+  return toComparison(deployed, compared, await markPrivate(context, rows, files, last));
+}
+
+/** Marks the rows that may hold a password which no mask knows. */
+async function markPrivate(
+  context: CommandContext,
+  rows: readonly Row[],
+  files: readonly GitFile[],
+  last: LastDeploy | undefined,
+): Promise<Row[]> {
+  const kept = files.filter(
     (file) => isKeptFromGit(file, files) || (file.git === 'unknown' && !file.isSaved),
   );
+  const ofUser = rows.some(isFreeText) ? files.filter(({ isSaved }) => !isSaved) : [];
+  const areTracked = await Promise.all(ofUser.map((file) => isTracked(context, file)));
+  const untracked = ofUser.filter((_, index) => !areTracked[index]);
+
+  const isOf = ({ source, change }: Row, some: readonly GitFile[]) =>
+    some.some(({ path, values }) => path === source?.path || hasNode(values, change.path));
   const isOfSetFile = ({ change }: Row) =>
     last?.earlier?.some(({ name, isSetFile }) => isSetFile && name === printPath(change.path));
-  const rows = findRows(deployed, layers, { ...compared, past, before }).map((row) => ({
+  return rows.map((row) => ({
     ...row,
-    isPrivate:
-      isOfSetFile(row) ||
-      mayBePrivate.some(
-        ({ path, values }) => path === row.source?.path || hasNode(values, row.change.path),
-      ),
+    isPrivate: isOfSetFile(row) || isOf(row, kept) || (isFreeText(row) && isOf(row, untracked)),
   }));
-  return toComparison(deployed, compared, rows);
 }
+
+/** Variables, arguments and objects stand in lists. They and annotations may hold any text, unlike a size or a tag. */
+const isFreeText = ({ change }: Row): boolean =>
+  [valueBefore(change), valueAfter(change)].some(isList) ||
+  change.path.some((step) => /annotations$/i.test(String(step)));
 
 /** Users know a Secret of ours by what it holds. */
 export function pathOf({ change: { path }, isInSecret }: Row): Path {

@@ -17,7 +17,7 @@ export async function askGit<File extends Pick<DeployedFile, 'path' | 'text'>>(
   context: CommandContext,
   file: File,
 ): Promise<File & Pick<GitFile, 'real' | 'git'>> {
-  const { workingDirectory, env, signal } = context;
+  const { workingDirectory } = context;
   const path = resolve(workingDirectory, file.path);
   const real = isHere(file) ? realpathSync(path) : path;
   const [folder, name] = isHere(file)
@@ -27,12 +27,26 @@ export async function askGit<File extends Pick<DeployedFile, 'path' | 'text'>>(
   if (!isInRepository(folder))
     return { ...file, real, git: isInRepository(dirname(path)) ? 'ignores' : 'outside' };
 
+  const exitCode = await runGit(context, folder, ['check-ignore', '--quiet', '--', name]);
+  return { ...file, real, git: (['ignores', 'sees'] as const)[exitCode ?? 2] ?? 'unknown' };
+}
+
+/** A job may write a file of passwords into its checkout, without a line in `.gitignore`. */
+export async function isTracked(context: CommandContext, { git, real }: GitFile): Promise<boolean> {
+  const args = ['--literal-pathspecs', 'ls-files', '--error-unmatch', '--', basename(real)];
+  return git === 'sees' && (await runGit(context, dirname(real), args)) === 0;
+}
+
+async function runGit(
+  { env, signal, debug }: CommandContext,
+  folder: string,
+  args: readonly string[],
+) {
   const git = findOnPath('git', env);
   // A repository's settings could otherwise start a program.
-  const args = ['-C', folder, '-c', 'core.fsmonitor=', 'check-ignore', '--quiet', '--', name];
+  const all = ['-C', folder, '-c', 'core.fsmonitor=', ...args];
   const options = { env, timeoutMilliseconds: 5000, signal };
-  const answer = git ? await createExec(context.debug)(git, args, options) : undefined;
-  return { ...file, real, git: (['ignores', 'sees'] as const)[answer?.exitCode ?? 2] ?? 'unknown' };
+  return git ? (await createExec(debug)(git, all, options)).exitCode : undefined;
 }
 
 /** Whether the user keeps this file out of Git, so that any of its values may be a password. */

@@ -6,14 +6,7 @@ import type { Deploy, LastDeploy } from '../../cluster/helm/storage/last-deploy.
 import type { ChangeWithoutFiles } from '../../release/types.ts';
 import { chartDefaults as bundledDefaults } from '../../values/chart-values.ts';
 import type { Difference } from '../../values/diff.ts';
-import {
-  checksumOf,
-  compareValues,
-  findDrift,
-  valueAfter,
-  valueBefore,
-} from '../../values/file/drift.ts';
-import { parseChecksums } from '../../values/file/header.ts';
+import { checksumOf, compareValues, valueAfter, valueBefore } from '../../values/file/drift.ts';
 import { type Layers, originOf, userValues } from '../../values/layers.ts';
 import { coalesce } from '../../values/merge.ts';
 import { printPath } from '../../values/path.ts';
@@ -27,6 +20,7 @@ import { isSilentOnApiKey } from '../values/default-api-key.ts';
 import { refersToOwnSecret } from '../values/inherited-values.ts';
 import { choosesImage } from '../values-file/image-values.ts';
 import { type DeployedFile, type DeployedFiles, isHere } from './deployed-files.ts';
+import { findSavedDrift, type SavedDrift } from './saved-drift.ts';
 
 export type Direction = 'update' | 'apply';
 
@@ -89,9 +83,12 @@ export function findRows(deployed: DeployedFiles, layers: Layers, compared: Comp
   const { values, before = {}, chartDefaults, last } = compared;
   const wanted = userValues(layers);
   const [running, next] = [values, wanted].map((tree) => coalesce(chartDefaults, tree));
-  const ofJob = flagsOfJob(deployed, wanted, compared);
-  const isEditedBelowFlag = editsBelowFlags(deployed, layers, compared);
+  const saved = findSavedDrift(deployed, values);
+  const ofJob = flagsOfJob(deployed, wanted, saved, compared);
   const mayApply = last !== undefined && !last.isInferred && !deployed.isStandIn;
+
+  const isOfSavedFile = ({ path }: Difference) =>
+    deployed.files.every((file) => file.isSaved || !hasNode(file.values, path));
 
   const flagRow = (
     common: Pick<Row, 'change' | 'source' | 'isInSecret'>,
@@ -100,7 +97,7 @@ export function findRows(deployed: DeployedFiles, layers: Layers, compared: Comp
     const { change, source, isInSecret } = common;
     const row = givenRow({ ...common, givenBy: 'flag' }, checksum, compared);
     const isUnknown = isInSecret || (source && overrides(source, deployed, layers, change.path));
-    if (!row.hidden || isUnknown || !isEditedBelowFlag(change)) return row;
+    if (!row.hidden || isUnknown || !isEditedBelowFlag(change, layers, saved, last)) return row;
     return {
       ...common,
       fact: 'set by a flag',
@@ -126,7 +123,11 @@ export function findRows(deployed: DeployedFiles, layers: Layers, compared: Comp
       return givenRow({ ...common, givenBy: 'absent file' }, checksum, compared);
     }
 
-    const { suggests, fact, isEdited } = findFact(change, compared);
+    const { suggests, fact, isEdited } = findFact(
+      change,
+      isOfSavedFile(change) ? saved : undefined,
+      compared,
+    );
     // The program writes the name of its Secret only into the saved file.
     const isInSecret = isSecret && (hasFileUrl || !deployed.files.every(({ isSaved }) => isSaved));
     const row = {
@@ -194,9 +195,12 @@ function leafAt(values: Tree, path: Path) {
  * | 2Gi       | 1Gi, after 2Gi has failed          | failed in revision N | update    |
  * | 1Gi       | 2Gi, which fails                   | failing now          | apply     |
  * | 512Mi     | 1Gi, which a hotfix had introduced | ran in revision N    |           |
+ *
+ * A saved file that has got the hotfix and was then edited has no fact, and is ticked to apply.
  */
 function findFact(
   change: Difference,
+  saved: SavedDrift | undefined,
   compared: ComparedValues,
 ): Pick<Row, 'fact' | 'suggests' | 'isEdited'> {
   const { values, working = values, last, past = [], chartDefaults } = compared;
@@ -211,6 +215,11 @@ function findFact(
   if (ofFiles === ofWorking) return { fact: failingNow, suggests: 'apply', isEdited };
 
   const replaced = findReplaced(past, path, inFiles);
+  // Only a file that has followed every revision can return to an earlier value on purpose.
+  const hasFollowed = saved?.revision === past.find(({ hasFailed }) => !hasFailed)?.revision;
+  if (saved?.onlyEdited.has(printPath(path)) && (hasFollowed || (isEdited && !replaced)))
+    return { fact: '', suggests: 'apply', isEdited: true };
+
   // Applying some rows may spell out a default, which is no change beside an edit.
   const isDefault = isEdited && !deployed && ofWorking === checksumOf(getNode(chartDefaults, path));
   const isHotfix = last !== undefined && ofWorking !== deployed && !isDefault;
@@ -218,12 +227,17 @@ function findFact(
   if (isHotfix) return { fact: 'both changed', isEdited };
   // An outdated checkout has such a value, but so has a deliberate revert.
   if (replaced) return { fact: `ran in revision ${replaced}`, isEdited };
+  if (saved?.older.has(printPath(path))) return { fact: 'ran before', isEdited };
   return { fact: '', suggests: 'apply', isEdited };
 }
 
 /** Returns a function that gives the checksum of a value which the last deploy has added to its files by flag. */
-function flagsOfJob({ files }: DeployedFiles, wanted: Tree, { values, last }: ComparedValues) {
-  const neverSaved = findNeverSaved(files, values);
+function flagsOfJob(
+  { files }: DeployedFiles,
+  wanted: Tree,
+  { neverSaved }: SavedDrift,
+  { values, last }: ComparedValues,
+) {
   return (name: string, path: Path): string | undefined => {
     if (!last || last.isInferred) return undefined;
     // A deploy without files has put its flags into the saved file, apart from passwords.
@@ -244,36 +258,19 @@ function flagsOfJob({ files }: DeployedFiles, wanted: Tree, { values, last }: Co
   };
 }
 
-/** Returns a test of whether the user has edited a value since a deploy overrode it by flag. */
-function editsBelowFlags(
-  { files }: DeployedFiles,
+/** Whether the user has edited a value since a deploy overrode it by flag. */
+function isEditedBelowFlag(
+  change: Difference,
   layers: Layers,
-  { values, last }: ComparedValues,
-) {
-  const saved = files.find(({ isSaved }) => isSaved);
-  const checksums = parseChecksums(saved?.text ?? '');
-  const { edits = [] } = saved && checksums ? findDrift(saved.values, values, checksums) : {};
-  const editedInSaved = new Set(edits.map(({ path }) => printPath(path)));
-  const hasFollowed = (checksums?.revision ?? 0) >= (last?.revision ?? Infinity);
-
-  return (change: Difference): boolean => {
-    const name = printPath(change.path);
-    const isNew = checksumOf(valueAfter(change)) !== last?.ofFiles[name]?.checksum;
-    const origin = originOf(layers, change.path);
-    if (origin?.kind !== 'file') return false;
-    // A deploy writes its flags into the saved file, so only the header tells them from edits.
-    return origin.path === saved?.path ? editedInSaved.has(name) && (isNew || hasFollowed) : isNew;
-  };
-}
-
-/** Names the release's values that the saved file lacks, although the user has not deleted them. */
-function findNeverSaved([saved]: readonly DeployedFile[], values: Tree): ReadonlySet<string> {
-  const checksums = parseChecksums(saved?.text ?? '');
-  if (!saved || !checksums) return new Set();
-  const { edits, newer } = findDrift(saved.values, values, checksums);
-  const namesOf = (changes: readonly Difference[]) =>
-    new Set(changes.filter(({ kind }) => kind === 'removed').map(({ path }) => printPath(path)));
-  return namesOf(newer).difference(namesOf(edits));
+  saved: SavedDrift,
+  last: ComparedValues['last'],
+): boolean {
+  const origin = originOf(layers, change.path);
+  if (origin?.kind !== 'file') return false;
+  const name = printPath(change.path);
+  const isNew = checksumOf(valueAfter(change)) !== last?.ofFiles[name]?.checksum;
+  if (origin.path !== saved.path) return isNew;
+  return saved.edited.has(name) && (isNew || saved.revision >= (last?.revision ?? Infinity));
 }
 
 /** A value of the last deploy without a known source may be of any file that is absent. */

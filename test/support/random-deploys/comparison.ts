@@ -96,6 +96,7 @@ function isTrue({ team, model }: World, setting: Setting, edition: number, fact:
   }
   if (fact === 'failing now')
     return fails(model.running) && model.running[setting] !== model.working[setting];
+  if (fact === 'ran before') return !isHotfix && edition < model.deployed[setting];
   if (fact === 'hotfix') return isHotfix && isOld;
   if (fact === 'both changed') return isHotfix && edition !== model.deployed[setting] && !isBadTag;
   return fact === '' && !isHotfix && !isOld && !isBadTag;

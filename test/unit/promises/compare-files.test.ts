@@ -1,5 +1,6 @@
 // `status` and the reviews say in which values the files and the release differ, and only what the records prove.
 
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
@@ -12,6 +13,12 @@ import { cacheLab } from '../../support/cached-lab.ts';
 import { type Lab, openLab, unpullable } from '../../support/memory/lab.ts';
 import { runHelmTest } from '../../support/memory/others.ts';
 import { outputOf } from '../../support/memory/output-of.ts';
+import {
+  applyMyFiles,
+  deployRepository,
+  openRepository,
+  stageAll,
+} from '../../support/memory/repository.ts';
 import { both, job, openTeam, read, remove, save } from '../../support/memory/team.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 
@@ -140,7 +147,8 @@ describe.each(teams)('with $kind', ({ open, file, files }) => {
     await push(lab, tier('next'));
     await edit(lab, tier('prod'));
     expect(await rowsOfStatus(lab)).toEqual([
-      'podLabels.tier: prod in your files, next in the release',
+      // Only the saved file's header knows that its line has run.
+      `podLabels.tier: prod in your files, next in the release${file === saved ? ' (ran before)' : ''}`,
     ]);
   });
 
@@ -277,7 +285,7 @@ const openSecretTeam = cacheLab(async () => {
 });
 
 /** Opens a repository with `base.yaml`, `prod.yaml` and an ignored `secrets.yaml`. */
-async function openRepository(): Promise<Lab> {
+async function openWithIgnored(): Promise<Lab> {
   const lab = elsewhere(await openSecretTeam());
   lab.env.PATH = process.env.PATH ?? '';
   return lab;
@@ -288,7 +296,7 @@ describe('with an ignored file', () => {
     'an edited or rotated URL is a difference, and no output shows a password',
     slow,
     async () => {
-      const lab = await openRepository();
+      const lab = await openWithIgnored();
       const outputs = [await outputOf(lab, 'status')];
       await save(lab, 'secrets.yaml', secretsWith('second-password', 'hunter3'));
       outputs.push(await outputOf(lab, 'status'));
@@ -316,7 +324,7 @@ describe('with an ignored file', () => {
   );
 
   test('no output shows its values if Git cannot say that it is ignored', slow, async () => {
-    const lab = await openRepository();
+    const lab = await openWithIgnored();
     delete lab.env.PATH;
     await save(lab, 'secrets.yaml', secretsWith('first-password', 'hunter3'));
     expect(await rowsOfStatus(lab)).toEqual([
@@ -340,7 +348,7 @@ describe('with an ignored file', () => {
   });
 
   test('so is the text of --set-file', slow, async () => {
-    const lab = await openRepository();
+    const lab = await openWithIgnored();
     await save(lab, 'note.txt', 'hunter4');
     await lab.run(`${withSecrets} --set-file podAnnotations.note=note.txt`, []);
     expect(await rowsOfStatus(lab)).toEqual([
@@ -349,14 +357,14 @@ describe('with an ignored file', () => {
   });
 
   test('a file with an error is not called absent', slow, async () => {
-    const lab = await openRepository();
+    const lab = await openWithIgnored();
     await save(lab, 'prod.yaml', 'podLabels: {');
     const review = await outputOf(lab, 'upgrade --set podLabels.tier=hot --dry-run');
     expect(review).toContain('prod.yaml cannot be read, and needs this change');
   });
 
   test('a clone without it compares the other files', slow, async () => {
-    const lab = await openRepository();
+    const lab = await openWithIgnored();
     await remove(lab, 'secrets.yaml');
     expect(await outputOf(lab, 'status')).not.toMatch(/differ|secrets\.yaml/);
 
@@ -375,7 +383,7 @@ describe('with an ignored file', () => {
   });
 
   test('advice names the last file that Git sees, and never the shared one', async () => {
-    const lab = await openRepository();
+    const lab = await openWithIgnored();
     const advice = await outputOf(
       lab,
       'upgrade --set podLabels.team=web,podLabels.new=one --dry-run',
@@ -392,7 +400,66 @@ describe('with an ignored file', () => {
   });
 });
 
+test('an outdated saved file gets a mark, and only its edit is ticked', slow, async () => {
+  const lab = await openSaved();
+  const mine = await read(lab, saved);
+  await save(lab, saved, mine.replace('shop', 'sales'));
+  await outputOf(lab, `install -f ${saved} --yes`);
+  await save(lab, saved, mine.replace('tier: prod', 'tier: gold'));
+
+  const { table, ticked } = await applyMyFiles(lab);
+
+  expect(table?.text).toMatch(/podLabels.team +shop +sales +ran before/);
+  expect(ticked).toEqual(['podLabels.tier']);
+});
+
+test('an edit of a value that a flag has put into the saved file is no hotfix', slow, async () => {
+  const lab = await openLab();
+  await outputOf(lab, 'install --set podLabels.team=shop,podLabels.tier=first --yes');
+  await outputOf(lab, 'upgrade --set podLabels.team=sales,podLabels.tier=second --yes');
+  const text = await read(lab, saved);
+  await save(lab, saved, text.replace('sales', 'shop').replace('second', 'third'));
+
+  expect(await rowsOfStatus(lab)).toEqual([
+    'podLabels.team: shop in your files, sales in the release',
+    'podLabels.tier: third in your files, second in the release',
+  ]);
+});
+
+test.for(['no repository', 'untracked', 'tracked'])(
+  'a variable shows only if Git tracks its file: %s',
+  async (state) => {
+    const lab = state === 'no repository' ? await openLab() : await openRepository({});
+    const valuesWith = (text: string) =>
+      `extraEnv: [{name: LOGIN, value: ${text}}]\npodLabels: {a: ${text.length}x}`;
+    await save(lab, 'prod.yaml', valuesWith('hunter2'));
+    if (state === 'tracked') stageAll(lab);
+    await outputOf(lab, 'install -f prod.yaml --yes');
+    await save(lab, 'prod.yaml', valuesWith('hunter22'));
+
+    const text = await outputOf(lab, 'status');
+
+    expect(text).toContain('podLabels.a: 8x in your files, 7x in the release');
+    expect(text.includes('hunter2')).toBe(state === 'tracked');
+  },
+);
+
 describe('the advice for a change without the files', () => {
+  test('without a clone, overrides an earlier file, and spares one for secrets', slow, async () => {
+    const files = {
+      'base.yaml': 'podLabels: {a: b}',
+      'prod.yaml': 'minReadySeconds: 1',
+      'secrets.yaml': 'podLabels: {c: d}',
+    };
+    const lab = await deployRepository(files);
+    await rm(join(lab.directory, '.git'), { recursive: true });
+    for (const name of Object.keys(files)) await remove(lab, name);
+
+    const text = await outputOf(lab, 'upgrade --set podLabels.a=null --dry-run');
+
+    expect(text).toMatch(/prod\.yaml is not here, and needs this change.*a: null/s);
+  });
+
   const adviceFor = async (lab: Lab, values: Tree) => {
     const flags = Object.entries(values).map(
       ([key, value]) => `--set-json ${key}=${JSON.stringify(value).replaceAll(' ', '\\u0020')}`,

@@ -60,9 +60,9 @@ export async function findLeftBehind(
     : changesOf(draft);
   const paths = next?.files.length === 0 ? [] : changes.map(({ path }) => path);
   const before = draft.live?.values ?? {};
-  // Whoever gives the image beside the files will give it again. A repeated flag has had its advice.
+  // A job that gives the image beside its files will give it again. A repeated flag has had its advice.
   const advised = paths.filter(
-    (path) => !next || !(choosesImage(path) || isFrom(before, draft, path)),
+    (path) => !next || !((choosesImage(path) && !next.atTerminal) || isFrom(before, draft, path)),
   );
   const withoutFiles = {
     target,

@@ -567,17 +567,14 @@ describe('the advice for a change without the files', () => {
     expect(text).not.toContain('lacks');
   });
 
-  test(
-    'is for a person’s flags beside the files, except for an image, and comes once',
-    slow,
-    async () => {
-      const lab = elsewhere(await openOwn());
-      const line = `${job} --set image.tag=0.1.1,podLabels.a=b`;
-      const { text } = await lab.run(line, []);
-      expect(text).toMatch(/prod\.yaml lacks this change.*\n +podLabels:\n +a: b\n(?! +image)/);
-      expect((await lab.run(line, [])).text).not.toContain('lacks');
-    },
-  );
+  test('is for a person’s flags beside the files, and comes once', slow, async () => {
+    const lab = elsewhere(await openOwn());
+    const line = `${job} --set image.tag=0.1.1,podLabels.a=b`;
+    const { text } = await lab.run(line, []);
+    expect(text).toMatch(/\n +image:\n +tag: 0\.1\.1\n/);
+    expect(text).toMatch(/prod\.yaml lacks this change.*\n +podLabels:\n +a: b\n/);
+    expect((await lab.run(line, [])).text).not.toContain('lacks');
+  });
 });
 
 describe('an upgrade that merges the files into the release', () => {

@@ -64,9 +64,9 @@ const lastIdentifierWord =
 const hashOrRestart =
   /hash|checksum|sha(?:sum|$)|roll-?me|rollout|restart|redeploy|reload|cache_?bust/i;
 
-const keyWord = /^(?:hmac|sk|key|salt|signature|signing)$/;
+const keyPart = /hmac|key|salt|signature|signing|licen[cs]e|vault/i;
 const suggestsKey = (name: string): boolean =>
-  isSuspectedName(name) || wordsOf(name).some((word) => keyWord.test(word));
+  isSuspectedName(name) || keyPart.test(name) || wordsOf(name).includes('sk');
 
 /**
  * Whether a name such as CONFIG_VERSION explains a hexadecimal value. It exempts no other random
@@ -90,7 +90,7 @@ const metadataKey = /(?:labels|annotations|selector|tolerations|affinity)$/i;
  * value needs a name such as `license-key` to count as one. `sha256sum` ends the hash of its input with a dash.
  */
 export const isMarker = (path: readonly (string | number)[], text: string): boolean =>
-  isHexKey(text.replace(/ +-$/, '')) &&
+  isHexKey(text.replace(/ {1,2}-$/, '')) &&
   path.slice(0, -1).some((step) => metadataKey.test(String(step))) &&
   !suggestsKey(withoutDomain(String(path.at(-1))));
 

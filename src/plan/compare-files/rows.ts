@@ -98,12 +98,12 @@ export function findRows(deployed: DeployedFiles, layers: Layers, compared: Comp
     const row = givenRow({ ...common, givenBy: 'flag' }, checksum, compared);
     const isUnknown = isInSecret || (source && overrides(source, deployed, layers, change.path));
     if (!row.hidden || isUnknown || !isEditedBelowFlag(change, layers, saved, last)) return row;
-    return {
-      ...common,
-      fact: 'set by a flag',
-      isEdited: true,
-      suggests: mayApply ? 'apply' : undefined,
-    };
+    // A value that an earlier revision had may come from an outdated checkout.
+    const hasRun = compared.past?.some(({ values }) =>
+      isDeepStrictEqual(getNode(values, change.path), valueAfter(change)),
+    );
+    const suggests = mayApply && !hasRun ? 'apply' : undefined;
+    return { ...common, fact: 'set by a flag', isEdited: true, suggests };
   };
 
   const toRow = (change: Difference): Row => {
@@ -240,8 +240,11 @@ function flagsOfJob(
 ) {
   return (name: string, path: Path): string | undefined => {
     if (!last || last.isInferred) return undefined;
-    // A deploy without files has put its flags into the saved file, apart from passwords.
-    if (last.files.length === 0) return neverSaved.has(name) ? last.ofFlags[name] : undefined;
+    // A deploy without files has put its flags into the saved file, apart from passwords. So has a person who builds on it.
+    const areSaved =
+      last.files.length === 0 ||
+      (last.atTerminal && last.needsSavedFile && files.every(({ isSaved }) => isSaved));
+    if (areSaved) return neverSaved.has(name) ? last.ofFlags[name] : undefined;
 
     const isSecret = refersToOwnSecret(values, path);
     // The record lists every Secret among the flags, even if an absent file has given its URL.

@@ -65,7 +65,8 @@ export async function learnValues(
   );
   if (typed.kind === 'none' || !draft.live) return ofSetFiles;
 
-  const inFile = (await readSavedFile(context, draft.session.target))?.document?.toTree() ?? {};
+  const inFile = (await readSavedFile(context, draft.session.target))?.document?.toTree();
+  if (!inFile) return ofSetFiles;
   const ofTyped = compareValues(draft.live.values, draft.values).flatMap((change) => {
     const wasSaved = isDeepStrictEqual(getNode(inFile, change.path), valueBefore(change));
     const isTyped = typed.kind === 'all' || typed.mayWrite(change, inFile);

@@ -27,7 +27,9 @@ export function withRows(
     applied.some(({ change }) => change.kind === 'removed') &&
     files.every(isHere) &&
     all.every(
-      (row) => isApplied(row) || !(row.givenBy || row.isInSecret || row.change.kind === 'added'),
+      (row) =>
+        isApplied(row) ||
+        !(row.givenBy || row.isInSecret || (row.change.kind === 'added' && !row.hidden)),
     );
 
   const differing = all.filter(({ hidden }) => hidden !== 'default' && hidden !== 'kept');

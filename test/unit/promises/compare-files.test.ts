@@ -400,6 +400,18 @@ describe('with an ignored file', () => {
   });
 });
 
+test('an old value below a job’s flag is not ticked', slow, async () => {
+  const lab = await deployRepository({ 'prod.yaml': 'image: {tag: 0.1.0}' });
+  await save(lab, 'prod.yaml', 'image: {tag: 0.1.1}');
+  await outputOf(lab, `${lab.job} --set image.tag=0.1.3`);
+  await save(lab, 'prod.yaml', 'image: {tag: 0.1.0}');
+
+  const { table, ticked } = await applyMyFiles(lab);
+
+  expect(table?.text).toContain('set by a flag');
+  expect(ticked).toEqual([]);
+});
+
 test('an outdated saved file gets a mark, and only its edit is ticked', slow, async () => {
   const lab = await openSaved();
   const mine = await read(lab, saved);

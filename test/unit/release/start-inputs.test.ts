@@ -125,7 +125,7 @@ test.each([
   const { notices, movingTags, untilRestart } = await findOutdated(
     written(6, url),
     { context: 'lab', namespace: 'n', release: 'xerv', flags: undefined },
-    { manifest: new Manifest(''), status },
+    { manifest: new Manifest('{apiVersion: v1, kind: Secret, metadata: {name: mine}}'), status },
     undefined,
     [{ kind: 'StatefulSet', name: 'xerv', live, replicas, replicaSets: [], pods }],
   );

@@ -169,6 +169,19 @@ test('lines that are deleted from the saved file stay deleted', slow, async () =
   expect(await read(lab, name)).not.toContain('podDisruptionBudget');
 });
 
+test('a flag of the first install is no job’s, because the saved file has it', slow, async () => {
+  const lab = await openRepository({});
+  await outputOf(lab, 'install --set podDisruptionBudget.enabled=true --yes');
+  const name = 'xerv-values.yaml';
+  const text = (await read(lab, name)).replace(/^podDisruptionBudget:\n( .*\n)+/m, '');
+  await save(lab, name, `${text}podLabels: {later: x}\n`);
+
+  const { review } = await applyMyFiles(lab, 'space podLabels.later', 'enter');
+
+  expect(review?.text).toContain('podDisruptionBudget.enabled');
+  expect(review?.text).not.toContain('your job');
+});
+
 describe.for(['', '--set image.tag=0.1.1'])(
   'a null in place of a map, with the flags %j',
   slow,

@@ -56,7 +56,7 @@ test('a merge says how to remove the values that it keeps, without a command', a
 describe('a saved plan', () => {
   test.each([
     { who: 'a person', flags: '--set podLabels.a=b', count: 1 },
-    { who: 'a person', flags: '--xerv-version 0.1.1', count: 0 },
+    { who: 'a person', flags: '--xerv-version 0.1.1', count: 1 },
     { who: 'a job', flags: '--set podLabels.a=b', count: 0 },
   ])('of $who with $flags names the absent file $count times', async ({ who, flags, count }) => {
     const { run, directory, env } = await openLab();

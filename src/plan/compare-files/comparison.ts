@@ -19,8 +19,9 @@ import { readStoredDeploy, recallLastDeploy, type StoredDeploy } from '../last-d
 import type { Session } from '../session.ts';
 import { listPaths } from '../values-file/list-paths.ts';
 import { type DeployedFiles, isHere, nameOf, readDeployedFiles } from './deployed-files.ts';
+import type { ComparedValues } from './facts.ts';
 import { askGit, type GitFile, isKeptFromGit, isTracked } from './git.ts';
-import { type ComparedValues, findRows, type Row, stackFiles } from './rows.ts';
+import { findRows, type Row, stackFiles } from './rows.ts';
 
 export interface FileComparison extends DeployedFiles, Pick<ComparedValues, 'chartDefaults'> {
   /** It includes the hidden rows. */

@@ -1,9 +1,7 @@
-// Compares the files with the release, value by value. The record says which side has left the last
-// deploy, and helm's history says what has failed. Nothing says which side is newer.
+// Compares the files with the release, value by value, and finds the file or flag behind each value.
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Deploy, LastDeploy } from '../../cluster/helm/storage/last-deploy.ts';
-import type { ChangeWithoutFiles } from '../../release/types.ts';
+import type { Deploy } from '../../cluster/helm/storage/last-deploy.ts';
 import { chartDefaults as bundledDefaults } from '../../values/chart-values.ts';
 import type { Difference } from '../../values/diff.ts';
 import { checksumOf, compareValues, valueAfter, valueBefore } from '../../values/file/drift.ts';
@@ -11,29 +9,21 @@ import { type Layers, originOf, userValues } from '../../values/layers.ts';
 import { coalesce } from '../../values/merge.ts';
 import { printPath } from '../../values/path.ts';
 import { extractSecrets, type GivenSecret } from '../../values/secrets.ts';
-import { getNode, hasNode, isTree, type Path, type Tree } from '../../values/tree.ts';
+import { getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
 import { removeRefusedNulls } from '../../values/validate.ts';
 import { stackLayers } from '../input/stack-layers.ts';
-import { findFailure, findReplaced, type Past } from '../last-deploy/past.ts';
-import { unknownChecksum } from '../last-deploy/recall.ts';
+import { hasHad, type Past } from '../last-deploy/past.ts';
 import { isSilentOnApiKey } from '../values/default-api-key.ts';
 import { refersToOwnSecret } from '../values/inherited-values.ts';
 import { choosesImage } from '../values-file/image-values.ts';
 import { type DeployedFile, type DeployedFiles, isHere } from './deployed-files.ts';
+import { type ComparedValues, type Fact, failingNow, findFact, isFailing } from './facts.ts';
 import { findSavedDrift, type SavedDrift } from './saved-drift.ts';
 
-export type Direction = 'update' | 'apply';
-
 /** A value that differs between the files and the release. */
-export interface Row {
+export interface Row extends Fact {
   /** It has the release's value as `before`, and that of the files as `after`. */
   readonly change: Difference;
-  /** The recorded fact, such as `hotfix`. It is empty if there is none. */
-  readonly fact: string;
-  /** The list in which the row is ticked at first. */
-  readonly suggests?: Direction | undefined;
-  /** Whether the files' value is not the one that they gave to the last deploy. */
-  readonly isEdited: boolean;
   /** The file that gave the value to a deploy. */
   readonly source: DeployedFile | undefined;
   /** Set if the last deploy took the value from somewhere that we cannot read, so that the files' side is unknown. */
@@ -53,19 +43,6 @@ export interface Row {
    * - `default`: one side only spells out the chart's default.
    */
   readonly hidden?: 'given' | 'kept' | 'default' | undefined;
-}
-
-/** The values of a release, or those that a change will give it. */
-export interface ComparedValues extends Pick<ChangeWithoutFiles, 'restoresEarlier'> {
-  readonly values: Tree;
-  readonly chartDefaults: Tree;
-  readonly isBundledChart: boolean;
-  readonly last: (Deploy & Partial<LastDeploy>) | undefined;
-  /** The values of the last revision that ran, if the newest one has failed. */
-  readonly working?: Tree | undefined;
-  readonly past?: Past;
-  /** Earlier values of the release. They show what it has lost of the flags and files that we cannot read. */
-  readonly before?: Tree | undefined;
 }
 
 /** Stacks the files as a deploy does. @param secretName names the Secret that a URL with a password would go into */
@@ -99,9 +76,7 @@ export function findRows(deployed: DeployedFiles, layers: Layers, compared: Comp
     const isUnknown = isInSecret || (source && overrides(source, deployed, layers, change.path));
     if (!row.hidden || isUnknown || !isEditedBelowFlag(change, layers, saved, last)) return row;
     // A value that an earlier revision had may come from an outdated checkout.
-    const hasRun = compared.past?.some(({ values }) =>
-      isDeepStrictEqual(getNode(values, change.path), valueAfter(change)),
-    );
+    const hasRun = hasHad(compared.past ?? [], change.path, valueAfter(change));
     const suggests = mayApply && !hasRun ? 'apply' : undefined;
     return { ...common, fact: 'set by a flag', isEdited: true, suggests };
   };
@@ -171,65 +146,6 @@ function givenRow(
 /** The other keys of a reference follow the Secret's name, and so does KEDA's reference. */
 const followsName = ({ isInSecret, change: { path } }: Pick<Row, 'isInSecret' | 'change'>) =>
   isInSecret && (path.at(-1) !== 'existingSecret' || path[0] === 'keda');
-
-const failingNow = 'failing now';
-
-const isFailing = (change: Difference, { values, working = values }: ComparedValues): boolean =>
-  !isDeepStrictEqual(leafAt(working, change.path), valueBefore(change));
-
-/** If null replaces a map, the map's values have rows of their own, and the row of the null has no other side. */
-function leafAt(values: Tree, path: Path) {
-  const node = getNode(values, path);
-  return isTree(node) ? undefined : node;
-}
-
-/**
- * The last deploy had 1Gi in each example.
- *
- * | the files | the release                        | fact                 | ticked to |
- * | --------- | ---------------------------------- | -------------------- | --------- |
- * | 2Gi       | 1Gi                                |                      | apply     |
- * | 1Gi       | 2Gi                                | hotfix               | update    |
- * | 2Gi       | 2Gi by flag, and then 4Gi          | hotfix               | update    |
- * | 3Gi       | 2Gi                                | both changed         |           |
- * | 2Gi       | 1Gi, after 2Gi has failed          | failed in revision N | update    |
- * | 1Gi       | 2Gi, which fails                   | failing now          | apply     |
- * | 512Mi     | 1Gi, which a hotfix had introduced | ran in revision N    |           |
- *
- * A saved file that has got the hotfix and was then edited has no fact, and is ticked to apply.
- */
-function findFact(
-  change: Difference,
-  saved: SavedDrift | undefined,
-  compared: ComparedValues,
-): Pick<Row, 'fact' | 'suggests' | 'isEdited'> {
-  const { values, working = values, last, past = [], chartDefaults } = compared;
-  const { path } = change;
-  const inFiles = valueAfter(change);
-  const [ofFiles, ofWorking] = [inFiles, leafAt(working, path)].map(checksumOf);
-  const deployed = last?.ofFiles[printPath(path)]?.checksum ?? '';
-  const isEdited = ofFiles !== deployed && deployed !== unknownChecksum;
-
-  const failed = isEdited ? findFailure(past, path, inFiles) : undefined;
-  if (failed) return { fact: `failed in revision ${failed}`, suggests: 'update', isEdited };
-  if (ofFiles === ofWorking) return { fact: failingNow, suggests: 'apply', isEdited };
-
-  const replaced = findReplaced(past, path, inFiles);
-  // Only a file that has followed every revision can return to an earlier value on purpose.
-  const hasFollowed = saved?.revision === past.find(({ hasFailed }) => !hasFailed)?.revision;
-  if (saved?.onlyEdited.has(printPath(path)) && (hasFollowed || (isEdited && !replaced)))
-    return { fact: '', suggests: 'apply', isEdited: true };
-
-  // Applying some rows may spell out a default, which is no change beside an edit.
-  const isDefault = isEdited && !deployed && ofWorking === checksumOf(getNode(chartDefaults, path));
-  const isHotfix = last !== undefined && ofWorking !== deployed && !isDefault;
-  if (isHotfix && (!isEdited || replaced)) return { fact: 'hotfix', suggests: 'update', isEdited };
-  if (isHotfix) return { fact: 'both changed', isEdited };
-  // An outdated checkout has such a value, but so has a deliberate revert.
-  if (replaced) return { fact: `ran in revision ${replaced}`, isEdited };
-  if (saved?.older.has(printPath(path))) return { fact: 'ran before', isEdited };
-  return { fact: '', suggests: 'apply', isEdited };
-}
 
 /** Returns a function that gives the checksum of a value which the last deploy has added to its files by flag. */
 function flagsOfJob(

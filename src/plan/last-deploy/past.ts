@@ -47,6 +47,9 @@ export async function readPast(
 const having = (path: Path, node: TreeNode | undefined) => (one: PastRevision) =>
   isDeepStrictEqual(getNode(one.values, path), node);
 
+export const hasHad = (past: Past, path: Path, node: TreeNode | undefined): boolean =>
+  past.some(having(path, node));
+
 /** Returns the failed revision that was the last to have this value, unless it only kept the value of one that ran. */
 export function findFailure(past: Past, path: Path, node: TreeNode | undefined) {
   const hasValue = having(path, node);

@@ -4,8 +4,15 @@ import { type FileComparison, pathOf } from '../../plan/compare-files/comparison
 import { isHere } from '../../plan/compare-files/deployed-files.ts';
 import type { Row } from '../../plan/compare-files/rows.ts';
 import { compareValues, valueAfter, valueBefore, withEdits } from '../../values/file/drift.ts';
-import { mergeTrees } from '../../values/merge.ts';
-import { getNode, hasNode, type Tree } from '../../values/tree.ts';
+import { mergeAll, mergeTrees } from '../../values/merge.ts';
+import {
+  existingStart,
+  getNode,
+  hasNode,
+  type Path,
+  setNode,
+  type Tree,
+} from '../../values/tree.ts';
 import { addEdits, toEdits } from '../choices/edits.ts';
 import { type WizardState, withChoices } from '../state.ts';
 
@@ -63,14 +70,13 @@ export function withRows(
 
 /** Returns the values of one side of these rows. */
 const sideOf = (rows: readonly Row[], read: typeof valueAfter): Tree =>
-  withEdits(
-    {},
+  mergeAll(
     rows.flatMap(({ change }) => {
-      const after = read(change);
-      return after === undefined ? [] : { kind: 'added', path: change.path, after };
+      const node = read(change);
+      return node === undefined ? [] : [setNode({}, change.path, node)];
     }),
   );
 
 /** Whether a map takes the place of this value, or a null that of a map above it. */
-const isReplaced = (values: Tree, path: Row['change']['path']): boolean =>
-  hasNode(values, path) || path.some((_, end) => getNode(values, path.slice(0, end)) === null);
+const isReplaced = (values: Tree, path: Path): boolean =>
+  hasNode(values, path) || getNode(values, existingStart(values, path)) === null;

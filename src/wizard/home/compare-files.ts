@@ -11,7 +11,8 @@ import {
   pathOf,
 } from '../../plan/compare-files/comparison.ts';
 import { isHere, nameOf } from '../../plan/compare-files/deployed-files.ts';
-import type { Direction, Row } from '../../plan/compare-files/rows.ts';
+import type { Direction } from '../../plan/compare-files/facts.ts';
+import type { Row } from '../../plan/compare-files/rows.ts';
 import { hasFailed } from '../../plan/last-deploy/past.ts';
 import { isPending } from '../../release/record/release-state.ts';
 import { helmNameOf } from '../../release/target.ts';
@@ -140,14 +141,17 @@ async function chooseApply(state: ConnectedState, comparison: FileComparison) {
   if (ticked.length === 0) return undefined;
   // A value that a colleague has changed meanwhile is not the one that the user has ticked.
   const now = (await state.ui.busy('Reading your files', () => compareNow(state)))?.comparison;
-  const sideOf = ({ change }: Row) => [change.path, valueBefore(change)];
-  const isTicked = (row: Row) => ticked.some((one) => isDeepStrictEqual(sideOf(one), sideOf(row)));
-  if (!now?.rows.some(isTicked)) return undefined;
+  const seen = new Map(ticked.map(({ change }) => [printPath(change.path), valueBefore(change)]));
+  const applied = now?.rows.filter(({ change }) => {
+    const name = printPath(change.path);
+    return seen.has(name) && isDeepStrictEqual(seen.get(name), valueBefore(change));
+  });
+  if (!now || !applied?.length) return undefined;
   const fresh = withChoices(withoutChoices(state), {
     intent: 'change',
     skips: state.choices.skips,
   });
-  return reviewPlan(withRows(fresh, now, now.rows.filter(isTicked)));
+  return reviewPlan(withRows(fresh, now, applied));
 }
 
 const split = <T>(items: readonly T[], isFirst: (item: T) => boolean) =>

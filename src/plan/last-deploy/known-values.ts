@@ -63,11 +63,12 @@ export async function learnValues(
   const ofSetFiles = Object.entries(saved?.ofSetFiles ?? checksumsOfSetFiles(draft)).map(
     ([name, checksum]): KnownValue => ({ name, checksum, file: unnamedFile, isSetFile: true }),
   );
-  if (typed.kind === 'none' || !draft.live) return ofSetFiles;
+  const changes = draft.live ? compareValues(draft.live.values, draft.values) : [];
+  if (typed.kind === 'none' || changes.length === 0) return ofSetFiles;
 
   const inFile = (await readSavedFile(context, draft.session.target))?.document?.toTree();
   if (!inFile) return ofSetFiles;
-  const ofTyped = compareValues(draft.live.values, draft.values).flatMap((change) => {
+  const ofTyped = changes.flatMap((change) => {
     const wasSaved = isDeepStrictEqual(getNode(inFile, change.path), valueBefore(change));
     const isTyped = typed.kind === 'all' || typed.mayWrite(change, inFile);
     return (

@@ -54,7 +54,7 @@ test('with a partition, the printed command finishes the rollout', async () => {
   expect(await say(lab, 'status')).not.toContain('partition');
 });
 
-test('old pods of the same version are told apart by their settings', {
+test('old pods of the same version differ in their settings', {
   tags: 'slow',
 }, async () => {
   expect(await say(await openLab(onDelete), 'upgrade --set podLabels.team=a --yes')).toContain(

@@ -28,16 +28,14 @@ export function withRows(
   const isApplied = (row: Row) =>
     applied.includes(row) || (row.isInSecret === true && secrets.includes(parentOf(row)));
 
-  // A merge can only spell out the default of a deleted line. But only a merge keeps what no file here gives,
-  // and only there can an edit leave out a new line.
+  // A merge can only spell out the default of a deleted line. But only a merge keeps what no file here
+  // gives, and lets the record remember the files' side of an unticked row, which guards its hotfix.
+  const needsMerge = (row: Row) =>
+    !isApplied(row) && (!row.hidden || row.givenBy || row.isInSecret);
   const resetValues =
     applied.some(({ change }) => change.kind === 'removed') &&
     files.every(isHere) &&
-    all.every(
-      (row) =>
-        isApplied(row) ||
-        !(row.givenBy || row.isInSecret || (row.change.kind === 'added' && !row.hidden)),
-    );
+    !all.some(needsMerge);
 
   const differing = all.filter(({ hidden }) => hidden !== 'default' && hidden !== 'kept');
   const [ofRelease, ofFiles] = [sideOf(differing, valueBefore), sideOf(differing, valueAfter)];

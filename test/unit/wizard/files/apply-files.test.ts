@@ -34,6 +34,17 @@ test('edits and deleted lines are ticked at first, and a hotfix stays', async ()
   await lab.expectIdleJob();
 });
 
+test('an unticked hotfix stays guarded if a deleted line is applied', slow, async () => {
+  const lab = await deployRepository(files);
+  await lab.hotfix('--set podLabels.tier=silver');
+  await save(lab, 'base.yaml', 'podLabels: {team: shop}\n');
+
+  await applyMyFiles(lab, 'enter', 'y');
+
+  expect(labelsOf(lab)).toEqual({ team: 'shop', tier: 'silver' });
+  expect(await outputOf(lab, lab.job, 2)).toContain('This undoes a hotfix');
+});
+
 test('a value that has failed is not ticked, and its review says so', slow, async () => {
   const lab = await deployRepository(files);
   // Without a trial pod, the failure reaches the release.
@@ -262,6 +273,20 @@ describe('Try again', slow, () => {
 
     expect(deployedValues(lab.api).image.repository).toBe('registry.example/a');
     expect(labelsOf(lab).tier).toBe('silver');
+  });
+
+  test('makes no hotfix of a deleted line that it keeps', async () => {
+    const lab = await deployRepository(files);
+    lab.api.refuse(/^POST pods/);
+    await save(lab, 'prod.yaml', files['prod.yaml'] + unpullable);
+    await outputOf(lab, lab.job, 4);
+    await save(lab, 'prod.yaml', '{}\n');
+
+    await lab.wizard(['Try again', 'y'], here);
+
+    expect(JSON.stringify(deployedValues(lab.api))).not.toContain('unpullable');
+    await outputOf(lab, lab.job);
+    expect(labelsOf(lab)).not.toHaveProperty('tier');
   });
 
   test('keeps two hotfixes in a row, although the file has got the first', async () => {

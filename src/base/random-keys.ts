@@ -64,9 +64,10 @@ const lastIdentifierWord =
 const hashOrRestart =
   /hash|checksum|sha(?:sum|$)|roll-?me|rollout|restart|redeploy|reload|cache_?bust/i;
 
-const keyPart = /hmac|key|salt|signature|signing|licen[cs]e|vault/i;
+/** HASHKEY and HASHICORP_VAULT name keys, but `keycloak-config` and `vault-sync` do not. */
+const keyWord = /(?:hmac|keys?|salt|signature|signing|licen[cs]e|^sk)$/;
 const suggestsKey = (name: string): boolean =>
-  isSuspectedName(name) || keyPart.test(name) || wordsOf(name).includes('sk');
+  isSuspectedName(name) || /vault$/i.test(name) || wordsOf(name).some((word) => keyWord.test(word));
 
 /**
  * Whether a name such as CONFIG_VERSION explains a hexadecimal value. It exempts no other random

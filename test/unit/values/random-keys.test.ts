@@ -164,20 +164,23 @@ test.each([
   expect(changeOf(name, 'short', hexKey)).toEqual(['short', hexKey]);
 });
 
-test.each(['hash/config', 'force-update', 'kubectl.kubernetes.io/restartedAt'])(
-  'a hash in the annotation %s stays readable',
-  (name) => {
-    const values = {
-      podAnnotations: { [name]: hexKey },
-      nodeSelector: { pool: hex(16) },
-      tolerations: [{ key: 'pool', value: hex(16) }],
-    };
-    expect([findCredentials(values), maskValues(values)]).toEqual([[], values]);
-    expect(maskSet('--set', `podAnnotations.${name.replaceAll('.', '\\.')}=${hexKey}`)).toContain(
-      hexKey,
-    );
-  },
-);
+test.each([
+  'hash/config',
+  'force-update',
+  'keycloak-config',
+  'vault-sync',
+  'kubectl.kubernetes.io/restartedAt',
+])('a hash in the annotation %s stays readable', (name) => {
+  const values = {
+    podAnnotations: { [name]: hexKey },
+    nodeSelector: { pool: hex(16) },
+    tolerations: [{ key: 'pool', value: hex(16) }],
+  };
+  expect([findCredentials(values), maskValues(values)]).toEqual([[], values]);
+  expect(maskSet('--set', `podAnnotations.${name.replaceAll('.', '\\.')}=${hexKey}`)).toContain(
+    hexKey,
+  );
+});
 
 test('the checksum of a config stays readable', () => {
   const values = { podAnnotations: { 'checksum/config': hexKey, 'checksum/secret-env': hex(16) } };
@@ -199,6 +202,7 @@ test.each([
   ['license-key', hexKey],
   ['newrelic.com/license', hexKey],
   ['HASHSALT', hexKey],
+  ['HASHICORP_VAULT', hexKey],
   ['ROLLOUT_APPKEY', hexKey],
   ['LOGIN', `admin:${hexKey}`],
   ['SETTINGS', `HMAC=${hexKey}  REGION=north`],

@@ -211,6 +211,27 @@ describe('a rollback', () => {
     ],
   ])('puts them back after %s', slow, (_, steps) => expectRestored(...steps));
 
+  test('of a rollback puts back the typed value that overrides a user’s file', slow, async () => {
+    const { lab } = await play(
+      'install -f mine.yaml --preset evaluation',
+      'upgrade --set podLabels.tier=hot',
+      'rollback',
+      'rollback 2',
+    );
+    expect(parse(await read(lab, savedFile))).toHaveProperty('podLabels.tier', 'hot');
+  });
+
+  test('keeps a typed list if --set-file had filled one of its items', slow, async () => {
+    const { lab, text } = await play(
+      first,
+      'upgrade --set-file extraEnv[0].value=note.txt',
+      'upgrade --set-json extraEnv=[{"name":"A","value":"b"}]',
+      'rollback',
+    );
+    expect(parse(await read(lab, savedFile)).extraEnv).toEqual([{ name: 'A', value: 'b' }]);
+    expect(text).toContain('out of date');
+  });
+
   test('copies no value of the user’s file that a flag has overridden', slow, async () => {
     const { lab } = await play(
       'install --log-level warn',

@@ -8,7 +8,7 @@ import type { Difference } from '../../values/diff.ts';
 import { checksumOf, valueAfter, valueBefore } from '../../values/file/drift.ts';
 import { printPath } from '../../values/path.ts';
 import { getNode, isTree, type Path, type Tree } from '../../values/tree.ts';
-import { findFailure, findReplaced, type Past } from '../last-deploy/past.ts';
+import { findFailure, findReplaced, hasHad, type Past } from '../last-deploy/past.ts';
 import { unknownChecksum } from '../last-deploy/recall.ts';
 import type { SavedDrift } from './saved-drift.ts';
 
@@ -83,7 +83,13 @@ export function findFact(
   const replaced = findReplaced(past, path, inFiles);
   // Only a file that has followed every revision can return to an earlier value on purpose.
   const hasFollowed = saved?.revision === past.find(({ hasFailed }) => !hasFailed)?.revision;
-  if (saved?.onlyEdited.has(printPath(path)) && (hasFollowed || (isEdited && !replaced)))
+  // No job commits the header, so it takes a line for an edit even after that line has run.
+  const mayBeOld =
+    Boolean(saved?.path) && !hasFollowed && inFiles !== undefined && hasHad(past, path, inFiles);
+  if (
+    saved?.onlyEdited.has(printPath(path)) &&
+    (hasFollowed || (isEdited && !replaced && !mayBeOld))
+  )
     return { fact: '', suggests: 'apply', isEdited: true };
 
   // Applying some rows may spell out a default, which is no change beside an edit.
@@ -93,6 +99,6 @@ export function findFact(
   if (isHotfix) return { fact: 'both changed', isEdited };
   // An outdated checkout has such a value, but so has a deliberate revert.
   if (replaced) return { fact: `ran in revision ${replaced}`, isEdited };
-  if (saved?.older.has(printPath(path))) return { fact: 'ran before', isEdited };
+  if (mayBeOld || saved?.older.has(printPath(path))) return { fact: 'ran before', isEdited };
   return { fact: '', suggests: 'apply', isEdited };
 }

@@ -64,8 +64,10 @@ export function findRows(deployed: DeployedFiles, layers: Layers, compared: Comp
   const ofJob = flagsOfJob(deployed, wanted, saved, compared);
   const mayApply = last !== undefined && !last.isInferred && !deployed.isStandIn;
 
-  const isOfSavedFile = ({ path }: Difference) =>
-    deployed.files.every((file) => file.isSaved || !hasNode(file.values, path));
+  const isOfSavedFile = ({ path }: Difference, source: DeployedFile | undefined) =>
+    deployed.files.every(
+      (file) => file.isSaved || (file !== source && !hasNode(file.values, path)),
+    );
 
   const flagRow = (
     common: Pick<Row, 'change' | 'source' | 'isInSecret'>,
@@ -75,9 +77,12 @@ export function findRows(deployed: DeployedFiles, layers: Layers, compared: Comp
     const row = givenRow({ ...common, givenBy: 'flag' }, checksum, compared);
     const isUnknown = isInSecret || (source && overrides(source, deployed, layers, change.path));
     if (!row.hidden || isUnknown || !isEditedBelowFlag(change, layers, saved, last)) return row;
-    // A value that an earlier revision had may come from an outdated checkout.
-    const hasRun = hasHad(compared.past ?? [], change.path, valueAfter(change));
-    const suggests = mayApply && !hasRun ? 'apply' : undefined;
+    // A value that an earlier revision had, or that an earlier flag overrode, may come from an outdated checkout.
+    const [name, ofFiles] = [printPath(change.path), checksumOf(valueAfter(change))];
+    const isOld =
+      hasHad(compared.past ?? [], change.path, valueAfter(change)) ||
+      last?.earlier?.some((one) => one.name === name && one.checksum === ofFiles);
+    const suggests = mayApply && !isOld ? 'apply' : undefined;
     return { ...common, fact: 'set by a flag', isEdited: true, suggests };
   };
 
@@ -100,7 +105,7 @@ export function findRows(deployed: DeployedFiles, layers: Layers, compared: Comp
 
     const { suggests, fact, isEdited } = findFact(
       change,
-      isOfSavedFile(change) ? saved : undefined,
+      isOfSavedFile(change, source) ? saved : undefined,
       compared,
     );
     // The program writes the name of its Secret only into the saved file.

@@ -400,16 +400,47 @@ describe('with an ignored file', () => {
   });
 });
 
-test('an old value below a job’s flag is not ticked', slow, async () => {
-  const lab = await deployRepository({ 'prod.yaml': 'image: {tag: 0.1.0}' });
-  await save(lab, 'prod.yaml', 'image: {tag: 0.1.1}');
-  await outputOf(lab, `${lab.job} --set image.tag=0.1.3`);
-  await save(lab, 'prod.yaml', 'image: {tag: 0.1.0}');
+test.for(['', '--set image.tag=0.1.2'])(
+  'an old value below a job’s flag is not ticked: %j',
+  slow,
+  async (flags) => {
+    const lab = await deployRepository({ 'prod.yaml': 'image: {tag: 0.1.0}' }, flags);
+    await save(lab, 'prod.yaml', 'image: {tag: 0.1.1}');
+    await outputOf(lab, `${lab.job} --set image.tag=0.1.3`);
+    await save(lab, 'prod.yaml', 'image: {tag: 0.1.0}');
 
-  const { table, ticked } = await applyMyFiles(lab);
+    const { table, ticked } = await applyMyFiles(lab);
 
-  expect(table?.text).toContain('set by a flag');
-  expect(ticked).toEqual([]);
+    expect(table?.text).toContain('set by a flag');
+    expect(ticked).toEqual([]);
+  },
+);
+
+test(
+  'an outdated saved file gets a mark even if no job has committed its header',
+  slow,
+  async () => {
+    const lab = await openSaved();
+    const first = await read(lab, saved);
+    for (const team of ['sales', 'legal']) {
+      await save(lab, saved, first.replace('shop', team));
+      await outputOf(lab, `install -f ${saved} --yes`);
+    }
+    await save(lab, saved, first.replace('shop', 'sales'));
+
+    expect(await rowsOfStatus(lab)).toEqual([
+      'podLabels.team: sales in your files, legal in the release (ran before)',
+    ]);
+  },
+);
+
+test('beside the saved file, a line deleted from the user’s file has no mark', slow, async () => {
+  const lab = await openSaved();
+  await save(lab, 'prod.yaml', 'podLabels: {zone: a}');
+  await outputOf(lab, `install -f prod.yaml -f ${saved} --yes`);
+  await save(lab, 'prod.yaml', '{}');
+
+  expect(await rowsOfStatus(lab)).toEqual(['podLabels.zone: none in your files, a in the release']);
 });
 
 test('an outdated saved file gets a mark, and only its edit is ticked', slow, async () => {

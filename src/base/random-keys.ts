@@ -65,7 +65,7 @@ const hashOrRestart =
   /hash|checksum|sha(?:sum|$)|roll-?me|rollout|restart|redeploy|reload|cache_?bust/i;
 
 /** HASHKEY and HASHICORP_VAULT name keys, but `keycloak-config` and `vault-sync` do not. */
-const keyWord = /(?:hmac|keys?|salt|signature|signing|licen[cs]e|^sk)$/;
+const keyWord = /hmac|(?:keys?|salt|signature|signing|licen[cs]e|^sk)$/;
 const suggestsKey = (name: string): boolean =>
   isSuspectedName(name) || /vault$/i.test(name) || wordsOf(name).some((word) => keyWord.test(word));
 

@@ -202,6 +202,7 @@ test.each([
   ['license-key', hexKey],
   ['newrelic.com/license', hexKey],
   ['HASHSALT', hexKey],
+  ['hmacdata', hexKey],
   ['HASHICORP_VAULT', hexKey],
   ['ROLLOUT_APPKEY', hexKey],
   ['LOGIN', `admin:${hexKey}`],

@@ -211,16 +211,6 @@ describe('a rollback', () => {
     ],
   ])('puts them back after %s', slow, (_, steps) => expectRestored(...steps));
 
-  test('of a rollback puts back the typed value that overrides a user’s file', slow, async () => {
-    const { lab } = await play(
-      'install -f mine.yaml --preset evaluation',
-      'upgrade --set podLabels.tier=hot',
-      'rollback',
-      'rollback 2',
-    );
-    expect(parse(await read(lab, savedFile))).toHaveProperty('podLabels.tier', 'hot');
-  });
-
   test('keeps a typed list if --set-file had filled one of its items', slow, async () => {
     const { lab, text } = await play(
       first,
@@ -245,6 +235,12 @@ describe('a rollback', () => {
   const withList = `install -f ${savedFile} -f list.yaml`;
   const newList = 'upgrade --set-json extraEnv=[{"name":"A","value":"b"}]';
   const note = '--set-file podAnnotations.note=note.txt';
+  const moveToMine = [
+    'install --set podLabels.tier=hunter2',
+    edit(/podLabels:\n.*hunter2\n/, ''),
+    edit('mine', 'hunter2', 'mine.yaml'),
+    withMine,
+  ];
 
   test.each<[string, Step[]]>([
     ['a list that a flag has replaced', ['install', withList, newList]],
@@ -300,6 +296,14 @@ describe('a rollback', () => {
         `${withMine} --confirm=xerv:hotfix`,
         ({ api }) => api.remove('Secret', 'create-xerv-deploy.last-deploy.xerv'),
       ],
+    ],
+    [
+      'a typed value that has moved to a file, and changed there',
+      [...moveToMine, edit('hunter2', 'next', 'mine.yaml'), withMine],
+    ],
+    [
+      'a typed value that has moved to a file, and left it',
+      [...moveToMine, edit(/.*/, '{}', 'mine.yaml'), withMine],
     ],
     ['the text of --set-file', [`install ${note}`, 'upgrade --set podAnnotations.note=a']],
   ])('does not copy %s', slow, async (_, steps) => {

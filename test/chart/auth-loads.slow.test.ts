@@ -147,8 +147,10 @@ describe.skipIf(!hasHaproxy)('HAProxy with more callers than its memory holds', 
     const { open, expectHealthy } = await startPod();
     const crowd = open(tooMany, text);
 
-    const countClosed = () => crowd.filter(({ socket }) => socket.closed).length;
-    await expect.poll(countClosed, soon).toBeGreaterThan(0);
+    // A busy machine needs seconds to send all of that. A 408 would show only that the usual time limit works.
+    const countClosed = () =>
+      crowd.filter(({ socket, statuses }) => socket.closed && !statuses().includes(408)).length;
+    await expect.poll(countClosed, { timeout: 40_000 }).toBeGreaterThan(0);
     await expectHealthy();
     expect(await outcomeOf(open(40, withKey))).toEqual({ 200: 40 });
   });

@@ -30,7 +30,8 @@ describeCluster('a cluster with a fault', (cluster) => {
     expect(await run(install.split(' '))).toMatchObject({ code: 0 });
     const { stdout: node } = await kubectl('get', 'pod', 'xerv-2', '-ojsonpath={.spec.nodeName}');
     await kubectl('cordon', node);
-    await kubectl('delete', 'pod', 'xerv-2');
+    // kubectl 1.34 may wait for ever if a pod of the same name comes at once.
+    await kubectl('delete', 'pod', 'xerv-2', '--wait=false');
 
     const diagnosis = await eventually(async () =>
       JSON.parse((await run(['status', '-o', 'json'])).stdout).diagnoses.find(

@@ -26,6 +26,12 @@ export function upgradeAsColleague(
   addRevision(api, { ...repeated, description });
 }
 
+/** Changes top-level values with plain helm. Only the record changes, not the objects. */
+export function upgradeWithHelm(api: MemoryApi, values: object): void {
+  upgradeAsColleague(api);
+  editRecord(api, recordsOf(api).length, (record) => Object.assign(record.config, values));
+}
+
 export const rollBackWithHelm = (api: MemoryApi, revision: number): void =>
   upgradeAsColleague(api, revision, `Rollback to ${revision}`);
 

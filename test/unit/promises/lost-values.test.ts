@@ -482,7 +482,7 @@ describe('6. a hotfix', () => {
     await outputOf(lab, `${job} --replicas 1`);
 
     await outputOf(lab, 'upgrade --replicas 0 --yes');
-    expect(await expectHotfix(lab, job)).not.toContain('To start XERV');
+    expect(await expectHotfix(lab, job)).toContain('To start XERV');
   });
 
   test('beside zero replicas stays, and the refusal says how to start XERV', slow, async () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { createApi } from '../../../../src/cluster/api/api.ts';
 import type { Release } from '../../../../src/cluster/types.ts';
-import { describeFormerPassword } from '../../../../src/plan/rollback/former-password.ts';
+import { describeFormerPassword } from '../../../../src/plan/summary/former-password.ts';
 import { fakeTransport } from '../../cluster/fake-transport.ts';
 
 const env = [{ name: 'XERV_DISPATCH_BACKEND', value: 'redis' }];

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { type ServerName, serverOf, servers, urlKey } from '../../base/backends.ts';
 import { findLogins } from '../../base/url-credentials.ts';
 import { readSecret, secretText } from '../../cluster/api/read-secret.ts';
@@ -5,7 +6,9 @@ import { backendOf } from '../../cluster/objects/manifest.ts';
 import type { ReadApi, Release } from '../../cluster/types.ts';
 import { isBundled } from '../../values/bundled-server.ts';
 import { connectionPaths } from '../../values/secrets.ts';
-import { getNode } from '../../values/tree.ts';
+import { getNode, type Tree } from '../../values/tree.ts';
+import { readPast } from '../last-deploy/past.ts';
+import type { Planned } from './planned.ts';
 
 /** Warns if a rollback makes XERV log in to its backend as it did before a rotation. */
 export async function describeFormerPassword(
@@ -18,21 +21,50 @@ export async function describeFormerPassword(
   if (!server || server !== backendOf(newest.manifest.objects)) return [];
   // A rollback restores a bundled server together with its password.
   if (isBundled(destination.values, server)) return [];
-  const current = sourceOf(newest, server);
-  const former = sourceOf(destination, server);
-  if (JSON.stringify(current) === JSON.stringify(former)) return [];
+  const current = sourceOf(newest.values, server);
+  const former = sourceOf(destination.values, server);
+  if (isDeepStrictEqual(current, former)) return [];
   const [currentLogin, formerLogin] = await Promise.all(
     [current, former].map((source) => readLogin(api, newest.namespace, source, signal)),
   );
   const isKnown = currentLogin !== undefined && formerLogin !== undefined;
   if (isKnown && currentLogin === formerLogin) return [];
-  const { product } = servers[server];
   if (formerLogin === '')
-    return [`Revision ${destination.revision} connects to ${product} without a password.`];
-  const from = former.name ? `, from Secret ${former.name}` : '';
-  return [
-    `This ${isKnown ? 'returns' : 'may return'} to the previous ${product} password${from}. Make sure that ${product} still accepts it.`,
-  ];
+    return [
+      `Revision ${destination.revision} connects to ${servers[server].product} without a password.`,
+    ];
+  return [describeReturn(server, former, isKnown)];
+}
+
+/** The same for an install or upgrade, whose URL may come from an outdated file. */
+export async function describeEarlierPassword(
+  { draft, withoutSteps, revisions }: Planned,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const { api, live, values, session, secrets } = draft;
+  const server = serverOf(backendOf(withoutSteps.manifest.objects));
+  if (!live || !revisions || !server || isBundled(values, server)) return [];
+  const [current, next] = [sourceOf(live.values, server), sourceOf(values, server)];
+  if (isDeepStrictEqual(current, next)) return [];
+
+  const read = (source: UrlSource) => readLogin(api, live.namespace, source, signal);
+  const newUrl = secrets.find(({ name }) => name === next.name)?.pending.material.reveal();
+  const [currentLogin, nextLogin, past] = await Promise.all([
+    read(current),
+    newUrl === undefined ? read(next) : loginOf(newUrl),
+    readPast(session, revisions, signal),
+  ]);
+  if (!nextLogin || nextLogin === currentLogin) return [];
+
+  const earlier = past.filter(({ hasFailed }) => !hasFailed);
+  const logins = await Promise.all(earlier.map((one) => read(sourceOf(one.values, server))));
+  return logins.includes(nextLogin) ? [describeReturn(server, next, true)] : [];
+}
+
+function describeReturn(server: ServerName, { name }: UrlSource, isKnown: boolean): string {
+  const { product } = servers[server];
+  const from = name ? `, from Secret ${name}` : '';
+  return `This ${isKnown ? 'returns' : 'may return'} to the previous ${product} password${from}. Make sure that ${product} still accepts it.`;
 }
 
 /** Where a revision takes its URL from: a key of a Secret, or the values. */
@@ -42,7 +74,7 @@ interface UrlSource {
   readonly url: string;
 }
 
-function sourceOf({ values }: Release, server: ServerName): UrlSource {
+function sourceOf(values: Tree, server: ServerName): UrlSource {
   const valuePaths = connectionPaths(server);
   return {
     name: String(getNode(values, valuePaths.existingSecret) ?? ''),
@@ -61,9 +93,10 @@ async function readLogin(
   { name, key, url }: UrlSource,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const loginOf = (text: string) => [...new Set(findLogins(text))].join('\n');
   if (!name) return loginOf(url);
   const read = await readSecret(api, namespace, name, signal);
   const encoded = read.ok ? read.value.data[key] : undefined;
   return encoded === undefined ? undefined : loginOf(secretText(encoded));
 }
+
+const loginOf = (url: string): string => [...new Set(findLogins(url))].join('\n');

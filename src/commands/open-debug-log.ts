@@ -1,9 +1,10 @@
-import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { version } from '../../package.json';
 import { createDebugLog, type DebugLog, survivedCrashes } from '../cluster/debug-log.ts';
 import type { CommandContext } from '../command-context.ts';
 import { describeFileProblem } from '../files/file-problem.ts';
+import { giveTo, makeFolder, ownerOfNew } from '../files/owner.ts';
 import { stateDirectory } from '../files/state-directory.ts';
 import { printOn } from '../plain/output.ts';
 import { formatProblems } from '../plain/problems.ts';
@@ -42,8 +43,9 @@ export function openDebugFile(outside: DebugLogContext): DebugLog {
     }
   };
   attempt(() => {
-    mkdirSync(directory, { recursive: true, mode: 0o700 });
+    makeFolder(directory);
     writeFileSync(path, '', { mode: 0o600 });
+    giveTo(ownerOfNew(path), path);
   });
   cleanup.add(() => showOnStderr(`${lastLines.join('\n')}\n`));
   return openDebugLog({ write: (text) => attempt(() => appendFileSync(path, text)) });

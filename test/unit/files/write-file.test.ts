@@ -1,7 +1,8 @@
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { chmodSync, chownSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createCleanup } from '../../../src/files/cleanup.ts';
 import { writeFileAtomically } from '../../../src/files/write-file.ts';
 import { expectMode } from '../../support/file-mode.ts';
@@ -33,21 +34,56 @@ async function openFile() {
   };
 }
 
-test('the text is flushed to a private file beside the old one, which is then renamed', async () => {
-  const { path, files, contents, write } = await openFile();
+test('the text is flushed to a private file that Git cannot see, which is then renamed', async () => {
+  const { path, files, write } = await openFile();
+  const git = (...args: string[]) =>
+    execFileSync('git', args, { cwd: dirname(path), encoding: 'utf8', stdio: 'pipe' });
+  git('init');
+  writeFileSync(join(dirname(path), '.git/info/exclude'), '/values.yaml\n/home\n');
+
   let flushed = {};
   spyOnFlush().mockImplementationOnce((_, done) => {
-    const [temporary = ''] = files();
-    expectMode(temporary, 0o600);
+    const temporary = join(files().find((file) => file.includes('.xerv-deploy-')) ?? '', 'new');
+    // SIGKILL would leave the folder as it is now.
     flushed = {
+      seen: git('status', '--porcelain'),
       inode: statSync(temporary).ino,
-      texts: contents(),
-      old: readFileSync(path, 'utf8'),
+      texts: [temporary, path].map((file) => readFileSync(file, 'utf8')),
     };
+    expectMode(temporary, 0o600);
     done(null);
   });
   await write();
-  expect(flushed).toEqual({ inode: statSync(path).ino, texts: ['new', 'old'], old: 'old' });
+  expect(flushed).toEqual({ seen: '', inode: statSync(path).ino, texts: ['new', 'old'] });
+});
+
+describe.runIf(process.getuid?.() === 0)('as root', () => {
+  const ownerOf = (path: string) => `${statSync(path).uid}:${statSync(path).gid}`;
+
+  test('a replaced file and its copy keep the owner and the group', async () => {
+    const { path, options } = await openFile();
+    chownSync(path, 4242, 4243);
+    chmodSync(path, 0o640);
+    const { backup = '' } = await writeFileAtomically(path, 'new', { ...options, keepsMode: true });
+    expect([path, backup].map(ownerOf)).toEqual(['4242:4243', '4242:4243']);
+    expectMode(path, 0o640);
+  });
+
+  test.each([
+    { sudo: '4242', owner: '4242:4243' },
+    { sudo: '4244', owner: '0:0' },
+    { sudo: undefined, owner: '0:0' },
+  ])('with SUDO_UID $sudo, what is new in a folder of 4242 gets $owner', async (row) => {
+    const { path, options } = await openFile();
+    chownSync(dirname(path), 4242, 4243);
+    vi.stubEnv('SUDO_UID', row.sudo);
+    onTestFinished(() => void vi.unstubAllEnvs());
+
+    const created = ['a', 'a/xerv-private', 'a/xerv-private/.gitignore', 'a/xerv-private/v.yaml'];
+    const paths = created.map((name) => join(dirname(path), name));
+    await writeFileAtomically(paths.at(-1) ?? '', 'new', { ...options, isPrivate: true });
+    expect(paths.map(ownerOf)).toEqual(created.map(() => row.owner));
+  });
 });
 
 test('the file is written where a handle cannot flush, as under Yarn 4', async () => {

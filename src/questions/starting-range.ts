@@ -1,10 +1,10 @@
 import { type Answers, type QuestionFlag, questionFlag } from '../base/question-id.ts';
 import { chartDefaults, typedValues } from '../values/chart-values.ts';
-import { type Layers, userValues } from '../values/layers.ts';
-import { coalesce } from '../values/merge.ts';
+import { type Layer, type Layers, userValues } from '../values/layers.ts';
+import { coalesce, mergeAll } from '../values/merge.ts';
 import { replicaRange, scalerOf } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
-import { setNode, type Tree } from '../values/tree.ts';
+import { deleteNode, getNode, setNode, type Tree } from '../values/tree.ts';
 import { isGiven } from './options.ts';
 
 const rangePaths = {
@@ -45,13 +45,58 @@ export function carryRange(live: Tree, values: Values): Answers {
   return { 'min-replicas': String(Math.max(min, least)), 'max-replicas': String(max) };
 }
 
+const sections = { keda: 'keda', hpa: 'autoscaling' } as const;
+
+const isFlag = ({ origin }: Layer, ...flags: readonly QuestionFlag[]): boolean =>
+  origin.kind === 'flag' && flags.some((flag) => flag === origin.flag);
+
+const valuesOf = (layers: Layers): Values =>
+  typedValues(coalesce(chartDefaults, userValues(layers)));
+
+/** An answer does not know the autoscaler, so it writes the values of both. This keeps only those that count. */
+export function withOneAutoscaler(layers: Layers): Layers {
+  const hasAnswer = (layer: Layer) =>
+    isFlag(layer, '--autoscaling', '--min-replicas', '--max-replicas');
+  const scaler = layers.some(hasAnswer) && scalerOf(valuesOf(layers));
+  if (!scaler) return layers;
+  const idle = sections[scaler === 'hpa' ? 'keda' : 'hpa'];
+
+  const narrowed = layers.map((layer, index) => {
+    const isEnabled = getNode(layer.values, [idle, 'enabled']);
+    const wasEnabled = () => getNode(userValues(layers.slice(0, index)), [idle, 'enabled']);
+    const switchesIdle = isEnabled === true || (isEnabled === false && wasEnabled() === true);
+    return hasAnswer(layer) && !switchesIdle
+      ? { ...layer, values: deleteNode(layer.values, [idle]) }
+      : layer;
+  });
+  return withCarriedRange(narrowed, scaler);
+}
+
+/** After a switch, the new autoscaler takes each bound that it lacks from the release's autoscaler. */
+function withCarriedRange(layers: Layers, scaler: keyof typeof rangePaths): Layers {
+  const live = layers.filter(({ origin }) => origin.kind === 'live');
+  const former = scalerOf(valuesOf(live));
+  if (!former || former === scaler) return layers;
+
+  const [before, given] = [userValues(live), userValues(layers)];
+  const carried = (['minimum', 'maximum'] as const).flatMap((bound) => {
+    const [count, path] = [getNode(before, rangePaths[former][bound]), rangePaths[scaler][bound]];
+    const lacksBound = typeof count === 'number' && count > 0 && !isGiven(given, ...path);
+    return lacksBound ? [setNode({}, path, count)] : [];
+  });
+  return layers.map((layer) =>
+    isFlag(layer, '--autoscaling')
+      ? { ...layer, values: mergeAll([layer.values, ...carried]) }
+      : layer,
+  );
+}
+
 /**
  * Adds the range that `--replicas` means beside `--autoscaling`. Stored values keep their meaning.
  * @param layers all of them, with the live values and `--set`
  */
 export function withStartingRange(layers: Layers): Layers {
-  const has = (flag: QuestionFlag) =>
-    layers.some(({ origin }) => origin.kind === 'flag' && origin.flag === flag);
+  const has = (flag: QuestionFlag) => layers.some((layer) => isFlag(layer, flag));
   if (!has('--replicas') || !has('--autoscaling')) return layers;
   return withBound(withBound(layers, 'minimum'), 'maximum');
 }

@@ -3,7 +3,7 @@ import type { Answers } from '../../base/question-id.ts';
 import { readAgain } from '../../files/read-text.ts';
 import { questions } from '../../questions/catalogue.ts';
 import { flagOf } from '../../questions/question.ts';
-import { withStartingRange } from '../../questions/starting-range.ts';
+import { withOneAutoscaler, withStartingRange } from '../../questions/starting-range.ts';
 import { type Layer, type Layers, userValues } from '../../values/layers.ts';
 import { applySets, type SetExpression } from '../../values/set.ts';
 import type { Tree } from '../../values/tree.ts';
@@ -58,7 +58,7 @@ export function stackLayers(
   layers.push(...pipeline);
   const applied = applySets(userValues(layers), sets, (path) => setFiles?.get(path) ?? '');
   return {
-    layers: withStartingRange([...layers, ...applied.layers]),
+    layers: withStartingRange(withOneAutoscaler([...layers, ...applied.layers])),
     problems: [...problems, ...applied.problems],
     warnings: applied.warnings,
   };

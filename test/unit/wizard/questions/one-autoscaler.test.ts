@@ -1,0 +1,69 @@
+import { expect, test } from 'vitest';
+import { stackLayers } from '../../../../src/plan/input/stack-layers.ts';
+import { userValues } from '../../../../src/values/layers.ts';
+import type { Tree } from '../../../../src/values/tree.ts';
+import type { Choices } from '../../../../src/wizard/choices/choices.ts';
+import { valuesOf } from '../../../../src/wizard/choices/values-of.ts';
+import { openLab } from '../../../support/memory/lab.ts';
+import { outputOf } from '../../../support/memory/output-of.ts';
+
+const range = { 'min-replicas': '4', 'max-replicas': '30' };
+const hpa = { enabled: true, minReplicas: 4, maxReplicas: 30 };
+const keda = { enabled: true, minReplicaCount: 4, maxReplicaCount: 30 };
+const redis = { dispatch: { backend: 'redis' } };
+
+test.each<{ name: string; live: Tree; answers: Choices['answers']; result: Tree }>([
+  {
+    name: 'an HPA',
+    live: {},
+    answers: { autoscaling: 'hpa', ...range },
+    result: { autoscaling: hpa },
+  },
+  { name: 'KEDA', live: {}, answers: { autoscaling: 'keda', ...range }, result: { keda } },
+  {
+    name: 'KEDA in place of an HPA',
+    live: { autoscaling: hpa },
+    answers: { autoscaling: 'keda' },
+    result: { autoscaling: { ...hpa, enabled: false }, keda },
+  },
+  {
+    name: 'an HPA in place of KEDA that scales to zero',
+    live: { keda: { ...keda, minReplicaCount: 0 } },
+    answers: { autoscaling: 'hpa', 'max-replicas': '5' },
+    result: {
+      keda: { ...keda, minReplicaCount: 0, enabled: false },
+      autoscaling: { enabled: true, maxReplicas: 5 },
+    },
+  },
+])('choosing $name writes only what that needs', ({ live, answers, result }) => {
+  const { layers } = stackLayers({ answers }, { revision: 1, values: { ...redis, ...live } });
+  expect(userValues(layers)).toEqual({ ...redis, ...result });
+});
+
+test.each([
+  { name: 'an answer', answers: { replicas: '3' }, live: {} },
+  { name: 'the release', answers: {}, live: { replicaCount: 3 } },
+])('in the wizard, the replicas of $name become the minimum of an HPA', ({ answers, live }) => {
+  const chosen = { ...answers, autoscaling: 'hpa' };
+  const { given } = valuesOf(
+    { intent: 'change', presets: [], files: [], edits: {}, answers: chosen } as unknown as Choices,
+    {
+      presets: [],
+      files: {},
+      secrets: {},
+      facts: {},
+      live: { revision: 1, values: { ...redis, ...live } },
+    },
+  );
+  expect(given.autoscaling).toEqual({ enabled: true, minReplicas: 3 });
+  expect([given.keda, given.replicaCount ?? undefined]).toEqual([undefined, undefined]);
+});
+
+test('a job’s flags still pass if the release has both ranges', { tags: 'slow' }, async () => {
+  const flags = '--backend redis --redis-bundled --autoscaling hpa --min-replicas 1';
+  const job = `install ${flags} --max-replicas 3 --skip-check XV-410=lab`;
+  const lab = await openLab(
+    `${job} --set keda.enabled=false,keda.minReplicaCount=1,keda.maxReplicaCount=3`,
+  );
+  expect(await outputOf(lab, `${job} --yes`)).not.toContain('--reset-values');
+});

@@ -1,5 +1,5 @@
 import { Box, type Key, Transform, useApp } from 'ink';
-import { useEffect, useState } from 'react';
+import { useContext, useEffect, useState } from 'react';
 import { confirms } from '../plain/ask.ts';
 import { type Line, spellKeys } from '../plain/line.ts';
 import { countRows } from '../plain/measure.ts';
@@ -7,6 +7,7 @@ import { hasSeveralLines, looksPasted } from '../plain/paste.ts';
 import { afterPendingInput } from '../plain/pending-input.ts';
 import type { Reply, ReviewScreen } from '../wizard/ui.ts';
 import { Lines } from './Lines.tsx';
+import { LastRead } from './last-read.ts';
 import { placeReasons } from './place-reasons.ts';
 import { pinnedRoom, Screen } from './Screen.tsx';
 import { Text } from './Text.tsx';
@@ -37,6 +38,7 @@ export function Confirmation({ screen, onReply }: ConfirmationProps) {
   const [needsHint, setNeedsHint] = useState(false);
   const [isAtEnd, setIsAtEnd] = useState<boolean>();
   const isShown = useIsShown();
+  const lastRead = useContext(LastRead);
   const [text, setText] = useState('');
 
   const { isLow } = useWindow();
@@ -48,11 +50,11 @@ export function Confirmation({ screen, onReply }: ConfirmationProps) {
     const action = actionsBeside(text, actions).find((action) => action.key === input);
     if (action && key.ctrl === isTyping) onReply({ kind: 'action', id: action.id, value: '' });
   };
-  useKeys((input, key, piece) => {
+  useKeys((input, key) => {
     if (key.escape) onReply({ kind: 'back' });
     // Only the field knows whether it held a text at the moment of a key, so it passes the keys on.
     if (isTyping && mayAgree) return;
-    if (looksPasted(piece)) return setNeedsHint(true);
+    if (looksPasted(lastRead())) return setNeedsHint(true);
     act(input, key);
     // Esc and a quick y arrive as Alt+Y.
     const isYes = input === 'y' && !key.ctrl && !key.meta;
@@ -61,9 +63,9 @@ export function Confirmation({ screen, onReply }: ConfirmationProps) {
     else if (isYes && mayAgree) onReply({ kind: 'chosen', value: 'y' });
   });
 
-  const submit = (text: string, piece: string) => {
+  const submit = (text: string) => {
     // A paste may fill in the name, but only the user's own Enter agrees.
-    if (hasSeveralLines(piece)) return;
+    if (hasSeveralLines(lastRead())) return;
     if (typed && confirms(text, typed)) onReply({ kind: 'chosen', value: 'y' });
     else setIsWrong(text !== '');
   };

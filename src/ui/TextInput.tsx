@@ -27,8 +27,8 @@ interface TextInputProps {
   readonly onChange?: (text: string) => void;
   /** Called for every key, with the text as it was before that key. */
   readonly onKey?: (input: string, key: Key, text: string) => void;
-  /** Called for Enter, with the piece of input in which that key has arrived. */
-  readonly onSubmit: (text: string, piece: string) => void;
+  /** Called for Enter. */
+  readonly onSubmit: (text: string) => void;
 }
 
 /** One line to type into; every printable key is text. */
@@ -45,11 +45,11 @@ export function TextInput(props: TextInputProps) {
     setField(next);
     if (isEdited) onChange?.(next.text);
   };
-  useKeys((input, key, piece) => {
+  useKeys((input, key) => {
     if (isHidden) return;
     const { text, cursor } = newest();
     onKey?.(input, key, text);
-    if (key.return) onSubmit(text, piece);
+    if (key.return) onSubmit(text);
     else if (key.tab && onTab) setField(withStart(newest(), onTab(text.slice(0, cursor))));
     else if (!key.escape && !key.upArrow && !key.downArrow) change(typeInto(newest(), input, key));
   });

@@ -1,5 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { canSuspend } from '../../../src/plain/suspend.ts';
 import type { Diagnosis, ReleaseEvent } from '../../../src/release/events.ts';
 import { concludeDone, type Outcome, progressNews, step } from '../../../src/release/outcome.ts';
 import { describePod } from '../../../src/release/rollout/pod-state.ts';
@@ -472,4 +473,25 @@ test.each<[string, (ui: Ui) => unknown]>([
   await untilDrawn('ctrl+l print');
   stdin.write('\f');
   await untilDrawn(`\n${address}\n`);
+});
+
+test.runIf(canSuspend)('two quick presses of Ctrl+Z stop the job once', async () => {
+  const kill = vi.spyOn(process, 'kill').mockReturnValue(true);
+  const readSize = vi.fn();
+  process.on('SIGWINCH', readSize);
+  onTestFinished(() => {
+    kill.mockRestore();
+    process.off('SIGWINCH', readSize);
+  });
+  const { ui, stdin, untilDrawn, settled } = openScreens();
+  const reply = ui.choose({ title: 'What next?', options: [{ value: 'logs', label: 'Logs' }] });
+  await untilDrawn('What next?');
+
+  stdin.write('\u001a\u001a');
+  // The window may have been resized before `fg`.
+  await vi.waitFor(() => expect(readSize).toHaveBeenCalled(), 20_000);
+  await settled();
+  stdin.write('\r');
+  expect(await reply).toEqual({ kind: 'chosen', value: 'logs' });
+  expect(kill.mock.calls).toEqual([[0, 'SIGTSTP']]);
 });

@@ -28,7 +28,7 @@ async function pasteInto(open: (ui: Ui) => Promise<unknown>, offer: string, ...p
 }
 
 test('a paste neither agrees to a review nor presses its other keys', async () => {
-  const pastes = [marked('y'), 'my-cluster', 'y\ry\r', 'new'];
+  const pastes = [marked('y'), 'my-cluster', 'y\ry\r', 'new', 'y\u001b[0mes'];
   const press = await pasteInto((ui) => ui.review(review), 'y go', ...pastes);
   expect(await press('y')).toEqual({ kind: 'chosen', value: 'y' });
 });
@@ -36,7 +36,7 @@ test('a paste neither agrees to a review nor presses its other keys', async () =
 const askName = (ui: Ui) =>
   ui.review({ ...review, typed: { word: 'prod', reasons: ['Production.'] } });
 
-test.each([marked('prod\r'), 'prod\r\r'])(
+test.each([marked('prod\r'), 'prod\r\r', 'prod\r\u001b[0m'])(
   '%j fills in a name, and waits for Enter',
   async (text) => {
     const press = await pasteInto(askName, 'Type prod', text);

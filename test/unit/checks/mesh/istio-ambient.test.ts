@@ -44,6 +44,18 @@ describe('in ambient mode', () => {
   const fromShop = { from: [{ source: { namespaces: ['shop'] } }] };
   test.each([
     ['may refuse every caller', [fromShop, toAdmin]],
+    ['may refuse every caller', [{ when: [{ key: 'source.serviceAccount', values: ['a/b'] }] }]],
+    ['may refuse every caller', [{ when: [{ key: 'connection.sni', values: ['a'] }] }]],
+    ['may refuse every caller', [{ when: [{ key: 'experimental.envoy.a[b]', values: ['a'] }] }]],
+    ['may refuse every caller', [{ from: [...fromShop.from, ...withoutToken.from] }]],
+    [
+      'does not work as written',
+      [{ from: [{ source: { namespaces: ['shop'], notRequestPrincipals: ['*'] } }] }],
+    ],
+    [
+      'does not work as written',
+      [{ ...withoutToken, when: [{ key: 'source.namespace', values: ['shop'] }] }],
+    ],
     ['may refuse every caller', [{ to: [{ operation: { paths: ['/admin'], ports: ['8080'] } }] }]],
     [
       'does not work as written',

@@ -9,6 +9,7 @@ export const unreadReasons = [
   'timeout',
   'not-served',
   'no-cluster',
+  'not-saved',
   'failed',
   'unreadable',
 ] as const;
@@ -102,6 +103,7 @@ const reasonWords: Readonly<Record<UnreadReason, string>> = {
   timeout: 'the cluster did not answer in time',
   'not-served': 'this cluster does not serve it',
   'no-cluster': 'no cluster was queried',
+  'not-saved': 'the facts file lacks the answer',
   failed: 'the cluster gave no usable answer',
   unreadable: 'a field is missing or has the wrong type',
 };
@@ -133,11 +135,12 @@ export function openClusterReader(
   supplied: Readonly<Record<string, () => Promise<unknown>>> = {},
 ): ClusterReader {
   const api = endingWith(signal, shared);
-  const cluster = readOnce(async ({ name, find }) => {
+  const read = async ({ name, find }: Read<unknown>): Promise<Fact<unknown>> => {
     const context = { api, subject, cluster };
     const answer = supplied[name] ?? (find && (() => find(context)));
     return answer ? toFact(answer) : notAsked;
-  }, api);
+  };
+  const cluster = readOnce(read, (ask) => toFact(() => ask(api)));
   return cluster;
 }
 
@@ -171,26 +174,32 @@ export function endingWith(signal: AbortSignal, api: ReadApi): ReadApi {
   };
 }
 
-/** Reads from a facts file. */
+/**
+ * Reads facts that are already known, such as those of a facts file.
+ * @param reason why it has no other answers
+ */
 export function savedClusterReader(
   facts: Readonly<Record<string, Fact<unknown> | undefined>>,
+  reason: 'no-cluster' | 'not-saved' = 'no-cluster',
 ): ClusterReader {
-  return readOnce(async ({ name, schema }) => {
+  const missing = { ...notAsked, reason };
+  const find = async ({ name, schema }: Read<unknown>): Promise<Fact<unknown>> => {
     const fact = facts[name] ?? notAsked;
-    if (fact.state !== 'known') return fact;
+    if (fact.state !== 'known') return fact.reason === 'no-cluster' ? missing : fact;
     const parsed = z.safeParse(schema, fact.value);
     if (parsed.success) return known(parsed.data);
     const [issue] = parsed.error.issues;
     const where = ['facts', name, ...(issue?.path ?? [])].join('.');
     return { state: 'unknown', reason: 'failed', detail: `${where}: ${issue?.message}` };
-  });
+  };
+  return readOnce(find, async () => missing);
 }
 
-const notAsked: Fact<never> = { state: 'unknown', reason: 'no-cluster', detail: '' };
+const notAsked = { state: 'unknown', reason: 'no-cluster', detail: '' } as const;
 
 function readOnce(
   find: (what: Read<unknown>) => Promise<Fact<unknown>>,
-  api?: ReadApi,
+  answer: <T>(ask: (api: ReadApi) => Promise<T>) => Promise<Fact<T>>,
 ): ClusterReader {
   const facts = new Map<string, Promise<Fact<unknown>>>();
   const fact = <T>(what: Read<T>): Promise<Fact<T>> =>
@@ -204,7 +213,7 @@ function readOnce(
     read: async (what, words = what.words) => unwrapFact(await fact(what), words),
     ifKnown,
     hint: ifKnown,
-    ask: async (words, ask) => unwrapFact(api ? await toFact(() => ask(api)) : notAsked, words),
+    ask: async (words, ask) => unwrapFact(await answer(ask), words),
   };
 }
 

@@ -95,7 +95,7 @@ describeCluster('check', (cluster) => {
     expect(later).toMatchObject({ code: 3 });
     expect(later.stdout).toContain('XV-205 Failed');
     expect(later.stdout).toMatch(/as seen at \d{4}-/);
-    expect(later.stdout).toContain('no cluster was queried');
+    expect(later.stdout).toContain('the facts file lacks the answer');
     const both = await run(['check', '--facts', 'facts.json', '--fix'], offline);
     expect(both).toMatchObject({ code: 2 });
   });

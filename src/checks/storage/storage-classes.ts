@@ -1,5 +1,6 @@
 import type { Problem } from '../../base/errors.ts';
 import { questionFlag } from '../../base/question-id.ts';
+import { unique } from '../../base/text.ts';
 import { optional } from '../../cluster/api/api-result.ts';
 import { paths } from '../../cluster/api/paths.ts';
 import { allWorkloadsOf, claimsOf, type ManifestObject } from '../../cluster/objects/manifest.ts';
@@ -17,8 +18,13 @@ import { claimNames } from '../../cluster/objects/stateful-set-claims.ts';
 import type { ReadApi } from '../../cluster/types.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
 import { isInRelease, ownOfKind } from '../../facts/own-objects.ts';
-import { isDefaultClass } from '../../facts/reads/storage-classes.ts';
-import { awaitAll, toReadError, unwrap } from '../../facts/reads.ts';
+import { claims } from '../../facts/reads/claims.ts';
+import {
+  isDefaultClass,
+  storageClasses,
+  toStorageClass,
+} from '../../facts/reads/storage-classes.ts';
+import { awaitAll, type ClusterReader, ReadError, toReadError, unwrap } from '../../facts/reads.ts';
 import { orIf, orPass, report, unanswered, unread } from '../results.ts';
 import { skipIfLater } from '../shared/coming-later.ts';
 import {
@@ -56,11 +62,7 @@ export async function storageProblems(
   stopsPod = async () => false,
 ): Promise<CheckResult[]> {
   const { target, objects, values } = input;
-  // A PVC binds to a volume of its class, whether or not a StorageClass has that name.
-  const supplied = objects.flatMap((one) =>
-    one.kind === 'PersistentVolume' ? [textAt(one, 'spec', 'storageClassName')] : [],
-  );
-  const wanted = wantedClaims(objects).filter((one) => !supplied.includes(one.storageClass ?? ''));
+  const wanted = claimsToProvision(objects);
   if (wanted.length === 0) return [];
   const [listed, ...live] = await Promise.all([
     api.list(paths.storageClasses, storageClass),
@@ -128,6 +130,36 @@ export async function storageProblems(
   ];
 }
 
+/** The same, as far as a facts file can tell. It lists the classes and the release's PVCs, but no volumes or drivers. */
+async function savedProblems(input: Input, cluster: ClusterReader): Promise<CheckResult[]> {
+  const existing = (await cluster.hint(claims)) ?? [];
+  const newClaims = claimsToProvision(input.objects).filter(
+    (claim) => !existing.some(({ name, phase }) => name === claim.name && phase === 'Bound'),
+  );
+  if (newClaims.length === 0) return [];
+
+  const classes = withOwnClasses((await cluster.read(storageClasses)).map(toStorageClass), input);
+  const stranded = newClaims.filter((one) => one.storageClass !== '' && !classOf(one, classes));
+  const fixes = [...useAnotherClass(input.values, classes, undefined), skipIfVolumeFits];
+  const unsaved = newClaims.flatMap((claim) => {
+    if (asStatic(claim, classes).length > 0) return 'the PersistentVolumes';
+    const driver = driverOf(classOf(claim, classes)?.provisioner ?? '', input);
+    return driver === undefined ? [] : `the CSI driver ${driver}`;
+  });
+  return [
+    ...classProblems(stranded, classes, input.values).map((one) => report('fail', one, fixes)),
+    ...unique(unsaved).map((words) => unread(new ReadError('not-saved', '', words))),
+  ];
+}
+
+/** A PVC binds to a volume of its class that the release brings, whether or not a StorageClass has that name. */
+function claimsToProvision(objects: readonly ManifestObject[]): WantedClaim[] {
+  const supplied = objects.flatMap((one) =>
+    one.kind === 'PersistentVolume' ? [textAt(one, 'spec', 'storageClassName')] : [],
+  );
+  return wantedClaims(objects).filter((one) => !supplied.includes(one.storageClass ?? ''));
+}
+
 function withOwnClasses(existing: readonly StorageClass[], input: Input): StorageClass[] {
   const names = existing.map(({ metadata }) => metadata.name);
   const own = ownOfKind(input, 'StorageClass', storageClass);
@@ -163,19 +195,20 @@ const csiReplacements: Readonly<Record<string, string>> = {
 /** AWS runs it outside the cluster, for clusters in EKS Auto Mode. */
 const eksAutoMode = 'ebs.csi.eks.amazonaws.com';
 
-/**
- * The CSI driver that a class needs and the cluster lacks. Other provisioners have no driver
- * object.
- */
+/** The CSI driver that the cluster must have for a provisioner. Other provisioners have no driver object. */
+function driverOf(provisioner: string, input: Input): string | undefined {
+  const isDriver = /(^|\.)csi\./.test(provisioner) && provisioner !== eksAutoMode;
+  const name = csiReplacements[provisioner] ?? (isDriver ? provisioner : undefined);
+  return name === undefined || isInRelease(input, { kind: 'CSIDriver', name }) ? undefined : name;
+}
+
 async function missingDriver(
   api: ReadApi,
   { provisioner }: StorageClass,
   input: Input,
 ): Promise<string | undefined> {
-  const isDriver = /(^|\.)csi\./.test(provisioner) && provisioner !== eksAutoMode;
-  const driver = csiReplacements[provisioner] ?? (isDriver ? provisioner : undefined);
-  if (driver === undefined || isInRelease(input, { kind: 'CSIDriver', name: driver }))
-    return undefined;
+  const driver = driverOf(provisioner, input);
+  if (driver === undefined) return undefined;
   const found = await optional(api.get(paths.csiDriver(driver), anyObject));
   if (!found.ok) throw toReadError(found.failure, `the CSI driver ${driver}`);
   return found.value ? undefined : driver;
@@ -285,10 +318,10 @@ function classProblems(
       ? `The cluster has no StorageClass ${name}.`
       : 'No StorageClass is named, and the cluster has no default.';
     if (names.length === 0) {
-      const claims = stranded.filter((claim) => claim.storageClass === name);
+      const unfit = stranded.filter((claim) => claim.storageClass === name);
       return {
         message,
-        why: `It has none, and no free PersistentVolume is known to fit ${claims.map((claim) => `${claim.name} (${claim.size})`).join(', ')}.`,
+        why: `It has none, and no free PersistentVolume is known to fit ${unfit.map((claim) => `${claim.name} (${claim.size})`).join(', ')}.`,
         next: `Install a storage provisioner. Or create a PersistentVolume for each PVC, and name its class with ${flag}.`,
       };
     }
@@ -302,13 +335,13 @@ function classProblems(
 /** Names a class whose free volumes are enough for these PVCs. */
 function useFreeVolumes(
   { values, target }: Input,
-  claims: readonly WantedClaim[],
+  stranded: readonly WantedClaim[],
   volumes: readonly PersistentVolume[],
 ): Remedy[] {
   const path = storageClassPath(values);
   const isEnough = (name: string) =>
     withoutFreeVolume(
-      claims.map((claim) => ({ ...claim, storageClass: name })),
+      stranded.map((claim) => ({ ...claim, storageClass: name })),
       volumes,
       target.namespace,
     ).length === 0;
@@ -357,9 +390,15 @@ export const storageClassCheck: Check = {
   applies: () => true,
   run: async (input, cluster) => {
     const live = input.live && (await liveVolume(input, cluster));
-    const found = await cluster.ask('the StorageClasses', (api) =>
-      storageProblems(input, api, live?.storageClass, () => stopsReadyPod(input, cluster)),
-    );
+    const found = await cluster
+      .ask('the StorageClasses', (api) =>
+        storageProblems(input, api, live?.storageClass, () => stopsReadyPod(input, cluster)),
+      )
+      .catch((error) => {
+        if (error instanceof ReadError && error.reason === 'not-saved')
+          return savedProblems(input, cluster);
+        throw error;
+      });
     return orPass(found, 'The volumes can be provisioned.');
   },
 };

@@ -25,10 +25,16 @@ const schema = z.array(
 const defaultAnnotations = [
   'storageclass.kubernetes.io/is-default-class',
   'storageclass.beta.kubernetes.io/is-default-class',
-];
+] as const;
 
 export const isDefaultClass = ({ metadata }: StorageClass): boolean =>
   defaultAnnotations.some((key) => metadata.annotations[key] === 'true');
+
+/** Turns an entry of a facts file back into an object. */
+export function toStorageClass({ name, isDefault, ...fields }: z.infer<typeof schema>[number]) {
+  const annotations = { [defaultAnnotations[0]]: String(isDefault) };
+  return z.parse(storageClass, { ...fields, metadata: { name, annotations } });
+}
 
 export const storageClasses = defineRead({
   name: 'storageClasses',

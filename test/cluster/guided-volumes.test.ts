@@ -67,7 +67,7 @@ describeCluster('larger volumes', (cluster) => {
     );
     const full = await place.run(['upgrade', ...larger, '--yes']);
     expect(full.code).toBe(3);
-    expect(full.stderr).toContain('disks');
+    expect(full.stderr).toContain('3Gi more of requests.storage, but quota disks has 2Gi left');
     expect(await sizes(namespace)).toEqual(['1Gi', '1Gi', '1Gi', '1Gi']);
     await place.kubectl('delete', 'quota', 'disks');
 

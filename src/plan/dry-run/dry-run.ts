@@ -105,12 +105,21 @@ export async function dryRunObjects(
     sending,
     dryRunGrowth(lookups, input.namespace, objects, signal),
   ]);
+  const nameOf = (name: string) =>
+    identify(
+      { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name } },
+      input.namespace,
+    );
+  const refused = { outcome: 'refused', reason: 'quota', elsewhere: false } as const;
+  const ofGrowth = [
+    ...growth.answers.map(({ claim, ...answer }) => toResult(nameOf(claim), answer, false)),
+    ...growth.shortages.map(({ claim, message }) => ({
+      entry: { ...nameOf(claim), ...refused, message, warnings: [] },
+    })),
+  ];
   return [
     ...results.filter((result) => result !== undefined),
-    ...growth.map(({ claim, ...answer }): ObjectDryRun => {
-      const object = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: claim } };
-      return { ...toResult(identify(object, input.namespace), answer, false), needs: 'growth' };
-    }),
+    ...ofGrowth.map((result): ObjectDryRun => ({ ...result, needs: 'growth' })),
   ];
 }
 

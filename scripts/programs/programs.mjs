@@ -16,9 +16,9 @@ import { HELM_3, HELM_4, installFromArchives, KUBERNETES } from './official-arch
 
 export const OLDEST_KUBERNETES = '1.25.3';
 
-/** conda-forge lacks these two. `newest/go.mod` pins them. */
-export const NEWEST_KUBERNETES = '1.37.2';
-export const NEWEST_HELM = '4.3.2';
+/** conda-forge lacks these two. `newest/go.mod` and `newest-helm/go.mod` pin them. */
+export const NEWEST_KUBERNETES = '1.38.0';
+export const NEWEST_HELM = '4.3.3';
 
 /**
  * The versions that compiled programs report.
@@ -188,9 +188,11 @@ export async function ensureTestedPrograms(options) {
     return ensurePrograms('clients', options);
   const playground = await ensurePrograms('playground', options);
   if (!process.env.XERV_DEPLOY_TEST_NEWEST) return playground;
-  const programs = { ...SERVERS, ...KUBECTL, ...HELM };
-  const spec = `kubernetes=${NEWEST_KUBERNETES}+helm-${NEWEST_HELM}`;
-  const packages = [{ spec, module: 'newest', programs }];
+  const programs = { ...SERVERS, ...KUBECTL };
+  const packages = [
+    { spec: `kubernetes=${NEWEST_KUBERNETES}`, module: 'newest', programs },
+    { spec: `helm=${NEWEST_HELM}`, module: 'newest-helm', programs: HELM },
+  ];
   return ensureFolder(parent, folderName([...packages, ETCD]), async (folder) => {
     await copyFile(join(playground, executable('etcd')), join(folder, executable('etcd')));
     const variables = versionsOf(NEWEST_KUBERNETES, NEWEST_HELM);

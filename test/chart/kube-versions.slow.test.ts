@@ -31,7 +31,7 @@ test.each(Object.entries(stacks))(
     const values = (await Promise.all(names.map(preset))).reduce(mergeTrees, {});
     const [oldest, newest] = await Promise.all([
       render(values, { args: ['--kube-version', '1.25.0'] }),
-      render(values, { args: ['--kube-version', '1.37.0', ...addOns] }),
+      render(values, { args: ['--kube-version', '1.38.0', ...addOns] }),
     ]);
     // Only a canary's objects depend on the served APIs, and no preset has a canary.
     expect(oldest.names).toEqual(newest.names);

@@ -32,3 +32,7 @@ export class DeployError extends Error {
     this.problems = list;
   }
 }
+
+/** Joins the sentences of a problem, for a place that shows it as one message. */
+export const inOneMessage = ({ message, why, next }: Problem): string =>
+  [message, why, next].filter(Boolean).join(' ');

@@ -12,6 +12,8 @@ export interface Writes {
    * @returns a function that retracts the note, for a write that certainly did not happen
    */
   readonly note: (what: string) => () => void;
+  /** Notes that a file was written, so that no message says that nothing was changed at all. */
+  readonly noteFile: () => void;
   /** Whether the current change has written anything. */
   readonly any: () => boolean;
   /** Like `any`, but with a wizard's earlier changes. */
@@ -25,6 +27,7 @@ export interface Writes {
 export function createWrites(): Writes {
   const notes = new Set<{ readonly what: string }>();
   let hasEarlier = false;
+  let hasFile = false;
   const anyInProcess = () => hasEarlier || notes.size > 0;
   return {
     note: (what) => {
@@ -32,13 +35,16 @@ export function createWrites(): Writes {
       notes.add(note);
       return () => void notes.delete(note);
     },
+    noteFile: () => {
+      hasFile = true;
+    },
     any: () => notes.size > 0,
     anyInProcess,
     describe: (ifNothing) => {
       const written = new Set([...notes].flatMap(({ what }) => what || []));
       if (written.size > 0) return `Changed so far: ${[...written].join(', ')}.`;
       if (notes.size === 0 && ifNothing !== undefined) return ifNothing;
-      return anyInProcess() ? 'Nothing else was changed.' : 'Nothing was changed.';
+      return `Nothing ${anyInProcess() ? 'else ' : ''}was changed${hasFile ? ' in the cluster' : ''}.`;
     },
     endChange: () => {
       hasEarlier = anyInProcess();
@@ -50,6 +56,7 @@ export function createWrites(): Writes {
 /** For steps that run without consent: a write there is a bug, and must fail. */
 export const forbiddenWrites: Writes = {
   ...createWrites(),
+  describe: (ifNothing = 'Nothing was changed in the cluster.') => ifNothing,
   note: (what) => {
     throw new Error(`A step tried to change ${what || 'the cluster'} without consent.`);
   },

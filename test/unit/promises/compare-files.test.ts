@@ -360,7 +360,7 @@ describe('with an ignored file', () => {
     const lab = await openWithIgnored();
     await save(lab, 'prod.yaml', 'podLabels: {');
     const review = await outputOf(lab, 'upgrade --set podLabels.tier=hot --dry-run');
-    expect(review).toContain('prod.yaml cannot be read, and needs this change');
+    expect(review).toMatch(/prod\.yaml.* It needs this change/);
   });
 
   test('a clone without it compares the other files', slow, async () => {

@@ -30,7 +30,7 @@ describe('the home screen', () => {
     await mkdir(join(directory, 'docs'));
     moveTo(join(directory, 'docs'));
     expect(await readNotes()).toEqual([
-      'The release has changed since its deploy from team.yaml: podLabels.team, podLabels.tier.',
+      'Changed since the last deploy: podLabels.team, podLabels.tier. That deploy used team.yaml.',
     ]);
   });
 

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { spyOnFlush } from '../../../support/flush.ts';
 import type { Lab } from '../../../support/memory/lab.ts';
 import { outputOf } from '../../../support/memory/output-of.ts';
 import {
@@ -43,6 +44,43 @@ test('after a diff and y, only the last file has the hotfix, and the job has not
   expect(last?.options?.map(({ label }) => label)).not.toContain('Compare my files');
   expect(await readBoth(lab)).toEqual([base, `${prod.replace('gold', 'silver')}    team: sales\n`]);
   await lab.expectIdleJob();
+});
+
+test('Ctrl+C after an update names the changed file', async () => {
+  const lab = await deployRepository(files);
+  await lab.hotfix('--set podLabels.team=sales');
+  const { text } = await updateMyFiles(lab, 'enter', 'y');
+  expect(text).toContain('Changed prod.yaml. Commit it.');
+  expect(text).not.toContain('Nothing was changed');
+});
+
+test('on a full disk, the wizard gives that reason, and exits with 1', slow, async () => {
+  const lab = await deployRepository(files);
+  await lab.hotfix('--set podLabels.team=sales');
+  const full = Object.assign(new Error('full'), { code: 'ENOSPC' });
+  spyOnFlush().mockImplementation((_, done) => done(full));
+  const { code, text } = await updateMyFiles(lab, 'enter', 'y', 'esc');
+  expect(text).toMatch(/Cannot write .*prod\.yaml\. The disk is full\./);
+  expect(code).toBe(1);
+});
+
+test('a file that cannot be read gets its reason', slow, async () => {
+  const lab = await deployRepository(files);
+  writeFileSync(join(lab.directory, 'prod.yaml'), Buffer.from([0x80, 0xff, 0x80]));
+  expect(await outputOf(lab, 'status')).toContain('prod.yaml is not UTF-8 text.');
+  expect(await lab.hotfix('--set podLabels.team=sales')).toContain('prod.yaml is not UTF-8 text.');
+});
+
+test('the table counts columns, and keeps each value on one line', slow, async () => {
+  const lab = await deployRepository(files);
+  stageAll(lab);
+  await save(lab, 'prod.yaml', `${prod}podAnnotations: {a: "x\\n\\ty", b: 日本語日本語}\n`);
+  const { table } = await updateMyFiles(lab);
+  expect(table?.text.split('\n').slice(0, 3)).toEqual([
+    expect.stringMatching(/^value {13}your files {4}the release$/),
+    expect.stringMatching(/^podAnnotations.a {2}x\\n\\ty {8}none/),
+    expect.stringMatching(/^podAnnotations.b {2}日本語日本語 {2}none/),
+  ]);
 });
 
 test('an edit stays unless the user ticks it', slow, async () => {

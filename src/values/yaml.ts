@@ -91,3 +91,9 @@ export function escapeUnreadable(text: string): string {
 export function helmJson(data: unknown): string {
   return escapeUnreadable(JSON.stringify(data));
 }
+
+/**
+ * Ends values for helm with a line break. Without one, helm 4.0 to 4.2 drops a last line whose length is a
+ * multiple of 4,096 bytes. Source: github.com/helm/helm/issues/32506.
+ */
+export const withLineBreak = (values: string): string => `${values}\n`;

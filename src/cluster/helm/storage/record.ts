@@ -6,6 +6,7 @@ import * as z from 'zod/mini';
 import { parseJson } from '../../../base/parse-json.ts';
 import { notePasswords } from '../../../values/redact.ts';
 import { isList, isTree, type Tree, type TreeNode } from '../../../values/tree.ts';
+import { withLineBreak } from '../../../values/yaml.ts';
 import { Manifest } from '../../objects/manifest.ts';
 import { listOf, mapOf } from '../../objects/parts.ts';
 import type { RecordChange, StoredRelease } from '../../types.ts';
@@ -172,7 +173,7 @@ export async function decodeChart(
   const decode = (base64: string) => Buffer.from(base64, 'base64').toString();
   return {
     'Chart.yaml': JSON.stringify(metadata),
-    'values.yaml': JSON.stringify(values),
+    'values.yaml': withLineBreak(JSON.stringify(values)),
     ...(schema && { 'values.schema.json': decode(schema) }),
     ...Object.fromEntries(
       [...(templates ?? []), ...(others ?? [])].map(({ name, data }) => [name, decode(data)]),

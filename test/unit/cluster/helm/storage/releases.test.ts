@@ -67,7 +67,7 @@ describe('decoding', () => {
       encode({ ...rest, chart: { ...chart, templates: [{ name, data: btoa('kind: Pod') }] } });
     expect(await decodeChart(withFile('templates/pod.yaml'))).toEqual({
       'Chart.yaml': '{"name":"xerv","version":"0.2.0","appVersion":"1.0"}',
-      'values.yaml': '{"replicas":1}',
+      'values.yaml': '{"replicas":1}\n',
       'templates/pod.yaml': 'kind: Pod',
     });
     for (const name of ['../.bashrc', 'templates/../../.bashrc', '/etc/passwd'])

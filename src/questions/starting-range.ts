@@ -1,3 +1,4 @@
+import { serverOf } from '../base/backends.ts';
 import { type Answers, type QuestionFlag, questionFlag } from '../base/question-id.ts';
 import { chartDefaults, typedValues } from '../values/chart-values.ts';
 import { type Layer, type Layers, userValues } from '../values/layers.ts';
@@ -43,6 +44,14 @@ export function carryRange(live: Tree, values: Values): Answers {
   const { min, max } = replicaRange(running);
   const least = scalerOf(values) === 'hpa' ? 1 : 0;
   return { 'min-replicas': String(Math.max(min, least)), 'max-replicas': String(max) };
+}
+
+/** Returns the minimum of the release's autoscaler, if these values turn it off and name no number of replicas. */
+export function carryMinimum(live: Tree, values: Values, given: Tree): string | undefined {
+  const running = typedValues(coalesce(chartDefaults, live));
+  const endsScaling = scalerOf(running) && !scalerOf(values) && serverOf(values.dispatch.backend);
+  const { min } = replicaRange(running);
+  return endsScaling && min > 1 && !isGiven(given, 'replicaCount') ? String(min) : undefined;
 }
 
 const sections = { keda: 'keda', hpa: 'autoscaling' } as const;

@@ -59,6 +59,8 @@ function fillMissing(defaults: Tree, given: TreeNode | undefined, path: Path): T
 function emptyFor(fallback: TreeNode, path: Path): TreeNode {
   // The schema has no empty amount, but pods can do without a request or a limit.
   if (path[0] === 'resources') return '';
+  // Without a number of replicas, the chart runs the default number, and not none.
+  if (path[0] === 'replicaCount') return fallback;
   const empty = emptyOfSameType(fallback);
   return valuesSchema.safeParse(setNode({}, path, empty)).success ? empty : fallback;
 }

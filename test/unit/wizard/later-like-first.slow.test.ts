@@ -41,10 +41,10 @@ async function deploy({ wizard, api }: Lab, firstKeys: readonly string[], picks:
   // A failed check would have refused the consent.
   expect(writes, seen).toContain('helm upgrade xerv');
   expect([...pending], seen).toEqual([]);
-  const effective = coalesce(chartDefaults, deployedValues(api));
-  const values = typedValues(effective);
+  // A later change removes a value with null, where an install leaves it out.
+  const values = typedValues(coalesce(chartDefaults, deployedValues(api)));
   const open = questions.filter(({ when }) => when?.(values) !== false);
-  return { effective, answers: Object.fromEntries(open.map(({ id, read }) => [id, read(values)])) };
+  return { values, answers: Object.fromEntries(open.map(({ id, read }) => [id, read(values)])) };
 }
 
 interface Row {
@@ -125,7 +125,7 @@ test.each(rows)(
     const change = (key: string) => deploy(lab, ['Change settings', topic], { [topic]: key });
     const before = await deploy(lab, ['Custom'], base);
     await chooseAndUndo(lab, topic, [on, off]);
-    expect.soft((await change(on)).effective).toEqual({ ...first.effective, ...keeps });
+    expect.soft((await change(on)).values).toEqual({ ...first.values, ...keeps });
 
     await chooseAndUndo(lab, topic, [off, on]);
     expect((await change(off)).answers).toEqual(before.answers);

@@ -40,23 +40,30 @@ test.each<{ name: string; live: Tree; answers: Choices['answers']; result: Tree 
   expect(userValues(layers)).toEqual({ ...redis, ...result });
 });
 
+function chooseInWizard(answers: Choices['answers'], live: Tree) {
+  const choices = { intent: 'change', presets: [], files: [], edits: {}, answers };
+  const release = { revision: 1, values: { ...redis, ...live } };
+  const sources = { presets: [], files: {}, secrets: {}, facts: {}, live: release };
+  return valuesOf(choices as unknown as Choices, sources);
+}
+
 test.each([
   { name: 'an answer', answers: { replicas: '3' }, live: {} },
   { name: 'the release', answers: {}, live: { replicaCount: 3 } },
 ])('in the wizard, the replicas of $name become the minimum of an HPA', ({ answers, live }) => {
-  const chosen = { ...answers, autoscaling: 'hpa' };
-  const { given } = valuesOf(
-    { intent: 'change', presets: [], files: [], edits: {}, answers: chosen } as unknown as Choices,
-    {
-      presets: [],
-      files: {},
-      secrets: {},
-      facts: {},
-      live: { revision: 1, values: { ...redis, ...live } },
-    },
-  );
+  const { given } = chooseInWizard({ ...answers, autoscaling: 'hpa' }, live);
   expect(given.autoscaling).toEqual({ enabled: true, minReplicas: 3 });
   expect([given.keda, given.replicaCount ?? undefined]).toEqual([undefined, undefined]);
+});
+
+test.each([
+  { minReplicas: 4, replicaCount: null, result: 4 },
+  { minReplicas: 1, replicaCount: null, result: 1 },
+  { minReplicas: 4, replicaCount: 2, result: 2 },
+])('without its HPA of at least $minReplicas, $replicaCount replicas become $result', (row) => {
+  const { minReplicas, replicaCount, result } = row;
+  const live = { replicaCount, autoscaling: { enabled: true, minReplicas } };
+  expect(chooseInWizard({ autoscaling: 'none' }, live).values.replicaCount).toBe(result);
 });
 
 test('a job’s flags still pass if the release has both ranges', { tags: 'slow' }, async () => {

@@ -25,7 +25,11 @@ function essenceOf(claim: PersistentVolumeClaim) {
     state: growthOf(claim)?.state,
     isRequestTried: allocatedResources?.storage === claim.spec.resources.requests.storage,
     allocatedResourceStatuses,
-    conditions: conditions.map(({ type, message }) => [type, message?.split(' desc = ')[0]]).sort(),
+    conditions: conditions
+      // Newer controllers add this condition themselves, and the recordings are of Kubernetes 1.34.
+      .filter(({ type }) => type !== 'Unused')
+      .map(({ type, message }) => [type, message?.split(' desc = ')[0]])
+      .sort(),
   };
 }
 

@@ -11,6 +11,7 @@ import {
   writeValuesFile,
 } from '../../../../src/apply/steps/write-values.ts';
 import { parseInvocation } from '../../../../src/cli/parse.ts';
+import { createWrites } from '../../../../src/cluster/writes.ts';
 import type { CommandContext } from '../../../../src/command-context.ts';
 import { createCleanup } from '../../../../src/files/cleanup.ts';
 import { comparedReleaseOf, compareSavedFile } from '../../../../src/plan/values-file/edits.ts';
@@ -81,7 +82,7 @@ function openSite(env: Record<string, string> = {}) {
       const given = isGiven ? (await readContent(context, path)).document : undefined;
       const topmostFile = given && { path: './xerv-values.yaml', document: given };
       const planned = await planValuesFile(context, target, { topmostFile }, values, { live });
-      const deps = { cleanup: createCleanup() };
+      const deps = { cleanup: createCleanup(), writes: createWrites() };
       const change = { valuesFile: planned.file };
       duringReview?.();
       for await (const _ of writeValuesFile(deps, change));

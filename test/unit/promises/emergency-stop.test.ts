@@ -43,6 +43,15 @@ test.for<[string, (lab: Lab) => Promise<unknown>]>([
   ['a stop through tee', (lab) => runThroughTee(lab, `${stop} --yes`)],
   ['a stop beside the files', (lab) => runAsPerson(lab, `install ${both} --replicas 0`)],
   [
+    'a rollback to a stopped revision',
+    async (lab) => {
+      await outputOf(lab, `${stop} --yes`);
+      await outputOf(lab, start);
+      await runAsPerson(lab, 'rollback');
+      await save(lab, 'prod.yaml', 'podLabels: {tier: next}');
+    },
+  ],
+  [
     'a stop that the job repeats',
     async (lab) => {
       await runAsPerson(lab, stop);

@@ -19,9 +19,11 @@ describeCluster('the tested versions', ({ tools, kubeconfigs }) => {
   });
 
   // Compiled programs report whatever version the linker gives them.
-  test('are those that the newest Go module pins', async () => {
-    const module = await readFile('scripts/programs/newest/go.mod', 'utf8');
-    expect(module).toContain(`k8s.io/kubernetes v${NEWEST_KUBERNETES}\n`);
-    expect(module).toContain(`helm.sh/helm/v4 v${NEWEST_HELM}\n`);
+  test.each([
+    ['newest', `k8s.io/kubernetes v${NEWEST_KUBERNETES}`],
+    ['newest-helm', `helm.sh/helm/v4 v${NEWEST_HELM}`],
+  ])('are those that the Go module %s pins', async (folder, pin) => {
+    const module = await readFile(`scripts/programs/${folder}/go.mod`, 'utf8');
+    expect(module).toMatch(new RegExp(`${RegExp.escape(pin)}\\s`));
   });
 });

@@ -23,7 +23,7 @@ describeCluster('a cluster with a fault', (cluster) => {
   );
 
   // First: its volumes need the default StorageClass.
-  test('a drain is named with the command that ends it', async () => {
+  test('a drain is named with the command that ends it', { tags: 'extended' }, async () => {
     const namespace = await makeNamespace(own);
     const { run, kubectl, paste } = await openWorkplace(own, namespace);
     const install = 'install --backend raft --replicas 3 --set podAntiAffinity.type=required --yes';

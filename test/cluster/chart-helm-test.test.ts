@@ -43,32 +43,36 @@ describeCluster('helm test', (cluster) => {
       { min: { cpu: '100m', memory: '90Mi' }, max: { cpu: '500m', memory: '512Mi' } },
     ],
     ['refuses only the test', 0, { maxLimitRequestRatio: { memory: '1.5' } }],
-  ])('passes with the printed flags if a LimitRange %s', async (_, code, bounds) => {
-    const namespace = await makeNamespace(cluster);
-    const { run } = await openWorkplace(cluster, namespace);
-    await apply(cluster, namespace, {
-      apiVersion: 'v1',
-      kind: 'LimitRange',
-      metadata: { name: 'tenant' },
-      spec: { limits: [{ type: 'Container', ...bounds }] },
-    });
-    const fitting = [
-      '--no-require-api-key',
-      '--set=resources.requests.memory=1Gi,resources.limits.memory=1Gi',
-    ];
-    const install = ['install', '--yes', ...(code === 0 ? fitting : ['--require-api-key'])];
+  ])(
+    'passes with the printed flags if a LimitRange %s',
+    { tags: 'extended' },
+    async (_, code, bounds) => {
+      const namespace = await makeNamespace(cluster);
+      const { run } = await openWorkplace(cluster, namespace);
+      await apply(cluster, namespace, {
+        apiVersion: 'v1',
+        kind: 'LimitRange',
+        metadata: { name: 'tenant' },
+        spec: { limits: [{ type: 'Container', ...bounds }] },
+      });
+      const fitting = [
+        '--no-require-api-key',
+        '--set=resources.requests.memory=1Gi,resources.limits.memory=1Gi',
+      ];
+      const install = ['install', '--yes', ...(code === 0 ? fitting : ['--require-api-key'])];
 
-    const first = await run(install);
-    expect(first.code, first.stderr).toBe(code);
-    const flags = (first.stdout + first.stderr).match(/--set\S* \S*resources\.\S+/g) ?? [];
-    const fixed = await run([...install, ...flags.flatMap((flag) => flag.split(' '))]);
+      const first = await run(install);
+      expect(first.code, first.stderr).toBe(code);
+      const flags = (first.stdout + first.stderr).match(/--set\S* \S*resources\.\S+/g) ?? [];
+      const fixed = await run([...install, ...flags.flatMap((flag) => flag.split(' '))]);
 
-    expect(fixed.code, fixed.stderr).toBe(0);
-    expect(fixed.stdout).not.toContain('XV-803');
-    expect(await runHelm(cluster, 'helm4', ['test', 'xerv', '-n', namespace])).toContain(
-      'Succeeded',
-    );
-  });
+      expect(fixed.code, fixed.stderr).toBe(0);
+      expect(fixed.stdout).not.toContain('XV-803');
+      expect(await runHelm(cluster, 'helm4', ['test', 'xerv', '-n', namespace])).toContain(
+        'Succeeded',
+      );
+    },
+  );
 
   test('the Service sends no requests to the pod of the test', async () => {
     const namespace = await makeNamespace(cluster, restricted);

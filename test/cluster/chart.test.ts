@@ -115,7 +115,9 @@ describeCluster('the chart under Pod Security restricted', (cluster) => {
     await podsReady(namespace, rendering);
   });
 
-  test('the commands of the README install, upgrade and uninstall with helm 3', async () => {
+  test('the commands of the README install, upgrade and uninstall with helm 3', {
+    tags: 'extended',
+  }, async () => {
     const commands = readInstallCommands(await readUpstreamReadme());
     expect(commands).toHaveLength(4);
     const lives = commands.map(async (sets) => {

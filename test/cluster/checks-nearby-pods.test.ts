@@ -65,7 +65,7 @@ describeCluster('room beside other pods', (cluster) => {
     await kubectl(cluster, ['-n', elsewhere, 'delete', 'pod', '--all', '--wait', '--force']);
   });
 
-  test('none of our pods fits beside pods that they must avoid', async () => {
+  test('none of our pods fits beside pods that they must avoid', { tags: 'extended' }, async () => {
     const namespace = await makeNamespace(cluster);
     const rule = { topologyKey: host, labelSelector: { matchLabels: { app: 'noisy' } } };
     const away = { affinity: { podAntiAffinity: { [required]: [rule] } } };
@@ -82,7 +82,9 @@ describeCluster('room beside other pods', (cluster) => {
     expect(await whyPending(namespace, 'tried')).toContain(words);
   });
 
-  test('the stable pods fit beside pods that repel only the canary', async () => {
+  test('the stable pods fit beside pods that repel only the canary', {
+    tags: 'extended',
+  }, async () => {
     const [namespace, elsewhere] = await Promise.all([
       makeNamespace(cluster),
       makeNamespace(cluster),

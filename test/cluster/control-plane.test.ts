@@ -51,7 +51,9 @@ describeCluster('a control plane of its own', ({ programs }) => {
   ): Promise<{ readonly pids: Readonly<Record<string, number>> }> =>
     JSON.parse(await readFile(join(directory, 'control-plane.json'), 'utf8'));
 
-  test('keeps running without its launcher when detached, and is replaced once a part has died', async () => {
+  test('keeps running without its launcher when detached, and is replaced once a part has died', {
+    tags: 'extended',
+  }, async () => {
     const directory = await makeDirectory();
     const launcher = await launch(directory, true);
     await eventually(async () => (launcher.exitCode === 0 ? true : undefined));
@@ -79,7 +81,9 @@ describeCluster('a control plane of its own', ({ programs }) => {
     expect(await stopControlPlane(directory)).toBe(false);
   });
 
-  test('keeps the watches of its simulation open while nothing happens', async () => {
+  test('keeps the watches of its simulation open while nothing happens', {
+    tags: 'extended',
+  }, async () => {
     const directory = await makeDirectory();
     const { kubeconfig } = await startControlPlane({ programs, directory, nodes: { count: 1 } });
     const client = createClient(await readKubeconfig(kubeconfig));

@@ -122,7 +122,7 @@ describeCluster('a release that was copied from another namespace', (cluster) =>
     expect((await run('uninstall', '--keep-data', '--yes')).code).toBe(0);
   });
 
-  test('gets a record of its own, and works', async () => {
+  test('gets a record of its own, and works', { tags: 'extended' }, async () => {
     const { prod, staging, run, kubectl: here } = await makeCopy('helm4', false);
     for (const args of [
       ['upgrade', '--confirm=xerv:repair,take-over'],

@@ -58,7 +58,9 @@ describeCluster('raft members', (cluster) => {
     expect(await readyMembers(place)).toBe('5');
   });
 
-  test('are missing in status after the program was killed, which prints how to finish or undo it', async () => {
+  test('are missing in status after the program was killed, which prints how to finish or undo it', {
+    tags: 'extended',
+  }, async () => {
     const namespace = await makeNamespace(cluster);
     const place = await openWorkplace(cluster, namespace);
     expect((await place.run(three)).code).toBe(0);

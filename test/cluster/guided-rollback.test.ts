@@ -8,7 +8,7 @@ describeCluster('a rollback that helm alone cannot do', (cluster) => {
   test.each([
     ['adds members that a failed upgrade removed', 5, 3],
     ['removes members that were added by hand after a failed upgrade', 3, 5],
-  ])('%s', async (_, before, scaled) => {
+  ])('%s', { tags: 'extended' }, async (_, before, scaled) => {
     const { run, kubectl } = await openWorkplace(cluster, await makeNamespace(cluster));
     await run(['install', '--backend', 'raft', '--replicas', `${before}`, '--yes']);
     const broken = ['--image', 'ghcr.io/ml-rust/xerv:0.1.0-crash-loop', '--replicas', '3'];
@@ -20,7 +20,9 @@ describeCluster('a rollback that helm alone cannot do', (cluster) => {
     expect(back.stdout).toContain(`XERV is running: ${before} of ${before} ready`);
   });
 
-  test('keeps the size of a PVC that the failed upgrade has grown', async () => {
+  test('keeps the size of a PVC that the failed upgrade has grown', {
+    tags: 'extended',
+  }, async () => {
     const { run, kubectl } = await openWorkplace(cluster, await makeNamespace(cluster));
     await run(['install', '--persistence', '--persistence-size', '5Gi', '--yes']);
     const broken = ['--image', 'ghcr.io/ml-rust/xerv:0.1.0-crash-loop', '--persistence-size=20Gi'];

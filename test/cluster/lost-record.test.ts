@@ -59,7 +59,7 @@ const needsName = (plan: Planned) =>
 describeCluster('with and without helm’s record', (cluster) => {
   for (const { helm, installed, changes } of releases)
     test(`the plans for ${installed} agree`, {
-      tags: installed === redis ? ['extended'] : [],
+      tags: installed === releases[0].installed ? [] : ['extended'],
     }, async () => {
       const namespace = await makeNamespace(cluster);
       const { run, kubectl } = await openWorkplace(cluster, namespace, { helm });

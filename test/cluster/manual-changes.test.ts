@@ -52,7 +52,7 @@ describeCluster('a release that somebody changed with kubectl', (cluster) => {
     expect(await read(place)).toEqual([repaired, 'xerv=warn', '5']);
   });
 
-  test('rolls back with the changes, or without them', async () => {
+  test('rolls back with the changes, or without them', { tags: 'extended' }, async () => {
     const place = await openWorkplace(cluster, await makeNamespace(cluster), { helm: 'helm3' });
     const { run, kubectl } = place;
     expect(await run(['install', '--yes'])).toMatchObject({ code: 0 });

@@ -52,7 +52,9 @@ describeCluster('commands that overlap', (cluster) => {
 
   const finish = async (command: Command) => outcomeOf((await run(command)).events);
 
-  test('keep each other’s new and reused Secrets, and delete unused ones in the end', async () => {
+  test('keep each other’s new and reused Secrets, and delete unused ones in the end', {
+    tags: 'extended',
+  }, async () => {
     const { change, secrets, prune } = await openRelease();
     await finish(await change('url-a'));
     await finish(await change('url-b'));

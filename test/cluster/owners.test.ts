@@ -57,7 +57,7 @@ describeCluster('a release that helm does not own alone', (cluster) => {
     expect((await run(['status'])).stdout).not.toContain('create-xerv-deploy upgrade');
   });
 
-  test('objects that kubectl applied become a release', async () => {
+  test('objects that kubectl applied become a release', { tags: 'extended' }, async () => {
     const namespace = await makeNamespace(cluster);
     const { run, directory } = await openWorkplace(cluster, namespace);
     await writeFile(join(directory, 'cpu.yaml'), 'resources: {limits: {cpu: 1000m}}\n');

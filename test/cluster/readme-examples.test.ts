@@ -72,7 +72,9 @@ describeCluster('the examples of the README', (cluster) => {
     };
   }
 
-  test('each installs and upgrades to every other, and only volumes are left', async () => {
+  test('each installs and upgrades to every other, and only volumes are left', {
+    tags: 'extended',
+  }, async () => {
     // Blocks that set only one thing differ too little to be worth their own run.
     const files = examples.filter(({ name }) => name.endsWith('.yaml'));
     const release = await openRelease();

@@ -82,7 +82,7 @@ describeCluster('a refusal of the API server', (cluster) => {
   test('names each value once in an install with helm 4', { timeout }, () =>
     trySlips('helm4', 'install'),
   );
-  test('names each value once in an upgrade with helm 3', { timeout }, () =>
+  test('names each value once in an upgrade with helm 3', { tags: 'extended', timeout }, () =>
     trySlips('helm3', 'upgrade'),
   );
   test('names each value once with the other helm', { timeout, tags: 'extended' }, async () => {
@@ -136,7 +136,7 @@ describeCluster('a refusal of the API server', (cluster) => {
       expect(fixed.code, fixed.stdout + fixed.stderr).toBe(0);
     });
 
-  test('has ways on for a Job that cannot change', { timeout }, async () => {
+  test('has ways on for a Job that cannot change', { tags: 'extended', timeout }, async () => {
     const { run, write, kubectl } = await open('helm4');
     const deploy = async (tag: number, metadata = 'name: migrate') => {
       await write(
@@ -160,7 +160,10 @@ describeCluster('a refusal of the API server', (cluster) => {
     expect(await deploy(4, hook)).toMatchObject({ code: 0 });
   });
 
-  test('has ways on for an IP address as the host', { timeout: 120_000 }, async () => {
+  test('has ways on for an IP address as the host', {
+    tags: 'extended',
+    timeout: 120_000,
+  }, async () => {
     const { run } = await open('helm4');
     const install = ['install', '--ingress-host=192.0.2.10', '--require-api-key', '--dry-run'];
     const { code, stderr } = await run([...install, '--yes']);

@@ -11,7 +11,7 @@ const group = 'gauges.example.com';
 const crd = openCrd(group, 'Gauge');
 
 describeCluster('a release whose record makes helm fail', (cluster) => {
-  test('can be changed and removed after a CRD was deleted', async () => {
+  test('can be changed and removed after a CRD was deleted', { tags: 'extended' }, async () => {
     const namespace = await makeNamespace(cluster);
     const { run, kubectl, directory } = await openWorkplace(cluster, namespace);
     await applyObjects(cluster, [crd]);

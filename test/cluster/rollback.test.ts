@@ -63,7 +63,9 @@ describeCluster('rollback', (cluster) => {
     expect(read.ok && read.value?.newest).toMatchObject({ revision: 3, status: 'deployed' });
   });
 
-  test('expects only the conflicts that helm 4 meets with this revision', async () => {
+  test('expects only the conflicts that helm 4 meets with this revision', {
+    tags: 'extended',
+  }, async () => {
     const deps = await openDependencies(cluster, { helm: 'helm4' });
     const target = targetOf(cluster, await makeNamespace(cluster));
     const { namespace } = target;

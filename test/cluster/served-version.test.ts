@@ -62,7 +62,7 @@ describeCluster('a kind that the cluster serves in another version', (cluster) =
 
   for (const helm of helms)
     test(`keeps its object through upgrade and rollback with ${helm}`, {
-      tags: helm === 'helm4' ? [] : ['extended'],
+      tags: 'extended',
     }, async () => {
       const { group, serveBeta, writeValues, expectCode, readUid, uid } = await install(helm);
       await expectCode('upgrade -f prod.yaml --log-level warn --yes', 0);

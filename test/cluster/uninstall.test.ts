@@ -110,7 +110,9 @@ describeCluster('uninstall', (cluster) => {
     expect(await names(cluster, 'deployment', namespace)).toEqual([]);
   });
 
-  test('says what is left after a cancellation, and a second uninstall removes it', async () => {
+  test('says what is left after a cancellation, and a second uninstall removes it', {
+    tags: 'extended',
+  }, async () => {
     const deps = await openDependencies(cluster, { helm: 'helm3' });
     const target = targetOf(cluster, await makeNamespace(cluster));
     const extraObjects = [waitingHook('pre-delete')];

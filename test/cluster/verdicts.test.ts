@@ -37,7 +37,7 @@ const usual: Rollout = {
 /** Healthy changes in which a pod has to wait for room, or a broken pod fills it. */
 const fixed: readonly (Rollout & { readonly isInGate?: true })[] = [
   { ...usual, replicas: 6, limit: 'anti-affinity', spare: 0 },
-  { ...usual, replicas: 2, stopSeconds: 20, isInGate: true },
+  { ...usual, replicas: 2, stopSeconds: 20 },
   { ...usual, replicas: 5, stopSeconds: 5 },
   { ...usual, change: 'automatic rollback', isInGate: true },
   { ...usual, change: 'corrected upgrade' },

@@ -107,10 +107,9 @@ describeCluster('an install with real containers', (cluster) => {
     expect(stdout).toMatch(/helper .* crashed before this change.*stay up for 15 s/s);
   });
 
-  it.concurrent('fails on its image, and runs from the home’s first row after a push', async ({
-    expect,
-    onTestFinished,
-  }) => {
+  it.concurrent('fails on its image, and runs from the home’s first row after a push', {
+    tags: 'extended',
+  }, async ({ expect, onTestFinished }) => {
     const place = await openPlace(cluster, { onTestFinished });
     const image = `${registries.open}/${place.namespace}:0.1.0`;
     const first = runWizard(place, ['--preset', 'evaluation', '--image', image]);

@@ -78,10 +78,9 @@ describeCluster('an upgrade with a mistake in the values of a pod', (cluster) =>
     },
   );
 
-  it.concurrent('fails if a liveness probe with default timings kills a sidecar', async ({
-    expect,
-    onTestFinished,
-  }) => {
+  it.concurrent('fails if a liveness probe with default timings kills a sidecar', {
+    tags: 'extended',
+  }, async ({ expect, onTestFinished }) => {
     const place = await openPlace(cluster, { onTestFinished });
     const upgrade = await upgradeWith(cluster, place, slowlyKilledSidecar);
 

@@ -7,7 +7,9 @@ import { deployPipeline } from '../support/pipeline.ts';
 import { expectNoSecret } from '../support/secrets.ts';
 
 describeCluster('our own requests with an API key', (cluster) => {
-  test('keep a pipeline while the key is turned on, replaced and turned off', async () => {
+  test('keep a pipeline while the key is turned on, replaced and turned off', {
+    tags: 'extended',
+  }, async () => {
     const namespace = await makeNamespace(cluster);
     const place = await openWorkplace(cluster, namespace);
     const { kubectl, paste } = place;

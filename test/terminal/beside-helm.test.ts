@@ -46,7 +46,7 @@ describeCluster('the same line', (cluster) => {
       expect(image.stdout).toMatch(/:0\.1\.2$/);
     });
 
-    test('--no-hooks skips a failing hook', async () => {
+    test('--no-hooks skips a failing hook', { tags: 'extended' }, async () => {
       const { run, helm, kubectl, paste } = await open();
       const hook = withObjects(hookJob('pre-upgrade,pre-delete', 'failed'));
       expect(await helm('install xerv CHART')).toMatchObject(done);
@@ -66,7 +66,9 @@ describeCluster('the same line', (cluster) => {
       expect(await kubectl('get', 'jobs', '-o=name')).toMatchObject({ ...done, stdout: '' });
     });
 
-    test('a failed hook that helm does not replace blocks the retry until it is deleted', async () => {
+    test('a failed hook that helm does not replace blocks the retry until it is deleted', {
+      tags: 'extended',
+    }, async () => {
       const { run, helm, kubectl, paste } = await open();
       const annotations = {
         'helm.sh/hook': 'pre-upgrade',
@@ -100,7 +102,7 @@ describeCluster('the same line', (cluster) => {
         expect(JSON.parse((await helm('history xerv -o json')).stdout)).toHaveLength(3);
       });
 
-    test('--wait-for-jobs fails only if the Job does', async () => {
+    test('--wait-for-jobs fails only if the Job does', { tags: 'extended' }, async () => {
       const { run } = await open();
       const deploy = (tag: string) => {
         const job = withObjects(jobManifest({ name: 'seed-{{.Release.Revision}}' }, tag));

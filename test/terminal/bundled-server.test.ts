@@ -54,39 +54,46 @@ describeCluster('a bundled server', (cluster) => {
     expect(await readPassword()).toHaveLength(48);
   }, 300_000);
 
-  test('restarts with XERV for a new password, so that no pod keeps the old one', async () => {
-    const { run, kubectl } = await openWorkplace(cluster, await makeNamespace(cluster));
-    const succeed = async (...args: string[]) => {
-      const result = await run(args);
-      expect(result).toMatchObject({ code: 0 });
-      return result.stdout;
-    };
-    await succeed('install', ...bundled, '--yes');
-    const readPods = async () =>
-      (await kubectl('get', 'pods', '-o=name')).stdout.trim().split('\n');
-    for (const command of ['restart', 'upgrade']) {
-      const before = await readPods();
-      await kubectl('delete', 'secret/xerv-bundled-redis');
-      const review = await succeed(command, '--yes');
-      expect(review).toMatch(/Redis restarts and loses its data.*Redis gets a new password/s);
-      expect(review).not.toMatch(/after the pods started/);
-      expect((await readPods()).filter((pod) => before.includes(pod))).toEqual([]);
-    }
+  test(
+    'restarts with XERV for a new password, so that no pod keeps the old one',
+    { tags: 'extended' },
+    async () => {
+      const { run, kubectl } = await openWorkplace(cluster, await makeNamespace(cluster));
+      const succeed = async (...args: string[]) => {
+        const result = await run(args);
+        expect(result).toMatchObject({ code: 0 });
+        return result.stdout;
+      };
+      await succeed('install', ...bundled, '--yes');
+      const readPods = async () =>
+        (await kubectl('get', 'pods', '-o=name')).stdout.trim().split('\n');
+      for (const command of ['restart', 'upgrade']) {
+        const before = await readPods();
+        await kubectl('delete', 'secret/xerv-bundled-redis');
+        const review = await succeed(command, '--yes');
+        expect(review).toMatch(/Redis restarts and loses its data.*Redis gets a new password/s);
+        expect(review).not.toMatch(/after the pods started/);
+        expect((await readPods()).filter((pod) => before.includes(pod))).toEqual([]);
+      }
 
-    await kubectl('delete', 'secret/xerv-bundled-redis');
-    expect(await succeed('status')).toMatch(/A restart generates a new password.*deploy restart/s);
-    await kubectl(
-      'create',
-      'secret',
-      'generic',
-      'xerv-bundled-redis',
-      '--from-literal=password=mine',
-    );
-    expect(await succeed('upgrade')).toContain('Restart the pods');
-    expect(await succeed('upgrade', '--log-level=warn', '--dry-run')).toMatch(
-      /restart the pods of Deployment xerv-bundled-redis.*need the same password/s,
-    );
-  }, 400_000);
+      await kubectl('delete', 'secret/xerv-bundled-redis');
+      expect(await succeed('status')).toMatch(
+        /A restart generates a new password.*deploy restart/s,
+      );
+      await kubectl(
+        'create',
+        'secret',
+        'generic',
+        'xerv-bundled-redis',
+        '--from-literal=password=mine',
+      );
+      expect(await succeed('upgrade')).toContain('Restart the pods');
+      expect(await succeed('upgrade', '--log-level=warn', '--dry-run')).toMatch(
+        /restart the pods of Deployment xerv-bundled-redis.*need the same password/s,
+      );
+    },
+    400_000,
+  );
 
   test('cannot be combined with an address, unless that comes from a variable', async () => {
     const { run } = await openWorkplace(cluster, 'team');

@@ -68,7 +68,7 @@ describeCluster('the week after an install', (cluster) => {
   });
 
   test('the wizard shows history and logs, and restarts the pods', {
-    tags: 'strict',
+    tags: ['strict', 'extended'],
   }, async () => {
     const place = await newPlace(cluster);
     await place.run(['install', '--preset', 'evaluation', '--yes']);
@@ -84,7 +84,9 @@ describeCluster('the week after an install', (cluster) => {
     expect(await wizard.exit).toMatchObject({ code: 0 });
   });
 
-  test('logs waits for a slow reader, and leaves out an evicted pod', async () => {
+  test('logs waits for a slow reader, and leaves out an evicted pod', {
+    tags: 'extended',
+  }, async () => {
     const namespace = await makeNamespace(cluster);
     const { run, kubectl, paste } = await openWorkplace(cluster, namespace);
     await run(['install', '--preset', 'evaluation', '--yes']);

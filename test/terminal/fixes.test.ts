@@ -76,7 +76,7 @@ describeCluster('check --fix', (cluster) => {
     },
   );
 
-  test('resets a value that an upgrade cannot change', async () => {
+  test('resets a value that an upgrade cannot change', { tags: 'extended' }, async () => {
     const place = await openWorkplace(cluster, await makeNamespace(cluster));
     const file = join(place.directory, 'values.yaml');
     await writeFile(file, stringify(raft));

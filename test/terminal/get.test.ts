@@ -16,7 +16,9 @@ extraObjects:
 `;
 
 describeCluster('get and --description', (cluster) => {
-  test('show what each revision holds, and why it was made', { tags: 'strict' }, async () => {
+  test('show what each revision holds, and why it was made', {
+    tags: ['strict', 'extended'],
+  }, async () => {
     const namespace = await makeNamespace(cluster);
     const { run, directory } = await openWorkplace(cluster, namespace);
     const succeed = async (args: string[], input?: string) => {

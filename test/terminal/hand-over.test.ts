@@ -159,7 +159,9 @@ describeCluster('hand-over', (cluster) => {
     expect(await records()).toHaveLength(1);
   });
 
-  test('keeps the record and the annotations that a HelmRelease uses', async () => {
+  test('keeps the record and the annotations that a HelmRelease uses', {
+    tags: 'extended',
+  }, async () => {
     const { namespace, install, run, get, heldByHelm, annotated, records } = await open('helm4');
     await applyAsHelmRelease(cluster, await install(variable));
     // An old CI job makes the newest revision one that is not Flux's.
@@ -177,7 +179,9 @@ describeCluster('hand-over', (cluster) => {
     expect(await get('deployment/xerv', '-o=json')).not.toContain('SOON_GONE');
   });
 
-  test('deletes the record beside XERV if Flux keeps its own in another namespace', async () => {
+  test('deletes the record beside XERV if Flux keeps its own in another namespace', {
+    tags: 'extended',
+  }, async () => {
     const { namespace, install, get, handOver, heldByHelm, annotated } = await open('helm4');
     const recordNamespace = await makeNamespace(cluster);
     const release = `${namespace}-xerv`;
@@ -193,7 +197,9 @@ describeCluster('hand-over', (cluster) => {
     expect(await handOver(0, release)).toContain('Nothing to do');
   });
 
-  test('needs only the manual’s Role, and says what it cannot reach', async () => {
+  test('needs only the manual’s Role, and says what it cannot reach', {
+    tags: 'extended',
+  }, async () => {
     const place = await open('helm3');
     const { namespace, directory, env, run, handOver, heldByHelm, records } = place;
     const inConfigMaps = { env: { ...env, HELM_DRIVER: 'configmap' } };

@@ -45,7 +45,7 @@ describeCluster("helm's lines", (shared) => {
     return { run, place, directory: place.directory };
   }
 
-  test("of the chart's README run with --yes", { timeout: 400_000 }, async () => {
+  test("of the chart's README run with --yes", { tags: 'extended', timeout: 400_000 }, async () => {
     const { run, directory } = await open();
     for (const name of ['istio', 'linkerd', 'observability'].map((one) => `values-${one}.yaml`))
       await writeFile(join(directory, name), readValuesFile(readme, name));

@@ -37,7 +37,7 @@ describeCluster('what changes outside the release', (cluster) => {
     expect((await run(['status'])).stdout).not.toContain(said);
   });
 
-  test('a load balancer shows once it has an address', async () => {
+  test('a load balancer shows once it has an address', { tags: 'extended' }, async () => {
     const { run, kubectl, paste, namespace } = await openWorkplace(
       cluster,
       await makeNamespace(cluster),

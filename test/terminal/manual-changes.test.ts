@@ -16,7 +16,9 @@ describeCluster('an image that somebody set with kubectl', (cluster) => {
     return { place, image };
   }
 
-  it('is kept with a key of the wizard, which a small terminal shows at once', async () => {
+  it('is kept with a key of the wizard, which a small terminal shows at once', {
+    tags: 'extended',
+  }, async () => {
     const { place, image } = await placeWithFix();
     const wizard = runWizard(place);
     await wizard.open('Upgrade');
@@ -35,7 +37,9 @@ describeCluster('an image that somebody set with kubectl', (cluster) => {
     expect(await image()).toBe(repaired);
   });
 
-  it('stays in sight above the menu if it fails, and Enter undoes it', async () => {
+  it('stays in sight above the menu if it fails, and Enter undoes it', {
+    tags: 'extended',
+  }, async () => {
     const place = await newPlace(cluster);
     expect((await place.run(['install', '--persistence', '--yes'])).code).toBe(0);
     await place.kubectl('set', 'image', 'deployment/xerv', 'xerv=ghcr.io/unpullable/xerv:1.0');

@@ -39,7 +39,10 @@ const preparations = [
 ];
 
 describeCluster('the manual', (cluster) => {
-  test('its commands work in order, with only its Role', { timeout: 400_000 }, async () => {
+  test('its commands work in order, with only its Role', {
+    tags: 'extended',
+    timeout: 400_000,
+  }, async () => {
     const namespace = await makeNamespace(cluster);
     const { directory, paste, kubectl } = await openWorkplace(cluster, namespace);
     for (const { file, content } of steps)
@@ -81,6 +84,7 @@ describeCluster('the manual', (cluster) => {
   });
 
   test('its recipe promotes a version, and the GitOps page hands over with the same pods and key', {
+    tags: 'extended',
     timeout: 200_000,
   }, async () => {
     const [staging, prod] = await Promise.all([makeNamespace(cluster), makeNamespace(cluster)]);

@@ -8,7 +8,9 @@ import { deployPipeline, pipeline } from '../support/pipeline.ts';
 import { openDependencies } from '../support/release.ts';
 
 describeCluster('pipelines', (cluster) => {
-  test('are listed before a restart that clears them, and not mentioned if there are none', async () => {
+  test('are listed before a restart that clears them, and not mentioned if there are none', {
+    tags: 'extended',
+  }, async () => {
     const namespace = await makeNamespace(cluster);
     const { run, directory } = await openWorkplace(cluster, namespace);
     const install = [
@@ -74,7 +76,9 @@ describeCluster('pipelines', (cluster) => {
     expect(removed.stdout).not.toContain('kept pipeline');
   });
 
-  test('are saved and deployed again through exec if the proxy is forbidden', async () => {
+  test('are saved and deployed again through exec if the proxy is forbidden', {
+    tags: 'extended',
+  }, async () => {
     const { run, kubectl, directory } = await installWith('hello');
     const resources =
       'pods,pods/exec,secrets,configmaps,services,serviceaccounts,pvc,*.apps,*.policy';
@@ -101,7 +105,9 @@ describeCluster('pipelines', (cluster) => {
     expect(await run(['plan', '--detailed-exitcode'])).toMatchObject({ code: 0 });
   });
 
-  test('return to their Raft members after a restart, and stay as files if no pod is free', async () => {
+  test('return to their Raft members after a restart, and stay as files if no pod is free', {
+    tags: 'extended',
+  }, async () => {
     const { run, kubectl, namespace, directory } = await openWorkplace(
       cluster,
       await makeNamespace(cluster),

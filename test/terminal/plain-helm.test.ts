@@ -91,7 +91,9 @@ describeCluster('a release made with plain helm', (cluster) => {
 });
 
 describeCluster('a release of upstream 0.1.0', (cluster) => {
-  it('with raft keeps its volumes and its podManagementPolicy in an upgrade', async () => {
+  it('with raft keeps its volumes and its podManagementPolicy in an upgrade', {
+    tags: 'extended',
+  }, async () => {
     const namespace = await makeNamespace(cluster);
     const helm = 'helm3';
     const { run, kubectl } = await openWorkplace(cluster, namespace, { helm });

@@ -64,7 +64,9 @@ describeCluster('plan', (cluster) => {
     expect((await first.run(['install', '--dry-run'])).stdout).not.toContain('adds another one');
   });
 
-  test('suggests a workaround for an immutable field, and names the volumes that stay', async () => {
+  test('suggests a workaround for an immutable field, and names the volumes that stay', {
+    tags: 'extended',
+  }, async () => {
     const here = await place();
     const small = ['--preset', 'production-raft', '--replicas', '3', '--storage-size', '1Gi'];
     await here.run(['install', ...small, ...apply]);

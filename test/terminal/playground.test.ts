@@ -150,7 +150,9 @@ describeCluster('the playground', (cluster) => {
     await Promise.all(journeys);
   });
 
-  test('gets its add-ons once, even if it already runs, and they act', async () => {
+  test('gets its add-ons once, even if it already runs, and they act', {
+    tags: 'extended',
+  }, async () => {
     const { directory, said, start, kubectl } = await newPlayground(cluster);
     const { programs } = cluster;
     const bare = await startControlPlane({ programs, directory, profile: 'playground' });

@@ -23,7 +23,7 @@ const where = {
 };
 
 describeCluster('printed commands', (cluster) => {
-  test('reach the user’s cluster when they are pasted', async () => {
+  test('reach the user’s cluster when they are pasted', { tags: 'extended' }, async () => {
     const { run, paste, asked, namespace } = await openSite(cluster);
     const install = ['install', '--preset', 'evaluation', '--yes'];
     const volume = ['--set', 'persistence.enabled=true'];
@@ -56,7 +56,9 @@ describeCluster('printed commands', (cluster) => {
     expect(asked()).toBeGreaterThan(0);
   });
 
-  test('at the end of an install lead to a pipeline and the logs in four steps', async () => {
+  test('at the end of an install lead to a pipeline and the logs in four steps', {
+    tags: 'extended',
+  }, async () => {
     const { run, paste, directory } = await openSite(cluster);
     const raft = ['--preset', 'production-raft', '--replicas', '3'];
     const printed = await run(['install', ...raft, '--no-require-api-key', '--yes'], 0);

@@ -14,9 +14,10 @@ describeCluster('a file that an earlier release wrote', (cluster) => {
     return { ...place, files, run };
   }
 
-  test.each(releasesWith('written-values.yaml'))(
-    'values of %s: they only gain the API key, and are written with their comments',
-    async (version) => {
+  for (const version of releasesWith('written-values.yaml'))
+    test(`values of ${version}: they only gain the API key, and are written with their comments`, {
+      tags: isInGate('written-values.yaml', version) ? [] : 'extended',
+    }, async () => {
       const { run, files } = await open(version);
       const written = await readFile(join(files, 'written-values.yaml'), 'utf8');
       const planned = await run(['plan', '-f', 'written-values.yaml', '-o', 'json']);
@@ -31,8 +32,7 @@ describeCluster('a file that an earlier release wrote', (cluster) => {
       const rewritten = await readFile(join(files, 'new.yaml'), 'utf8');
       expect(parse(rewritten)).toEqual(values);
       expect(rewritten).toContain('level: debug # while we look for the leak');
-    },
-  );
+    });
 
   for (const version of releasesWith('facts.json'))
     test(`facts of ${version}: the checks run on them without the cluster`, {

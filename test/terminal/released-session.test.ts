@@ -52,13 +52,16 @@ describeCluster('a wizard session that an earlier release saved', (cluster) => {
     expect(await wizard.exit).toMatchObject({ code: 130 });
   });
 
-  test.each(halfAnswered)('%s: is offered for its own release', async (version) => {
-    const wizard = await resume(version, 'session-half-answered.json', '--namespace', 'team');
-    await wizard.on(/Resume your last session\?[\s\S]*❯ Resume/, 'enter');
-    await wizard.on(/Which StorageClass/, 'tab');
-    await wizard.on(/Raft.*\s+Replicas +3\b[\s\S]*e edit/, 'ctrl-c');
-    expect(await wizard.exit).toMatchObject({ code: 130 });
-  });
+  for (const version of halfAnswered)
+    test(`${version}: is offered for its own release`, {
+      tags: version === lastRelease ? [] : 'extended',
+    }, async () => {
+      const wizard = await resume(version, 'session-half-answered.json', '--namespace', 'team');
+      await wizard.on(/Resume your last session\?[\s\S]*❯ Resume/, 'enter');
+      await wizard.on(/Which StorageClass/, 'tab');
+      await wizard.on(/Raft.*\s+Replicas +3\b[\s\S]*e edit/, 'ctrl-c');
+      expect(await wizard.exit).toMatchObject({ code: 130 });
+    });
 
   test.each(edited)('%s: keeps its file, edited values and skipped checks', async (version) => {
     const wizard = await resume(version, 'session-edited.json', '--resume', '--plain');
@@ -89,18 +92,21 @@ describeCluster('a wizard session that an earlier release saved', (cluster) => {
     expect(await wizard.exit).toMatchObject({ code: 130 });
   });
 
-  test.each(halfAnswered)('%s: is dropped with --fresh', async (version) => {
-    const wizard = await resume(
-      version,
-      'session-half-answered.json',
-      '--fresh',
-      '--namespace',
-      'team',
-    );
-    await wizard.on(/How do you want to run XERV\?/, 'ctrl-c');
-    expect(await wizard.exit).toMatchObject({ code: 130 });
-    expect(await readdir(wizard.sessions)).toEqual([]);
-  });
+  for (const version of halfAnswered)
+    test(`${version}: is dropped with --fresh`, {
+      tags: version === lastRelease ? [] : 'extended',
+    }, async () => {
+      const wizard = await resume(
+        version,
+        'session-half-answered.json',
+        '--fresh',
+        '--namespace',
+        'team',
+      );
+      await wizard.on(/How do you want to run XERV\?/, 'ctrl-c');
+      expect(await wizard.exit).toMatchObject({ code: 130 });
+      expect(await readdir(wizard.sessions)).toEqual([]);
+    });
 
   test.each([
     ['SIGHUP', 129],

@@ -39,7 +39,9 @@ async function pasteAll({ paste }: Workplace, output: string, typed: string) {
 }
 
 describeCluster('values that another tool applies', (cluster) => {
-  test('render prints the commands after which its manifest runs', async () => {
+  test('render prints the commands after which its manifest runs', {
+    tags: 'extended',
+  }, async () => {
     const place = await newPlace(cluster);
     const { run, paste, directory } = place;
     const namespace = `${place.namespace}-new`;

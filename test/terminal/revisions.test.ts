@@ -26,7 +26,9 @@ describeCluster('revisions', (cluster) => {
   const records = async ({ kubectl }: Workplace) =>
     (await kubectl('get', 'secrets', '-o', 'jsonpath={.items[*].metadata.labels}')).stdout;
 
-  test('the Raft pods that still serve show which revision of plain helm ran', async () => {
+  test('the Raft pods that still serve show which revision of plain helm ran', {
+    tags: 'extended',
+  }, async () => {
     const place = await installed(['--backend', 'raft', '--replicas', '3']);
     await helmUpgrade(place, '0.1.1');
     await place.kubectl('rollout', 'status', 'statefulset/xerv');

@@ -85,6 +85,7 @@ describeCluster('--rollback-on-failure', (cluster) => {
   });
 
   test('removes new Raft members again, also past two revisions, but deletes no volume', {
+    tags: 'extended',
     timeout: 400_000,
   }, async () => {
     const place = await installed(raft);

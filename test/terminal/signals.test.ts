@@ -155,7 +155,7 @@ describeCluster('a signal', (cluster) => {
     await untilNoneRuns(temporary);
   });
 
-  it('SIGINT after the outcome does not change the exit code', async () => {
+  it('SIGINT after the outcome does not change the exit code', { tags: 'extended' }, async () => {
     const { env, directory } = await open();
     const ready = ['install', '--yes', '-o', 'json'];
     for (const times of [1, 2]) {

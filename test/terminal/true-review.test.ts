@@ -56,7 +56,9 @@ describeCluster('the review', (cluster) => {
       expect(refused).toMatchObject({ code: 3, stderr: expect.stringContaining('env[BY_HAND]') });
     });
 
-  test('lists what helm removes from the deployed revision, after a failed one that lacked it', async () => {
+  test('lists what helm removes from the deployed revision, after a failed one that lacked it', {
+    tags: 'extended',
+  }, async () => {
     const { run, kubectl, plan, namespace } = await open();
     await run(['install', '--no-require-api-key', ...raft]);
     await kubectl('create', 'quota', 'none', '--hard=count/deployments.apps=0');
@@ -72,7 +74,9 @@ describeCluster('the review', (cluster) => {
     expect(stopsOf(next)).toEqual(members);
   });
 
-  test('counts the pods that a removed StatefulSet has left, and its return restarts none', async () => {
+  test('counts the pods that a removed StatefulSet has left, and its return restarts none', {
+    tags: 'extended',
+  }, async () => {
     const { run, kubectl, plan } = await open();
     await run(['install', '--no-require-api-key', ...raft]);
     await kubectl('delete', 'statefulset/xerv', '--cascade=orphan');
@@ -107,7 +111,9 @@ describeCluster('the review', (cluster) => {
     expect(taking.forgotten?.pipelines).toMatchObject([{ pipeline: 'hello@v1' }]);
   });
 
-  test('compares with the live objects for a user who may not dry-run, and takes zero replicas for a manual change', async () => {
+  test('compares with the live objects for a user who may not dry-run, and takes zero replicas for a manual change', {
+    tags: 'extended',
+  }, async () => {
     const { run, kubectl, plan } = await open();
     await run(['install', '--no-require-api-key', '--yes']);
     await kubectl('create', 'role', 'read', '--verb=get,list', '--resource=*.*');

@@ -31,7 +31,7 @@ describeCluster('an interrupted or failed release', (cluster) => {
 });
 
 describeCluster('a release in a namespace that is being deleted', (cluster) => {
-  it('is reported as failing, with a way to save the volumes', async () => {
+  it('is reported as failing, with a way to save the volumes', { tags: 'extended' }, async () => {
     const namespace = await makeNamespace(cluster);
     const { run, kubectl } = await openWorkplace(cluster, namespace);
     const raft = ['--backend', 'raft', '--replicas', '3', '--storage-size', '1Gi'];
@@ -86,7 +86,7 @@ describeCluster('a release with an object that a finalizer holds', (cluster) => 
     return { run, kubectl, letGo: () => hold([]) };
   }
 
-  it('is not reported as fully removed', async () => {
+  it('is not reported as fully removed', { tags: 'extended' }, async () => {
     const { run } = await installHeld();
 
     const { stdout } = await run(['uninstall', '--yes', '--timeout', '10s']);

@@ -22,7 +22,7 @@ async function pasteHelm(screen: string): Promise<string[]> {
 describeCluster('the wizard on a cluster without add-ons', (shared) => {
   const addOns = useAddOnCluster(shared);
 
-  it('shows how to install them, and finds them with r', async () => {
+  it('shows how to install them, and finds them with r', { tags: 'extended' }, async () => {
     const place = await newPlace(addOns.cluster());
     const wizard = runWizard(place);
     await wizard.on(/❯ Evaluation/, '6', 'enter');

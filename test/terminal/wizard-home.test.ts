@@ -6,7 +6,9 @@ import { pipeline } from '../support/pipeline.ts';
 import { liveValues, newPlace, runWizard } from '../support/wizard.ts';
 
 describeCluster('the home of a running release', (cluster) => {
-  it('follows the pods, and adds, edits, replaces and removes a pipeline', async () => {
+  it('follows the pods, and adds, edits, replaces and removes a pipeline', {
+    tags: 'extended',
+  }, async () => {
     const place = await newPlace(cluster);
     expect((await place.run(['install', '--preset', 'evaluation', '--yes'])).code).toBe(0);
     const write = (name: string, text: string) => writeFile(join(place.directory, name), text);

@@ -82,7 +82,7 @@ const deadWebhook = {
 } satisfies Row;
 
 const admission: readonly Row[] = [
-  { ...podSecurity, skipped: ['rollback', 'pod refused'], isInGate: true },
+  { ...podSecurity, skipped: ['rollback', 'pod refused'] },
   { ...podSecurity, user: 'editor', skipped: ['restart', 'pod refused'] },
   deadWebhook,
   // The editor may not list webhooks, so only the dry run shows this one.

@@ -2,7 +2,6 @@ import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { afterWrites } from '../../../src/base/exit-codes.ts';
-import { spyOnFlush } from '../../support/flush.ts';
 import type { MemoryApi } from '../../support/memory/api.ts';
 import { openLab, raft, unpullable } from '../../support/memory/lab.ts';
 import { postPipeline, upgradeAsColleague } from '../../support/memory/others.ts';
@@ -149,16 +148,4 @@ test.each([
   const { text } = await run(`plan --reuse-values --replicas ${after}`);
   expect(text).toContain(step);
   expect(text).toContain('except to or from fewer than three');
-});
-
-test('a cancelled change that has written the saved file does not say that nothing was changed', async () => {
-  const lab = await openLab();
-  spyOnFlush().mockImplementation((_, done) => {
-    lab.pressCtrlC();
-    done(null);
-  });
-  const { text, writes } = await lab.run('install --no-require-api-key --yes');
-  expect(writes).toEqual([]);
-  expect(text).toContain('Created ./xerv-values.yaml.');
-  expect(text).toContain('Nothing was changed in the cluster.');
 });

@@ -533,7 +533,7 @@ describe('the advice for a change without the files', () => {
       expect(await rowsOfStatus(lab)).toHaveLength(2);
 
       await remove(lab, 'base.yaml');
-      expect(await outputOf(lab, 'status')).toMatch(/since its deploy from .*podLabels\.tier/);
+      expect(await outputOf(lab, 'status')).toMatch(/since the last deploy: podLabels\.tier/);
     },
   );
 

@@ -1,5 +1,5 @@
 import { serverNames } from '../base/backends.ts';
-import { replicaRange, scalerOf } from '../values/scale.ts';
+import { scalerOf } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
 import { choiceQuestion, textQuestion } from './kinds.ts';
 import { isGiven, knownFact, plainOption } from './options.ts';
@@ -77,8 +77,7 @@ export const backendQuestions: readonly Question[] = [
         return backend === 'raft' && replicaCount % 2 === 0 ? '3' : undefined;
       },
     },
-    // An autoscaler takes the place of the count, and a user who comes back must not start on the chart's default.
-    read: (values) => String(Math.max(values.replicaCount, replicaRange(values).min)),
+    read: ({ replicaCount }) => String(replicaCount),
     write: (answer) => parseCount(answer, (count) => ({ replicaCount: count })),
   }),
 ];

@@ -37,9 +37,11 @@ export function raisedMaximum(values: Values, maximum: string | undefined): stri
   return min > Number(maximum ?? max) ? String(2 * min) : undefined;
 }
 
+const withDefaults = (given: Tree): Values => typedValues(coalesce(chartDefaults, given));
+
 /** Returns the range of the release's autoscaler as answers for another one. An HPA keeps at least one pod. */
 export function carryRange(live: Tree, values: Values): Answers {
-  const running = typedValues(coalesce(chartDefaults, live));
+  const running = withDefaults(live);
   if (!scalerOf(running) || scalerOf(running) === scalerOf(values)) return {};
   const { min, max } = replicaRange(running);
   const least = scalerOf(values) === 'hpa' ? 1 : 0;
@@ -48,7 +50,7 @@ export function carryRange(live: Tree, values: Values): Answers {
 
 /** Returns the minimum of the release's autoscaler, if these values turn it off and name no number of replicas. */
 export function carryMinimum(live: Tree, values: Values, given: Tree): string | undefined {
-  const running = typedValues(coalesce(chartDefaults, live));
+  const running = withDefaults(live);
   const endsScaling = scalerOf(running) && !scalerOf(values) && serverOf(values.dispatch.backend);
   const { min } = replicaRange(running);
   return endsScaling && min > 1 && !isGiven(given, 'replicaCount') ? String(min) : undefined;
@@ -59,8 +61,7 @@ const sections = { keda: 'keda', hpa: 'autoscaling' } as const;
 const isFlag = ({ origin }: Layer, ...flags: readonly QuestionFlag[]): boolean =>
   origin.kind === 'flag' && flags.some((flag) => flag === origin.flag);
 
-const valuesOf = (layers: Layers): Values =>
-  typedValues(coalesce(chartDefaults, userValues(layers)));
+const valuesOf = (layers: Layers): Values => withDefaults(userValues(layers));
 
 /** An answer does not know the autoscaler, so it writes the values of both. This keeps only those that count. */
 export function withOneAutoscaler(layers: Layers): Layers {
@@ -112,7 +113,7 @@ export function withStartingRange(layers: Layers): Layers {
 
 function withBound(layers: Layers, bound: 'minimum' | 'maximum'): Layers {
   const given = userValues(layers);
-  const values = typedValues(coalesce(chartDefaults, given));
+  const values = withDefaults(given);
   const find = bound === 'minimum' ? startingMinimum : startingMaximum;
   const count = scalerOf(values) && find(values, given);
   if (count === undefined) return layers;

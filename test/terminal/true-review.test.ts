@@ -111,7 +111,7 @@ describeCluster('the review', (cluster) => {
     expect(taking.forgotten?.pipelines).toMatchObject([{ pipeline: 'hello@v1' }]);
   });
 
-  test('compares with the live objects for a user who may not dry-run, and takes zero replicas for a manual change', {
+  test('compares with the live objects for a user who may not dry-run, and treats zero replicas as a manual change', {
     tags: 'extended',
   }, async () => {
     const { run, kubectl, plan } = await open();

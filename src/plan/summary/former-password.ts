@@ -56,8 +56,9 @@ export async function describeEarlierPassword(
   ]);
   if (!nextLogin || nextLogin === currentLogin) return [];
 
-  const earlier = past.filter(({ hasFailed }) => !hasFailed);
-  const logins = await Promise.all(earlier.map((one) => read(sourceOf(one.values, server))));
+  const sources = past.flatMap((one) => (one.hasFailed ? [] : sourceOf(one.values, server)));
+  const distinct = new Map(sources.map((source) => [JSON.stringify(source), source]));
+  const logins = await Promise.all(distinct.values().map(read));
   return logins.includes(nextLogin) ? [describeReturn(server, next, true)] : [];
 }
 

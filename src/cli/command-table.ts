@@ -178,6 +178,17 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
       'create-xerv-deploy hand-over -n prod -o json',
     ],
   },
+  'update-files': {
+    name: 'update-files',
+    task: 'change',
+    summary: 'write the release’s hotfixes into your values files; changes no cluster',
+    groups: ['target', 'consent', 'output-format', 'screen'],
+    examples: [
+      'create-xerv-deploy update-files',
+      'create-xerv-deploy update-files --dry-run',
+      'create-xerv-deploy update-files --yes -o json',
+    ],
+  },
   check: {
     name: 'check',
     task: 'prepare',

@@ -1,5 +1,6 @@
 import { maskRandomKeys } from '../base/random-keys.ts';
 import { maskValue } from '../base/suspected-passwords.ts';
+import { maskFreeText } from '../values/free-text.ts';
 import type { Known } from '../values/mask.ts';
 import { maskSet } from '../values/set-literal.ts';
 import type { FlagGroup } from './command-table.ts';
@@ -25,11 +26,13 @@ export interface Flag {
 /**
  * A flag as arguments, as the documentation writes it: `-f values.yaml`, `--preset redis`,
  * `--alerts`, `--no-alerts`, `--confirm=xerv`. Secrets are masked.
+ * @param hidesText whether all free text is masked, too
  */
 export function flagArguments(
   { name, short }: Pick<Flag, 'name' | 'short'>,
   value: string | boolean,
   known: Known,
+  hidesText = false,
 ): readonly string[] {
   if (typeof value === 'boolean') return [value ? `--${name}` : `--no-${name}`];
   // An empty value, or one with a leading dash, must be attached with "=".
@@ -39,7 +42,7 @@ export function flagArguments(
   if (name === 'set-file') return ['--set-file', value];
   const isSet = ['set', 'set-string', 'set-json', 'set-literal'].includes(name);
   const flag = short ? `-${short}` : `--${name}`;
-  if (isSet) return [flag, maskSet(`--${name}`, value, known)];
+  if (isSet) return [flag, maskSet(flag, hidesText ? maskFreeText(flag, value) : value, known)];
   // The name of a context or a folder may be random, too, but only a URL can hold a key.
   const masked = maskValue(value);
   return [flag, value.includes('://') ? maskRandomKeys(name, masked) : masked];

@@ -21,6 +21,7 @@ import { rollback } from './rollback.ts';
 import { show } from './show.ts';
 import { status } from './status.ts';
 import { uninstall } from './uninstall.ts';
+import { updateFiles } from './update-files.ts';
 
 export type CommandHandler = (context: CommandContext) => Promise<ExitCode>;
 
@@ -32,6 +33,7 @@ export const commands: Readonly<Record<CommandName, CommandHandler>> = {
   restart,
   uninstall,
   'hand-over': handOver,
+  'update-files': updateFiles,
   check,
   plan,
   explain,

@@ -20,6 +20,7 @@ const workOf: Readonly<Partial<Record<CommandName, string>>> = {
   history: reading,
   uninstall: reading,
   'hand-over': reading,
+  'update-files': reading,
 };
 
 /** A longer gap between two frames may mean that Ctrl+Z has stopped the process. */

@@ -63,6 +63,8 @@ export interface CheckInput {
   readonly serverSide?: boolean;
   /** What the user chose for fields that were changed by hand. */
   readonly manualChanges?: ManualChoice | undefined;
+  /** Whether a person reads the findings at a terminal, so that they may show free text. */
+  readonly showsText?: boolean;
   /** The ids of the checks that the user skips. */
   readonly skipped?: readonly string[];
   /** Set to judge a fix that changes every pod, whatever the draft itself does to them. */

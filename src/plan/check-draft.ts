@@ -106,6 +106,7 @@ export async function checkDraft(
     serverSide,
     inherited,
     destination: revision,
+    showsText: context.terminal.interactive,
   };
   const lazyDryRun =
     manifest && dryRun ? prepareDryRun(draft, input, serverSide, signal) : undefined;

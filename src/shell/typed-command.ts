@@ -5,6 +5,7 @@ export const commandNames = [
   'restart',
   'uninstall',
   'hand-over',
+  'update-files',
   'check',
   'plan',
   'explain',
@@ -41,6 +42,8 @@ export interface TypedCommand {
   readonly flags: GivenFlags;
   /** Whether a variable stands for `--yes` or `--confirm`, as it would for a pasted command. */
   readonly consentsByVariable?: boolean | undefined;
+  /** Whether the command runs in CI, whose log must not get the free text of its flags. */
+  readonly isInCi?: boolean | undefined;
   /** The value of `--confirm`, also if a variable gives it. */
   readonly confirm?: string | undefined;
 }

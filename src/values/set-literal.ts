@@ -42,7 +42,7 @@ function maskAssignments(isJson: boolean, expression: string, known: Known): str
   return `${masked},${findSyntaxProblem(isJson, rest, known) ? secretMask : maskExpression(rest, known)}`;
 }
 
-function findSyntaxProblem(isJson: boolean, expression: string, known: Known) {
+export function findSyntaxProblem(isJson: boolean, expression: string, known: Known) {
   try {
     if (!isJson) parseAssignments('set', expression, known);
     else if (!parseJsonObject(expression)) parseAssignments('set-json', expression, known);

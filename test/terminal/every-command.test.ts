@@ -25,6 +25,7 @@ const steps: Readonly<Record<CommandName, Step>> = {
   history: ['', /back to revision 1/],
   restart: ['--yes', /1 of 1 ready/],
   status: ['-o json', /"health": ?"healthy"/],
+  'update-files': ['--yes', /Nothing to update/],
   list: ['', / xerv +memory +1\/1 +3 +running /],
   logs: ['--tail=1', /^\[xerv-\S+] /],
   'port-forward': ['0', /is at (http:\S+)/],

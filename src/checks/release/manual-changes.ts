@@ -3,7 +3,7 @@ import { typedCommand } from '../../cli/own-command.ts';
 import type { CheckInput, ManualChoice } from '../../facts/check-input.ts';
 import { type ManualChange, manualChanges } from '../../facts/reads/change.ts';
 import { type Command, inTurn } from '../../shell/command.ts';
-import { isDataOfSecret, maskField } from '../../values/mask-field.ts';
+import { holdsFreeText, isDataOfSecret, maskField } from '../../values/mask-field.ts';
 import type { TreeNode } from '../../values/tree.ts';
 import { stuckPortsSubject } from '../causes.ts';
 import { fail, orElse, pass, warn } from '../results.ts';
@@ -33,7 +33,7 @@ export const manualChangesCheck: Check = {
 function refuseStuckPorts(changes: readonly ManualChange[]): CheckResult {
   const ports = changes.filter(({ portsPatch }) => portsPatch);
   return fail(`A Service’s port was set ${byWhom(ports)}, and helm cannot replace it.`, {
-    evidence: changes.map(describeManualChange),
+    evidence: changes.map((change) => describeManualChange(change)),
     remedies: adviseOnPorts(ports, 'Set the ports with kubectl, then try again'),
     subjects: [stuckPortsSubject],
   });
@@ -56,10 +56,10 @@ export const hasStuckPorts = (finding: Finding): boolean =>
 
 function checkManualChanges(
   changes: readonly ManualChange[],
-  { target, manualChanges: choice }: CheckInput,
+  { target, manualChanges: choice, showsText }: CheckInput,
 ): CheckResult {
   const [one, them] = changes.length === 1 ? [true, 'it'] : [false, 'them'];
-  const evidence = changes.map(describeManualChange);
+  const evidence = changes.map((change) => describeManualChange(change, showsText));
   const choose = (answer: ManualChoice) => typedCommand(target, { 'manual-changes': [answer] });
   const skips = target.typed?.().flags.get('skip-check') ?? [];
 
@@ -130,11 +130,13 @@ export function adviseOnSecrets(changes: readonly ManualChange[]): Remedy[] {
 }
 
 /** Such as `Deployment/xerv: replicas is 5; the release has 3 (set with kubectl)`. */
-export function describeManualChange(change: ManualChange): string {
+export function describeManualChange(change: ManualChange, showsText = false): string {
   const { object, path, by } = change;
   const name = path.replace(/^(?:spec\.template\.)?spec\.(?:containers\[xerv\]\.)?/, '');
   const [release = 'none', live = 'not set'] = maskField(change, [change.release, change.live]);
   const show = (value: TreeNode) => (typeof value === 'string' ? value : JSON.stringify(value));
   const who = by.length > 0 ? ` (set by ${by.join(', ')})` : '';
+  if (!showsText && holdsFreeText(change, [change.release, change.live], change.isExtra))
+    return `${object}: ${name} ${change.live === undefined ? 'is not set' : 'differs from the release'}${who}`;
   return `${object}: ${name} is ${show(live)}${who}; the release ${change.portsPatch ? 'needs' : 'has'} ${show(release)}`;
 }

@@ -29,7 +29,7 @@ export const checkFlags = [
     kind: 'text',
     placeholder: 'FILE',
     group: 'facts-and-fixes',
-    help: 'save what the checks read from the cluster; contains no secrets',
+    help: 'save what most checks read from the cluster, without secrets; checks of the release itself or of a dry run need the cluster',
   },
   {
     name: 'fix',

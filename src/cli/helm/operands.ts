@@ -26,6 +26,7 @@ const withName: readonly CommandName[] = [
   'restart',
   'uninstall',
   'hand-over',
+  'update-files',
   'status',
   'history',
   'api-key',

@@ -27,6 +27,8 @@ import {
 import type { ReleaseReader } from '../../release/types.ts';
 import { versionIn } from '../../release/xerv-version.ts';
 import { typedValues, withoutOtherShapes } from '../../values/chart-values.ts';
+import { describeValue } from '../../values/diff.ts';
+import { namingText } from '../../values/free-text.ts';
 import { coalesce } from '../../values/merge.ts';
 import { redact } from '../../values/redact.ts';
 import type { Session } from '../session.ts';
@@ -56,17 +58,22 @@ export async function readRecords(deps: Reader, history: ReleaseHistory, signal:
   }));
 }
 
-/** Describes every revision that helm keeps, oldest first. */
+/**
+ * Describes every revision that helm keeps, oldest first.
+ * @param showsText whether a person reads it at a terminal. A log only names free text.
+ */
 export async function readHistory(
   deps: Reader & Pick<Session, 'target'>,
   history: ReleaseHistory,
   signal: AbortSignal,
+  showsText: boolean,
 ): Promise<readonly HistoryEntry[]> {
   const kept = await readRecords(deps, history, signal);
   const changes = await describeRevisions(
     deps.api,
     kept.map(({ record }) => record),
     signal,
+    showsText,
   );
 
   const versions = kept.map(({ record }) => record && versionOf(record));
@@ -116,6 +123,7 @@ export async function describeRevisions(
   api: ReadApi,
   records: readonly (StoredRelease | undefined)[],
   signal: AbortSignal,
+  showsText = false,
 ): Promise<readonly (string | undefined)[]> {
   const revisions = await pMap(
     records,
@@ -133,14 +141,18 @@ export async function describeRevisions(
     { concurrency: parallelReads },
   );
   return revisions.map(
-    (revision, index) => revision && describeRevision(revision, revisions[index - 1]),
+    (revision, index) => revision && describeRevision(revision, revisions[index - 1], showsText),
   );
 }
 
 const versionOf = ({ manifest, appVersion }: StoredRelease) =>
   versionIn(manifest.objects) ?? appVersion;
 
-function describeRevision(record: Revision, before: Revision | undefined): string {
+function describeRevision(
+  record: Revision,
+  before: Revision | undefined,
+  showsText: boolean,
+): string {
   const { chartVersion, revision } = record;
   const restored = restoredRevision(record);
   if (restored !== undefined) return `back to revision ${restored}`;
@@ -175,7 +187,10 @@ function describeRevision(record: Revision, before: Revision | undefined): strin
     ...(chartVersion === before.chartVersion ? [] : [`chart ${chartVersion}`]),
     ...changedChoices(shown(newSettings), shown(oldSettings)),
     ...describePipeline(before.pipeline, record.pipeline),
-    ...otherValues({ chart, chartDefaults, effective, live: before, layers: [] }),
+    ...otherValues(
+      { chart, chartDefaults, effective, live: before, layers: [] },
+      namingText(describeValue, showsText),
+    ),
   ];
   return changes.join(', ') || 'the same values';
 }

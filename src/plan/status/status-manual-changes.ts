@@ -83,7 +83,7 @@ export function warnOfManualChanges(status: ReleaseStatus, checks: RunningChecks
       title,
       status: 'warn',
       message: `${fields} changed ${byWhom(changes)}.`,
-      evidence: changes.map(describeManualChange),
+      evidence: changes.map((change) => describeManualChange(change)),
       remedies: [...adviseOnSecrets(changes), ...ports, ...upgrades],
     },
   ];

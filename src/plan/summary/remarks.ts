@@ -9,7 +9,7 @@ import { describeFailure } from '../../release/record/describe-state.ts';
 import { skippedRevisions, withSkipped } from '../../release/record/skipped-revisions.ts';
 import { ranBefore, stateOf } from '../../release/record/working-revisions.ts';
 import { versionIn } from '../../release/xerv-version.ts';
-import { valueAfter } from '../../values/file/drift.ts';
+import { valueAfter } from '../../values/edits.ts';
 import type { ExtractedSecrets } from '../../values/secrets.ts';
 import type { Draft } from '../draft.ts';
 import { findFailure } from '../last-deploy/past.ts';
@@ -30,11 +30,7 @@ export function valuesRemarks(
 ): Warning[] {
   const { request, draft, findings, behind } = planned;
   const chosen = { ...draft, layers: request.layers ?? [], findings };
-  const ofFiles = [
-    ...(merge?.warning ? [merge.warning] : []),
-    ...behind.leftBehind,
-    ...(behind.otherDifferences ?? []),
-  ];
+  const ofFiles = [...(merge?.warning ? [merge.warning] : []), ...behind.differences];
   return [
     ...reviewIgnoredChoices(context, chosen, draft.session.target),
     ...findEmptyUrl(context, draft),

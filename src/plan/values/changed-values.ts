@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Difference } from '../../values/diff.ts';
-import { compareValues } from '../../values/file/drift.ts';
+import { compareValues } from '../../values/edits.ts';
 import { type Layer, type Layers, originOf, userValues } from '../../values/layers.ts';
 import { coalesce, mergeTrees } from '../../values/merge.ts';
 import { getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { apiKeyPath } from '../../values/api-key.ts';
-import { compareValues } from '../../values/file/drift.ts';
+import { compareValues } from '../../values/edits.ts';
 import { originOf } from '../../values/layers.ts';
 import { isPipelineSecret } from '../../values/pipeline.ts';
 import { backendOfSecret } from '../../values/secrets.ts';

@@ -1,7 +1,7 @@
 import type { ManifestObject } from '../../cluster/objects/manifest.ts';
 import { describedPaths, markNoEffect } from '../../questions/describe.ts';
 import { findIgnored, findOffSwitch, turnsOff } from '../../questions/effect.ts';
-import { type Difference, describeValue, diffTrees } from '../../values/diff.ts';
+import { type Difference, diffTrees } from '../../values/diff.ts';
 import { originOf, userValues } from '../../values/layers.ts';
 import { coalesce } from '../../values/merge.ts';
 import { overlap } from '../../values/path.ts';
@@ -24,7 +24,7 @@ export function otherValues(
     live,
     layers,
   }: Pick<Draft, 'chart' | 'chartDefaults' | 'effective' | 'live' | 'layers'>,
-  describe = describeValue,
+  describe: (change: Difference) => string,
   objects: readonly ManifestObject[] = [],
 ): readonly string[] {
   const isParent = isOfParentChart(effective);

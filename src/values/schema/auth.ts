@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { defaultApiKeyKey, minApiKeyLength } from '../api-key.ts';
-import { section, value } from './documented.ts';
+import { section, setting, value } from './documented.ts';
 import { object, optionalImage, optionalName, secretKey } from './formats.ts';
 
 export const auth = {
@@ -27,10 +27,12 @@ export const auth = {
         'docker.io/library/haproxy:3.2.27-alpine',
         'Image of the proxy; must contain sh, sleep, grep and haproxy 2.6 or newer.',
       ),
-      resources: value(
-        object,
-        { requests: { cpu: '25m', memory: '32Mi' }, limits: { cpu: '500m', memory: '128Mi' } },
-        'Requests and limits of the proxy.',
+      resources: setting(
+        value(
+          object,
+          { requests: { cpu: '25m', memory: '32Mi' }, limits: { cpu: '500m', memory: '128Mi' } },
+          'Requests and limits of the proxy.',
+        ),
       ),
     },
   ),

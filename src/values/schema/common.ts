@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { defaultRepository } from '../image-name.ts';
-import { section, value } from './documented.ts';
+import { section, setting, value } from './documented.ts';
 import {
   imageDigest,
   imageRepository,
@@ -40,11 +40,13 @@ export const common = {
       'When a node pulls the image: IfNotPresent, Always or Never.',
     ),
   }),
-  imagePullSecrets: value(
-    z.array(z.strictObject({ name: z.string().check(z.minLength(1)) })),
-    [],
-    'Secrets that hold the credentials of a private registry.',
-    [{ name: 'registry-credentials' }],
+  imagePullSecrets: setting(
+    value(
+      z.array(z.strictObject({ name: z.string().check(z.minLength(1)) })),
+      [],
+      'Secrets that hold the credentials of a private registry.',
+      [{ name: 'registry-credentials' }],
+    ),
   ),
   nameOverride: value(
     textMatching(
@@ -62,13 +64,16 @@ export const common = {
     '',
     'Replaces the whole name of the objects. On a release with data, a new name means new, empty volumes.',
   ),
-  commonLabels: value(stringMap, {}, 'Labels for every object and every pod.'),
+  commonLabels: setting(value(stringMap, {}, 'Labels for every object and every pod.')),
   commonAnnotations: value(stringMap, {}, 'Annotations for every object (not for the pods).'),
-  global: value(
-    object,
-    {},
-    'Values that several charts share. This chart reads two: imageRegistry replaces the registry of every image, and imagePullSecrets adds pull secrets to every pod.',
-    { imageRegistry: 'mirror.example.com', imagePullSecrets: ['registry-credentials'] },
+  global: setting(
+    value(
+      object,
+      {},
+      'Values that several charts share. This chart reads two: imageRegistry replaces the registry of every image, and imagePullSecrets adds pull secrets to every pod.',
+      { imageRegistry: 'mirror.example.com', imagePullSecrets: ['registry-credentials'] },
+    ),
+    ['imageRegistry', 'imagePullSecrets'],
   ),
 };
 

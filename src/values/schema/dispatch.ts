@@ -1,7 +1,7 @@
 import * as z from 'zod/mini';
 import { type ServerName, serverNames, servers, urlKey } from '../../base/backends.ts';
 import { bundledLoginNote, xervFeatures } from '../../base/xerv-features.ts';
-import { section, value } from './documented.ts';
+import { section, setting, value } from './documented.ts';
 import { object, optionalImage, optionalName, secretKey, whole } from './formats.ts';
 
 export const backends = ['memory', 'raft', ...serverNames] as const;
@@ -36,10 +36,12 @@ const addressOf = (name: ServerName) => ({
       servers[name].image,
       `Its image; must contain sh, cat and ${name}-server.`,
     ),
-    resources: value(
-      object,
-      { requests: { cpu: '50m', memory: '64Mi' }, limits: { cpu: '500m', memory: '256Mi' } },
-      'Its requests and limits.',
+    resources: setting(
+      value(
+        object,
+        { requests: { cpu: '50m', memory: '64Mi' }, limits: { cpu: '500m', memory: '256Mi' } },
+        'Its requests and limits.',
+      ),
     ),
   }),
 });

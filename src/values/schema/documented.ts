@@ -51,3 +51,12 @@ function documented<S extends z.ZodMiniType>(schema: S, description: string) {
   documentation.add(withDefault, { description });
   return withDefault;
 }
+
+/** The values that are settings although their format is open. With `keys`, only those keys of the map are. */
+export const settings = z.registry<{ readonly keys?: readonly string[] | undefined }>();
+
+/** Marks a value with an open format as a setting, which the program may print and write into a file for Git. */
+export function setting<S extends z.ZodMiniType>(schema: S, keys?: readonly string[]): S {
+  settings.add(schema as z.ZodMiniType, { keys });
+  return schema;
+}

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { section, value } from './documented.ts';
+import { section, setting, value } from './documented.ts';
 import { objects, port, stringMap, strings, textMatching, urlPath } from './formats.ts';
 
 const pathType = z.enum(['Exact', 'Prefix', 'ImplementationSpecific']);
@@ -36,31 +36,40 @@ export const ingress = {
     'Publishes the API outside the cluster, through an ingress controller. Set auth.enabled, or let the controller require a login. /api/v1/metrics is reachable too, since an Ingress cannot exclude a path.',
     {
       enabled: value(z.boolean(), false, 'Create an Ingress.'),
-      className: value(
-        z.string(),
-        '',
-        'The IngressClass of the controller that serves the API. Empty: the default one of the cluster.',
+      className: setting(
+        value(
+          z.string(),
+          '',
+          'The IngressClass of the controller that serves the API. Empty: the default one of the cluster.',
+        ),
       ),
-      labels: value(stringMap, {}, 'Labels for the Ingress.'),
+      labels: setting(value(stringMap, {}, 'Labels for the Ingress.')),
       annotations: value(stringMap, {}, 'Annotations for the Ingress.', {
         'cert-manager.io/cluster-issuer': 'letsencrypt',
       }),
       path: value(urlPath, '/', 'Path for hosts that set none.'),
       pathType: value(pathType, 'Prefix', 'Path type for paths that set none.'),
-      hosts: value(
-        z.array(host),
-        [],
-        "The host names at which the API answers. An entry may also be a map with host and paths. A path is text, or a map with path, pathType and port (number or name of the Service's port). Empty: any host name.",
-        [
-          'xerv.example.com',
-          { host: 'hooks.example.com', paths: [{ path: '/', pathType: 'Prefix', port: 'hooks' }] },
-        ],
+      hosts: setting(
+        value(
+          z.array(host),
+          [],
+          "The host names at which the API answers. An entry may also be a map with host and paths. A path is text, or a map with path, pathType and port (number or name of the Service's port). Empty: any host name.",
+          [
+            'xerv.example.com',
+            {
+              host: 'hooks.example.com',
+              paths: [{ path: '/', pathType: 'Prefix', port: 'hooks' }],
+            },
+          ],
+        ),
       ),
-      tls: value(
-        objects,
-        [],
-        'The Secrets with the certificates for HTTPS, in the format of an Ingress. If exactly one entry has a secretName and no hosts, it gets the hosts that no other entry covers.',
-        [{ secretName: 'xerv-tls', hosts: ['xerv.example.com'] }],
+      tls: setting(
+        value(
+          objects,
+          [],
+          'The Secrets with the certificates for HTTPS, in the format of an Ingress. If exactly one entry has a secretName and no hosts, it gets the hosts that no other entry covers.',
+          [{ secretName: 'xerv-tls', hosts: ['xerv.example.com'] }],
+        ),
       ),
     },
   ),
@@ -68,16 +77,20 @@ export const ingress = {
     'Publishes the API through a Gateway (gateway.networking.k8s.io/v1). Set auth.enabled, or let the Gateway require a login.',
     {
       enabled: value(z.boolean(), false, 'Create an HTTPRoute.'),
-      labels: value(stringMap, {}, 'Labels for the HTTPRoute.'),
+      labels: setting(value(stringMap, {}, 'Labels for the HTTPRoute.')),
       annotations: value(stringMap, {}, 'Annotations for the HTTPRoute.'),
-      parentRefs: value(objects, [], 'Gateways to attach to. Without one nothing is published.', [
-        { name: 'public', namespace: 'gateways', sectionName: 'https' },
-      ]),
-      hostnames: value(
-        strings,
-        [],
-        'The host names at which the API answers. Empty: those of the listener.',
-        ['xerv.example.com'],
+      parentRefs: setting(
+        value(objects, [], 'Gateways to attach to. Without one nothing is published.', [
+          { name: 'public', namespace: 'gateways', sectionName: 'https' },
+        ]),
+      ),
+      hostnames: setting(
+        value(
+          strings,
+          [],
+          'The host names at which the API answers. Empty: those of the listener.',
+          ['xerv.example.com'],
+        ),
       ),
       matches: value(
         objects,

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { openSection, section, value } from './documented.ts';
+import { openSection, section, setting, value } from './documented.ts';
 import { duration, objects, optionalName, port, strings, textMatching, whole } from './formats.ts';
 
 /** The known keys have defaults. The chart passes other keys on to Istio. */
@@ -97,17 +97,21 @@ export const istioSettings = section('Sidecars, mTLS and routing, if the provide
   }),
   virtualService: section('How requests to the API are routed in the mesh.', {
     enabled: value(z.boolean(), true, 'Create a VirtualService.'),
-    hosts: value(
-      strings,
-      [],
-      "Host names for the gateways. The Service's own name is always one of the hosts.",
-      ['xerv.example.com'],
+    hosts: setting(
+      value(
+        strings,
+        [],
+        "Host names for the gateways. The Service's own name is always one of the hosts.",
+        ['xerv.example.com'],
+      ),
     ),
-    gateways: value(
-      strings,
-      [],
-      'Gateways through which the API is published, as namespace/name. The mesh itself is always one. Metrics are not published. Without auth.enabled, the API asks for no key.',
-      ['istio-ingress/public'],
+    gateways: setting(
+      value(
+        strings,
+        [],
+        'Gateways through which the API is published, as namespace/name. The mesh itself is always one. Metrics are not published. Without auth.enabled, the API asks for no key.',
+        ['istio-ingress/public'],
+      ),
     ),
     timeout: value(
       duration,
@@ -161,11 +165,13 @@ export const istioSettings = section('Sidecars, mTLS and routing, if the provide
       true,
       'Create a ServiceEntry if the backend or the trace collector is outside the cluster, or if hosts is set. Needed in a mesh that allows only registered hosts (REGISTRY_ONLY).',
     ),
-    hosts: value(
-      z.array(z.strictObject({ host: z.string().check(z.minLength(1)), port })),
-      [],
-      'More hosts and ports, such as those of a URL in a Secret, which the chart cannot read.',
-      [{ host: 'redis.example.com', port: 6380 }],
+    hosts: setting(
+      value(
+        z.array(z.strictObject({ host: z.string().check(z.minLength(1)), port })),
+        [],
+        'More hosts and ports, such as those of a URL in a Secret, which the chart cannot read.',
+        [{ host: 'redis.example.com', port: 6380 }],
+      ),
     ),
   }),
 });

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { section, value } from './documented.ts';
+import { section, setting, value } from './documented.ts';
 import { object, optionalName, optionalWhole, stringMap, textMatching, whole } from './formats.ts';
 
 /** A number that KEDA expects as text; quotes are optional here. */
@@ -15,11 +15,13 @@ const authentication = (what: string, example: Record<string, string>) =>
       '',
       "Name of a Secret in the release's namespace; a TriggerAuthentication is created for it.",
     ),
-    secretKeys: value(
-      z.record(z.string(), z.string().check(z.minLength(1))),
-      {},
-      "Keys of that Secret, by the parameter of KEDA's trigger that each one holds.",
-      example,
+    secretKeys: setting(
+      value(
+        z.record(z.string(), z.string().check(z.minLength(1))),
+        {},
+        "Keys of that Secret, by the parameter of KEDA's trigger that each one holds.",
+        example,
+      ),
     ),
     authenticationRef: value(
       z.strictObject({

@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { xervFeatures } from '../../base/xerv-features.ts';
-import { section, value } from './documented.ts';
+import { section, setting, value } from './documented.ts';
 import {
   object,
   objects,
@@ -38,11 +38,13 @@ const monitor = (kind: string) => ({
   enabled: value(z.boolean(), false, `Create a ${kind}. Not created without metrics.enabled.`),
   interval: value(prometheusDuration, '30s', 'Time between two scrapes.'),
   scrapeTimeout: value(prometheusDuration, '10s', 'Time that a scrape may take; at most interval.'),
-  labels: value(
-    stringMap,
-    {},
-    `Labels for the ${kind}. Prometheus uses only those that its selector matches.`,
-    { release: 'kube-prometheus-stack' },
+  labels: setting(
+    value(
+      stringMap,
+      {},
+      `Labels for the ${kind}. Prometheus uses only those that its selector matches.`,
+      { release: 'kube-prometheus-stack' },
+    ),
   ),
   annotations: value(stringMap, {}, `Annotations for the ${kind}.`),
   namespace: value(
@@ -55,7 +57,7 @@ const monitor = (kind: string) => ({
     '',
     'Label that holds the name of the job. Empty: the job is the name of the Service. Then also set metrics.matchers.',
   ),
-  podTargetLabels: value(strings, [], 'Pod labels to add to each series.'),
+  podTargetLabels: setting(value(strings, [], 'Pod labels to add to each series.')),
   honorLabels: value(
     z.boolean(),
     false,
@@ -136,7 +138,7 @@ export const metrics = {
       'Tells the Prometheus Operator to scrape the pods behind the Service.',
       {
         ...monitor('ServiceMonitor'),
-        targetLabels: value(strings, [], 'Service labels to add to each series.'),
+        targetLabels: setting(value(strings, [], 'Service labels to add to each series.')),
       },
     ),
     podMonitor: section(

@@ -1,7 +1,7 @@
 import * as z from 'zod/mini';
 import { repositoryUrl } from '../../base/repository.ts';
 import { xervFeatures } from '../../base/xerv-features.ts';
-import { section, value } from './documented.ts';
+import { section, setting, value } from './documented.ts';
 import { objects, optionalName, scalar, stringMap } from './formats.ts';
 import { prometheusDuration } from './metrics.ts';
 
@@ -28,11 +28,13 @@ const alerts = section(
   'PrometheusRule with alerts for this release only. Not created without metrics.enabled. Thresholds may be 0.',
   {
     enabled: value(z.boolean(), false, 'Create the PrometheusRule.'),
-    labels: value(
-      stringMap,
-      {},
-      'Labels for the PrometheusRule. Prometheus uses only those that its selector matches.',
-      { release: 'kube-prometheus-stack' },
+    labels: setting(
+      value(
+        stringMap,
+        {},
+        'Labels for the PrometheusRule. Prometheus uses only those that its selector matches.',
+        { release: 'kube-prometheus-stack' },
+      ),
     ),
     annotations: value(stringMap, {}, 'Annotations for the PrometheusRule.'),
     namespace: value(
@@ -40,13 +42,15 @@ const alerts = section(
       '',
       "Namespace of the object. Empty: the release's. In another one, the name ends in a dot and the release's namespace.",
     ),
-    ruleLabels: value(
-      stringMap,
-      {},
-      "More labels for the chart's alerts, for example to route them. extraRules do not get them.",
-      {
-        team: 'platform',
-      },
+    ruleLabels: setting(
+      value(
+        stringMap,
+        {},
+        "More labels for the chart's alerts, for example to route them. extraRules do not get them.",
+        {
+          team: 'platform',
+        },
+      ),
     ),
     disabled: value(z.array(z.enum(alertNames)), [], 'Alerts to leave out.', [
       'XervSlowTraceExecution',
@@ -99,11 +103,8 @@ const logging = section('How much XERV logs to its standard output, and in which
     'info',
     "Level of XERV's own modules (RUST_LOG xerv=<level>). Empty: the image's RUST_LOG, or else warn.",
   ),
-  filter: value(
-    z.string(),
-    '',
-    'Complete log filter (RUST_LOG); replaces level.',
-    'warn,xerv=debug',
+  filter: setting(
+    value(z.string(), '', 'Complete log filter (RUST_LOG); replaces level.', 'warn,xerv=debug'),
   ),
 });
 
@@ -151,10 +152,12 @@ const tracing = section(
 
 const dashboards = section("ConfigMap with a dashboard, which Grafana's sidecar loads.", {
   enabled: value(z.boolean(), false, 'Create the ConfigMap.'),
-  labels: value(
-    stringMap,
-    { grafana_dashboard: '1' },
-    'Labels for the ConfigMap; the sidecar selects it by them.',
+  labels: setting(
+    value(
+      stringMap,
+      { grafana_dashboard: '1' },
+      'Labels for the ConfigMap; the sidecar selects it by them.',
+    ),
   ),
   annotations: value(stringMap, {}, 'Annotations for the ConfigMap.'),
   namespace: value(

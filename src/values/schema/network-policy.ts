@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { section, value } from './documented.ts';
+import { section, setting, value } from './documented.ts';
 import { objects, port, stringMap, textMatching } from './formats.ts';
 
 const namespaces = z.array(
@@ -20,7 +20,9 @@ const ranges = z.array(
   ),
 );
 
-const podLabels = value(stringMap, {}, 'Labels of the pods in these namespaces. Empty: all pods.');
+const podLabels = setting(
+  value(stringMap, {}, 'Labels of the pods in these namespaces. Empty: all pods.'),
+);
 
 const rulePorts = { ports: z.optional(objects) };
 const ingressRules = z.array(z.strictObject({ from: z.optional(objects), ...rulePorts }));
@@ -32,7 +34,7 @@ export const networkPolicy = {
     'Limits who may connect to the pods, and where they may connect to. The NetworkPolicy allows only the connections that the backend, raft peers, the mesh, metrics, traces, DNS and ingress need. It has no effect unless the network plugin enforces such policies. Namespaces are selected by the label kubernetes.io/metadata.name, which every namespace has.',
     {
       enabled: value(z.boolean(), false, 'Create a NetworkPolicy.'),
-      labels: value(stringMap, {}, 'Labels for the NetworkPolicy.'),
+      labels: setting(value(stringMap, {}, 'Labels for the NetworkPolicy.')),
       annotations: value(stringMap, {}, 'Annotations for the NetworkPolicy.'),
       ingress: value(
         ingressRules,

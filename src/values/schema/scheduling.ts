@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { section, value } from './documented.ts';
+import { section, setting, value } from './documented.ts';
 import { object, objects, podShare, stringMap } from './formats.ts';
 
 export const scheduling = {
@@ -30,14 +30,18 @@ export const scheduling = {
     "Topology spread constraints. One without a labelSelector gets this release's selector.",
   ),
   affinity: value(object, {}, 'Affinity rules. A podAntiAffinity here replaces the one above.'),
-  nodeSelector: value(stringMap, {}, 'Labels that a node must have.', {
-    'kubernetes.io/os': 'linux',
-  }),
+  nodeSelector: setting(
+    value(stringMap, {}, 'Labels that a node must have.', {
+      'kubernetes.io/os': 'linux',
+    }),
+  ),
   tolerations: value(objects, [], 'Taints that the pods tolerate.', [
     { key: 'dedicated', operator: 'Equal', value: 'xerv', effect: 'NoSchedule' },
   ]),
-  priorityClassName: value(z.string(), '', 'PriorityClass of the pods.'),
-  schedulerName: value(z.string(), '', "Scheduler of the pods. Empty: the cluster's default."),
+  priorityClassName: setting(value(z.string(), '', 'PriorityClass of the pods.')),
+  schedulerName: setting(
+    value(z.string(), '', "Scheduler of the pods. Empty: the cluster's default."),
+  ),
 };
 
 export const disruption = {

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { section, value } from './documented.ts';
+import { section, setting, value } from './documented.ts';
 import { port, stringMap, strings, textMatching, whole } from './formats.ts';
 
 /** Kubernetes' rules for port names. */
@@ -31,7 +31,7 @@ export const serviceSettings = {
       'ClusterIP stays inside the cluster; NodePort and LoadBalancer open it up.',
     ),
     annotations: value(stringMap, {}, 'Annotations for the Service.'),
-    labels: value(stringMap, {}, 'Labels for the Service.'),
+    labels: setting(value(stringMap, {}, 'Labels for the Service.')),
     clusterIP: value(
       textMatching(
         /^(None|[0-9a-fA-F.:]*)$/,
@@ -40,35 +40,37 @@ export const serviceSettings = {
       '',
       'Address of the Service, or None. Empty: Kubernetes chooses one. Cannot be changed later.',
     ),
-    externalIPs: value(
-      strings,
-      [],
-      'Addresses of nodes on which the Service answers too. Deprecated by Kubernetes 1.36.',
-      ['192.0.2.10'],
+    externalIPs: setting(
+      value(
+        strings,
+        [],
+        'Addresses of nodes on which the Service answers too. Deprecated by Kubernetes 1.36.',
+        ['192.0.2.10'],
+      ),
     ),
     nodePort: value(
       whole(0, 65_535),
       0,
       'Port on the nodes for types NodePort and LoadBalancer. 0: Kubernetes chooses one.',
     ),
-    loadBalancerClass: value(
-      z.string(),
-      '',
-      'Class of the load balancer. Cannot be changed later.',
+    loadBalancerClass: setting(
+      value(z.string(), '', 'Class of the load balancer. Cannot be changed later.'),
     ),
-    loadBalancerIP: value(
-      z.string(),
-      '',
-      'Address of the load balancer, if its controller still reads this field.',
+    loadBalancerIP: setting(
+      value(
+        z.string(),
+        '',
+        'Address of the load balancer, if its controller still reads this field.',
+      ),
     ),
     allocateLoadBalancerNodePorts: value(
       z.boolean(),
       true,
       'Whether a load balancer gets ports on the nodes; some need none.',
     ),
-    loadBalancerSourceRanges: value(strings, [], 'Address ranges that a load balancer lets in.', [
-      '10.0.0.0/8',
-    ]),
+    loadBalancerSourceRanges: setting(
+      value(strings, [], 'Address ranges that a load balancer lets in.', ['10.0.0.0/8']),
+    ),
     externalTrafficPolicy: value(
       z.enum(['', 'Cluster', 'Local']),
       '',

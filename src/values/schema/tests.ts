@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { section, value } from './documented.ts';
+import { section, setting, value } from './documented.ts';
 import { object, optionalImage } from './formats.ts';
 
 export const tests = {
@@ -17,10 +17,12 @@ export const tests = {
         "Image of the pod; must contain sh and curl. Empty: XERV's own.",
         'curlimages/curl:8.16.0',
       ),
-      resources: value(
-        object,
-        { requests: { cpu: '10m', memory: '32Mi' }, limits: { memory: '64Mi' } },
-        'Requests and limits of the pod. Without a CPU limit it gets 100m, or its CPU request if that is more.',
+      resources: setting(
+        value(
+          object,
+          { requests: { cpu: '10m', memory: '32Mi' }, limits: { memory: '64Mi' } },
+          'Requests and limits of the pod. Without a CPU limit it gets 100m, or its CPU request if that is more.',
+        ),
       ),
     },
   ),

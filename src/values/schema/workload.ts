@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { section, sectionOf, value } from './documented.ts';
+import { section, sectionOf, setting, value } from './documented.ts';
 import { object, objects, optionalName, quantity, stringMap, strings, whole } from './formats.ts';
 
 const named = z.array(z.looseObject({ name: z.string().check(z.minLength(1)) }));
@@ -7,7 +7,7 @@ const named = z.array(z.looseObject({ name: z.string().check(z.minLength(1)) }))
 /** How pods are created, replaced and stopped. */
 export const workloadSettings = {
   podAnnotations: value(stringMap, {}, 'Annotations for the pods.'),
-  podLabels: value(stringMap, {}, 'Labels for the pods.'),
+  podLabels: setting(value(stringMap, {}, 'Labels for the pods.')),
   podManagementPolicy: value(
     z.enum(['Parallel', 'OrderedReady']),
     'Parallel',

@@ -3,16 +3,9 @@
 import { type FileComparison, pathOf } from '../../plan/compare-files/comparison.ts';
 import { isHere } from '../../plan/compare-files/deployed-files.ts';
 import type { Row } from '../../plan/compare-files/rows.ts';
-import { compareValues, valueAfter, valueBefore, withEdits } from '../../values/file/drift.ts';
-import { mergeAll, mergeTrees } from '../../values/merge.ts';
-import {
-  existingStart,
-  getNode,
-  hasNode,
-  type Path,
-  setNode,
-  type Tree,
-} from '../../values/tree.ts';
+import { compareValues, sideOf, valueAfter, valueBefore, withEdits } from '../../values/edits.ts';
+import { mergeTrees } from '../../values/merge.ts';
+import { existingStart, getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
 import { addEdits, toEdits } from '../choices/edits.ts';
 import { type WizardState, withChoices } from '../state.ts';
 
@@ -38,7 +31,8 @@ export function withRows(
     !all.some(needsMerge);
 
   const differing = all.filter(({ hidden }) => hidden !== 'default' && hidden !== 'kept');
-  const [ofRelease, ofFiles] = [sideOf(differing, valueBefore), sideOf(differing, valueAfter)];
+  const changes = differing.map(({ change }) => change);
+  const [ofRelease, ofFiles] = [sideOf(changes, valueBefore), sideOf(changes, valueAfter)];
   const wanted = withEdits(
     ofRelease,
     differing.filter(isApplied).map(({ change }) => change),
@@ -65,15 +59,6 @@ export function withRows(
     },
   );
 }
-
-/** Returns the values of one side of these rows. */
-const sideOf = (rows: readonly Row[], read: typeof valueAfter): Tree =>
-  mergeAll(
-    rows.flatMap(({ change }) => {
-      const node = read(change);
-      return node === undefined ? [] : [setNode({}, change.path, node)];
-    }),
-  );
 
 /** Whether a map takes the place of this value, or a null that of a map above it. */
 const isReplaced = (values: Tree, path: Path): boolean =>

@@ -28,7 +28,7 @@ export function showHistory(state: WizardState): Promise<undefined> {
     const { history, problems } = await readTargetState(session, session.target, signal);
     throwIfProblems(exitCodes.notReady, problems);
     if (!history) throw notFoundError(session.target, 'XERV revisions');
-    const entries = await readHistory(session, history, signal);
+    const entries = await readHistory(session, history, signal, state.context.terminal.interactive);
     const { terminal, stdout } = state.context;
     // The frame keeps a column free on each side.
     const columns = terminal.draws && stdout.columns ? stdout.columns - 2 : undefined;

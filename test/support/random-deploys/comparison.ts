@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { expect } from 'vitest';
 import { getNode } from '../../../src/values/tree.ts';
-import { deployedValues } from '../memory/helm.ts';
+import { deployedValues, recordsOf } from '../memory/helm.ts';
 import { read } from '../memory/team.ts';
 import { fails, type Setting } from './model.ts';
 import { savedFile, type World } from './team.ts';
@@ -30,20 +30,27 @@ export async function checkStatus(world: World, isClone = false): Promise<void> 
   expect(writes).toEqual([]);
   const notices: string[] = JSON.parse(stdout).notices;
   const lines = notices.find((text) => text.includes('and the release differ'))?.split('\n') ?? [];
-  const rows = lines.slice(1, -1).map((line): ShownRow => {
-    const [, name = line, text = '', fact = ''] = /^ +(\S+): (.*?)(?: \((.*)\))?$/.exec(line) ?? [];
-    const [, files, release] = /^(.*) in your files, (.*) in the release$/.exec(text) ?? [];
-    return { name, files, release, fact };
-  });
+  const rows = lines
+    .filter((line) => line.startsWith(' '))
+    .map((line): ShownRow => {
+      const [, name = line, text = '', fact = ''] =
+        /^ +(\S+)(?: \(.*?\))?: (.*?) \((.*)\)$/.exec(line) ?? [];
+      const [, files, release] = /^(.*) in your files, (.*) in the release$/.exec(text) ?? [];
+      return { name, files, release, fact };
+    });
   await checkRows(world, rows, isClone, notices.join('\n'));
 }
 
-/** @param text all that was shown, for the message of a failure */
+/**
+ * @param text all that was shown, for the message of a failure
+ * @param newest the revision that the rows were compared with
+ */
 export async function checkRows(
   world: World,
   rows: readonly ShownRow[],
   isClone: boolean,
   text: string,
+  newest = recordsOf(world.team.lab.api).length,
 ): Promise<void> {
   const { team, model } = world;
   // The program can compare these only with what the last deploy had.
@@ -58,9 +65,12 @@ export async function checkRows(
 
   for (const { name, files, release, fact } of rows) {
     const setting = settingOf(world, name);
-    expect(isTrue(world, setting, sideOf(setting), fact), `${name} (${fact})\n${text}`).toBe(true);
-    // Passwords are masked.
-    if (setting === 'url' || setting === 'key') continue;
+    expect(
+      isTrue(world, setting, sideOf(setting), fact, newest),
+      `${name} (${fact})\n${text}`,
+    ).toBe(true);
+    // Passwords are masked, and `status` only names free text.
+    if (setting === 'url' || setting === 'key' || (setting === 'list' && !files)) continue;
     expect(files, text).toMatch(patternOf(setting, model.files[setting]));
     expect(release, text).toMatch(patternOf(setting, model.running[setting]));
   }
@@ -81,23 +91,31 @@ function patternOf(setting: Setting, edition: number): RegExp {
 }
 
 /** @param edition the files' side of the row */
-function isTrue({ team, model }: World, setting: Setting, edition: number, fact: string): boolean {
+function isTrue(
+  { team, model }: World,
+  setting: Setting,
+  edition: number,
+  fact: string,
+  newest: number,
+): boolean {
   const isHotfix = model.working[setting] !== model.deployed[setting];
   const isOld = model.wasReplaced(setting, edition);
   const isBadTag = setting === 'tag' && edition < 0;
-  const [, verb, revision] = /^(failed|ran) in revision (\d+)$/.exec(fact) ?? [];
-  if (verb) {
-    const { config } = team.record(Number(revision));
-    const { path, value } = forms[setting];
-    const hasFailed = config.image.tag.includes('unpullable');
+  const { path, value } = forms[setting];
+  const hasHad = (revision: number) =>
+    isDeepStrictEqual(getNode(team.record(revision).config, path), value(edition));
+  const [, failed] = /^failed in revision (\d+)$/.exec(fact) ?? [];
+  if (failed)
     return (
-      hasFailed === (verb === 'failed') && isDeepStrictEqual(getNode(config, path), value(edition))
+      team.record(Number(failed)).config.image.tag.includes('unpullable') && hasHad(Number(failed))
     );
-  }
   if (fact === 'failing now')
     return fails(model.running) && model.running[setting] !== model.working[setting];
-  if (fact === 'ran before') return !isHotfix && edition < model.deployed[setting];
-  if (fact === 'hotfix') return isHotfix && isOld;
+  if (fact === 'hotfix') return isOld;
   if (fact === 'both changed') return isHotfix && edition !== model.deployed[setting] && !isBadTag;
-  return fact === '' && !isHotfix && !isOld && !isBadTag;
+
+  const isKnown = Array.from({ length: Math.min(newest, 10) }, (_, age) => newest - age).some(
+    hasHad,
+  );
+  return fact === (isKnown ? 'ran before' : 'edited') && !isHotfix && !isOld && !isBadTag;
 }

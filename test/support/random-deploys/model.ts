@@ -15,6 +15,12 @@ const settings = Object.keys(firstEditions) as Setting[];
 const differences = (one: Editions, other: Editions): Setting[] =>
   settings.filter((setting) => one[setting] !== other[setting]);
 
+interface Rollback {
+  readonly left: Editions;
+  readonly destination: Editions;
+  readonly undoesDeploy: boolean;
+}
+
 export class Model {
   /** What the job gets from Git, from its ignored file and from its variable. */
   files = firstEditions;
@@ -31,8 +37,8 @@ export class Model {
   #replaced: Partial<Editions>[] = [];
   /** Whether the last deploy has made or confirmed the newest revision. */
   #isDeployNewest = true;
-  /** The values that a rollback has put in the place of the last deploy. */
-  #restored: Editions | undefined;
+  /** The rollback by hand that last changed a setting. */
+  readonly #rollbacks = new Map<Setting, Rollback>();
   /** Whether plain helm has made the newest revision, so that nothing has marked it as one that ran. */
   #isUnmarked = false;
   #editions = 0;
@@ -58,12 +64,14 @@ export class Model {
   }
 
   /** Returns the settings that the rollback changes. */
-  rollBack(): Setting[] {
+  rollBack({ isAutomatic = false } = {}): Setting[] {
     const destination = this.previous ?? this.running;
     const changed = differences(this.running, destination);
-    if (this.#isDeployNewest && !fails(this.running)) this.#restored = destination;
+    const undoesDeploy = this.#isDeployNewest || fails(this.running);
+    const rollback = { left: this.running, destination, undoesDeploy };
     this.previous = undefined;
     this.#replaceRunning(destination);
+    if (!isAutomatic) for (const setting of changed) this.#rollbacks.set(setting, rollback);
     return changed;
   }
 
@@ -84,12 +92,11 @@ export class Model {
     });
     if (this.outdated().length > 0) this.previous = this.working;
     this.running = withFiles(this.running);
-    this.working = this.running;
+    this.#setWorking(this.running);
     this.deployed = withFiles(this.deployed);
     const forgotten = Object.fromEntries(applied.map((setting) => [setting, undefined]));
     this.#replaced = this.#replaced.map((values) => ({ ...values, ...forgotten }));
     this.#isDeployNewest = true;
-    this.#restored = undefined;
   }
 
   /** The settings in which the files differ from the release. */
@@ -97,28 +104,51 @@ export class Model {
     return differences(this.files, this.running);
   }
 
-  /** Rule 6: the settings whose replaced value a deploy would bring back. */
+  /** Rules 2 and 3: the settings whose replaced value a deploy would bring back. */
   undoneHotfixes(): Setting[] {
     return differences(this.files, this.working).filter(
       (setting) => this.wasReplaced(setting, this.files[setting]) && !this.#isPartOfFix(setting),
     );
   }
 
-  wasReplaced(setting: Setting, edition: number): boolean {
-    return this.#replaced.some((values) => values[setting] === edition);
+  /** XERV may be down after a failed deploy, so the next one needs consent only to repeat what a rollback took back. */
+  needsConsent(): boolean {
+    return this.undoneHotfixes().some(
+      (setting) =>
+        !fails(this.running) ||
+        (this.#wasTakenBack(setting, this.files[setting]) &&
+          this.files[setting] !== this.running[setting]),
+    );
   }
 
-  /** Rule 9: after a rollback of a deploy, files with any new value may change what the rollback has changed. */
+  wasReplaced(setting: Setting, edition: number): boolean {
+    return (
+      this.#wasTakenBack(setting, edition) ||
+      this.#replaced.some((values) => values[setting] === edition)
+    );
+  }
+
+  #wasTakenBack(setting: Setting, edition: number): boolean {
+    return this.#rollbacks.get(setting)?.left[setting] === edition;
+  }
+
+  /** Rule 3: files that change one of the values which a rollback took back of a deploy may repeat the others. */
   #isPartOfFix(setting: Setting): boolean {
-    const isFix = differences(this.files, this.deployed).length > 0;
-    const running = this.working[setting];
-    return isFix && running === this.#restored?.[setting] && running !== this.deployed[setting];
+    const rollback = this.#rollbacks.get(setting);
+    if (!rollback?.undoesDeploy || !this.#wasTakenBack(setting, this.files[setting])) return false;
+    const { left, destination } = rollback;
+    return differences(left, destination).some((one) => this.files[one] !== left[one]);
+  }
+
+  #setWorking(values: Editions): void {
+    for (const setting of differences(this.working, values)) this.#rollbacks.delete(setting);
+    this.working = values;
   }
 
   #replaceRunning(values: Editions): void {
     this.#replaced.push(this.working);
     this.running = values;
-    this.working = values;
+    this.#setWorking(values);
     this.#isUnmarked = false;
     this.#isDeployNewest = false;
   }

@@ -30,7 +30,9 @@ async function check(world: World, commits: boolean): Promise<void> {
   const shown = team.shown.splice(0);
   expectNoSecret(shown, ...secrets);
   // The key lives in the ignored file, so the saved file does not lack it.
-  expect(JSON.stringify(shown).match(/out of date\. It differs in [^"]*?extraEnv/)).toBeNull();
+  expect(
+    JSON.stringify(shown).match(/xerv-values\.yaml (will lack|lacks) this change[^".]*?extraEnv/),
+  ).toBeNull();
 }
 
 const kindNames = Object.keys(kinds) as Kind[];

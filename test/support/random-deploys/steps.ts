@@ -6,7 +6,7 @@ import { outputOf } from '../memory/output-of.ts';
 import { checkStatus } from './comparison.ts';
 import { fails, type Setting } from './model.ts';
 import { ignoredFile, type Team, type World } from './team.ts';
-import { forms } from './values.ts';
+import { forms, freeText } from './values.ts';
 import { applyFiles, updateFiles } from './wizard.ts';
 
 interface Step {
@@ -70,9 +70,7 @@ const table = {
   revert: {
     weight: 1,
     takesSetting: true,
-    // A saved file can show that the team has reverted a hotfix on purpose, and the model knows no header.
-    isPossible: ({ model }, setting) =>
-      model.files[setting] !== 0 && !model.wasReplaced(setting, 0),
+    isPossible: ({ model }, setting) => model.files[setting] !== 0,
     play: (world, setting) => write(world, setting, 0),
     commits: true,
   },
@@ -147,7 +145,10 @@ const table = {
     isPossible: canRollBack,
     async play(world) {
       const outdated = world.model.outdated();
-      for (const setting of await rollBack(world)) await keep(world, setting, outdated);
+      const changed = await rollBack(world);
+      // A rollback of free text leaves the whole saved file alone.
+      const untouched = changed.some((one) => freeText.includes(one)) ? changed : outdated;
+      for (const setting of changed) await keep(world, setting, untouched);
     },
     commits: true,
   },
@@ -158,14 +159,13 @@ export type StepName = keyof typeof table;
 export const steps: Readonly<Record<StepName, Step>> = table;
 
 async function deploy({ team, model }: World, flag = ''): Promise<void> {
-  // XERV may be down after a failed deploy, so rule 6 only warns.
-  if (model.undoneHotfixes().length > 0 && !fails(model.running)) {
+  if (model.needsConsent()) {
     expect(await refusalOf(team, team.job())).toContain('needs --confirm=xerv:hotfix');
     return;
   }
   await outputOf(team.lab, `${team.job()} ${flag}`, fails(model.files) ? 4 : 0);
   model.deploy();
-  if (flag === rollsBack) model.rollBack();
+  if (flag === rollsBack) model.rollBack({ isAutomatic: true });
 }
 
 async function pushBadTag(world: World, flag: string): Promise<void> {
@@ -201,7 +201,7 @@ async function write({ team, model }: World, setting: Setting, edition: number):
 
 /**
  * Gives the job the running value. The team types it, unless the program must have saved it.
- * @param outdated the settings in which the files already differed from the release. The program may leave those alone.
+ * @param outdated the settings that the program may leave alone, such as those in which the files already differed from the release
  */
 async function keep(
   { team, model }: World,

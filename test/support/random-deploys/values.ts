@@ -25,6 +25,9 @@ interface Form {
   readonly flag: (edition: number) => string;
 }
 
+/** A log only names these, and an update needs a tick to give them to Git. */
+export const freeText: readonly Setting[] = ['list', 'key'];
+
 export const forms: Readonly<Record<Setting, Form>> = {
   tag: {
     name: /^image\.tag$/,

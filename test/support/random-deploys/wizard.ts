@@ -7,7 +7,7 @@ import { read } from '../memory/team.ts';
 import type { Seen } from '../memory/user.ts';
 import { checkRows, type ShownRow, settingOf } from './comparison.ts';
 import { fails, type Setting } from './model.ts';
-import { ignoredFile, type World } from './team.ts';
+import { ignoredFile, savedFile, type World } from './team.ts';
 
 /** Ticks every row. Afterwards the job must have nothing to change. */
 export async function updateFiles(world: World, isClone = false): Promise<void> {
@@ -83,32 +83,43 @@ async function compare(world: World, direction: string, isClone: boolean, choose
     if (ticked.length === 0) return;
     for (const { label, setting, isTicked } of rows)
       if (isTicked !== ticked.includes(setting)) yield `space ${label}`;
-    const review = yield 'enter';
+    let review = yield 'enter';
+    while (review.title?.startsWith('Which file')) {
+      const inGit = world.team.files.includes(savedFile) ? savedFile : 'prod.yaml';
+      review = yield review.title?.includes('extraEnv') ? ignoredFile : inGit;
+    }
     expect(review.verb && !review.refusal, `${review.title}\n${review.text}`).toBe(true);
     yield review.typed?.word ?? 'y';
   }
 
+  const newest = recordsOf(world.team.lab.api).length;
   const user = keys();
   user.next();
   const result = await world.team.wizard((screen) => user.next(screen).value);
   const [text = ''] = result.screens[1]?.text.split('\n\n') ?? [];
-  await checkRows(world, parseTable(text), isClone, text);
+  await checkRows(world, parseTable(text), isClone, text, newest);
   return { ...result, ticked };
 }
 
 /** Reads both layouts: a table, or two lines for each value. */
 function parseTable(text: string): ShownRow[] {
-  const twoLines = /^(\S+)(?: \((.*)\))?\n {2}your files: (.*) {3}the release: (.*)$/gm;
-  const cells = text.startsWith('value ')
-    ? text
-        .split('\n')
-        .slice(1)
-        .map((line) => line.split(/ {2,}/))
-    : [...text.matchAll(twoLines)].map(([, name, fact, files, release]) => [
-        name,
-        files,
-        release,
-        fact,
-      ]);
-  return cells.map(([name = '', files, release, fact = '']) => ({ name, files, release, fact }));
+  const twoLines =
+    /^(\S+)(?: \([A-Z_]+\))? \((.*)\)\n {2}(?:your files: (.*) {3}the release: (.*))?/gm;
+  if (!text.startsWith('value '))
+    return [...text.matchAll(twoLines)].map(([, name = '', fact = '', files, release]) => ({
+      name,
+      files,
+      release,
+      fact,
+    }));
+  return text
+    .split('\n')
+    .slice(1)
+    .map((line) => line.split(/ {2,}/))
+    .map(([name = '', ...cells]) => ({
+      name,
+      files: cells[0],
+      release: cells[1],
+      fact: cells.at(-1) ?? '',
+    }));
 }

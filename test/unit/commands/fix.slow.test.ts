@@ -63,7 +63,7 @@ test('the values that another file gains and loses are shown', async () => {
 
   const { text } = await run(`${fix} old.yaml`);
   expect(text).toContain('- podLabels.team: "billing"');
-  expect(text).toContain('+ podAnnotations.a: "b"');
+  expect(text).toContain('podAnnotations.a: added');
   expect((await run(`${fix} notes.txt`)).text).toContain('- all of its old text');
 });
 

@@ -21,7 +21,6 @@ test('an edit in an outdated file stays, and the wizard applies it without undoi
   for (const command of ['plan', 'upgrade', 'status']) {
     const text = await outputOf(lab, command);
     expect(text).toContain('podLabels.team: platform in your files, none in the release');
-    expect(text).not.toContain('up to date');
   }
   expect(await read()).toBe(edited);
 

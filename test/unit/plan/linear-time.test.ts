@@ -4,7 +4,7 @@ import { expect, test, vi } from 'vitest';
 import { applyLocally } from '../../../src/plan/compare/apply-locally.ts';
 import { managersOf, readField } from '../../../src/plan/compare/field-path.ts';
 import { removesValue } from '../../../src/values/diff.ts';
-import { checksumsOf, findDrift } from '../../../src/values/file/drift.ts';
+import { compareValues } from '../../../src/values/edits.ts';
 import * as merge from '../../../src/values/merge.ts';
 import type { Tree } from '../../../src/values/tree.ts';
 import { expectNoDanger, fileWith } from '../../support/memory/dangers.ts';
@@ -92,10 +92,10 @@ test.each<[string, Work]>([
     },
   ],
   [
-    'the edits of a saved file',
+    'the differences of a file',
     (names, watch) => {
       const [live, file] = [mapOf(names, 'old'), mapOf(names, 'new')];
-      expect(findDrift(file, live, watch(checksumsOf(live))).edits).toHaveLength(names.length);
+      expect(compareValues(watch(live), file)).toHaveLength(names.length);
     },
   ],
 ])('twice as many changes take twice as many reads: %s', (_, work) => {

@@ -11,7 +11,7 @@ import {
   diffTrees,
   formatChange,
 } from '../../../src/values/diff.ts';
-import { compareValues } from '../../../src/values/file/drift.ts';
+import { compareValues } from '../../../src/values/edits.ts';
 import type { Tree } from '../../../src/values/tree.ts';
 import { openLab } from '../../support/memory/lab.ts';
 import { expectNoSecret } from '../../support/secrets.ts';

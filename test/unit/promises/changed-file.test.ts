@@ -61,17 +61,6 @@ describe('a command', () => {
   });
 
   test.each([
-    { who: 'a job', flags: '--yes', answers: undefined, news: [] },
-    { who: 'a person', flags: '', answers: ['y'], news: [changed] },
-  ])('that only renews the checksums tells $who $news', async ({ flags, answers, news }) => {
-    const lab = await withEdit('podLabels: {team: shop}');
-    const before = await read(lab, file);
-    const { text } = await lab.run(`install -f ${file} ${flags}`, answers);
-    expect(await read(lab, file)).not.toBe(before);
-    expect(newsIn(text)).toEqual(news);
-  });
-
-  test.each([
     'extraEnv: [{name: DB_PASSWORD, value: hunter2secret}]',
     '# redis://app:hunter2secret@redis:6379',
   ])('does not advise committing a file with %s', async (line) => {
@@ -109,13 +98,12 @@ describe('a command', () => {
     expect((await lab.run('check -f mine.yaml --fix')).text).toMatch(/mine\.yaml.*\. Commit it\./);
   });
 
-  test('a rollback says so, and keeps its copy out of git status', slow, async () => {
+  test('a rollback says so, and leaves no copy', slow, async () => {
     const lab = await openInstalled();
     git(lab, 'init', '--quiet');
     await outputOf(lab, 'upgrade --log-level debug --yes');
     expect(newsIn(await outputOf(lab, 'rollback --yes'))).toEqual([changed]);
     expect(git(lab, 'status', '--porcelain', 'xerv*')).toBe(`?? ${file}\n`);
-    expect(await read(lab, `xerv-private/${file}.1`)).toContain('debug');
   });
 });
 

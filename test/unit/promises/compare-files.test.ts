@@ -13,12 +13,7 @@ import { cacheLab } from '../../support/cached-lab.ts';
 import { type Lab, openLab, unpullable } from '../../support/memory/lab.ts';
 import { runHelmTest } from '../../support/memory/others.ts';
 import { outputOf } from '../../support/memory/output-of.ts';
-import {
-  applyMyFiles,
-  deployRepository,
-  openRepository,
-  stageAll,
-} from '../../support/memory/repository.ts';
+import { applyMyFiles, deployRepository } from '../../support/memory/repository.ts';
 import { both, job, openTeam, read, remove, save } from '../../support/memory/team.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 
@@ -27,7 +22,11 @@ const saved = 'xerv-values.yaml';
 
 /** Returns the rows of the comparison in an output. */
 const rowsIn = (text: string): string[] =>
-  text.split('\n').flatMap((line) => /^ +(\S+: .* in the release.*)/.exec(line)?.[1] ?? []);
+  text
+    .split('\n')
+    .flatMap(
+      (line) => /^ +(\S.*: .* \((?:hotfix|edited|ran|both|fail)[\w ]*\))$/.exec(line)?.[1] ?? [],
+    );
 
 const rowsOfStatus = async (lab: Lab) => rowsIn((await lab.run('status')).text);
 
@@ -66,18 +65,10 @@ describe.each(teams)('with $kind', ({ open, file, files }) => {
     await save(lab, file, document.with(mergeTrees(document.toTree(), values)).toString());
   }
 
-  test('an edit shows even if the last deploy gave that value by flag', slow, async () => {
+  test('an edit below the last deploy’s flag has no row', slow, async () => {
     const lab = await open();
     await outputOf(lab, `${deploy} --set podLabels.tier=flag`);
-    expect(await rowsOfStatus(lab)).toEqual([]);
-
     await edit(lab, tier('edited'));
-    expect(await rowsOfStatus(lab)).toEqual([
-      'podLabels.tier: edited in your files, flag in the release (set by a flag)',
-    ]);
-
-    await outputOf(elsewhere(lab), `${deploy} --set podLabels.tier=next`);
-    delete lab.env.XERV_DEPLOY_VALUES_OUT;
     expect(await rowsOfStatus(lab)).toEqual([]);
   });
 
@@ -101,7 +92,7 @@ describe.each(teams)('with $kind', ({ open, file, files }) => {
   test('a deployed edit is no difference, and a hotfix of it is called one', async () => {
     const lab = await open();
     await push(lab, tier('next'));
-    expect(await outputOf(lab, 'status')).not.toMatch(/differ|lacks/);
+    expect(await outputOf(lab, 'status')).not.toMatch(/differ|lack/);
 
     await hotfix(lab, 'hot');
     for (const line of ['status', unrelated]) {
@@ -109,7 +100,7 @@ describe.each(teams)('with $kind', ({ open, file, files }) => {
       expect(rowsIn(text)).toEqual([
         'podLabels.tier: next in your files, hot in the release (hotfix)',
       ]);
-      expect(text).toContain('“Compare my files”');
+      expect(text).toContain('Update your files: create-xerv-deploy update-files');
       expect(text).not.toMatch(/--set podLabels|install -f/);
     }
   });
@@ -147,8 +138,7 @@ describe.each(teams)('with $kind', ({ open, file, files }) => {
     await push(lab, tier('next'));
     await edit(lab, tier('prod'));
     expect(await rowsOfStatus(lab)).toEqual([
-      // Only the saved file's header knows that its line has run.
-      `podLabels.tier: prod in your files, next in the release${file === saved ? ' (ran before)' : ''}`,
+      'podLabels.tier: prod in your files, next in the release (ran before)',
     ]);
   });
 
@@ -169,7 +159,7 @@ describe.each(teams)('with $kind', ({ open, file, files }) => {
       },
     ],
     [
-      'prod in your files, hot in the release (ran in revision 1)',
+      'prod in your files, hot in the release (ran before)',
       async (lab) => {
         await hotfix(lab, 'hot');
         await push(lab, tier('hot'));
@@ -212,7 +202,7 @@ describe.each(teams)('with $kind', ({ open, file, files }) => {
         '--preset evaluation --set image.tag=0.1.1 --log-level warn --pipeline orders.yaml';
       expect(await runElsewhere(lab, `${deploy} ${flags}`)).not.toContain('lacks');
       for (const line of ['status', 'plan --reuse-values'])
-        expect(await outputOf(lab, line)).not.toMatch(/differ|lacks/);
+        expect(await outputOf(lab, line)).not.toMatch(/differ|lack/);
 
       expect(await runElsewhere(lab, 'upgrade --set image.tag=0.1.2 --yes')).toContain(
         'image.tag comes from a flag or a variable of your job',
@@ -231,7 +221,7 @@ describe.each(teams)('with $kind', ({ open, file, files }) => {
       `upgrade ${files}`,
       'upgrade --set podLabels.tier=mine',
     ])
-      expect(await outputOf(lab, `${line} --dry-run`)).not.toMatch(/differ|lacks/);
+      expect(await outputOf(lab, `${line} --dry-run`)).not.toMatch(/differ|lack/);
   });
 });
 
@@ -308,8 +298,8 @@ describe('with an ignored file', () => {
 
       const [same, edited = '', review, rotated = ''] = outputs;
       expect(same).not.toContain('differ');
-      const row = 'dispatch.redis.url: one in your files, another in the release';
-      expect(rowsIn(edited)).toEqual([row, 'extraEnv: one in your files, another in the release']);
+      const row = 'dispatch.redis.url: differs';
+      expect(rowsIn(edited)).toEqual([`${row} (edited)`, 'extraEnv (STRIPE_SK): differs (edited)']);
       expect(review).toContain('Set dispatch.redis.url in secrets.yaml');
       expect(rowsIn(rotated)).toEqual([`${row} (hotfix)`]);
       expectNoSecret(
@@ -327,9 +317,7 @@ describe('with an ignored file', () => {
     const lab = await openWithIgnored();
     delete lab.env.PATH;
     await save(lab, 'secrets.yaml', secretsWith('first-password', 'hunter3'));
-    expect(await rowsOfStatus(lab)).toEqual([
-      'extraEnv: one in your files, another in the release',
-    ]);
+    expect(await rowsOfStatus(lab)).toEqual(['extraEnv (STRIPE_SK): differs (edited)']);
   });
 
   test('a file outside the repository is as private', slow, async () => {
@@ -343,7 +331,7 @@ describe('with an ignored file', () => {
     await outputOf(lab, 'install -f ../secrets.yaml -f prod.yaml --yes');
 
     const review = await outputOf(lab, 'upgrade --set extraEnv[1].name=A --yes');
-    expect(review).toContain('../secrets.yaml lacks this change');
+    expect(review).toContain('Your files lack this change in extraEnv (A).');
     expectNoSecret(await outputOf(lab, 'status'), 'hunter2');
   });
 
@@ -351,15 +339,13 @@ describe('with an ignored file', () => {
     const lab = await openWithIgnored();
     await save(lab, 'note.txt', 'hunter4');
     await lab.run(`${withSecrets} --set-file podAnnotations.note=note.txt`, []);
-    expect(await rowsOfStatus(lab)).toEqual([
-      'podAnnotations.note: none in your files, one in the release (hotfix)',
-    ]);
+    expect(await rowsOfStatus(lab)).toEqual(['podAnnotations.note: only in the release (hotfix)']);
   });
 
   test('a file with an error is not called absent', slow, async () => {
     const lab = await openWithIgnored();
     await save(lab, 'prod.yaml', 'podLabels: {');
-    const review = await outputOf(lab, 'upgrade --set podLabels.tier=hot --dry-run');
+    const review = await outputOf(lab, 'upgrade --set podLabels.tier=hot --yes');
     expect(review).toMatch(/prod\.yaml.* It needs this change/);
   });
 
@@ -376,7 +362,7 @@ describe('with an ignored file', () => {
     expect(review).toContain('secrets.yaml is not here, and needs this change. Update extraEnv');
     const status = await outputOf(lab, 'status');
     expect(rowsIn(status).toSorted()).toEqual([
-      'extraEnv: changed in the release, and its file is not here (hotfix)',
+      'extraEnv: changed, and its file is not here (hotfix)',
       'podLabels.tier: prod in your files, hot in the release (hotfix)',
     ]);
     expectNoSecret([review, status], 'hunter2');
@@ -384,63 +370,31 @@ describe('with an ignored file', () => {
 
   test('advice names the last file that Git sees, and never the shared one', async () => {
     const lab = await openWithIgnored();
-    const advice = await outputOf(
-      lab,
-      'upgrade --set podLabels.team=web,podLabels.new=one --dry-run',
-    );
+    const advice = await outputOf(lab, 'upgrade --set podLabels.team=web,podLabels.new=one --yes');
     expect(advice).toMatch(
       /prod\.yaml lacks this change.*\n +podLabels:\n +team: web\n +new: one\n/,
     );
     expect(advice).not.toMatch(/(base|secrets)\.yaml/);
 
     await remove(lab, 'prod.yaml');
-    const withoutIt = await outputOf(lab, 'upgrade --set podLabels.team=web --dry-run');
+    const withoutIt = await outputOf(lab, 'upgrade --set podLabels.team=api --yes');
     expect(withoutIt).toContain('prod.yaml is not here, and needs this change');
     expect(withoutIt).not.toContain('base.yaml');
   });
 });
 
-test.for(['', '--set image.tag=0.1.2'])(
-  'an old value below a job’s flag is not ticked: %j',
-  slow,
-  async (flags) => {
-    const lab = await deployRepository({ 'prod.yaml': 'image: {tag: 0.1.0}' }, flags);
-    await save(lab, 'prod.yaml', 'image: {tag: 0.1.1}');
-    await outputOf(lab, `${lab.job} --set image.tag=0.1.3`);
-    await save(lab, 'prod.yaml', 'image: {tag: 0.1.0}');
-
-    const { table, ticked } = await applyMyFiles(lab);
-
-    expect(table?.text).toContain('set by a flag');
-    expect(ticked).toEqual([]);
-  },
-);
-
-test(
-  'an outdated saved file gets a mark even if no job has committed its header',
-  slow,
-  async () => {
-    const lab = await openSaved();
-    const first = await read(lab, saved);
-    for (const team of ['sales', 'legal']) {
-      await save(lab, saved, first.replace('shop', team));
-      await outputOf(lab, `install -f ${saved} --yes`);
-    }
-    await save(lab, saved, first.replace('shop', 'sales'));
-
-    expect(await rowsOfStatus(lab)).toEqual([
-      'podLabels.team: sales in your files, legal in the release (ran before)',
-    ]);
-  },
-);
-
-test('beside the saved file, a line deleted from the user’s file has no mark', slow, async () => {
+test('an outdated saved file gets a mark', slow, async () => {
   const lab = await openSaved();
-  await save(lab, 'prod.yaml', 'podLabels: {zone: a}');
-  await outputOf(lab, `install -f prod.yaml -f ${saved} --yes`);
-  await save(lab, 'prod.yaml', '{}');
+  const first = await read(lab, saved);
+  for (const team of ['sales', 'legal']) {
+    await save(lab, saved, first.replace('shop', team));
+    await outputOf(lab, `install -f ${saved} --yes`);
+  }
+  await save(lab, saved, first.replace('shop', 'sales'));
 
-  expect(await rowsOfStatus(lab)).toEqual(['podLabels.zone: none in your files, a in the release']);
+  expect(await rowsOfStatus(lab)).toEqual([
+    'podLabels.team: sales in your files, legal in the release (ran before)',
+  ]);
 });
 
 test('an outdated saved file gets a mark, and only its edit is ticked', slow, async () => {
@@ -456,7 +410,7 @@ test('an outdated saved file gets a mark, and only its edit is ticked', slow, as
   expect(ticked).toEqual(['podLabels.tier']);
 });
 
-test('an edit of a value that a flag has put into the saved file is no hotfix', slow, async () => {
+test('an edit of a hotfix’s line that no deploy has read gets a mark', slow, async () => {
   const lab = await openLab();
   await outputOf(lab, 'install --set podLabels.team=shop,podLabels.tier=first --yes');
   await outputOf(lab, 'upgrade --set podLabels.team=sales,podLabels.tier=second --yes');
@@ -464,28 +418,10 @@ test('an edit of a value that a flag has put into the saved file is no hotfix', 
   await save(lab, saved, text.replace('sales', 'shop').replace('second', 'third'));
 
   expect(await rowsOfStatus(lab)).toEqual([
-    'podLabels.team: shop in your files, sales in the release',
-    'podLabels.tier: third in your files, second in the release',
+    'podLabels.team: shop in your files, sales in the release (hotfix)',
+    'podLabels.tier: third in your files, second in the release (both changed)',
   ]);
 });
-
-test.for(['no repository', 'untracked', 'tracked'])(
-  'a variable shows only if Git tracks its file: %s',
-  async (state) => {
-    const lab = state === 'no repository' ? await openLab() : await openRepository({});
-    const valuesWith = (text: string) =>
-      `extraEnv: [{name: LOGIN, value: ${text}}]\npodLabels: {a: ${text.length}x}`;
-    await save(lab, 'prod.yaml', valuesWith('hunter2'));
-    if (state === 'tracked') stageAll(lab);
-    await outputOf(lab, 'install -f prod.yaml --yes');
-    await save(lab, 'prod.yaml', valuesWith('hunter22'));
-
-    const text = await outputOf(lab, 'status');
-
-    expect(text).toContain('podLabels.a: 8x in your files, 7x in the release');
-    expect(text.includes('hunter2')).toBe(state === 'tracked');
-  },
-);
 
 describe('the advice for a change without the files', () => {
   test('without a clone, overrides an earlier file, and spares one for secrets', slow, async () => {
@@ -498,7 +434,7 @@ describe('the advice for a change without the files', () => {
     await rm(join(lab.directory, '.git'), { recursive: true });
     for (const name of Object.keys(files)) await remove(lab, name);
 
-    const text = await outputOf(lab, 'upgrade --set podLabels.a=null --dry-run');
+    const text = await outputOf(lab, 'upgrade --set podLabels.a=null --yes');
 
     expect(text).toMatch(/prod\.yaml is not here, and needs this change.*a: null/s);
   });
@@ -507,13 +443,13 @@ describe('the advice for a change without the files', () => {
     const flags = Object.entries(values).map(
       ([key, value]) => `--set-json ${key}=${JSON.stringify(value).replaceAll(' ', '\\u0020')}`,
     );
-    return lab.run(`upgrade ${flags.join(' ')} --dry-run`);
+    return lab.run(`upgrade ${flags.join(' ')} --yes`);
   };
 
   test('names the file after helm test has erased our notes', async () => {
     const lab = await openOwn();
     runHelmTest(lab.api);
-    const text = await outputOf(lab, 'upgrade --set podLabels.tier=hot --dry-run');
+    const text = await outputOf(lab, 'upgrade --set podLabels.tier=hot --yes');
     expect(text).toContain('prod.yaml lacks this change');
     expect(text).not.toContain('not here');
   });
@@ -542,20 +478,20 @@ describe('the advice for a change without the files', () => {
     slow,
     async () => {
       const lab = await openSaved();
-      const hotfix = 'upgrade --set podLabels.tier=hot --dry-run';
-      expect(await outputOf(lab, hotfix)).not.toContain('lacks');
+      const hotfix = 'upgrade --set podLabels.tier=hot';
+      expect(await outputOf(lab, `${hotfix} --dry-run`)).not.toContain('lack');
 
       await save(lab, 'prod.yaml', await read(lab, saved));
       await remove(lab, saved);
       await outputOf(lab, 'install -f prod.yaml --yes');
-      expect(await outputOf(lab, hotfix)).toMatch(
+      expect(await outputOf(lab, `${hotfix} --yes`)).toMatch(
         /prod\.yaml lacks this change.*\n +podLabels:\n +tier: hot\n/,
       );
     },
   );
 
   test('overrides a removed value of the shared file', slow, async () => {
-    const text = await outputOf(await openOwn(), 'upgrade --set podLabels.team=null --dry-run');
+    const text = await outputOf(await openOwn(), 'upgrade --set podLabels.team=null --yes');
     expect(text).toMatch(/prod\.yaml lacks this change.*\n +podLabels:\n +team: null\n/);
   });
 
@@ -563,20 +499,12 @@ describe('the advice for a change without the files', () => {
     const lab = await openOwn();
     lab.streams.columns = 60;
     const values = {
-      podAnnotations: {
-        'service.beta.kubernetes.io/aws-load-balancer': 'internet-facing',
-        note: 'many words '.repeat(12),
-        lines: 'one\n\n  two\n',
-        on: 'yes',
-      },
-      tolerations: [...'abcdef'].map((key) => ({
-        key: `zone-${key}`.repeat(8),
-        operator: 'Exists',
-      })),
+      podLabels: { [`${'long.'.repeat(8)}example.com/tier`]: 'internet-facing', on: 'yes' },
+      ingress: { hosts: [...'abcdef'].map((key) => `zone-${key}`.repeat(8)) },
     };
-    const { wrapped } = await adviceFor(lab, values);
+    const { wrapped, text } = await adviceFor(lab, values);
     const [, yaml = ''] = /in\s+it:\n((?: {4,}.*\n|\n(?= {4}))+)/.exec(wrapped) ?? [];
-    expect(parse(yaml, { version: '1.1' }), wrapped).toEqual(values);
+    expect(parse(yaml, { version: '1.1' }), text).toEqual(values);
   });
 
   test.each<Tree>([
@@ -586,9 +514,7 @@ describe('the advice for a change without the files', () => {
     { extraContainers: [{ name: 'proxy', image: 'proxy:1', args: ['--password=hunter2'] }] },
   ])('names only the path of %j', slow, async (values) => {
     const { text } = await adviceFor(await openOwn(), values);
-    expect(text).toMatch(
-      /prod\.yaml lacks this change\. Update \S+, which may hold a password\.\n/,
-    );
+    expect(text).toMatch(/Your files lack this change in \S+( \(\w+\))?\. Free text may hold/);
     expectNoSecret(text, 'hunter2');
   });
 
@@ -607,7 +533,7 @@ describe('the advice for a change without the files', () => {
 
   test('is silent on a default that the files get anyway', slow, async () => {
     const text = await outputOf(await openOwn(), 'upgrade --set service.type=ClusterIP --dry-run');
-    expect(text).not.toContain('lacks');
+    expect(text).not.toContain('lack');
   });
 
   test('is for a person’s flags beside the files, and comes once', slow, async () => {

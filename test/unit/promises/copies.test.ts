@@ -15,11 +15,8 @@ const here = '--context lab';
 const label = 'podLabels: {team: orders}\n';
 const badImage = 'image: {repository: registry.example/unpullable}\n';
 const variable = (name: string) => `extraEnv: [{name: ${name}, value: a}]\n`;
-/** A rollback's copies have this name before their number. */
-const hidden = `xerv-private/${file}`;
-const inReview = (number = 1, name = file) => `A backup goes to ./${name}.${number}`;
-const inOutcome = (number = 1, name = file) =>
-  `The old content of ./${file} is kept in ./${name}.${number}.`;
+const inReview = (number = 1) => `A backup goes to ./${file}.${number}`;
+const inOutcome = (number = 1) => `The old content of ./${file} is kept in ./${file}.${number}.`;
 const outcomeOf = (stdout: string) => JSON.parse(stdout.trim().split('\n').at(-1) ?? '');
 
 function withFiles(lab: Lab) {
@@ -29,13 +26,7 @@ function withFiles(lab: Lab) {
     readdirSync(lab.directory, { recursive: true, encoding: 'utf8' }).filter((name) =>
       /\.\d+$/.test(name),
     );
-  const readHidden = (number: number) =>
-    readFileSync(join(lab.directory, `${hidden}.${number}`), 'utf8');
-  const writeHidden = (number: number, text: string) => {
-    mkdirSync(join(lab.directory, 'xerv-private'));
-    writeFileSync(join(lab.directory, `${hidden}.${number}`), text);
-  };
-  return { ...lab, path, read, copies, readHidden, writeHidden };
+  return { ...lab, path, read, copies };
 }
 
 const openInstalled = cacheLab(async (install: string) => {
@@ -54,11 +45,11 @@ async function withEdit(lines: string, install = 'install --log-level warn') {
 const openApplied = cacheLab(async (lines: string, install?: string) => {
   const lab = await withEdit(lines, install);
   const { code, text } = await lab.run(`install -f ${file} --yes`);
-  expect(code, text).toBe(lines.includes(badImage) ? 4 : 0);
+  expect(code, text).toBe(0);
   return lab;
 });
 
-const withAppliedEdit = async (lines = label + badImage, install?: string) =>
+const withAppliedEdit = async (lines: string, install?: string) =>
   withFiles(await openApplied(lines, install));
 
 test('a description that goes with its key needs no copy', async () => {
@@ -69,42 +60,25 @@ test('a description that goes with its key needs no copy', async () => {
   expect(copies()).toEqual([]);
 });
 
-describe('a rollback', () => {
-  test(
-    'keeps the lines that it takes out in a private copy, after the older copies',
-    slow,
-    async () => {
-      const { run, read, path, directory, readHidden, writeHidden } = await withAppliedEdit();
-      writeHidden(4, 'older');
-      await chmod(path, 0o644);
-      const before = read();
-      const { code, stdout } = await run('rollback --yes');
-      expect([code, readHidden(4), readHidden(5)]).toEqual([0, 'older', before]);
-      expect(read()).not.toContain('orders');
-      expect(stdout.match(/^ *Values file .*/m)?.[0]).toContain(inReview(5, hidden));
-      expect(stdout.split('is restored').at(-1)).toContain(inOutcome(5, hidden));
-      expectMode(path, 0o644);
-      expectMode(join(directory, `${hidden}.5`), 0o600);
-    },
-  );
+describe('a write of the whole file that loses a value', () => {
+  const reset = 'upgrade --reset-values --log-level debug';
 
-  test.each([
-    { does: 'changes a value', flags: '--log-level debug', count: 1 },
-    { does: 'only adds a value', flags: '--set podLabels=null', count: 0 },
-  ])('that $does makes $count copies', slow, async ({ flags, count }) => {
-    const { run, copies } = await withAppliedEdit(label);
-    await run(`upgrade ${flags} --yes`);
-    const { code, stdout } = await run('rollback --yes');
-    expect([code, copies().length, stdout.includes(inReview(1, hidden))]).toEqual([
-      0,
-      count,
-      count > 0,
-    ]);
+  test('keeps the old text in a copy, after the older copies', slow, async () => {
+    const { run, read, path } = await withAppliedEdit(label);
+    writeFileSync(`${path}.4`, 'older');
+    await chmod(path, 0o644);
+    const before = read();
+    const { code, stdout } = await run(`${reset} --yes`);
+    expect([code, read('.4'), read('.5')]).toEqual([0, 'older', before]);
+    expect(read()).not.toContain('orders');
+    for (const text of [inReview(5), inOutcome(5)]) expect(stdout).toContain(text);
+    expectMode(path, 0o644);
+    expectMode(`${path}.5`, 0o600);
   });
 
   test('names the copy in a dry run, and does not make it', async () => {
-    const { run, copies } = await withAppliedEdit();
-    expect((await run('rollback --dry-run')).stdout).toContain(inReview(1, hidden));
+    const { run, copies } = await withAppliedEdit(label);
+    expect((await run(`${reset} --dry-run`)).stdout).toContain(inReview());
     expect(copies()).toEqual([]);
   });
 
@@ -112,15 +86,15 @@ describe('a rollback', () => {
     'names the copy in JSON if %s',
     slow,
     async (outcome) => {
-      const { run, api, pressCtrlC } = await withAppliedEdit();
+      const { run, api, pressCtrlC } = await withAppliedEdit(label);
       api.onRequest = (request) => {
-        if (!request.startsWith('helm rollback') || outcome === 'done') return undefined;
+        if (!request.startsWith('helm upgrade') || outcome === 'done') return undefined;
         if (outcome === 'cancelled') pressCtrlC();
         return outcome === 'failed' ? 500 : undefined;
       };
-      const { stdout } = await run('rollback --yes -o json');
-      expect(stdout).toContain(`Its old text stays in ./${hidden}.1.`);
-      const copies = [{ file: `./${file}`, path: `./${hidden}.1` }];
+      const { stdout } = await run(`${reset} --yes -o json`);
+      expect(stdout).toContain(`Its old text stays in ./${file}.1.`);
+      const copies = [{ file: `./${file}`, path: `./${file}.1` }];
       expect(outcomeOf(stdout)).toMatchObject({ outcome, copies });
     },
   );
@@ -129,20 +103,19 @@ describe('a rollback', () => {
     const { run } = await withAppliedEdit(
       'extraEnv: [{name: DB_PASSWORD, value: hunter2secret}]\n',
     );
-    const { text } = await run('rollback --yes');
+    const { text } = await run(`${reset} --yes`);
     for (const verb of ['backup goes to', 'is kept in'])
       expect(text).toContain(`${verb} ./xerv-private/${file}.1`);
     expect(text).not.toContain('hunter2secret');
   });
 
   test.skipIf(process.platform === 'win32')('names the copy beside a link’s target', async () => {
-    const { run, path, directory } = await withAppliedEdit();
+    const { run, path, directory } = await withAppliedEdit(label);
     await rename(path, join(directory, 'real.yaml'));
     await symlink('real.yaml', path);
-    const { stdout } = await run('rollback --yes');
-    const copy = './xerv-private/real.yaml.1';
+    const { stdout } = await run(`${reset} --yes`);
     for (const verb of ['backup goes to', 'is kept in'])
-      expect(stdout).toContain(`${verb} ${copy}`);
+      expect(stdout).toMatch(new RegExp(`${verb} \\S*real\\.yaml\\.1`));
   });
 });
 
@@ -164,66 +137,39 @@ describe('--rollback-on-failure', slow, () => {
 });
 
 describe('the wizard', slow, () => {
-  const keys = [
-    'Compare my files',
-    'Apply my files',
-    'enter',
-    'y',
-    'Roll back to revision 1',
-    'y',
-    'esc',
-  ];
   const notesOf = (home: Seen | undefined) => home?.panel?.notes.map(({ text }) => text).join('\n');
 
+  const reset = `${here} --reset-values --log-level debug`;
+
   test('names the copy in the review, on the home screen and at the end', async () => {
-    const { wizard, readHidden } = await withEdit(label + badImage);
-    const { screens, last, stdout } = await wizard(keys, here);
-    expect(screens[5]?.text).toContain(inReview(1, hidden));
-    for (const text of [notesOf(last), stdout]) expect(text).toContain(inOutcome(1, hidden));
-    expect(readHidden(1)).toContain(label + badImage);
+    const { wizard, read } = await withAppliedEdit(label);
+    const { screens, last, stdout } = await wizard(['Review my changes', 'y', 'esc'], reset);
+    expect(screens[1]?.text).toContain(inReview());
+    for (const text of [notesOf(last), stdout]) expect(text).toContain(inOutcome());
+    expect(read()).not.toContain('orders');
+    expect(read('.1')).toContain(label);
   });
 
   test('keeps an edit and a copy that appear during the review', async () => {
-    const { wizard, read, path, readHidden, writeHidden } = await withEdit(label + badImage);
-    const left = [...keys];
+    const { wizard, read, path } = await withAppliedEdit(label);
+    const keys = ['Review my changes', 'y', 'esc'];
     const { last } = await wizard(({ verb }) => {
-      if (verb === 'roll back') {
-        writeHidden(1, 'other');
+      if (verb) {
+        writeFileSync(`${path}.1`, 'other');
         appendFileSync(path, 'podAnnotations: {late: edit}\n');
       }
-      return left.shift();
-    }, here);
-    expect(notesOf(last)).toContain(inOutcome(2, hidden));
-    expect(readHidden(1)).toBe('other');
-    expect(readHidden(2)).toContain(label);
-    expect(read()).toContain('late: edit');
-  });
-
-  test('names the copy of a failed rollback, also after a second try', async () => {
-    const { wizard, api } = await withEdit(label + badImage);
-    let tries = 0;
-    api.onRequest = (request) =>
-      request.startsWith('helm rollback') && ++tries === 1 ? 500 : undefined;
-    const { screens, stdout } = await wizard([...keys.slice(0, 6), 'Try again', 'y', 'esc'], here);
-    expect(tries).toBe(2);
-    for (const text of [screens[6]?.text, stdout]) expect(text).toContain(inOutcome(1, hidden));
+      return keys.shift();
+    }, reset);
+    expect(notesOf(last)).toContain(inOutcome(2));
+    expect(read('.1')).toBe('other');
+    expect(read('.2')).toContain('late: edit');
   });
 
   test('names the copy when it only saves the values', async () => {
-    const { wizard } = await withEdit(label);
-    const line = `${here} --set podLabels.team=other`;
-    const { last, stdout } = await wizard(['Review my changes', 'w', 'y'], line);
+    const { wizard } = await withAppliedEdit(label);
+    const { last, stdout } = await wizard(['Review my changes', 'w', 'y'], reset);
     expect(last?.text).toContain(inReview());
     expect(stdout).toContain(inOutcome());
-  });
-
-  test('names the copy when it resets the values', async () => {
-    const { wizard, read } = await withAppliedEdit(label);
-    const line = `${here} --reset-values --log-level debug`;
-    const { screens } = await wizard(['Review my changes', 'y', 'esc'], line);
-    expect(read()).not.toContain('orders');
-    expect(screens[1]?.text).toContain(inReview());
-    expect(read('.1')).toContain(label);
   });
 
   test('names no copy if it has nothing to change', async () => {
@@ -235,14 +181,11 @@ describe('the wizard', slow, () => {
   });
 });
 
-test.each([
-  { does: 'replaces an edit', open: withEdit, flags: '--set podLabels.team=other' },
-  { does: 'resets the values', open: withAppliedEdit, flags: '--reset-values' },
-])('an upgrade that $does names its copy', async ({ open, flags }) => {
-  const { run, read } = await open(label);
-  const { stdout } = await run(`upgrade ${flags} --yes`);
-  for (const text of [inReview(), inOutcome()]) expect(stdout).toContain(text);
-  expect(read('.1')).toContain(label);
+test('a flag that replaces an edit says so, and makes no copy', async () => {
+  const { run, copies } = await withEdit(label);
+  const { stdout } = await run('upgrade --set podLabels.team=other --yes');
+  expect(stdout).toContain(`This replaces values in ./${file} that do not run: podLabels.team.`);
+  expect(copies()).toEqual([]);
 });
 
 describe('an install from other files into a file that --values-out names', () => {
@@ -273,22 +216,11 @@ describe('an install from other files into a file that --values-out names', () =
     expect(lab.read('.1')).toContain(label);
   });
 
-  const toleration = (key: string) => `tolerations: [{key: ${key}, operator: Exists}]\n`;
   const install = `install -f team.yaml --reset-values ${named} --yes`;
   const merge = 'upgrade -f team.yaml --yes';
-  const reset = [
-    'plan --reset-values --log-level info --out plan.json',
-    'install --plan plan.json --yes',
-  ];
 
   test.each([
     { way: 'an install after a merge', team: label, lines: [merge, install] },
-    { way: 'a saved reset after a merge', team: label, lines: [merge, ...reset] },
-    {
-      way: 'a saved reset after an install',
-      team: level + label + variable('MINE'),
-      lines: [install, ...reset],
-    },
     { way: 'an item of another name', team: level + variable('TEAM'), lines: [install] },
     { way: 'a null', team: `${level}extraEnv: null`, lines: [install] },
   ])('keeps a copy of a list item that $way removes', slow, async ({ team, lines }) => {
@@ -307,50 +239,12 @@ describe('an install from other files into a file that --values-out names', () =
     expect(changes.map(removesValue)).toEqual([removes]);
   });
 
-  test(
-    'makes no copy if the team swaps its own list items, also through a saved plan',
-    slow,
-    async () => {
-      const lab = await withEdit('', 'install');
-      for (const name of ['A', 'B'])
-        await deploy(lab, { 'team.yaml': variable(name) + toleration(name) });
-      writeFileSync(join(lab.directory, 'team.yaml'), toleration('LAST'));
-      await lab.run('plan -f team.yaml --out plan.json');
-      await lab.run(`install --plan plan.json ${named} --yes`);
-      expect(lab.read()).toContain('LAST');
-      expect(lab.copies()).toEqual([]);
-    },
-  );
-
-  test('makes no copy if a flag gives an extra object its next image', slow, async () => {
-    const { run, copies, directory } = await withEdit('', 'install');
-    const spec = { restartPolicy: 'Never', containers: [{ name: 'migrate', image: 'migrate:0' }] };
-    const metadata = { name: 'migrate', annotations: { 'helm.sh/hook': 'pre-upgrade' } };
-    const job = { apiVersion: 'batch/v1', kind: 'Job', metadata, spec: { template: { spec } } };
-    writeFileSync(join(directory, 'team.yaml'), JSON.stringify({ extraObjects: [job] }));
-    const image = 'extraObjects[0].spec.template.spec.containers[0].image';
-
-    for (const tag of [1, 2])
-      expect(await run(`${install} --set ${image}=migrate:${tag}`)).toMatchObject({ code: 0 });
-
-    expect(copies()).toEqual([]);
-  });
-
-  const openWithTwoFiles = cacheLab(async () => {
+  test('makes no copy if the file only gets new values', slow, async () => {
     const lab = await withEdit('', 'install');
-    await deploy(lab, { 'a.yaml': level, 'b.yaml': level + label });
-    return lab;
-  });
-
-  test.each([
-    { cause: 'a deleted line', next: { 'a.yaml': level, 'b.yaml': level }, count: 0 },
-    { cause: 'a forgotten file', next: { 'a.yaml': level }, count: 1 },
-    { cause: 'emptied files', next: { 'a.yaml': '', 'b.yaml': '' }, count: 1 },
-  ])('makes $count copies after $cause', slow, async ({ next, count }) => {
-    const lab = withFiles(await openWithTwoFiles());
-    await deploy(lab, next);
-    expect(lab.read()).not.toContain('orders');
-    expect(lab.copies()).toHaveLength(count);
+    for (const name of ['orders', 'sales'])
+      await deploy(lab, { 'team.yaml': `podLabels: {team: ${name}}\n` });
+    expect(lab.read()).toContain('sales');
+    expect(lab.copies()).toEqual([]);
   });
 });
 

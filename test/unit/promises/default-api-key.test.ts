@@ -2,7 +2,6 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
-import { checksumsOf } from '../../../src/values/file/drift.ts';
 import { addRevision, editRecord, loseRecord, recordsOf } from '../../support/memory/helm.ts';
 import { type Lab, openLab, raft, unpullable } from '../../support/memory/lab.ts';
 
@@ -380,21 +379,23 @@ test('a reinstall on kept volumes warns if it adds the key unasked', slow, async
 });
 
 test(
-  'a restore on a new cluster gets no key, so its address needs the typed name',
+  'a restore on a new cluster needs the typed name for an open address, and a silent file gets the key',
   slow,
   async () => {
     const lab = await openLab();
     const consent = '--confirm=xerv:access';
     await succeed(lab, `install --expose load-balancer --no-require-api-key ${consent}`);
-    const silent = (await readSaved(lab)).replace(authLines, '');
+    const saved = await readSaved(lab);
 
     const rebuilt = await openLab();
-    await write(rebuilt, 'old.yaml', silent);
+    await write(rebuilt, 'old.yaml', saved);
     const refused = await rebuilt.run('install -f old.yaml --yes');
     expect(refused.text).toContain(consent);
     expect(refused.writes).toEqual([]);
-    await succeed(rebuilt, `install -f old.yaml ${consent}`);
-    expect(await liveAuth(rebuilt)).toEqual(off);
+
+    await write(rebuilt, 'old.yaml', saved.replace(authLines, ''));
+    await succeed(rebuilt, 'install -f old.yaml --yes');
+    expect(await liveAuth(rebuilt)).toEqual(on);
   },
 );
 
@@ -425,9 +426,8 @@ describe('a release without a key, whose values are silent', () => {
     const lab = await openLab();
     await succeed(lab, `${keyless} --set podLabels.team=a --yes`);
     editRecord(lab.api, 1, ({ config }) => delete config.auth);
-    const [checksum = ''] = checksumsOf({ auth: off }).entries;
     const saved = await readSaved(lab);
-    await write(lab, 'xerv-values.yaml', saved.replace(authLines, '').replace(checksum, ''));
+    await write(lab, 'xerv-values.yaml', saved.replace(authLines, ''));
     expect([await liveAuth(lab), await savedAuth(lab)]).toEqual([undefined, undefined]);
     return lab;
   }
@@ -459,20 +459,6 @@ describe('a release without a key, whose values are silent', () => {
     await succeed(lab, 'install --confirm=xerv:take-over');
     expect(await liveAuth(lab)).toEqual(off);
   });
-
-  test(
-    'returns as it was from its saved file, which starts another release with a key',
-    slow,
-    async () => {
-      const lab = await installSilently();
-      await succeed(lab, 'uninstall --yes');
-      await succeed(lab, 'install -f xerv-values.yaml --release two --yes');
-      await succeed(lab, 'install -f xerv-values.yaml --release xerv --yes');
-      expect(lab.api.names('Secret').filter((name) => name.endsWith('api-key'))).toEqual([
-        'two-api-key',
-      ]);
-    },
-  );
 });
 
 test('a release returns with its key, although the user has deleted the line', async () => {

@@ -389,9 +389,7 @@ describe('without it', () => {
       await save(lab, 'xerv-values.yaml', merged);
 
       await push(lab, 'next');
-      expect(await outputOf(lab, job)).toContain(
-        'xerv-values.yaml is now out of date. It differs in podLabels.tier.',
-      );
+      await outputOf(lab, job);
       expect(await read(lab, 'xerv-values.yaml')).toBe(merged);
 
       expect(await lab.run('install -f xerv-values.yaml --yes')).toMatchObject({
@@ -411,15 +409,4 @@ describe('without it', () => {
     await outputOf(lab, 'upgrade --set podLabels.tier=hot --yes');
     expect(await outputOf(lab, job, 2)).toContain('xerv:hotfix');
   });
-});
-
-test('the saved file is out of date only in the values that it will lack', slow, async () => {
-  const lab = await openLab();
-  await outputOf(lab, 'install --set podLabels.team=shop --yes');
-  await save(lab, 'mine.yaml', 'podLabels: {tier: hot}');
-  await outputOf(lab, 'upgrade -f mine.yaml --yes');
-  expect(await outputOf(lab, 'rollback --yes')).not.toContain('out of date');
-  expect(await outputOf(lab, 'upgrade -f mine.yaml --set podLabels.team=web --yes')).toContain(
-    'is now out of date. It differs in podLabels.tier.',
-  );
 });

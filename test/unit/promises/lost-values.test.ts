@@ -14,7 +14,7 @@ const slow = { tags: 'slow' };
 async function expectHotfix(lab: Lab, line: string): Promise<string> {
   const text = await outputOf(lab, line, 2);
   // A job's log may show only the final error, so that must say what to do.
-  expect(text).toMatch(/needs --confirm=xerv:\S*hotfix.*(“Update my files”|Deploy a fix)/s);
+  expect(text).toMatch(/needs --confirm=xerv:\S*hotfix.*create-xerv-deploy update-files/s);
   return text;
 }
 
@@ -32,7 +32,7 @@ async function openFromFlags(): Promise<Lab> {
   return lab;
 }
 
-describe('1. the last deploy is recorded', () => {
+describe('the last deploy is recorded', () => {
   test('and helm test erases neither its files nor a hotfix', slow, async () => {
     const lab = await openTeam();
     runHelmTest(lab.api);
@@ -75,7 +75,7 @@ describe('1. the last deploy is recorded', () => {
   });
 });
 
-describe('2. a deploy that lacks a file or a preset', () => {
+describe('a deploy that lacks a file or a preset', () => {
   test('changes none of its values while it is in the folder', async () => {
     const lab = await openTeam();
     await save(lab, 'base.yaml', 'podLabels: {team: orders, tier: test}');
@@ -193,7 +193,7 @@ describe('2. a deploy that lacks a file or a preset', () => {
   });
 });
 
-describe('3. a file', () => {
+describe('a file', () => {
   test('is missing if it is blank, but not if it holds {} or a comment', async () => {
     const lab = await openTeam();
     await save(lab, 'prod.yaml', '\n');
@@ -281,7 +281,7 @@ describe('3. a file', () => {
   });
 });
 
-describe('4. a deploy without a file', () => {
+describe('a deploy without a file', () => {
   test('drops nothing, whatever the consent', async () => {
     const lab = await openFromFlags();
     const line = 'install --log-level warn --confirm=xerv:data,hotfix';
@@ -324,7 +324,7 @@ describe('4. a deploy without a file', () => {
   });
 });
 
-describe('5. --reset-values', () => {
+describe('--reset-values', () => {
   test('turns the refusal into a warning, and its correction keeps --yes', async () => {
     const lab = await openTeam();
     const reset = await correctionOf(lab, 'install -f prod.yaml --yes', 'If you mean that');
@@ -351,7 +351,7 @@ describe('5. --reset-values', () => {
 describe.each([
   { file: 'xerv-values.yaml', tags: [] },
   { file: 'mine.yaml', tags: ['slow'] },
-])('6. a job that deploys $file from a fresh checkout', ({ file, tags }) => {
+])('a job that deploys $file from a fresh checkout', ({ file, tags }) => {
   /** Returns a lab whose release has `a`, and a function that deploys another value. */
   async function openJob() {
     const lab = await openLab();
@@ -444,12 +444,13 @@ describe.each([
   });
 });
 
-describe('6. a hotfix', () => {
-  test('may be edited back once it is committed', slow, async () => {
+describe('a hotfix', () => {
+  test('may be edited back once a deploy has read it', slow, async () => {
     const lab = await openLab();
     await outputOf(lab, 'install --set podLabels.value=a --yes');
     await outputOf(lab, 'upgrade --set podLabels.value=hot --yes');
     const committed = await read(lab, 'xerv-values.yaml');
+    await outputOf(lab, 'install -f xerv-values.yaml --yes');
     await save(lab, 'xerv-values.yaml', committed.replace('value: hot', 'value: a'));
     await outputOf(lab, 'install -f xerv-values.yaml --yes');
   });
@@ -554,7 +555,7 @@ describe.each([
       return '--pipeline orders.yaml';
     },
   },
-])('6. a job that gives the $what', ({ what, tags, give }) => {
+])('a job that gives the $what', ({ what, tags, give }) => {
   async function openJob() {
     const lab = await openLab();
     await save(lab, 'mine.yaml', 'podLabels: {team: shop}');
@@ -616,7 +617,7 @@ describe.each([
   });
 });
 
-describe('7. a job with files', () => {
+describe('a job with files', () => {
   test('may leave out its own flags, except those for the image', async () => {
     const lab = await openTeam('--log-level debug --xerv-version 0.1.1');
     await outputOf(lab, `${job} --xerv-version 0.1.1`);
@@ -720,7 +721,7 @@ describe('7. a job with files', () => {
   });
 });
 
-describe('8. an image’s tag', () => {
+describe('an image’s tag', () => {
   test('never becomes empty, whatever the flags', slow, async () => {
     const lab = await openTeam('--xerv-version 0.1.1');
     const line = `${job} --set image.tag= --reset-values --confirm=xerv:hotfix`;
@@ -745,7 +746,7 @@ describe('8. an image’s tag', () => {
   });
 });
 
-describe('9. after a rollback', () => {
+describe('after a rollback', () => {
   const push = (lab: Lab, image: string) =>
     save(lab, 'prod.yaml', `podLabels: {tier: next}\nimage: ${image}`);
   const failing = '{tag: 0.1.2, pullPolicy: Never}';
@@ -759,10 +760,51 @@ describe('9. after a rollback', () => {
 
   test('the same deploy stops, as the outcome says, and a fix passes', slow, async () => {
     const lab = await openDeployed();
-    expect(await outputOf(lab, 'rollback --yes')).toContain('the same values will now stop');
+    expect(await outputOf(lab, 'rollback --yes')).toContain('will now stop');
     expect(await expectHotfix(lab, job)).toContain('that a rollback has undone');
     await push(lab, '{tag: 0.1.2}');
     await outputOf(lab, job);
+  });
+
+  test('an unrelated edit is no fix, even after an idle deploy', async () => {
+    const lab = await openDeployed();
+    const [before, undone] = ['podLabels: {tier: prod}', await read(lab, 'prod.yaml')];
+    await outputOf(lab, 'rollback --yes');
+    await save(lab, 'prod.yaml', `${undone}\nminReadySeconds: 1`);
+    await expectHotfix(lab, job);
+
+    await save(lab, 'prod.yaml', before);
+    await outputOf(lab, job);
+    await save(lab, 'prod.yaml', undone);
+    await expectHotfix(lab, job);
+    await outputOf(lab, `${job} --confirm=xerv:hotfix`);
+  });
+
+  test('a fix excuses no later hotfix of the same value', slow, async () => {
+    const lab = await openDeployed();
+    await outputOf(lab, 'rollback --yes');
+    await push(lab, '{tag: 0.1.2}');
+    await outputOf(lab, job);
+    await outputOf(lab, 'upgrade --set podLabels.tier=prod --yes');
+    await expectHotfix(lab, job);
+  });
+
+  test('over a deploy and a hotfix, the deploy’s fix passes', slow, async () => {
+    const lab = await openDeployed();
+    await outputOf(lab, 'upgrade --log-level debug --yes');
+    await outputOf(lab, 'rollback 1 --yes');
+    await expectHotfix(lab, job);
+    await push(lab, '{tag: 0.1.2}');
+    await outputOf(lab, job);
+  });
+
+  test('that was automatic, the job may try again', slow, async () => {
+    const lab = await openTeam();
+    await push(lab, failing);
+    await outputOf(lab, `${job} --rollback-on-failure`, 4);
+    await outputOf(lab, job, 4);
+    await outputOf(lab, 'rollback --yes');
+    await expectHotfix(lab, job);
   });
 
   test('by helm, the same holds', slow, async () => {

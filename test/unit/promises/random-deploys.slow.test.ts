@@ -3,7 +3,12 @@
 // Teams edit, hotfix, roll back and deploy at random, and a model says how each step must end.
 // docs/testing.md lists the variables.
 
-import { test } from 'vitest';
+import { describe, test } from 'vitest';
+import {
+  drawPlanting,
+  playPlanting,
+  writtenPlantings,
+} from '../../support/random-deploys/planted-keys.ts';
 import { drawHistory, parseHistory, playHistory } from '../../support/random-deploys/player.ts';
 
 const { DEPLOYS = '30', DEPLOYS_SEED = '100', DEPLOYS_REPLAY } = process.env;
@@ -42,3 +47,10 @@ else {
     playHistory(await drawHistory(seed)),
   );
 }
+
+describe('a planted key reaches no log, and no file for Git', () => {
+  test.each(writtenPlantings)('$kind, Git is $git: $steps', { timeout }, playPlanting);
+  test.each(seeds)('seed %i', { timeout, tags: 'extended' }, async (seed) =>
+    playPlanting(await drawPlanting(seed)),
+  );
+});

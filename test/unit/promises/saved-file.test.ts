@@ -1,4 +1,4 @@
-// The saved file is true: its commands give the release's values, and it follows a rollback.
+// The saved file is true: its commands give the release's values, and a rollback copies no free text into it.
 
 import { cp, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -6,7 +6,6 @@ import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { deployedValues } from '../../support/memory/helm.ts';
 import { type Lab, openLab } from '../../support/memory/lab.ts';
-import { runHelmTest } from '../../support/memory/others.ts';
 import { correctionOf, outputOf } from '../../support/memory/output-of.ts';
 import { read, save } from '../../support/memory/team.ts';
 
@@ -17,7 +16,6 @@ const region = (name: string) => `--set extraEnv[0].name=REGION,extraEnv[0].valu
 const link = 'https://docs.example/d/1BxiMVs0XRA5nFMdKvBdBZjgmUUqptlbs74OgvE2upms/edit';
 
 type Step = string | ((lab: Lab) => unknown);
-const helmTest: Step = ({ api }) => runHelmTest(api);
 const edit =
   (from: string | RegExp, to: string, name = savedFile): Step =>
   async (lab) =>
@@ -77,19 +75,6 @@ describe('the printed commands give the release’s values', () => {
       'xerv-values-lab.yaml',
     ),
   );
-
-  test.each<[string, Step[]]>([
-    ['a hotfix', [preset, 'upgrade --set podLabels.tier=hot']],
-    ['a rollback', [preset, 'upgrade --set podLabels.tier=hot', 'rollback']],
-    ['a change beside --set-file', [setFile, 'upgrade --log-level debug']],
-    ['a flag that replaces --set-file', [setFile, 'upgrade --set podAnnotations.note=a']],
-    ['a deploy that adds a file', ['install --set podLabels.tier=saved', withMine]],
-    ['a deploy that drops a file', [preset, `install -f ${savedFile} --reset-values`]],
-    ['a deploy with the header of 0.26.0', [preset, edit(' -f mine.yaml', ''), withMine]],
-  ])('in the header after %s', slow, async (_, steps) => {
-    const { lab } = await play(...steps);
-    await expectSameRelease(lab, await headerCommand(lab));
-  });
 
   test('after the wizard has only saved its answers', slow, async () => {
     const { lab } = await play();
@@ -169,76 +154,15 @@ test('a job in CI leaves the header’s command as it is', slow, async () => {
 
 describe('a rollback', () => {
   const first = `install ${region('north')} --set podLabels.zone=a`;
-  const hotfix = `upgrade ${region('south')} --set podLabels.zone=null`;
-  const edits = [edit('north', 'south'), edit(/podLabels:\n.*zone: a\n/, '')];
-
-  async function expectRestored(...steps: readonly Step[]) {
-    const { lab } = await play(first, ...steps);
-    expect(parse(await read(lab, savedFile))).toMatchObject({
-      extraEnv: [{ name: 'REGION', value: 'north' }],
-      podLabels: { zone: 'a' },
-    });
-  }
-
-  test('puts typed lists and removals back beside a file of the user’s', slow, () =>
-    expectRestored(withMine, hotfix, 'rollback'),
-  );
-
-  test.each<[string, Step[]]>([
-    ['a hotfix and helm test', [hotfix, helmTest, 'rollback']],
-    ['a file that an upgrade has added', ['upgrade -f mine.yaml', hotfix, 'rollback']],
-    ['a deploy of edits', [withMine, ...edits, withMine, 'rollback']],
-    [
-      'a deploy of edits and helm test',
-      [...edits, `install -f ${savedFile}`, helmTest, 'rollback'],
-    ],
-    [
-      'two hotfixes',
-      [
-        edit('north', 'west'),
-        withMine,
-        `upgrade --set extraEnv[0].value=north`,
-        hotfix,
-        'rollback',
-      ],
-    ],
-    [
-      'a failed change',
-      [
-        withMine,
-        (lab) => outputOf(lab, `${hotfix} --image registry.example/unpullable:1 --atomic --yes`, 4),
-      ],
-    ],
-  ])('puts them back after %s', slow, (_, steps) => expectRestored(...steps));
-
-  test('keeps a typed list if --set-file had filled one of its items', slow, async () => {
-    const { lab, text } = await play(
-      first,
-      'upgrade --set-file extraEnv[0].value=note.txt',
-      'upgrade --set-json extraEnv=[{"name":"A","value":"b"}]',
-      'rollback',
-    );
-    expect(parse(await read(lab, savedFile)).extraEnv).toEqual([{ name: 'A', value: 'b' }]);
-    expect(text).toContain('out of date');
-  });
-
-  test('copies no value of the user’s file that a flag has overridden', slow, async () => {
-    const { lab } = await play(
-      'install --log-level warn',
-      withMine,
-      'upgrade --set podLabels.tier=hot',
-      'rollback',
-    );
-    expect(parse(await read(lab, savedFile)).podLabels?.tier).toBeUndefined();
-  });
 
   const withList = `install -f ${savedFile} -f list.yaml`;
   const newList = 'upgrade --set-json extraEnv=[{"name":"A","value":"b"}]';
   const note = '--set-file podAnnotations.note=note.txt';
+  const keyInMine = edit(/.*/, 'podAnnotations: {tier: hunter2}', 'mine.yaml');
   const moveToMine = [
-    'install --set podLabels.tier=hunter2',
-    edit(/podLabels:\n.*hunter2\n/, ''),
-    edit('mine', 'hunter2', 'mine.yaml'),
+    'install --set podAnnotations.tier=hunter2',
+    edit(/podAnnotations:\n.*hunter2\n/, ''),
+    keyInMine,
     withMine,
   ];
 
@@ -251,8 +175,8 @@ describe('a rollback', () => {
     [
       'a value of a file that is gone',
       [
-        'install --set podLabels.tier=saved',
-        edit('mine', 'hunter2', 'mine.yaml'),
+        'install --set podAnnotations.tier=saved',
+        keyInMine,
         withMine,
         `install -f ${savedFile} --reset-values`,
       ],
@@ -288,8 +212,8 @@ describe('a rollback', () => {
     [
       'a value that the record has forgotten',
       [
-        'install --set podLabels.tier=saved',
-        edit('mine', 'hunter2', 'mine.yaml'),
+        'install --set podAnnotations.tier=saved',
+        keyInMine,
         withMine,
         edit(/.*/, '{}', 'mine.yaml'),
         ({ api }) => api.remove('Secret', 'create-xerv-deploy.last-deploy.xerv'),

@@ -11,14 +11,14 @@ test.each([
   {
     source: 'an absent file',
     flags: '',
-    advice: 'Set dispatch.redis.url in secrets.yaml',
-    row: 'dispatch.redis.url: changed in the release, and its file is not here',
+    advice: 'If that file has the URL instead, replace the URL.',
+    row: 'dispatch.redis.url: changed, and its file is not here',
   },
   {
     source: 'the job’s variable',
     flags: `XERV_DEPLOY_REDIS_URL=${url('of-the-job')}`,
     advice: 'Give the same one to your job.',
-    row: 'not what the last deploy’s flag gave',
+    row: 'differs from the last deploy’s flag',
   },
 ])('a rotated URL is credited to $source', { tags: 'slow' }, async ({ flags, advice, row }) => {
   const lab = await openTeam();
@@ -51,8 +51,12 @@ test('after an automatic rollback, the job’s pipeline is no difference', {
   await save(lab, 'orders.yaml', 'name: orders\ntriggers: []\nnodes: {}\n');
   const committed = await read(lab, 'xerv-values.yaml');
   const deploy = 'install -f xerv-values.yaml --pipeline orders.yaml --rollback-on-failure --yes';
+  lab.env.CI = 'true';
   await outputOf(lab, deploy);
 
   await save(lab, 'xerv-values.yaml', `${committed}image: {pullPolicy: Never}\n`);
-  expect(await outputOf(lab, deploy, 4)).toContain('it differs in image.pullPolicy.');
+  await outputOf(lab, deploy, 4);
+  expect(await outputOf(lab, 'status')).toContain(
+    'differ in image.pullPolicy (failed in revision 3).',
+  );
 });

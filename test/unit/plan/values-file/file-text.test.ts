@@ -24,7 +24,6 @@ describe('a new file', () => {
     expect(newFile(values)).toBe(`${header}
 
 # All values: create-xerv-deploy show values
-# An install notes a checksum above, to recognise your edits. It is not a secret.
 
 # How many pods run XERV, unless autoscaling, keda or externalAutoscaler is enabled.
 replicaCount: 3
@@ -94,7 +93,9 @@ describe('an edit', () => {
 
   test('keeps only the user’s comment of the first key', () => {
     const before = newFile(values).replace('replicaCount:', '# Mine.\nreplicaCount:');
-    expect(edit(before, without('replicaCount'))).toContain('secret.\n\n# Mine.\n\n# Lets KEDA');
+    expect(edit(before, without('replicaCount'))).toContain(
+      'show values\n\n# Mine.\n\n# Lets KEDA',
+    );
   });
 
   test('describes no new key', () => {

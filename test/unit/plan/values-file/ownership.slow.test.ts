@@ -65,10 +65,10 @@ const table = `
 header   | file    | installed | command         | files written      | warnings                       | exit
 
 none     | first   | nothing   | install         | first, first.1     |                                | 0
-none     | first   | nothing   | install -f      | first              |                                | 0
+none     | first   | nothing   | install -f      |                    |                                | 0
 none     | first   | other     | install         | first, first.1     |                                | 0
-none     | first   | other     | upgrade         | first, first.1     |                                | 0
-none     | first   | other     | install -f      | first              |                                | 0
+none     | first   | other     | upgrade         | first              |                                | 0
+none     | first   | other     | install -f      |                    |                                | 0
 none     | first   | other     | fix -f here     | first, first.1     |                                | 0
 none     | renamed | nothing   | install -f      |                    |                                | 0
 none     | renamed | other     | install -f      |                    |                                | 0
@@ -76,9 +76,9 @@ none     | renamed | other     | fix -f here     | renamed, private.1 |         
 
 own      | first   | nothing   | install         | first, first.1     |                                | 0
 own      | first   | nothing   | install -f      |                    |                                | 0
-own      | first   | other     | install         | first              |                                | 0
+own      | first   | other     | install         | first, first.1     |                                | 0
 own      | first   | other     | upgrade         | first              |                                | 0
-own      | first   | other     | install -f      | first              |                                | 0
+own      | first   | other     | install -f      |                    |                                | 0
 own      | first   | other     | fix -f here     | first, first.1     |                                | 0
 own      | renamed | nothing   | install -f      |                    |                                | 0
 own      | renamed | other     | install -f      |                    |                                | 0
@@ -89,15 +89,15 @@ own      | below   | other     | install -f      |                    |         
 previous | first   | nothing   | install         | first, first.1     | takes over                     | 0
 previous | first   | nothing   | install -f      | first              | takes over                     | 0
 previous | first   | nothing   | install -f here | first              | takes over                     | 0
-previous | first   | nothing   | change -f here  | first, first.1     | takes over                     | 0
+previous | first   | nothing   | change -f here  | first              | takes over                     | 0
 previous | first   | nothing   | plan -f here    |                    |                                | 0
 previous | first   | nothing   | fix -f here     | first, first.1     |                                | 0
-previous | first   | same      | install         | first, first.1     |                                | 0
-previous | first   | same      | upgrade         | first, first.1     |                                | 0
-previous | first   | same      | install -f      |                    | takes over                     | 0
-previous | first   | same      | install -f here |                    | takes over                     | 0
-previous | first   | same      | change -f here  | first, first.1     | takes over                     | 0
-previous | first   | same      | merge -f here   |                    | takes over                     | 0
+previous | first   | same      | install         | first              |                                | 0
+previous | first   | same      | upgrade         | first              |                                | 0
+previous | first   | same      | install -f      | first              | takes over                     | 0
+previous | first   | same      | install -f here | first              | takes over                     | 0
+previous | first   | same      | change -f here  | first              | takes over                     | 0
+previous | first   | same      | merge -f here   | first              | takes over                     | 0
 previous | first   | same      | plan -f here    |                    | goes to first                  | 0
 previous | first   | same      | fix -f here     | second             |                                | 0
 previous | first   | other     | install         |                    |                                | 0

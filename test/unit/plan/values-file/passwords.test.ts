@@ -57,7 +57,7 @@ async function plan(
   const context = contextOf(...args);
   const planned = await planValuesFile(context, target, input, values, {
     completeFiles: await findCompleteFiles(context, { layers, values, movedPasswords: [] }, input),
-    live: live && { revision: 1, values: live, valuesOf: async () => undefined },
+    live,
   });
   if (planned.remarks.length > 0) expectNoSecret(planned.remarks, 'hunter2');
   return { ...planned, text: printed(planned.remarks.map(remarkText).join('\n')) };

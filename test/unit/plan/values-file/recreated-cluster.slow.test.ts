@@ -70,7 +70,7 @@ describe('commands', () => {
       await lab.succeed(`install -f ${savedFile}`);
       await lab.succeed('upgrade --memory 4Gi');
       expect(await lab.files()).toEqual([savedFile]);
-      expect(await lab.read(savedFile)).toMatch(/revision 2,.*4Gi/s);
+      expect(await lab.read(savedFile)).toContain('4Gi');
     },
   );
 
@@ -293,16 +293,15 @@ describe('a release that someone installed without the file', () => {
     expect(await lab.files()).toEqual([savedFile]);
   });
 
-  test('takes it over if it has the file’s values, and keeps a copy for the other cluster', async () => {
+  test('takes it over if it has the file’s values', async () => {
     const lab = await openRecreated();
-    const before = await lab.read(savedFile);
     await lab.succeed(`install -f ${savedFile} --values-out /dev/null`);
 
-    expect(await lab.succeed('upgrade --set podLabels.team=shop')).toContain(`${savedFile}.1`);
+    await lab.succeed('upgrade --set podLabels.team=shop');
     await lab.succeed('upgrade --memory 4Gi');
 
-    expect(await lab.files()).toEqual([savedFile, `${savedFile}.1`]);
-    expect(await lab.read(`${savedFile}.1`)).toBe(before);
+    expect(await lab.files()).toEqual([savedFile]);
+    expect(await lab.read(savedFile)).toMatch(/4Gi/);
   });
 });
 

@@ -12,7 +12,6 @@ import { cmd } from '../../../../src/shell/command.ts';
 import { parseValuesFile } from '../../../../src/values/file/values-file.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import { native, pretendWindows } from '../../../support/platform.ts';
-import { expectNoSecret } from '../../../support/secrets.ts';
 
 let workingDirectory: string;
 beforeEach(() => {
@@ -21,7 +20,6 @@ beforeEach(() => {
 afterEach(() => rmSync(workingDirectory, { recursive: true }));
 
 const lab = { context: 'lab', identity: 'ca:1', namespace: 'xerv', release: 'xerv' } as Target;
-const password: Tree = { extraEnv: [{ name: 'MAIL_PASSWORD', value: 'quite-secret' }] };
 
 async function plan(
   values: Tree,
@@ -44,7 +42,8 @@ async function plan(
     ? { path: given?.[0] ?? '', document: parsed.document }
     : undefined;
   return planValuesFile(context, target, { topmostFile }, values, {
-    live: live && { revision: 1, values: live, valuesOf: async () => undefined },
+    live,
+    givenFiles: given ? [given[0]] : [],
   });
 }
 
@@ -82,17 +81,6 @@ describe('the values file', () => {
     ]);
     const given = ['xerv-values.yaml', 'replicaCount: 7\n'] as [string, string];
     expect((await plan({ replicaCount: 7 }, { live, given })).remarks).toEqual([]);
-  });
-
-  it.each([
-    ['what the release has', (text: string) => text, false],
-    ['another value', (text: string) => text.replace('Count: 3', 'Count: 7'), true],
-    ['a comment that stays', (text: string) => `${text}# seven on Mondays\n`, false],
-  ])('keeps a copy of a file with more than the release has: %s', async (_, edit, keepsOld) => {
-    const before = await plan({ replicaCount: 3 });
-    write('xerv-values.yaml', edit(before.file?.text ?? ''));
-    const { file } = await plan({ replicaCount: 5 }, { live: { replicaCount: 3 } });
-    expect(file?.keepsOld).toBe(keepsOld);
   });
 
   it.each(['a: [', 'xerv: {replicaCount: 3}'])('stays as it is with %j', async (text) => {
@@ -133,43 +121,17 @@ describe('the values file', () => {
     write('xerv-values.yaml', text);
     const { file, remarks } = await plan({ replicaCount: 5 }, { live: { replicaCount: 3 } });
     expect(file?.text).toContain(text.replace('Count: 3', 'Count: 5'));
-    expect(remarks).toEqual([expect.stringContaining('holds a password (line 9)')]);
+    expect(remarks).toEqual([expect.stringContaining('holds a password (line 8)')]);
   });
 
-  it('loses a URL whose password has moved to a Secret', async () => {
-    const text = 'dispatch: {redis: {url: "redis://:hunter2@new"}}\n';
-    const withSecret = (existingSecret: string) => ({
-      dispatch: { redis: { url: '', existingSecret } },
-    });
-    write('xerv-values.yaml', text);
-    const given: [string, string] = ['xerv-values.yaml', text];
-    const { file, remarks } = await plan(withSecret('new'), { given, live: withSecret('old') });
-    expectNoSecret(file?.text, 'hunter2');
-    expect(remarks).toEqual([]);
-  });
-
-  it('names the values that a first install does not apply', async () => {
-    write('xerv-values.yaml', 'auth: {enabled: true}\nreplicaCount: 3\nunknown: null\n');
-    const { remarks } = await plan({ replicaCount: 3, logLevel: 'debug' });
-    expect(remarks).toEqual([
-      'This install does not apply these values of ./xerv-values.yaml: auth.enabled.',
-    ]);
-    const partial = await plan({ replicaCount: 3, ...password });
-    expect(partial.remarks).toContainEqual(
-      expect.stringContaining('xerv-values.yaml: auth.enabled'),
-    );
-  });
-
-  it('names the values of an uninstalled release that a new install drops', async () => {
+  it('names the values of an uninstalled release that a new install drops, and keeps a copy', async () => {
     write('xerv-values.yaml', (await plan({ auth: { enabled: true } })).file?.text);
-    expect((await plan({ replicaCount: 3 })).remarks).toEqual([
-      {
-        label: 'Values file',
-        text: native(
-          'This install overwrites ./xerv-values.yaml, and drops its values for auth.enabled.',
-        ),
-      },
-    ]);
+    expect(await plan({ replicaCount: 3 })).toMatchObject({
+      file: { keepsOld: true },
+      remarks: [
+        native('This replaces values in ./xerv-values.yaml that do not run: auth.enabled.'),
+      ],
+    });
   });
 
   it('of another release stops a change, but only gets a note in a dry run', async () => {

@@ -76,7 +76,7 @@ test('a change names the team’s absent file, also if the saved file was given 
   await run('install -f xerv-values.yaml -f team.yaml --log-level warn --yes');
   await rm(join(directory, 'team.yaml'));
 
-  expect((await run('upgrade --set podLabels.team=b --dry-run')).text).toContain(
+  expect((await run('upgrade --set podLabels.team=b --yes')).text).toContain(
     'team.yaml is not here, and needs this change.',
   );
 });

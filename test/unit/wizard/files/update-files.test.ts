@@ -137,15 +137,12 @@ test('no file gets the values of a revision that does not work', slow, async () 
   expect(last?.title).toBe(table?.title);
 });
 
-test('without Git, the lines are printed', async () => {
+test('without Git, a setting is still written', slow, async () => {
   const lab = await deployRepository(files);
   await lab.hotfix('--set podLabels.team=sales');
   delete lab.env.PATH;
-
-  const { stdout } = await updateMyFiles(lab, 'enter', 'y', 'esc');
-
-  expect(stdout).toMatch(/Git does not say.*podLabels:\n +team: sales/s);
-  expect(await readBoth(lab)).toEqual([base, prod]);
+  await updateMyFiles(lab, 'enter', 'y');
+  expect(await readBoth(lab)).toEqual([base, `${prod}    team: sales\n`]);
 });
 
 describe('after a change in the wizard', slow, () => {
@@ -232,11 +229,15 @@ describe('no file that Git sees gets', () => {
   const variable = 'extraEnv: [{name: LICENCE, value: hunter2}]\n';
   const addVariable = '--set extraEnv[1].name=REGION,extraEnv[1].value=north';
 
-  /** Ticks every row, agrees to the diff, and searches the repository and the diff. */
-  async function updateAll(lab: Lab) {
+  /**
+   * Ticks every row, agrees to the diff, and searches the repository and the diff.
+   * @param file the answer if the wizard asks for a file
+   */
+  async function updateAll(lab: Lab, file = 'enter') {
     const keys = ['Compare my files', 'Update my files'];
     const ending = ['y', 'esc'];
-    const ended = await lab.wizard(({ options, ticked }) => {
+    const ended = await lab.wizard(({ title, options, ticked }) => {
+      if (title?.startsWith('Which file')) return file;
       const open = options?.find(({ value }) => !ticked?.includes(value));
       if (ticked) return open ? `space ${open.label}` : 'enter';
       return keys.shift() ?? ending.shift();
@@ -248,7 +249,7 @@ describe('no file that Git sees gets', () => {
   test('a recognised password', slow, async () => {
     const lab = await deployRepository(files);
     await lab.hotfix('--set extraEnv[0].name=DB_PASSWORD,extraEnv[0].value=hunter2');
-    const said = await updateAll(lab);
+    const said = await updateAll(lab, 'prod.yaml');
     expect(said).toContain('extraEnv may hold a password, so put it into a file that Git ignores.');
     expectNoSecret(said, 'hunter2');
   });
@@ -281,7 +282,7 @@ describe('no file that Git sees gets', () => {
 
     test('from an ignored file that no longer has it', slow, async () => {
       const lab = await rollBackAfter(licence, other);
-      await updateAll(lab);
+      await updateAll(lab, 'secrets.yaml');
       expect(await read(lab, 'secrets.yaml')).toBe(licence);
       await lab.expectIdleJob();
     });
@@ -292,14 +293,14 @@ describe('no file that Git sees gets', () => {
       await save(lab, 'secrets.yaml', other);
       await outputOf(lab, `${lab.job} --reset-values`);
       expect(await outputOf(lab, 'rollback 1 --yes')).not.toContain('prod.yaml lacks');
-      await updateAll(lab);
+      await updateAll(lab, 'secrets.yaml');
       expect(await read(lab, 'secrets.yaml')).toBe(licence);
     });
 
     test('from a file that is absent', slow, async () => {
       const lab = await rollBackAfter(licence, other);
       await remove(lab, 'secrets.yaml');
-      expect(await updateAll(lab)).toContain('secrets.yaml is not here');
+      expect(await updateAll(lab)).toContain('Left out: podAnnotations.licence');
     });
 
     test('from a file that the job no longer gives', slow, async () => {

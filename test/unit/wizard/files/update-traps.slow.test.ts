@@ -107,6 +107,20 @@ const traps: readonly Trap[] = [
     after: `${gold}  debug: null\n`,
   },
   {
+    trap: 'an override that the earlier file makes needless',
+    base: 'podLabels: {tier: silver}\n',
+    before: `${gold}  team: shop\n`,
+    after: 'podLabels:\n  team: shop\n',
+    says: /prod.yaml leaves podLabels.tier to the earlier files/,
+  },
+  {
+    trap: 'the earlier file’s tag',
+    base: 'image: {tag: 0.1.1}\n',
+    before: 'image: {tag: 0.1.2}\n',
+    hotfix: '--set image.tag=0.1.1',
+    after: 'image: {tag: 0.1.1}\n',
+  },
+  {
     trap: 'the value of a preset',
     flags: '--preset production-raft',
     hotfix: '--set resources.limits.memory=7Gi',
@@ -155,7 +169,11 @@ test.each(traps)('$trap', async (trap) => {
   const bytes = readBytes();
 
   const keys = ['Compare my files', 'Update my files', 'y', 'esc'];
-  const { screens } = await lab.wizard(({ ticked }) => (ticked ? 'enter' : keys.shift()), here);
+  const { screens } = await lab.wizard(({ title, options, ticked }) => {
+    if (title?.startsWith('Which file')) return 'prod.yaml';
+    if (ticked?.length === 0) return `space ${options?.[0]?.label}`;
+    return ticked ? 'enter' : keys.shift();
+  }, here);
 
   if (says) expect(screens.find(({ verb }) => verb)?.text).toMatch(says);
   expect(await read(lab, 'base.yaml')).toBe(base);
@@ -251,4 +269,25 @@ test('files that are unlike the last deploy’s may be another release’s', asy
   const { review } = await updateMyFiles(lab, 'enter');
 
   expect(review?.text).toMatch(/^These files are not as last deployed: podLabels.stage\./);
+});
+
+test('a release without a tag gives the file its version, never an empty tag', async () => {
+  const lab = await deployRepository({ 'base.yaml': gold, 'prod.yaml': gold });
+  await save(lab, 'base.yaml', `${gold}image: {tag: 0.1.1}\n`);
+  await outputOf(lab, lab.job);
+  await outputOf(lab, 'rollback --yes');
+
+  await updateMyFiles(lab, 'enter', 'y');
+
+  expect(await read(lab, 'prod.yaml')).toBe(`${gold}image:\n  tag: 0.1.0\n`);
+  expect(await outputOf(lab, lab.job)).toContain('no restarts');
+});
+
+test('in an environment’s folder, the shared file is the one above it', async () => {
+  const lab = await deployRepository({
+    'values.yaml': gold,
+    'prod/values.yaml': 'replicaCount: 1\n',
+  });
+  lab.moveTo(at(lab, 'prod'));
+  expect(await outputOf(lab, 'status')).not.toContain('differ');
 });

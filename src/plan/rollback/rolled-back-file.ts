@@ -1,0 +1,137 @@
+// What a rollback writes into a values file. A rollback is urgent, so no trouble with the saved file stops it.
+
+import { resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { exitCodes } from '../../base/exit-codes.ts';
+import { throwIfProblems } from '../../base/refuse.ts';
+import type { Deploy } from '../../cluster/helm/storage/last-deploy.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { shownPath } from '../../files/shown-path.ts';
+import { findWriteProblem } from '../../files/write-file.ts';
+import type { PlannedFile } from '../../release/types.ts';
+import type { Difference } from '../../values/diff.ts';
+import { compareValues, valueBefore, withEdits } from '../../values/edits.ts';
+import { withoutChecksums } from '../../values/file/header.ts';
+import { changesText } from '../../values/free-text.ts';
+import type { Tree } from '../../values/tree.ts';
+import { getNode } from '../../values/tree.ts';
+import { readDeployedFiles } from '../compare-files/deployed-files.ts';
+import type { Draft } from '../draft.ts';
+import { describeCopy } from '../values-file/describe-copy.ts';
+import { losesComments } from '../values-file/file-text.ts';
+import { includesFile } from '../values-file/given-files.ts';
+import { listPaths } from '../values-file/list-paths.ts';
+import { findNewPasswords } from '../values-file/passwords.ts';
+import { parseEditable } from '../values-file/saved-file.ts';
+import type { PlannedValuesFile } from '../values-file/values-file.ts';
+import { planValuesFile } from '../values-file/values-file.ts';
+import { namedPath, wantsNoFile } from '../values-file/values-path.ts';
+import { withKeptSize } from './larger-claims.ts';
+
+/** A values file as a change has written it. */
+export interface WrittenFile {
+  readonly file: PlannedFile;
+  /** The text that the change has replaced, if there was a file. */
+  readonly found: string | undefined;
+  readonly written: string;
+}
+
+type RolledBackFile = Pick<PlannedValuesFile, 'file' | 'remarks'>;
+
+const noFile: RolledBackFile = { file: undefined, remarks: [] };
+
+/**
+ * Plans the file of a rollback by hand. The saved file follows only if all values that change are settings.
+ * Half a rollback has never run: it could leave an Ingress without the annotation that guards it.
+ * @throws DeployError (2) if --values-out names another release's file
+ */
+export async function planRolledBackFile(
+  context: CommandContext,
+  draft: Draft,
+  last: Deploy | undefined,
+): Promise<RolledBackFile> {
+  if (wantsNoFile(context)) return noFile;
+  const release = { target: draft.session.target, isBundledChart: draft.chart.bundled };
+  const { files } = await readDeployedFiles(context, release, last);
+  const saved = files.find(({ isSaved }) => isSaved);
+  const named = namedPath(context);
+  if (named !== undefined && !(saved && (await includesFile(context, [saved.path], named))))
+    return planNamedFile(context, draft);
+  if (saved?.text === undefined) return noFile;
+
+  const changes = compareValues(draft.live?.values ?? {}, draft.values);
+  const isFit = (change: Difference) =>
+    !changesText(change) &&
+    findNewPasswords(withEdits({}, [change]), saved.values).length === 0 &&
+    // A value that returns may be another file's.
+    (change.kind !== 'added' || files.length === 1);
+  if (!changes.every(isFit)) return noFile;
+
+  const revise = (current: string) => {
+    const text = withChanges(context, current, changes);
+    return { text: losesComments(current, text) ? current : text, keepsOld: false };
+  };
+  const planned = revise(saved.text);
+  const path = resolve(context.workingDirectory, saved.path);
+  if (planned.text === saved.text || (await findWriteProblem(path))) return noFile;
+
+  const shown = shownPath(path, context.workingDirectory);
+  const lines = listPaths(compareValues(saved.values, valuesIn(context, planned.text)));
+  return {
+    file: { path, shown, keepsMode: true, before: saved.text, revise, ...planned },
+    remarks: [{ label: 'Values file', text: `${shown} is rolled back, too: ${lines}.` }],
+  };
+}
+
+/** Plans the file of an automatic rollback, which takes out the lines that its command has written. */
+export async function planUndoneFile(
+  context: CommandContext,
+  draft: Draft,
+  wrote: WrittenFile | undefined,
+): Promise<RolledBackFile> {
+  if (!wrote) return noFile;
+  const { file, found, written } = wrote;
+  if (found === undefined) {
+    const named = await planNamedFile(context, draft);
+    return { file: named.file && { ...named.file, keepsOld: false }, remarks: [] };
+  }
+
+  const changes = compareValues(valuesIn(context, written), valuesIn(context, found));
+  const revise = (current: string) => {
+    const text = current === written ? found : withChanges(context, current, changes);
+    return { text: withKeptSize(context, text, draft.manualValues), keepsOld: false };
+  };
+  return { file: { ...file, before: written, revise, ...revise(written) }, remarks: [] };
+}
+
+/** The file that --values-out names gets all values. */
+async function planNamedFile(context: CommandContext, draft: Draft): Promise<RolledBackFile> {
+  const { session, values, live, chart } = draft;
+  const { file, remarks, problems } = await planValuesFile(
+    context,
+    session.target,
+    { topmostFile: undefined },
+    values,
+    { live: live?.values, typed: { kind: 'none' }, isBundledChart: chart.bundled },
+  );
+  throwIfProblems(exitCodes.usage, problems);
+  return { file, remarks: [...remarks, ...(await describeCopy(context, file))] };
+}
+
+const valuesIn = (context: CommandContext, text: string): Tree =>
+  parseEditable(context, text)?.toTree() ?? {};
+
+/** Makes each change whose old value the file has. Any other line is the user's edit. */
+function withChanges(
+  context: CommandContext,
+  text: string,
+  changes: readonly Difference[],
+): string {
+  const document = parseEditable(context, text);
+  const values = document?.toTree() ?? {};
+  const edits = changes.filter((change) =>
+    isDeepStrictEqual(getNode(values, change.path), valueBefore(change)),
+  );
+  if (!document || edits.length === 0) return text;
+  return withoutChecksums(document.with(withEdits(values, edits)).toString());
+}

@@ -1,0 +1,208 @@
+// The saved file is a plain file: a command writes only the lines that it was told to change.
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { headerLines } from '../../../src/values/file/header.ts';
+import { cacheLab } from '../../support/cached-lab.ts';
+import { deployedValues } from '../../support/memory/helm.ts';
+import { type Lab, openLab } from '../../support/memory/lab.ts';
+import { outputOf } from '../../support/memory/output-of.ts';
+import { labelsOf, read, save } from '../../support/memory/team.ts';
+
+const slow = { tags: 'slow' };
+const file = 'xerv-values.yaml';
+const deploy = `install -f ${file} --yes`;
+const first = 'install --set podLabels.a=old,podLabels.b=old --yes';
+const variable = '--set extraEnv[0].name=REGION,extraEnv[0].value=north';
+
+const openInstalled = cacheLab(async () => {
+  const lab = await openLab();
+  await outputOf(lab, first);
+  return lab;
+});
+
+async function edit(lab: Lab, from: string | RegExp, to: string): Promise<string> {
+  const text = (await read(lab, file)).replace(from, to);
+  await save(lab, file, text);
+  return text;
+}
+
+const labelsIn = async (lab: Lab, name = file) => parse(await read(lab, name)).podLabels;
+const copiesIn = async ({ directory }: Lab) =>
+  (await readdir(directory, { recursive: true })).filter((name) => /\.\d+$/.test(name));
+
+describe('a deploy that reads the file', () => {
+  test('leaves it byte for byte, even with the checksums of an old header', async () => {
+    const lab = await openInstalled();
+    await edit(lab, 'a: old', 'a: new');
+    const text = await edit(lab, /created: .*/, 'applied: revision 1, checksum abcdef');
+    expect(await outputOf(lab, deploy)).not.toContain('Commit it');
+    expect([await read(lab, file), labelsOf(lab).a]).toEqual([text, 'new']);
+  });
+
+  test('writes a flag’s line, but not in CI', async () => {
+    const lab = await openInstalled();
+    await outputOf(lab, `${deploy} --set podLabels.a=typed`);
+    const text = await read(lab, file);
+    lab.env.CI = 'true';
+    await outputOf(lab, `${deploy} --set podLabels.a=job`);
+    expect([await read(lab, file), (await labelsIn(lab)).a]).toEqual([text, 'typed']);
+  });
+
+  test('keeps a correction that is saved during the review', slow, async () => {
+    const lab = await openInstalled();
+    const corrected = (await edit(lab, 'a: old', 'a: slip')).replace('slip', 'right');
+    lab.onPrompt(() => writeFileSync(join(lab.directory, file), corrected));
+    await lab.run(`install -f ${file}`, ['y']);
+    expect([await read(lab, file), labelsOf(lab).a]).toEqual([corrected, 'slip']);
+  });
+});
+
+describe('a hotfix', () => {
+  test('changes its own line, and no line of the header', async () => {
+    const lab = await openInstalled();
+    const before = await read(lab, file);
+    await outputOf(lab, 'upgrade --set podLabels.a=hot --yes');
+    expect(await read(lab, file)).toBe(before.replace('a: old', 'a: hot'));
+  });
+
+  test('takes the checksums out of an old header', slow, async () => {
+    const lab = await openInstalled();
+    await edit(lab, /created: .*/, 'applied: revision 1, checksum abcdef');
+    await outputOf(lab, 'upgrade --set podLabels.a=hot --yes');
+    expect(headerLines(await read(lab, file))).toHaveLength(5);
+  });
+
+  test('leaves a file alone that no deploy reads any more', async () => {
+    const lab = await openInstalled();
+    const before = await read(lab, file);
+    await save(lab, 'prod.yaml', 'podLabels: {a: old, b: old}');
+    await outputOf(lab, 'install -f prod.yaml --yes');
+    const text = await outputOf(lab, 'upgrade --set podLabels.a=hot --yes');
+    expect(await read(lab, file)).toBe(before);
+    expect(text).toContain('prod.yaml lacks this change');
+  });
+});
+
+describe('after a first install', () => {
+  test('a deleted line needs no flag', async () => {
+    const lab = await openInstalled();
+    await edit(lab, /.*b: old\n/, '');
+    await outputOf(lab, deploy);
+    expect(labelsOf(lab)).toEqual({ a: 'old' });
+  });
+
+  test('an earlier install’s file drops no value', async () => {
+    const lab = await openInstalled();
+    const committed = await read(lab, file);
+    await outputOf(lab, 'uninstall --yes');
+    await outputOf(lab, `${first} --set podLabels.c=added`);
+    await save(lab, file, committed);
+    expect(await outputOf(lab, deploy, 2)).toContain('It changes podLabels.c.');
+    expect(await outputOf(lab, 'status')).not.toContain('(edited)');
+  });
+
+  test('from a saved plan, a deleted line needs no flag either', slow, async () => {
+    const lab = await openLab();
+    await outputOf(lab, 'plan --set podLabels.a=old,podLabels.b=old --out plan.json');
+    await outputOf(lab, 'install --plan plan.json --yes');
+    await edit(lab, /.*b: old\n/, '');
+    await outputOf(lab, deploy);
+    expect(labelsOf(lab)).toEqual({ a: 'old' });
+  });
+});
+
+test.each([
+  `install -f ${file}`,
+  `install -f ${file} --set podLabels.a=two`,
+  `install -f ${file} -f mine.yaml`,
+  `install -f mine.yaml -f ${file} --preset evaluation`,
+  `upgrade --install -f ${file}`,
+])('a release that starts from another one’s file keeps its own: %s', slow, async (start) => {
+  const lab = await openInstalled();
+  await save(lab, 'mine.yaml', 'podLabels: {c: mine}');
+  const [line, own] = [`${start} --release two --yes`, 'xerv-values-lab-xerv-two.yaml'];
+  const others = await read(lab, file);
+  await outputOf(lab, line);
+  const text = await read(lab, own);
+  expect(text).toContain('b: old');
+
+  expect(await outputOf(lab, line)).toContain('Already up to date');
+
+  expect([await read(lab, file), await read(lab, own), await copiesIn(lab)]).toEqual([
+    others,
+    text,
+    [],
+  ]);
+});
+
+describe('a rollback by hand', () => {
+  test('takes settings back in the file, and both reviews name the file', async () => {
+    const lab = await openInstalled();
+    const before = await read(lab, file);
+    await outputOf(lab, 'upgrade --set podLabels.a=hot --yes');
+    const note = `./${file} is rolled back, too: podLabels.a.`;
+
+    const { last } = await lab.wizard(['Roll back', 'enter'], '--context lab');
+    expect(last?.text).toContain(note);
+    expect(await outputOf(lab, 'rollback --yes')).toContain(note);
+
+    expect([await read(lab, file), await copiesIn(lab)]).toEqual([before, []]);
+  });
+
+  test('of free text leaves the whole file alone, so that undoing it loses nothing', async () => {
+    const lab = await openInstalled();
+    await outputOf(lab, `upgrade --set podLabels.a=hot ${variable} --yes`);
+    const before = await read(lab, file);
+
+    const text = await outputOf(lab, 'rollback --yes');
+
+    expect(text).toMatch(/xerv-values\.yaml will lack this change: .*extraEnv/);
+    expect(await read(lab, file)).toBe(before);
+    await outputOf(lab, deploy, 2);
+    await outputOf(lab, 'rollback 2 --yes');
+    expect(await outputOf(lab, deploy)).toContain('Already up to date');
+  });
+
+  test('keeps a comment that would go with its line', slow, async () => {
+    const lab = await openInstalled();
+    const text = await edit(lab, 'b: old', 'b: old\n  c: new # for billing');
+    await outputOf(lab, deploy);
+    expect(await outputOf(lab, 'rollback --yes')).toContain('Remove podLabels.c.');
+    expect(await read(lab, file)).toBe(text);
+  });
+
+  test('writes all values into a new file that --values-out names', slow, async () => {
+    const lab = await openInstalled();
+    await outputOf(lab, `upgrade ${variable} --yes`);
+    await outputOf(lab, 'upgrade --set extraEnv=null --yes');
+    await outputOf(lab, 'rollback --values-out all.yaml --yes');
+    expect(parse(await read(lab, 'all.yaml'))).toEqual(deployedValues(lab.api));
+  });
+});
+
+describe('an automatic rollback', () => {
+  const failing = `upgrade ${variable} --set image.pullPolicy=Never --rollback-on-failure --yes`;
+
+  test('takes out its command’s lines, and keeps an edit from during the rollout', async () => {
+    const lab = await openInstalled();
+    const before = parse(await read(lab, file));
+    lab.api.onRequest = (request) => {
+      const path = join(lab.directory, file);
+      if (request.startsWith('helm upgrade'))
+        writeFileSync(path, readFileSync(path, 'utf8').replace('b: old', 'b: late'));
+    };
+    await outputOf(lab, failing, 4);
+    expect(parse(await read(lab, file))).toEqual({ ...before, podLabels: { a: 'old', b: 'late' } });
+  });
+
+  test('gives a new file the values that run', slow, async () => {
+    const lab = await openInstalled();
+    await outputOf(lab, `${failing} --values-out all.yaml`, 4);
+    expect(parse(await read(lab, 'all.yaml'))).toEqual(deployedValues(lab.api));
+    expect(await copiesIn(lab)).toEqual([]);
+  });
+});

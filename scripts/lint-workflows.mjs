@@ -1,4 +1,4 @@
-// `npm run lint:workflows`: checks .github/workflows and the job in docs/ci.md with actionlint,
+// `npm run lint:workflows`: checks .github/workflows and the jobs in docs/ci.md with actionlint,
 // which comes from conda-forge.
 
 import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
@@ -32,12 +32,13 @@ async function install(to) {
 
 /**
  * @param {string} actionlint
+ * @param {string} name the workflow's file name, which its block begins with
  * @returns {Promise<number>} its exit code
  */
-async function lintManual(actionlint) {
+async function lintManual(actionlint, name) {
   const page = await readFile(join(root, 'docs/ci.md'), 'utf8');
-  const workflow = /^# deploy\.yml$[^`]*/m.exec(page);
-  if (!workflow) throw new Error('docs/ci.md has no block that starts with "# deploy.yml".');
+  const workflow = new RegExp(`^# ${RegExp.escape(name)}$[^\`]*`, 'm').exec(page);
+  if (!workflow) throw new Error(`docs/ci.md has no block that starts with "# ${name}".`);
   // With the page's name and line numbers, an error points into the page.
   const padding = page.slice(0, workflow.index).replace(/[^\n]/g, '');
   await using directory = await mkdtempDisposable(join(tmpdir(), 'xerv-workflow-'));
@@ -50,4 +51,5 @@ const folder = await ensureFolder(join(cacheDirectory(), 'actionlint'), ACTIONLI
 });
 const actionlint = join(folder, 'actionlint');
 const { code } = await run(actionlint, [], { cwd: root });
-process.exitCode = Math.max(code, await lintManual(actionlint));
+const jobs = ['deploy.yml', 'update-files.yml'].map((name) => lintManual(actionlint, name));
+process.exitCode = Math.max(code, ...(await Promise.all(jobs)));

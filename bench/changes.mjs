@@ -105,3 +105,19 @@ export async function compareStatus(setting, times) {
   };
   return compare(byHelm, [byUs], times);
 }
+
+/** Both commands find a hotfix that the file lacks. @param {Setting} setting @param {{rounds: number}} times */
+export async function compareUpdates(setting, times) {
+  const { program, directory, farEnv, nearEnv } = setting;
+  await runOwn(setting, 'update', [...ownInstall, ...threeMembers], nearEnv);
+  /** @param {NodeJS.ProcessEnv} env @param {string[]} args */
+  const run = (env, ...args) =>
+    runQuietly(process.execPath, [program, ...args, '-n', 'update'], env);
+  await run(nearEnv, 'upgrade', '--set', 'podLabels.hot=fix', '--values-out', '/dev/null', '--yes');
+  const env = { ...farEnv, XERV_DEPLOY_VALUES_OUT: join(directory, 'update.yaml') };
+  const byUs = {
+    name: '`update-files --dry-run` after a hotfix, API server 100 ms away',
+    run: () => run(env, 'update-files', '--dry-run'),
+  };
+  return compare({ name: 'status', run: () => run(env, 'status') }, [byUs], times);
+}

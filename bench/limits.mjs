@@ -8,7 +8,13 @@ import { startControlPlane } from '../scripts/control-plane/start.mjs';
 import { runOrThrow } from '../scripts/run.mjs';
 import { root, say, setUp } from '../scripts/setup.mjs';
 import { compareWithApiKey } from './api-key.mjs';
-import { compareIdleDeploys, compareInstalls, compareStatus, compareUpgrades } from './changes.mjs';
+import {
+  compareIdleDeploys,
+  compareInstalls,
+  compareStatus,
+  compareUpdates,
+  compareUpgrades,
+} from './changes.mjs';
 import { addLatency } from './far-server.mjs';
 import { copyRelease, fillCluster } from './large-cluster.mjs';
 import { compare, runQuietly } from './measure.mjs';
@@ -27,6 +33,7 @@ const parts = {
   upgrade: () => onCluster('upgrade', measureUpgrade),
   idle: () => onCluster('idle', measureIdleDeploy),
   status: () => onCluster('status', measureStatus),
+  'update-files': () => onCluster('update-files', measureUpdate),
   slips: measureSlips,
   pauses: measurePauses,
   watch: () => onCluster('watch', measureWatch),
@@ -198,6 +205,11 @@ async function measureIdleDeploy(kubeconfigs) {
 /** @param {Kubeconfigs} kubeconfigs */
 async function measureStatus(kubeconfigs) {
   addRows(1.3, await compareStatus(changesOn(kubeconfigs), times(10)));
+}
+
+/** @param {Kubeconfigs} kubeconfigs */
+async function measureUpdate(kubeconfigs) {
+  addRows(1, await compareUpdates(changesOn(kubeconfigs), times(10)));
 }
 
 async function measureSlips() {

@@ -131,6 +131,10 @@ export function decode(text: string): string {
 /** Replaces secrets in everything that the program prints or writes. */
 export const secretMask = '[secret]';
 
+/** Shortens a URL to its host and port, because its path or its query may hold a token. */
+export const withoutUrlPath = (url: string): string =>
+  url.replace(/^((?:\w+:\/\/)?[^/?#]+[/?#])(?!\/).+/, '$1…');
+
 /** Masks the credentials of every URL in a text. The user name stays, unless it is a token. */
 export function maskUrl(text: string): string {
   // Most texts have no URL. JSON may escape its characters.

@@ -10,7 +10,7 @@ import { describeTarget } from '../plain/event-lines.ts';
 import { toJson } from '../plain/json.ts';
 import type { Line } from '../plain/line.ts';
 import { formatLines } from '../plain/line.ts';
-import { adviseOnText, isPreselected, withGit } from '../plan/compare-files/assign-values.ts';
+import { adviseOnText, preselectRows, withGit } from '../plan/compare-files/assign-values.ts';
 import {
   compareFiles,
   describeCompared,
@@ -18,7 +18,6 @@ import {
   pathOf,
 } from '../plan/compare-files/comparison.ts';
 import { isHere, nameOf } from '../plan/compare-files/deployed-files.ts';
-import type { Row } from '../plan/compare-files/rows.ts';
 import type { FilesUpdate } from '../plan/compare-files/update-files.ts';
 import { planUpdate } from '../plan/compare-files/update-files.ts';
 import { findHistory } from '../plan/rollback/history.ts';
@@ -38,12 +37,12 @@ export async function updateFiles(context: CommandContext): Promise<ExitCode> {
   // Free text needs a person who reads the diff, and then agrees.
   const showsText = terminal.interactive && !wantsJson(context);
   const takesText = showsText && !consentByFlag(context);
-  const isWithheld = (row: Row) =>
-    !row.isInSecret &&
-    row.suggests === 'update' &&
-    (!isPreselected(row, comparison) || (!takesText && changesText(row.change)));
+  const preselected = preselectRows(comparison, takesText);
   const rows = comparison.rows.filter(
-    (row) => row.givenBy || row.isInSecret || (row.suggests === 'update' && !isWithheld(row)),
+    (row) => row.givenBy || row.isInSecret || preselected.includes(row),
+  );
+  const withholdsText = comparison.rows.some(
+    (row) => row.suggests === 'update' && !rows.includes(row),
   );
   const update = planUpdate(comparison, rows, { showsText });
 
@@ -61,7 +60,7 @@ export async function updateFiles(context: CommandContext): Promise<ExitCode> {
     ...(update.written.length > 0
       ? diffLinesOf(workingDirectory, comparison, update)
       : noteLinesOf(update)),
-    ...(comparison.rows.some(isWithheld) ? [{ text: adviseOnText(target) }] : []),
+    ...(withholdsText ? [{ text: adviseOnText(target) }] : []),
   ]);
 
   const isDryRun = flags.isOn('dry-run');

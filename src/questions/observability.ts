@@ -1,3 +1,4 @@
+import { withoutUrlPath } from '../base/url-credentials.ts';
 import { labelPairs } from '../cluster/api/paths.ts';
 import { scalerOf } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
@@ -199,7 +200,7 @@ export const observabilityQuestions: readonly Question[] = [
   }),
   textQuestion({
     id: 'tracing-endpoint',
-    short: 'traces to {}',
+    short: (url) => `traces to ${withoutUrlPath(url)}`,
     section: 'observability',
     title: 'Where should traces be sent?',
     ifEmpty: 'no tracing',

@@ -1,5 +1,6 @@
 import { defaultPort, type ServerName, serverOf, servers } from '../base/backends.ts';
 import { joinWithAnd } from '../base/text.ts';
+import { withoutUrlPath } from '../base/url-credentials.ts';
 import { hasFeature } from '../base/xerv-features.ts';
 import type { Values } from '../values/schema/index.ts';
 import type { Tree } from '../values/tree.ts';
@@ -118,7 +119,7 @@ export const triggerQuestions: readonly Question[] = [
   }),
   textQuestion({
     id: 'prometheus-address',
-    short: 'Prometheus at {}',
+    short: (url) => `Prometheus at ${withoutUrlPath(url)}`,
     section: 'scaling',
     title: 'Which Prometheus should KEDA query?',
     placeholder: 'URL',

@@ -11,8 +11,8 @@ export interface Model {
   pipelines: Pipelines;
   /** The editions that the user has deleted from a pod. */
   readonly discarded: Set<string>;
-  /** The lines that the user has added to the values file. */
-  readonly ownLines: string[];
+  /** The keys of the labels that the user has added to the values file. */
+  readonly ownLines: Set<string>;
   /** The copies of the values file that any output has named. */
   readonly namedCopies: Set<string>;
   lastRun?: Run | undefined;

@@ -12,7 +12,7 @@ export async function addOwnLine(world: World, { ownLines }: Model): Promise<voi
   const document = parseDocument(await readValuesFile(world));
   document.setIn(['podLabels', key], 'kept');
   await writeFile(join(world.directory, 'xerv-values.yaml'), document.toString());
-  ownLines.push(`${key}: kept`);
+  ownLines.add(key);
   world.transcript.push(`$EDITOR xerv-values.yaml  # podLabels.${key}=kept`);
 }
 
@@ -20,13 +20,19 @@ export const copiesNamedBy = ({ output }: Run): string[] =>
   output.match(/(?:xerv-private\/)?xerv-values\.yaml\.\d+/g) ?? [];
 
 /** Yields each added line that is neither in the file, nor in a copy that a command has named. */
-export async function* lostOwnLines({ world, model }: Evidence): AsyncIterable<string> {
+export async function* lostOwnLines(evidence: Evidence): AsyncIterable<string> {
+  const { world, model, run, before } = evidence;
   const names = await readdir(world.directory, { recursive: true });
   const copies = names.filter((name) => model.namedCopies.has(name));
   const texts = await Promise.all([
     readValuesFile(world),
     ...copies.map((name) => readFile(join(world.directory, name), 'utf8')),
   ]);
-  for (const line of model.ownLines)
-    if (!texts.some((text) => text.includes(line))) yield `"${line}" is gone.`;
+  for (const key of model.ownLines) {
+    if (texts.some((text) => text.includes(`${key}: kept`))) continue;
+    // A rollback by hand takes a deployed label out of the file, too.
+    const isRolledBack = run.command === 'rollback' && before.revisions[0]?.text.includes(key);
+    if (isRolledBack) model.ownLines.delete(key);
+    else yield `The label ${key} is gone.`;
+  }
 }

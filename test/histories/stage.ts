@@ -52,7 +52,7 @@ async function openScene({ namespaces, ...ground }: Ground) {
     pipelines,
     ran: new Set(),
     discarded: new Set(),
-    ownLines: [],
+    ownLines: new Set(),
     namedCopies: new Set(),
   };
   return { world, model };

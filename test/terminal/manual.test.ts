@@ -112,7 +112,7 @@ describeCluster('the manual', (cluster) => {
 
     const deployed = await follow(recipes);
     expectNoSecret(deployed, 'change-me');
-    expect(deployed).not.toMatch(/The last deploy used|lacks this change/);
+    expect(deployed).not.toMatch(/The last deploy used|lacks? this change/);
     expect(await read('deployment/xerv', '.spec.template')).toContain('DB_PASSWORD');
     // The GitOps page asks for values without a password.
     const last = stepsOf(recipes).findLast(({ command }) => command.includes(' install '));

@@ -47,10 +47,7 @@ describeCluster('a team’s week in the wizard', (cluster) => {
 
     await wizard.open('Upgrade');
     await wizard.on(/Which version\?/, ...'0.1.1', 'enter');
-    await wizard.on(
-      /prod\.yaml lacks this change[\s\S]*\n( +)image: *\n\1 {2}tag: [\s\S]*\by upgrade/,
-      'y',
-    );
+    await wizard.on(/prod\.yaml will lack this change: image\.tag[\s\S]*\by upgrade/, 'y');
     await wizard.on(/revision 3[\s\S]*esc quit/);
     const { image, podLabels } = await liveValues(place);
     expect(image).toMatchObject({ tag: '0.1.1' });

@@ -1,4 +1,4 @@
-import { findUserInfo } from '../../base/url-credentials.ts';
+import { findUserInfo, withoutUrlPath } from '../../base/url-credentials.ts';
 import { referencePattern } from '../../base/variable-references.ts';
 import { describeMissing, hasFeature } from '../../base/xerv-features.ts';
 import type { CheckInput } from '../../facts/check-input.ts';
@@ -129,11 +129,13 @@ function judgeEndpoint(endpoint: string): CheckResult {
   );
 }
 
-/** Hides user and password, and the query, which may hold a token. */
 const withoutCredentials = (endpoint: string) =>
-  findUserInfo(endpoint)
-    .reduceRight((text, { start, end }) => `${text.slice(0, start)}…${text.slice(end)}`, endpoint)
-    .replace(/\?.*/, '?…');
+  withoutUrlPath(
+    findUserInfo(endpoint).reduceRight(
+      (text, { start, end }) => `${text.slice(0, start)}…${text.slice(end)}`,
+      endpoint,
+    ),
+  );
 
 function judgeEnvironment(values: CheckInput['values']): CheckResult {
   const managed = new Map(managedVariables(values).map((one) => [one.name, one]));

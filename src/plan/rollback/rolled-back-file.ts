@@ -13,12 +13,10 @@ import type { Difference } from '../../values/diff.ts';
 import { compareValues, valueBefore, withEdits } from '../../values/edits.ts';
 import { withoutChecksums } from '../../values/file/header.ts';
 import { changesText } from '../../values/free-text.ts';
-import type { Tree } from '../../values/tree.ts';
-import { getNode } from '../../values/tree.ts';
+import { getNode, hasNode, type Tree } from '../../values/tree.ts';
 import { readDeployedFiles } from '../compare-files/deployed-files.ts';
 import type { Draft } from '../draft.ts';
 import { describeCopy } from '../values-file/describe-copy.ts';
-import { losesComments } from '../values-file/file-text.ts';
 import { includesFile } from '../values-file/given-files.ts';
 import { listPaths } from '../values-file/list-paths.ts';
 import { findNewPasswords } from '../values-file/passwords.ts';
@@ -61,16 +59,17 @@ export async function planRolledBackFile(
 
   const changes = compareValues(draft.live?.values ?? {}, draft.values);
   const isFit = (change: Difference) =>
-    !changesText(change) &&
-    findNewPasswords(withEdits({}, [change]), saved.values).length === 0 &&
-    // A value that returns may be another file's.
-    (change.kind !== 'added' || files.length === 1);
+    !changesText(change) && findNewPasswords(withEdits({}, [change]), saved.values).length === 0;
   if (!changes.every(isFit)) return noFile;
 
-  const revise = (current: string) => {
-    const text = withChanges(context, current, changes);
-    return { text: losesComments(current, text) ? current : text, keepsOld: false };
-  };
+  // A value that returns needs no line if a file still has it.
+  const edits = changes.filter(
+    ({ kind, path }) => kind !== 'added' || !files.some(({ values }) => hasNode(values, path)),
+  );
+  const revise = (current: string) => ({
+    text: withChanges(context, current, edits),
+    keepsOld: false,
+  });
   const planned = revise(saved.text);
   const path = resolve(context.workingDirectory, saved.path);
   if (planned.text === saved.text || (await findWriteProblem(path))) return noFile;

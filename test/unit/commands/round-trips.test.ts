@@ -29,6 +29,7 @@ test.each([
   { line: 'check -f xerv-values.yaml', before: [install], count: 5 },
   { line: 'plan --reuse-values --memory 2Gi:4Gi', before: [install], count: 11 },
   { line: 'rollback --yes', before: [install, upgrade], count: 36 },
+  { line: 'update-files --dry-run', before: [install, upgrade], count: 4 },
   { line: 'history', before: [install, upgrade], count: 4 },
   { line: 'uninstall --keep-data --yes', before: [install], count: 27 },
 ])('$line waits for $count round trips', { tags: 'slow' }, async ({ line, before, count }) => {

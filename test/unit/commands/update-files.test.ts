@@ -99,3 +99,18 @@ describe('update-files', slow, () => {
     expect(await read(lab, 'prod.yaml')).toBe(prod);
   });
 });
+
+test('half a rollback is not written, because the job would then bring the other half back', async () => {
+  const faulty = 'podLabels: {tier: silver}\npodAnnotations: {mode: faulty}\n';
+  const lab = await deployRepository({ 'prod.yaml': 'podLabels: {tier: gold}\n' });
+  await save(lab, 'prod.yaml', faulty);
+  await outputOf(lab, lab.job);
+  await outputOf(lab, 'rollback --yes');
+
+  expect(await outputOf(lab, 'update-files --yes')).toContain('Update them together');
+
+  expect(await read(lab, 'prod.yaml')).toBe(faulty);
+  await outputOf(lab, lab.job, 2);
+  await lab.run('update-files', ['y']);
+  await lab.expectIdleJob();
+});

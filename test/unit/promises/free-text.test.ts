@@ -67,6 +67,17 @@ describe('a log', () => {
     expect((await lab.run('rollback --dry-run', [])).text).toContain('hunter2 → hunter1');
   });
 
+  test('has only the host of an address', slow, async () => {
+    const lab = await openLab();
+    const tracing = '--tracing-endpoint https://tempo.lab:4317/hunter2';
+    const logs = [
+      await outputOf(lab, `install ${tracing} --dry-run`),
+      (await lab.run(`check ${tracing} -o json`)).stdout,
+    ];
+    for (const log of logs) expect(log).toContain('https://tempo.lab:4317/…');
+    expectNoSecret(logs, 'hunter2');
+  });
+
   test('in CI lacks the free text of a printed command', slow, async () => {
     const lab = await deployRepository({ 'base.yaml': labels, 'prod.yaml': list('a') });
     const forgetful = `install -f prod.yaml ${toKey} --yes`;

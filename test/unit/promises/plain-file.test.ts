@@ -76,6 +76,23 @@ describe('a hotfix', () => {
     expect(headerLines(await read(lab, file))).toHaveLength(5);
   });
 
+  test('changes the file that a job has deployed from the folder above', slow, async () => {
+    const lab = await openInstalled();
+    await save(lab, `deploy/${file}`, await edit(lab, 'b: old', 'b: new'));
+    await outputOf(lab, `install -f deploy/${file} --yes`);
+    lab.moveTo(join(lab.directory, 'deploy'));
+    await outputOf(lab, 'upgrade --set podLabels.a=hot --yes');
+    expect(await labelsIn(lab, `deploy/${file}`)).toEqual({ a: 'hot', b: 'new' });
+  });
+
+  test('changes the file that a job may have piped', slow, async () => {
+    const lab = await openInstalled();
+    lab.pipe(await edit(lab, 'b: old', 'b: new'));
+    await outputOf(lab, 'install -f - --yes');
+    await outputOf(lab, 'upgrade --set podLabels.a=hot --yes');
+    expect(await labelsIn(lab)).toEqual({ a: 'hot', b: 'new' });
+  });
+
   test('leaves a file alone that no deploy reads any more', async () => {
     const lab = await openInstalled();
     const before = await read(lab, file);
@@ -167,12 +184,23 @@ describe('a rollback by hand', () => {
     expect(await outputOf(lab, deploy)).toContain('Already up to date');
   });
 
-  test('keeps a comment that would go with its line', slow, async () => {
+  test('removes a line with its own comment, and keeps the others', slow, async () => {
     const lab = await openInstalled();
-    const text = await edit(lab, 'b: old', 'b: old\n  c: new # for billing');
+    const kept = await edit(lab, 'b: old', 'b: old # for support\n  # More labels may follow.');
+    await edit(lab, 'a: old', 'a: old\n  c: new # for billing');
     await outputOf(lab, deploy);
-    expect(await outputOf(lab, 'rollback --yes')).toContain('Remove podLabels.c.');
-    expect(await read(lab, file)).toBe(text);
+    await outputOf(lab, 'rollback --yes');
+    expect(await read(lab, file)).toBe(kept);
+  });
+
+  test('restores a deleted line, but no value that another file has', slow, async () => {
+    const lab = await openInstalled();
+    await save(lab, 'mine.yaml', 'podLabels: {c: mine}');
+    await outputOf(lab, `${deploy} -f mine.yaml`);
+    await outputOf(lab, 'upgrade --set podLabels.b=null,podLabels.c=null --yes');
+    await edit(lab, /.* [bc]: .*\n/g, '');
+    await outputOf(lab, 'rollback --yes');
+    expect(await labelsIn(lab)).toEqual({ a: 'old', b: 'old' });
   });
 
   test('writes all values into a new file that --values-out names', slow, async () => {

@@ -181,12 +181,11 @@ export const commandTable: Readonly<Record<CommandName, CommandDescription>> = {
   'update-files': {
     name: 'update-files',
     task: 'change',
-    summary: 'write the release’s hotfixes into your values files; changes no cluster',
+    summary: 'write hotfixes into your values files; changes no cluster',
     groups: ['target', 'consent', 'output-format', 'screen'],
     examples: [
       'create-xerv-deploy update-files',
-      'create-xerv-deploy update-files --dry-run',
-      'create-xerv-deploy update-files --yes -o json',
+      'create-xerv-deploy update-files --dry-run -o json',
     ],
   },
   check: {

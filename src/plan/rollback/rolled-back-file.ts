@@ -20,7 +20,7 @@ import { describeCopy } from '../values-file/describe-copy.ts';
 import { includesFile } from '../values-file/given-files.ts';
 import { listPaths } from '../values-file/list-paths.ts';
 import { findNewPasswords } from '../values-file/passwords.ts';
-import { parseEditable } from '../values-file/saved-file.ts';
+import { parseEditable, readSavedFile } from '../values-file/saved-file.ts';
 import type { PlannedValuesFile } from '../values-file/values-file.ts';
 import { planValuesFile } from '../values-file/values-file.ts';
 import { namedPath, wantsNoFile } from '../values-file/values-path.ts';
@@ -103,6 +103,20 @@ export async function planUndoneFile(
   return { file: { ...file, before: written, revise, ...revise(written) }, remarks: [] };
 }
 
+/** Names the failed values that the saved file had before the command: an edit, or the lines of a cancelled run. */
+export async function describeUnrestored(context: CommandContext, draft: Draft): Promise<string[]> {
+  const saved = await readSavedFile(context, draft.session.target);
+  const failed = compareValues(draft.live?.values ?? {}, draft.values).filter(
+    (change) => change.kind !== 'added' && hasOldValue(saved?.document?.toTree() ?? {}, change),
+  );
+  return saved && failed.length > 0
+    ? [`${saved.shown} still has values of the failed change: ${listPaths(failed)}.`]
+    : [];
+}
+
+const hasOldValue = (values: Tree, change: Difference): boolean =>
+  isDeepStrictEqual(getNode(values, change.path), valueBefore(change));
+
 /** The file that --values-out names gets all values. */
 async function planNamedFile(context: CommandContext, draft: Draft): Promise<RolledBackFile> {
   const { session, values, live, chart } = draft;
@@ -128,9 +142,7 @@ function withChanges(
 ): string {
   const document = parseEditable(context, text);
   const values = document?.toTree() ?? {};
-  const edits = changes.filter((change) =>
-    isDeepStrictEqual(getNode(values, change.path), valueBefore(change)),
-  );
+  const edits = changes.filter((change) => hasOldValue(values, change));
   if (!document || edits.length === 0) return text;
   return withoutChecksums(document.with(withEdits(values, edits)).toString());
 }

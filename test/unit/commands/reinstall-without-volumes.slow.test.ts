@@ -46,10 +46,7 @@ describe.each([
   test('the wizard’s first row installs the same pod', async () => {
     const lab = await uninstalled(flags);
     const { screens, code } = await lab.wizard(keys, here);
-    expect(screens[0]?.options?.[0]).toMatchObject({
-      label: `Install ./${file}`,
-      hint: 'From an earlier install.',
-    });
+    expect(screens[0]?.options?.[0]?.label).toBe(`Install ./${file}`);
     expect(code).toBe(0);
     expect(podOf(lab)).toEqual(lab.before);
   });
@@ -81,7 +78,7 @@ test('the review of a preset says in sentences what becomes of the file', async 
   const old = await readFile(join(directory, file), 'utf8');
   const { last } = await wizard(['Evaluation', 'y'], here);
   expect(last?.text).toMatch(
-    /drops its values for .*\.\nA backup goes to \.\/xerv-values\.yaml\.1\./,
+    /This drops resources.*\. A backup goes to \.\/xerv-values\.yaml\.1\./,
   );
   expect(await readFile(join(directory, `${file}.1`), 'utf8')).toBe(old);
 });

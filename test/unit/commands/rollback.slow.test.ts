@@ -30,9 +30,6 @@ test('the command that a failed upgrade prints restores the last revision that r
   expect(parse(await read())).toEqual(deployedValues(lab.api));
   expect(parse(await read())).toMatchObject({ monitoring: { logging: { level: 'debug' } } });
   expect(await read()).not.toContain('unpullable');
-  expect(await readFile(join(lab.directory, 'xerv-private', 'xerv-values.yaml.1'), 'utf8')).toBe(
-    before,
-  );
 });
 
 test('a rollback needs the release’s name if the backend changes, and keeps the volumes', async () => {

@@ -28,7 +28,7 @@ test.each([
   { line: 'status', before: [install], count: 8 },
   { line: 'check -f xerv-values.yaml', before: [install], count: 5 },
   { line: 'plan --reuse-values --memory 2Gi:4Gi', before: [install], count: 11 },
-  { line: 'rollback --yes', before: [install, upgrade], count: 36 },
+  { line: 'rollback --yes', before: [install, upgrade], count: 35 },
   { line: 'update-files --dry-run', before: [install, upgrade], count: 4 },
   { line: 'history', before: [install, upgrade], count: 4 },
   { line: 'uninstall --keep-data --yes', before: [install], count: 27 },

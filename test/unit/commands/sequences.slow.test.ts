@@ -36,9 +36,7 @@ test('the user’s files list the hotfix that they undo after a saved plan and a
   expect(await run(`${confirmed} ${unpullable} --atomic`, 4)).toContain(undoes);
   // The fix for a failed deploy may repeat what that deploy was allowed to do.
   expect(await run(`install ${files} --yes`)).toContain('podLabels.tier: new → old');
-  expect(await run('rollback --dry-run')).toMatch(
-    /prod\.yaml lacks.*\n( +)podLabels:\n\1 {2}tier: new/,
-  );
+  expect(await run('rollback --dry-run')).toContain('prod.yaml will lack this change: podLabels');
 });
 
 test('a failure after a repair does not claim that nothing was changed', async () => {

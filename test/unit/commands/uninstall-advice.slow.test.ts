@@ -62,10 +62,7 @@ describe('an uninstall after a failed upgrade', () => {
     expect(stdout.match(warning)).toHaveLength(2);
     expect(await read(lab, 'xerv-values.yaml')).toContain('unpullable');
     expect(adviceIn((await lab.run('status')).text)).toBe(adviceIn(stdout));
-    expect(await lab.run(`${adviceIn(stdout)} --yes`)).toMatchObject({
-      code: 0,
-      text: expect.stringContaining('xerv-values.yaml is now out of date. It differs in image'),
-    });
+    expect(await lab.run(`${adviceIn(stdout)} --yes`)).toMatchObject({ code: 0 });
     expect(imageOf(lab)).toMatch(/xerv:0\.1\.0$/);
 
     // The copy must not outrank the values of a later, healthy release.

@@ -85,7 +85,7 @@ test('a manual change shows only the items that differ', async () => {
     release: [password],
     live: [password, 'new'],
   };
-  const input = { target: {}, manualChanges: 'overwrite' };
+  const input = { target: {}, manualChanges: 'overwrite', showsText: true };
 
   const result = await manualChangesCheck.run(input as never, { read: () => [change] } as never);
 
@@ -104,7 +104,7 @@ test('no output of a command or of the wizard shows an item that stays', async (
   const { screens, pages } = await wizard(['Review my changes', 'd'], `--context lab ${flag}`);
   const texts = [screens[1]?.text ?? '', ...pages];
   for (const line of ['plan --reuse-values', 'upgrade --dry-run', 'upgrade --yes -o json'])
-    texts.push((await run(`${line} ${flag}`)).text);
+    texts.push((await run(`${line} ${flag}`, [])).text);
 
   for (const text of texts) expect(text).toContain('--log=debug');
   expectNoSecret(texts, password);

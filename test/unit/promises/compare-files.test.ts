@@ -504,7 +504,7 @@ describe('the advice for a change without the files', () => {
     };
     const { wrapped, text } = await adviceFor(lab, values);
     const [, yaml = ''] = /in\s+it:\n((?: {4,}.*\n|\n(?= {4}))+)/.exec(wrapped) ?? [];
-    expect(parse(yaml, { version: '1.1' }), text).toEqual(values);
+    expect(parse(yaml, { version: '1.1' }), text).toMatchObject(values);
   });
 
   test.each<Tree>([

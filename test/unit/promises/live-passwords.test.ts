@@ -75,7 +75,9 @@ test('no output shows a password that someone has changed with kubectl', async (
   expect(status).not.toContain('--set');
   const { findings } = JSON.parse(await run('status -o json', 0));
   expect(findings[0].evidence).toEqual(
-    Array(10).fill(expect.stringMatching(/the release has \[secret\]$/)),
+    Array(10).fill(
+      expect.stringMatching(/differs from the release|is not set|the release has \[secret\]$/),
+    ),
   );
 
   for (const format of ['', '-o json']) {

@@ -780,6 +780,19 @@ describe('after a rollback', () => {
     await outputOf(lab, `${job} --confirm=xerv:hotfix`);
   });
 
+  test.each([
+    { flag: 'podAnnotations.commit', next: 'c', code: 2 },
+    { flag: 'podLabels.build', next: 'c', code: 2 },
+    { flag: 'podAnnotations.mode', next: 'a', code: 0 },
+    { flag: 'image.repository', next: 'c', code: 0 },
+  ])('a job that sets $flag to a, b and then $next exits with $code', slow, async (row) => {
+    const lab = await openTeam(`--set ${row.flag}=a`);
+    await push(lab, '{tag: 0.1.1}');
+    await outputOf(lab, `${job} --set ${row.flag}=b`);
+    await outputOf(lab, 'rollback --yes');
+    await outputOf(lab, `${job} --set ${row.flag}=${row.next}`, row.code);
+  });
+
   test('a fix excuses no later hotfix of the same value', slow, async () => {
     const lab = await openDeployed();
     await outputOf(lab, 'rollback --yes');

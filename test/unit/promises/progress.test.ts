@@ -190,7 +190,7 @@ test.each([
   {
     line: label,
     recovers: true,
-    says: /! .*revision 2 has since become healthy.*team: a\n {2}See/s,
+    says: /! .*revision 2 has since become healthy.*team: a\n.*update-files.*See/s,
   },
   { line: twoRevisions, recovers: true, says: /become healthy.*add raft members.*Finish it/s },
   { line: label, recovers: false, says: /✗ The rollout failed/ },

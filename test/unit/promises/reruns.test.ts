@@ -31,8 +31,6 @@ const finishUndo = /(?:Roll back to revision \d|[Ff]inish the rollback).*: creat
 const finishChange = /Finish the stopped change: create-xerv-deploy (.*)/;
 
 const savePlan = (flags: string) => (lab: Lab) => lab.run(`plan ${flags} --out plan.json`);
-const withSavedFile = (lab: Lab) =>
-  lab.run('upgrade --log-level warn --values-out xerv-values.yaml --yes');
 
 const jobs: Record<string, Job> = {
   'an install': { line: 'install --require-api-key' },
@@ -80,7 +78,6 @@ const jobs: Record<string, Job> = {
   },
   'a failing upgrade that rolls back': {
     after: ['install'],
-    arrange: withSavedFile,
     line: undone,
     code: 4,
     finishedBy: finishUndo,

@@ -242,8 +242,7 @@ describe('--rollback-on-failure', () => {
     },
     {
       when: 'the user presses Ctrl+C',
-      // The first such request notes the revision's sources, and the second marks its failure.
-      arrange: ({ api, pressCtrlC }) => api.before(failure, () => api.before(failure, pressCtrlC)),
+      arrange: ({ api, pressCtrlC }) => api.before(failure, pressCtrlC),
       result: 'skipped',
     },
     {

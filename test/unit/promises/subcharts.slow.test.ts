@@ -141,7 +141,7 @@ test('the review shows an edit of a parent chart’s values.yaml, with its warni
     JSON.stringify(using('second', { minReadySeconds: 3 })),
   );
 
-  const { text } = await run(`upgrade --chart ${chart} --dry-run`);
+  const { text } = await run(`upgrade --chart ${chart} --dry-run`, []);
 
   expect(text).toMatch(/redis\.url: \S+first\S+ → \S+second.*minReadySeconds.*queued work/s);
   expect(text).not.toContain('persistence.size');

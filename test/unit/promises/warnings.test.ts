@@ -103,7 +103,7 @@ const situations: readonly Situation[] = [
     name: 'a change without the file',
     open: openDeployed,
     line: 'upgrade --log-level warn',
-    warns: 'lacks this change',
+    warns: 'will lack this change',
     comparesJson: true,
     stream: 'stderr',
   },

@@ -31,7 +31,7 @@ test('manual changes are listed without passwords, with a command for each choic
     status: 'fail',
     evidence: [
       'Deployment/xerv: replicas is 5 (set by kubectl); the release has 3',
-      'Deployment/xerv: env[PROXY_PASSWORD].value is [secret] (set by kubectl-set); the release has [secret]',
+      'Deployment/xerv: env[PROXY_PASSWORD].value differs from the release (set by kubectl-set)',
     ],
     remedies: [
       { command: expect.stringContaining('--manual-changes keep') },

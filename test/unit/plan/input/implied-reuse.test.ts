@@ -28,6 +28,7 @@ async function draftOf(line: string, values: Tree) {
     invocation,
     flags: invocation.flags,
     packageRoot: '.',
+    terminal: { interactive: false },
     signal,
   } as CommandContext;
   const manifest = new Manifest('');

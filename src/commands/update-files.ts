@@ -4,6 +4,7 @@ import { throwIfProblems } from '../base/refuse.ts';
 import { joinWithAnd } from '../base/text.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import { pipeAdvice } from '../cli/terminal.ts';
+import { unnamedFile } from '../cluster/helm/storage/files-note.ts';
 import type { CommandContext } from '../command-context.ts';
 import { canAsk, wantsJson } from '../command-context.ts';
 import { describeTarget } from '../plain/event-lines.ts';
@@ -106,7 +107,9 @@ function readComparison(context: CommandContext) {
         ...errors,
         {
           message: `This folder has no usable file of the last deploy: ${joinWithAnd(files.map(nameOf))}.`,
-          next: 'Run the command in the folder from which you deploy.',
+          next: files.every(({ path }) => path === unnamedFile)
+            ? `Change that file yourself. See what it lacks: ${ownCommand(target, 'status')}`
+            : 'Run the command in the folder from which you deploy.',
         },
       ]);
     const unproven = rows.length > 0 && describeUnproven(history);

@@ -114,3 +114,10 @@ test('half a rollback is not written, because the job would then bring the other
   await lab.run('update-files', ['y']);
   await lab.expectIdleJob();
 });
+
+test('after a deploy through a pipe, the user has to change the file', slow, async () => {
+  const lab = await deployRepository(files);
+  lab.pipe(prod);
+  await outputOf(lab, 'install -f - --reset-values --yes');
+  expect(await outputOf(lab, 'update-files', 2)).toContain('Change that file yourself');
+});

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { hasText, maskFreeText } from '../../../src/values/free-text.ts';
 import { parsePath } from '../../../src/values/path.ts';
-import { openLab } from '../../support/memory/lab.ts';
+import { type Lab, openLab } from '../../support/memory/lab.ts';
 import { outputOf } from '../../support/memory/output-of.ts';
 import {
   deployRepository,
@@ -19,6 +19,14 @@ const list = (value: string) => `extraEnv: [{name: STRIPE_SK, value: ${value}}]\
 const labels = 'podLabels: {tier: gold}\n';
 const toKey = '--set extraEnv[0].value=hunter2';
 const row = 'extraEnv (STRIPE_SK)';
+const withVariable = 'install --set extraEnv[0].name=STRIPE_SK,extraEnv[0].value=hunter1';
+
+function setVariableByHand({ api }: Lab): void {
+  const { spec, metadata } = api.find('Deployment', 'xerv') ?? {};
+  spec.template.spec.containers[0].env.at(-1).value = 'hunter2';
+  const fieldsV1 = { 'f:spec': { 'f:template': {} } };
+  metadata.managedFields = [{ manager: 'kubectl-set', operation: 'Update', fieldsV1 }];
+}
 
 test.each([
   ['resources.limits.memory', false],
@@ -87,11 +95,8 @@ describe('a log', () => {
   });
 
   test('lacks a variable that kubectl has changed', slow, async () => {
-    const lab = await openLab('install --set extraEnv[0].name=STRIPE_SK,extraEnv[0].value=hunter1');
-    const { spec, metadata } = lab.api.find('Deployment', 'xerv') ?? {};
-    spec.template.spec.containers[0].env.at(-1).value = 'hunter2';
-    const fieldsV1 = { 'f:spec': { 'f:template': {} } };
-    metadata.managedFields = [{ manager: 'kubectl-set', operation: 'Update', fieldsV1 }];
+    const lab = await openLab(withVariable);
+    setVariableByHand(lab);
     const logs = [
       await outputOf(lab, 'status'),
       await outputOf(lab, 'upgrade --log-level warn --yes', 3),
@@ -101,6 +106,19 @@ describe('a log', () => {
     expect((await lab.run('upgrade --log-level warn --dry-run', [])).text).toContain('hunter2');
   });
 });
+
+test.each(['upgrade', 'install -f xerv-values.yaml'])(
+  'the saved file does not get a variable that is kept from kubectl: %s',
+  slow,
+  async (line) => {
+    const lab = await openLab();
+    await outputOf(lab, `${withVariable} --yes`);
+    setVariableByHand(lab);
+    await outputOf(lab, `${line} --manual-changes keep --yes`);
+    expectNoSecret(await read(lab, 'xerv-values.yaml'), 'hunter2');
+    await outputOf(lab, 'install -f xerv-values.yaml --yes', 2);
+  },
+);
 
 describe('Update my files', () => {
   test('does not preselect a key for a file in Git, and names it as left out', async () => {

@@ -793,6 +793,14 @@ describe('after a rollback', () => {
     await outputOf(lab, `${job} --set ${row.flag}=${row.next}`, row.code);
   });
 
+  test('a later hotfix of one value is no fix, even once the file has it', slow, async () => {
+    const lab = await openDeployed();
+    await outputOf(lab, 'rollback --yes');
+    await outputOf(lab, 'upgrade --set podLabels.tier=hot --yes');
+    await save(lab, 'prod.yaml', (await read(lab, 'prod.yaml')).replace('next', 'hot'));
+    await expectHotfix(lab, job);
+  });
+
   test('a fix excuses no later hotfix of the same value', slow, async () => {
     const lab = await openDeployed();
     await outputOf(lab, 'rollback --yes');

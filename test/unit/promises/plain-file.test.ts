@@ -50,6 +50,8 @@ describe('a deploy that reads the file', () => {
     lab.env.CI = 'true';
     await outputOf(lab, `${deploy} --set podLabels.a=job`);
     expect([await read(lab, file), (await labelsIn(lab)).a]).toEqual([text, 'typed']);
+    await outputOf(lab, `${deploy} --set podLabels.a=bot --values-out ${file}`);
+    expect((await labelsIn(lab)).a).toBe('bot');
   });
 
   test('keeps a correction that is saved during the review', slow, async () => {
@@ -120,6 +122,16 @@ describe('after a first install', () => {
     await save(lab, file, committed);
     expect(await outputOf(lab, deploy, 2)).toContain('It changes podLabels.c.');
     expect(await outputOf(lab, 'status')).not.toContain('(edited)');
+  });
+
+  test('from a plan of 0.27.0, the file has the plan’s flags', slow, async () => {
+    const lab = await openLab();
+    await outputOf(lab, 'plan --set podLabels.a=old --out plan.json');
+    const plan = JSON.parse(await read(lab, 'plan.json'));
+    const old = { ...plan, typedPaths: undefined, valuesNote: { typedSince: 1 } };
+    await save(lab, 'plan.json', JSON.stringify(old));
+    await outputOf(lab, 'install --plan plan.json --yes');
+    expect(await labelsIn(lab)).toEqual({ a: 'old' });
   });
 
   test('from a saved plan, a deleted line needs no flag either', slow, async () => {

@@ -34,12 +34,14 @@ describeCluster('a release that an earlier version installed', (cluster) => {
   /**
    * Brings helm's record and its objects into a namespace, as that version left them in `flows`.
    * @param revisions by default only the first one, without marks or notes
+   * @param installed the time of the install, to which a record of the last deploy belongs
    * @returns the values of the first revision
    */
   async function restore(
     version: string,
     namespace: string,
     revisions?: readonly ReleasedRevision[],
+    installed?: string,
   ): Promise<Tree> {
     const text = await readFile(releasedFile('release.yaml', version), 'utf8');
     const record = parse(text.replaceAll(/\bflows\b/g, namespace));
@@ -49,7 +51,11 @@ describeCluster('a release that an earlier version installed', (cluster) => {
       values: record.config,
     };
     const secrets = (revisions ?? [first]).map(({ labels, notes, values }, index) => {
-      const info = { ...record.info, status: labels.status };
+      const info = {
+        ...record.info,
+        status: labels.status,
+        first_deployed: installed ?? record.info.first_deployed,
+      };
       const revision = { ...record, version: index + 1, info, config: values };
       return {
         apiVersion: 'v1',
@@ -152,9 +158,12 @@ describeCluster('a release that an earlier version installed', (cluster) => {
       tags: isInGate('revisions.json', version) ? [] : 'extended',
     }, async () => {
       const namespace = await makeNamespace(cluster);
-      await restore(version, namespace, await readReleased('revisions.json', version));
-      if (releasesWith('last-deploy.json').includes(version))
-        await apply(namespace, [await readReleased('last-deploy.json', version)]);
+      const lastDeploy = releasesWith('last-deploy.json').includes(version)
+        ? await readReleased<{ data: { record: string } }>('last-deploy.json', version)
+        : undefined;
+      const installed = lastDeploy && JSON.parse(atob(lastDeploy.data.record)).installed;
+      await restore(version, namespace, await readReleased('revisions.json', version), installed);
+      if (lastDeploy) await apply(namespace, [lastDeploy]);
       const place = await openWorkplace(cluster, namespace);
       const { run, directory } = place;
 

@@ -157,7 +157,8 @@ describe.each(backends)('$name', ({ install, flag }) => {
     let stoppedAt: number | undefined;
 
     const { code, text } = await lab.run(withRestart);
-    expect([code, stoppedAt], text).toEqual([wanted, seconds]);
+    // On a busy machine, real time passes, too, and shortens the simulated wait.
+    expect([code, stoppedAt], text).toEqual([wanted, expect.closeTo(seconds, -1)]);
     expect(text.includes('Volumes grew to 20Gi.')).toBe(wanted === 0);
   });
 

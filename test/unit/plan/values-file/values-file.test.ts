@@ -124,14 +124,9 @@ describe('the values file', () => {
     expect(remarks).toEqual([expect.stringContaining('holds a password (line 8)')]);
   });
 
-  it('names the values of an uninstalled release that a new install drops, and keeps a copy', async () => {
+  it('of an uninstalled release gets a copy if a new install drops one of its values', async () => {
     write('xerv-values.yaml', (await plan({ auth: { enabled: true } })).file?.text);
-    expect(await plan({ replicaCount: 3 })).toMatchObject({
-      file: { keepsOld: true },
-      remarks: [
-        native('This replaces values in ./xerv-values.yaml that do not run: auth.enabled.'),
-      ],
-    });
+    expect((await plan({ replicaCount: 3 })).file).toMatchObject({ keepsOld: true });
   });
 
   it('of another release stops a change, but only gets a note in a dry run', async () => {

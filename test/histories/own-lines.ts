@@ -19,15 +19,21 @@ export async function addOwnLine(world: World, { ownLines }: Model): Promise<voi
 export const copiesNamedBy = ({ output }: Run): string[] =>
   output.match(/(?:xerv-private\/)?xerv-values\.yaml\.\d+/g) ?? [];
 
-/** Yields each added line that is neither in the file, nor in a copy that a command has named. */
-export async function* lostOwnLines(evidence: Evidence): AsyncIterable<string> {
-  const { world, model, run, before } = evidence;
+/** Reads the values file, and each copy that a command has named. */
+export async function readKeptTexts({ world, model }: Evidence): Promise<string[]> {
   const names = await readdir(world.directory, { recursive: true });
   const copies = names.filter((name) => model.namedCopies.has(name));
-  const texts = await Promise.all([
+  return Promise.all([
     readValuesFile(world),
     ...copies.map((name) => readFile(join(world.directory, name), 'utf8')),
   ]);
+}
+
+/** Yields each added line that none of these texts has. */
+export function* lostOwnLines(
+  { model, run, before }: Evidence,
+  texts: readonly string[],
+): Iterable<string> {
   for (const key of model.ownLines) {
     if (texts.some((text) => text.includes(`${key}: kept`))) continue;
     // A rollback by hand takes a deployed label out of the file, too.

@@ -200,7 +200,15 @@ export async function planRollback(
   const { signal } = new AbortController();
   const invocation = parseInvocation(['rollback'], {});
   const { flags } = invocation;
-  const context = { invocation, flags, env: {}, signal, workingDirectory } as CommandContext;
+  const terminal = { interactive: false };
+  const context = {
+    invocation,
+    flags,
+    env: {},
+    terminal,
+    signal,
+    workingDirectory,
+  } as CommandContext;
   const session = {
     ...deps,
     target,

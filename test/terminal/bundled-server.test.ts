@@ -30,12 +30,14 @@ describeCluster('a bundled server', (cluster) => {
     expect(await succeed(...fromFile)).toContain('Already up to date');
 
     const image = 'dispatch.redis.bundled.image=';
-    const failed = await run(['upgrade', `--set=${image}redis:unpullable`, '--yes', '-o', 'json']);
+    // A rollback of a URL would leave these changes in the file, which the last install reads.
+    const upgrade = ['upgrade', '--values-out=/dev/null', '--yes'];
+    const failed = await run([...upgrade, `--set=${image}redis:unpullable`, '-o', 'json']);
     expect(failed.stdout).toContain('Redis restarts and loses its data');
     expect(outcomeOf(failed)).toMatchObject({
       diagnoses: [{ cause: 'image-pull', next: expect.stringContaining(image) }],
     });
-    await succeed('upgrade', '--redis-url=redis://redis.example', '--yes');
+    await succeed(...upgrade, '--redis-url=redis://redis.example');
     expect((await kubectl('get', 'deployments', '-o=name')).stdout).not.toContain('bundled');
     expect(await succeed('rollback', '--yes')).toContain('Revision 1 is restored');
     expect(await readPassword()).toBe(password);

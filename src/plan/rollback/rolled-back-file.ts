@@ -106,8 +106,9 @@ export async function planUndoneFile(
 /** Names the failed values that the saved file had before the command: an edit, or the lines of a cancelled run. */
 export async function describeUnrestored(context: CommandContext, draft: Draft): Promise<string[]> {
   const saved = await readSavedFile(context, draft.session.target);
+  const inFile = saved?.document?.toTree() ?? {};
   const failed = compareValues(draft.live?.values ?? {}, draft.values).filter(
-    (change) => change.kind !== 'added' && hasOldValue(saved?.document?.toTree() ?? {}, change),
+    (change) => change.kind !== 'added' && hasOldValue(inFile, change),
   );
   return saved && failed.length > 0
     ? [`${saved.shown} still has values of the failed change: ${listPaths(failed)}.`]

@@ -504,7 +504,10 @@ describe('the advice for a change without the files', () => {
     };
     const { wrapped, text } = await adviceFor(lab, values);
     const [, yaml = ''] = /in\s+it:\n((?: {4,}.*\n|\n(?= {4}))+)/.exec(wrapped) ?? [];
-    expect(parse(yaml, { version: '1.1' }), text).toMatchObject(values);
+    expect(parse(yaml, { version: '1.1' }), text).toEqual({
+      ...values,
+      podLabels: { ...values.podLabels, team: null, tier: null },
+    });
   });
 
   test.each<Tree>([

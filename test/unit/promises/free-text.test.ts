@@ -193,7 +193,7 @@ test.each([
     advice: /Set dispatch.redis.existingSecret in prod.yaml to xerv-redis-\w+, and remove/,
   },
 ])(
-  'after a rotation, only an ignored file is told to take the URL: $name',
+  'after a rotation, the advice puts the URL only into an ignored file: $name',
   slow,
   async ({ name, advice }) => {
     const url = (password: string) => `redis://:${password}@cache:6379`;

@@ -1,4 +1,4 @@
-// The saved file is a plain file: a command writes only the lines that it was told to change.
+// The saved file is a plain file: a command writes only the lines that the user has typed.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';

@@ -1,5 +1,6 @@
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { expect } from 'vitest';
 import { deployedValues } from './helm.ts';
 import { type Lab, openLab } from './lab.ts';
 import { outputOf } from './output-of.ts';
@@ -32,4 +33,12 @@ export async function openTeam(flags = ''): Promise<Lab> {
   await save(lab, 'orders.yaml', 'name: orders\ntriggers: []\nnodes: {}\n');
   await outputOf(lab, `${job} ${flags}`);
   return lab;
+}
+
+/** Runs a deploy that must stop for a hotfix or a rollback, and returns its output. */
+export async function expectHotfix(lab: Lab, line: string): Promise<string> {
+  const text = await outputOf(lab, line, 2);
+  // A job's log may show only the final error, so that must say what to do.
+  expect(text).toMatch(/needs --confirm=xerv:\S*hotfix.*create-xerv-deploy update-files/s);
+  return text;
 }

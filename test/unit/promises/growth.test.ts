@@ -1,5 +1,5 @@
 // Every statement about a volume's growth comes from its PVC, and a growth that fails costs no pod.
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import * as z from 'zod/mini';
 import { persistentVolumeClaim } from '../../../src/cluster/objects/objects.ts';
 import { type Growth, growthOf } from '../../../src/cluster/objects/resizing.ts';
@@ -148,6 +148,9 @@ describe.each(backends)('$name', ({ install, flag }) => {
     ['refused', 0, 4],
     ['cooldown', 15, 4],
   ] as const)('with %s, the pods stop after %i s', async ([state, seconds, wanted]) => {
+    // Real time would shorten the simulated wait.
+    vi.useFakeTimers({ toFake: ['Date'] });
+    onTestFinished(() => void vi.useRealTimers());
     const lab: Lab = await openDisks(install, () => {
       if (podsOf(lab).some((uid) => !pods.includes(uid))) stoppedAt ??= lab.waited();
       const hasGrown = state === 'pending' ? lab.waited() >= 80 : stoppedAt !== undefined;
@@ -157,8 +160,7 @@ describe.each(backends)('$name', ({ install, flag }) => {
     let stoppedAt: number | undefined;
 
     const { code, text } = await lab.run(withRestart);
-    // On a busy machine, real time passes, too, and shortens the simulated wait.
-    expect([code, stoppedAt], text).toEqual([wanted, expect.closeTo(seconds, -1)]);
+    expect([code, stoppedAt], text).toEqual([wanted, seconds]);
     expect(text.includes('Volumes grew to 20Gi.')).toBe(wanted === 0);
   });
 

@@ -74,11 +74,18 @@ test('no output shows a password that someone has changed with kubectl', async (
   expect(status).toMatch(adviceOnSecret);
   expect(status).not.toContain('--set');
   const { findings } = JSON.parse(await run('status -o json', 0));
-  expect(findings[0].evidence).toEqual(
-    Array(10).fill(
-      expect.stringMatching(/differs from the release|is not set|the release has \[secret\]$/),
-    ),
-  );
+  expect(findings[0].evidence).toEqual([
+    'Secret/encoded: data.login differs from the release (set by kubectl)',
+    'Secret/encoded: data."tls.key" differs from the release (set by kubectl)',
+    'Secret/plain: data.url differs from the release (set by kubectl)',
+    'Secret/emptied: data is not set',
+    'ConfigMap/settings: data.DB_PASS differs from the release (set by kubectl)',
+    'ConfigMap/settings: data."db.password" differs from the release (set by kubectl)',
+    'ConfigMap/annotated: metadata.annotations."example.com/api-token" differs from the release (set by kubectl)',
+    'ConfigMap/custom: header.value is [secret] (set by kubectl); the release has [secret]',
+    'Deployment/xerv: env[DB_PASSWORD].value differs from the release (set by kubectl)',
+    'Deployment/xerv: env[DB_PASS].value differs from the release (set by kubectl)',
+  ]);
 
   for (const format of ['', '-o json']) {
     for (const line of ['check -f old.yaml', 'plan -f old.yaml', 'upgrade --yes', 'rollback --yes'])

@@ -91,8 +91,12 @@ describe('a hotfix', () => {
     const lab = await openInstalled();
     lab.pipe(await edit(lab, 'b: old', 'b: new'));
     await outputOf(lab, 'install -f - --yes');
-    await outputOf(lab, 'upgrade --set podLabels.a=hot --yes');
+    const text = await outputOf(lab, 'upgrade --set podLabels.a=hot --yes');
     expect(await labelsIn(lab)).toEqual({ a: 'hot', b: 'new' });
+
+    // `update-files` cannot find the source of a pipe, so nothing leads to that command.
+    expect(text).toMatch(/a pipe or a file from another folder, which needs .*Set these values/s);
+    expect(text + (await outputOf(lab, 'status'))).not.toMatch(/is not here|update-files/);
   });
 
   test('leaves a file alone that no deploy reads any more', async () => {

@@ -59,6 +59,11 @@ export function wantsJson({ flags }: Pick<CommandContext, 'flags'>): boolean {
   return flags.text('output') === 'json';
 }
 
+/** Whether the output goes to a person's own screen. A log or JSON only names free text. */
+export function showsFreeText(context: Pick<CommandContext, 'terminal' | 'flags'>): boolean {
+  return context.terminal.interactive && !wantsJson(context);
+}
+
 /** Whether a person reads the text and types the answers, with no pipe on either side. */
 export function isAtTerminal({ stdin, stdout, flags }: CommandContext): boolean {
   return stdin.isTTY && stdout.isTerminal && (flags.text('output') ?? 'text') === 'text';

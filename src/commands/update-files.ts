@@ -4,13 +4,10 @@ import { throwIfProblems } from '../base/refuse.ts';
 import { joinWithAnd } from '../base/text.ts';
 import { ownCommand } from '../cli/own-command.ts';
 import { pipeAdvice } from '../cli/terminal.ts';
-import { unnamedFile } from '../cluster/helm/storage/files-note.ts';
-import type { CommandContext } from '../command-context.ts';
-import { canAsk, wantsJson } from '../command-context.ts';
+import { type CommandContext, canAsk, showsFreeText, wantsJson } from '../command-context.ts';
 import { describeTarget } from '../plain/event-lines.ts';
 import { toJson } from '../plain/json.ts';
-import type { Line } from '../plain/line.ts';
-import { formatLines } from '../plain/line.ts';
+import { formatLines, type Line } from '../plain/line.ts';
 import { adviseOnText, preselectRows, withGit } from '../plan/compare-files/assign-values.ts';
 import {
   compareFiles,
@@ -18,9 +15,8 @@ import {
   describeUnproven,
   pathOf,
 } from '../plan/compare-files/comparison.ts';
-import { isHere, nameOf } from '../plan/compare-files/deployed-files.ts';
-import type { FilesUpdate } from '../plan/compare-files/update-files.ts';
-import { planUpdate } from '../plan/compare-files/update-files.ts';
+import { isHere, isNamed, nameOf } from '../plan/compare-files/deployed-files.ts';
+import { type FilesUpdate, planUpdate } from '../plan/compare-files/update-files.ts';
 import { findHistory } from '../plan/rollback/history.ts';
 import { warnOfFolderRelease } from '../plan/values-file/folder-releases.ts';
 import { notFoundError } from '../release/pods/read-errors.ts';
@@ -32,11 +28,11 @@ import { withSession } from './with-session.ts';
 
 /** `update-files`: gives the files of the last deploy the release's hotfixes, as the wizard does. It only reads the cluster. */
 export async function updateFiles(context: CommandContext): Promise<ExitCode> {
-  const { flags, terminal, palette, workingDirectory } = context;
+  const { flags, palette, workingDirectory } = context;
   const { target, comparison } = await readComparison(context);
 
   // Free text needs a person who reads the diff, and then agrees.
-  const showsText = terminal.interactive && !wantsJson(context);
+  const showsText = showsFreeText(context);
   const takesText = showsText && !consentByFlag(context);
   const preselected = preselectRows(comparison, takesText);
   const rows = comparison.rows.filter(
@@ -107,9 +103,9 @@ function readComparison(context: CommandContext) {
         ...errors,
         {
           message: `This folder has no usable file of the last deploy: ${joinWithAnd(files.map(nameOf))}.`,
-          next: files.every(({ path }) => path === unnamedFile)
-            ? `Change that file yourself. See what it lacks: ${ownCommand(target, 'status')}`
-            : 'Run the command in the folder from which you deploy.',
+          next: files.some(isNamed)
+            ? 'Run the command in the folder from which you deploy.'
+            : `Change that file yourself. See what it lacks: ${ownCommand(target, 'status')}`,
         },
       ]);
     const unproven = rows.length > 0 && describeUnproven(history);

@@ -10,7 +10,7 @@ import { type Hook, hooksToRun, leftByPreHooks } from '../cluster/helm/hooks.ts'
 import { Manifest, type ManifestObject } from '../cluster/objects/manifest.ts';
 import { node } from '../cluster/objects/objects.ts';
 import type { HelmVersion, StoredRelease } from '../cluster/types.ts';
-import type { CommandContext } from '../command-context.ts';
+import { type CommandContext, showsFreeText } from '../command-context.ts';
 import type { CheckInput } from '../facts/check-input.ts';
 import { readScopeOf } from '../facts/read-scope.ts';
 import { readNodePage } from '../facts/reads/node-page.ts';
@@ -106,7 +106,7 @@ export async function checkDraft(
     serverSide,
     inherited,
     destination: revision,
-    showsText: context.terminal.interactive,
+    showsText: showsFreeText(context),
   };
   const lazyDryRun =
     manifest && dryRun ? prepareDryRun(draft, input, serverSide, signal) : undefined;

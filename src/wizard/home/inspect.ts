@@ -3,6 +3,7 @@ import { throwIfProblems } from '../../base/refuse.ts';
 import { hasShortNames } from '../../base/short-names.ts';
 import { ownCommand } from '../../cli/own-command.ts';
 import { xervContainer } from '../../cluster/objects/xerv-workloads.ts';
+import { showsFreeText } from '../../command-context.ts';
 import { formatHistory } from '../../plain/history-lines.ts';
 import { formatLines, type Line } from '../../plain/line.ts';
 import { formatLog } from '../../plain/log-lines.ts';
@@ -28,7 +29,7 @@ export function showHistory(state: WizardState): Promise<undefined> {
     const { history, problems } = await readTargetState(session, session.target, signal);
     throwIfProblems(exitCodes.notReady, problems);
     if (!history) throw notFoundError(session.target, 'XERV revisions');
-    const entries = await readHistory(session, history, signal, state.context.terminal.interactive);
+    const entries = await readHistory(session, history, signal, showsFreeText(state.context));
     const { terminal, stdout } = state.context;
     // The frame keeps a column free on each side.
     const columns = terminal.draws && stdout.columns ? stdout.columns - 2 : undefined;

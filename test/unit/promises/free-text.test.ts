@@ -75,6 +75,14 @@ describe('a log', () => {
     expect((await lab.run('rollback --dry-run', [])).text).toContain('hunter2 → hunter1');
   });
 
+  test('in JSON only names it, even if a person has started the command', slow, async () => {
+    const lab = await deployRepository({ 'prod.yaml': list('hunter1') });
+    setVariableByHand(lab);
+    const { stdout } = await lab.run('check -f prod.yaml -o json', []);
+    expect(stdout).toContain('STRIPE_SK');
+    expectNoSecret(stdout, 'hunter1', 'hunter2');
+  });
+
   test('has only the host of an address', slow, async () => {
     const lab = await openLab();
     const tracing = '--tracing-endpoint https://tempo.lab:4317/hunter2';

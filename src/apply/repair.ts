@@ -22,8 +22,7 @@ import {
 import { isInstalled, isPending } from '../release/record/release-state.ts';
 import { repairCommand } from '../release/record/repair-command.ts';
 import { withoutObjects } from '../release/record/stored-manifest.ts';
-import type { Target } from '../release/target.ts';
-import { helmNameOf } from '../release/target.ts';
+import { helmNameOf, type Target } from '../release/target.ts';
 import type { ReleaseWriter } from '../release/types.ts';
 import type { CommandTarget } from '../shell/cluster-commands.ts';
 import { poll } from './poll.ts';

@@ -4,8 +4,7 @@ import type { Values } from '../values/schema/index.ts';
 import { choiceQuestion, textQuestion } from './kinds.ts';
 import { isGiven, knownFact, plainOption } from './options.ts';
 import { parseCount } from './parse.ts';
-import type { Question, QuestionContext, QuestionOption } from './question.ts';
-import { onlyFor } from './question.ts';
+import { onlyFor, type Question, type QuestionContext, type QuestionOption } from './question.ts';
 
 export const backendQuestions: readonly Question[] = [
   choiceQuestion({

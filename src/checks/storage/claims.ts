@@ -1,5 +1,4 @@
-import type { ManifestObject } from '../../cluster/objects/manifest.ts';
-import { localObjects } from '../../cluster/objects/manifest.ts';
+import { localObjects, type ManifestObject } from '../../cluster/objects/manifest.ts';
 import { listAt, textAt } from '../../cluster/objects/rendered.ts';
 import { claimName } from '../../cluster/objects/stateful-set-claims.ts';
 import { type ScheduledWorkload, scheduledWorkloads } from '../../facts/scheduling/workloads.ts';

@@ -1,7 +1,6 @@
 import { type Command, cmd } from '../../shell/command.ts';
 import { redact } from '../../values/redact.ts';
-import type { ApiFailure } from '../api/api-result.ts';
-import { originalMessage } from '../api/api-result.ts';
+import { type ApiFailure, originalMessage } from '../api/api-result.ts';
 
 /** The release that the refused change belongs to, if known. */
 interface ReleaseContext {

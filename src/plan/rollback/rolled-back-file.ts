@@ -21,8 +21,7 @@ import { includesFile } from '../values-file/given-files.ts';
 import { listPaths } from '../values-file/list-paths.ts';
 import { findNewPasswords } from '../values-file/passwords.ts';
 import { parseEditable, readSavedFile } from '../values-file/saved-file.ts';
-import type { PlannedValuesFile } from '../values-file/values-file.ts';
-import { planValuesFile } from '../values-file/values-file.ts';
+import { type PlannedValuesFile, planValuesFile } from '../values-file/values-file.ts';
 import { namedPath, wantsNoFile } from '../values-file/values-path.ts';
 import { withKeptSize } from './larger-claims.ts';
 

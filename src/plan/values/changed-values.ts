@@ -10,19 +10,15 @@ import type { Draft } from '../draft.ts';
  * Returns the values that the command changes. A default that is only spelled out does not count,
  * nor does a value that every command takes from the live objects.
  * @param former the values to compare with
- * @param ofFiles the values of the user's files: a default that overrides one of them does count
  */
 export function changesOf(
   { live, values, chartDefaults, effective, overrides }: Draft,
   former: Tree = live?.values ?? {},
-  ofFiles: Tree = {},
 ): Difference[] {
   const before = coalesce(chartDefaults, former);
-  const differsFrom = (tree: Tree, path: Path) =>
-    !isDeepStrictEqual(getNode(tree, path), getNode(effective, path));
   return compareValues(former, values).filter(
     ({ path }) =>
-      (differsFrom(before, path) || (hasNode(ofFiles, path) && differsFrom(ofFiles, path))) &&
+      !isDeepStrictEqual(getNode(before, path), getNode(effective, path)) &&
       !hasNode(overrides.values, path),
   );
 }

@@ -48,14 +48,6 @@ export function carryRange(live: Tree, values: Values): Answers {
   return { 'min-replicas': String(Math.max(min, least)), 'max-replicas': String(max) };
 }
 
-/** Returns the minimum of the release's autoscaler, if these values turn it off and name no number of replicas. */
-export function carryMinimum(live: Tree, values: Values, given: Tree): string | undefined {
-  const running = withDefaults(live);
-  const endsScaling = scalerOf(running) && !scalerOf(values) && serverOf(values.dispatch.backend);
-  const { min } = replicaRange(running);
-  return endsScaling && min > 1 && !isGiven(given, 'replicaCount') ? String(min) : undefined;
-}
-
 const sections = { keda: 'keda', hpa: 'autoscaling' } as const;
 
 const isFlag = ({ origin }: Layer, ...flags: readonly QuestionFlag[]): boolean =>
@@ -67,8 +59,9 @@ const valuesOf = (layers: Layers): Values => withDefaults(userValues(layers));
 export function withOneAutoscaler(layers: Layers): Layers {
   const hasAnswer = (layer: Layer) =>
     isFlag(layer, '--autoscaling', '--min-replicas', '--max-replicas');
-  const scaler = layers.some(hasAnswer) && scalerOf(valuesOf(layers));
-  if (!scaler) return layers;
+  if (!layers.some(hasAnswer)) return layers;
+  const scaler = scalerOf(valuesOf(layers));
+  if (!scaler) return withCarriedRange(layers);
   const idle = sections[scaler === 'hpa' ? 'keda' : 'hpa'];
 
   const narrowed = layers.map((layer, index) => {
@@ -79,25 +72,38 @@ export function withOneAutoscaler(layers: Layers): Layers {
       ? { ...layer, values: deleteNode(layer.values, [idle]) }
       : layer;
   });
-  return withCarriedRange(narrowed, scaler);
+  return withCarriedRange(narrowed);
 }
 
-/** After a switch, the new autoscaler takes each bound that it lacks from the release's autoscaler. */
-function withCarriedRange(layers: Layers, scaler: keyof typeof rangePaths): Layers {
-  const live = layers.filter(({ origin }) => origin.kind === 'live');
-  const former = scalerOf(valuesOf(live));
+/** After a switch, the bounds of the release's autoscaler stay in force, unless the command gives others. */
+function withCarriedRange(layers: Layers): Layers {
+  const isLive = ({ origin }: Layer) => origin.kind === 'live';
+  const [before, given] = [userValues(layers.filter(isLive)), userValues(layers)];
+  const [running, next] = [withDefaults(before), withDefaults(given)];
+  const [former, scaler] = [scalerOf(running), scalerOf(next)];
   if (!former || former === scaler) return layers;
 
-  const [before, given] = [userValues(live), userValues(layers)];
-  const carried = (['minimum', 'maximum'] as const).flatMap((bound) => {
-    const [count, path] = [getNode(before, rangePaths[former][bound]), rangePaths[scaler][bound]];
-    const lacksBound = typeof count === 'number' && count > 0 && !isGiven(given, ...path);
-    return lacksBound ? [setNode({}, path, count)] : [];
-  });
-  return layers.map((layer) =>
-    isFlag(layer, '--autoscaling')
-      ? { ...layer, values: mergeAll([layer.values, ...carried]) }
-      : layer,
+  const carry = (carried: readonly Tree[]) =>
+    layers.map((layer) =>
+      isFlag(layer, '--autoscaling')
+        ? { ...layer, values: mergeAll([layer.values, ...carried]) }
+        : layer,
+    );
+  if (!scaler) {
+    // Without a number of replicas, XERV would shrink to one pod.
+    const { min } = replicaRange(running);
+    const lacksCount = serverOf(next.dispatch.backend) && !isGiven(given, 'replicaCount');
+    return lacksCount && min > 1 ? carry([{ replicaCount: min }]) : layers;
+  }
+
+  // The release's own bounds for the new autoscaler may be from long ago.
+  const typed = userValues(layers.filter((layer) => !isLive(layer)));
+  return carry(
+    (['minimum', 'maximum'] as const).flatMap((bound) => {
+      const [count, path] = [getNode(before, rangePaths[former][bound]), rangePaths[scaler][bound]];
+      const lacksBound = typeof count === 'number' && count > 0 && !isGiven(typed, ...path);
+      return lacksBound ? [setNode({}, path, count)] : [];
+    }),
   );
 }
 

@@ -27,6 +27,18 @@ test.each<{ name: string; live: Tree; answers: Choices['answers']; result: Tree 
     result: { autoscaling: { ...hpa, enabled: false }, keda },
   },
   {
+    name: 'KEDA again, after the range has changed',
+    live: { autoscaling: hpa, keda: { enabled: false, minReplicaCount: 2, maxReplicaCount: 3 } },
+    answers: { autoscaling: 'keda' },
+    result: { autoscaling: { ...hpa, enabled: false }, keda },
+  },
+  {
+    name: 'no autoscaler in place of an HPA',
+    live: { autoscaling: hpa },
+    answers: { autoscaling: 'none' },
+    result: { autoscaling: { ...hpa, enabled: false }, keda: { enabled: false }, replicaCount: 4 },
+  },
+  {
     name: 'an HPA in place of KEDA that scales to zero',
     live: { keda: { ...keda, minReplicaCount: 0 } },
     answers: { autoscaling: 'hpa', 'max-replicas': '5' },

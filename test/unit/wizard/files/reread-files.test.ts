@@ -119,6 +119,16 @@ test('a merge does not get a deleted value back from the failed revision', async
   expect(currentValues(state).effective).toMatchObject({ args: [], ...first });
 });
 
+test('an edit of the saved file brings none of its outdated lines into a change', async () => {
+  const [outdated, live] = [{ ...first, args: ['--prot'] }, answered];
+  const { state: start, path } = await startWith(outdated);
+  const change = withLive(withChoices(start, { files: [] }), live);
+  const failed = await afterFailure(change, { path, shown: path, text: stringify(outdated) }, true);
+  await writeFile(path, stringify({ ...first, args: ['--port'] }));
+  const { state } = await withCurrentFiles(failed);
+  expect(currentValues(state).given).toEqual({ ...live, args: ['--port'] });
+});
+
 const naming = (file: string) =>
   [
     {

@@ -6,22 +6,26 @@ import { exitCodes } from '../../base/exit-codes.ts';
 import { throwIfProblems } from '../../base/refuse.ts';
 import type { Deploy } from '../../cluster/helm/storage/last-deploy.ts';
 import type { CommandContext } from '../../command-context.ts';
-import { shownPath } from '../../files/shown-path.ts';
 import { findWriteProblem } from '../../files/write-file.ts';
 import type { PlannedFile } from '../../release/types.ts';
 import type { Difference } from '../../values/diff.ts';
-import { compareValues, valueBefore, withEdits } from '../../values/edits.ts';
+import { checksumOf, compareValues, valueBefore, withEdits } from '../../values/edits.ts';
 import { withoutChecksums } from '../../values/file/header.ts';
 import { changesText } from '../../values/free-text.ts';
+import { printPath } from '../../values/path.ts';
 import { getNode, hasNode, type Tree } from '../../values/tree.ts';
 import { readDeployedFiles } from '../compare-files/deployed-files.ts';
 import type { Draft } from '../draft.ts';
+import { refersToOwnSecret } from '../values/inherited-values.ts';
 import { describeCopy } from '../values-file/describe-copy.ts';
-import { includesFile } from '../values-file/given-files.ts';
 import { listPaths } from '../values-file/list-paths.ts';
 import { findNewPasswords } from '../values-file/passwords.ts';
 import { parseEditable, readSavedFile } from '../values-file/saved-file.ts';
-import { type PlannedValuesFile, planValuesFile } from '../values-file/values-file.ts';
+import {
+  followsRelease,
+  type PlannedValuesFile,
+  planValuesFile,
+} from '../values-file/values-file.ts';
 import { namedPath, wantsNoFile } from '../values-file/values-path.ts';
 import { withKeptSize } from './larger-claims.ts';
 
@@ -49,18 +53,23 @@ export async function planRolledBackFile(
 ): Promise<RolledBackFile> {
   if (wantsNoFile(context)) return noFile;
   const release = { target: draft.session.target, isBundledChart: draft.chart.bundled };
-  const { files } = await readDeployedFiles(context, release, last);
-  const saved = files.find(({ isSaved }) => isSaved);
-  const named = namedPath(context);
-  if (named !== undefined && !(saved && (await includesFile(context, [saved.path], named))))
-    return planNamedFile(context, draft);
-  if (saved?.text === undefined) return noFile;
+  const saved = await readSavedFile(context, release.target);
+  if (!saved) return namedPath(context) === undefined ? noFile : planNamedFile(context, draft);
+  const { shown, text: before } = saved;
+  if (!followsRelease(context, shown, last)) return noFile;
 
-  const changes = compareValues(draft.live?.values ?? {}, draft.values);
+  const inFile = valuesIn(context, before);
+  const live = draft.live?.values ?? {};
+  const changes = compareValues(live, draft.values);
   const isFit = (change: Difference) =>
-    !changesText(change) && findNewPasswords(withEdits({}, [change]), saved.values).length === 0;
-  if (!changes.every(isFit)) return noFile;
+    !changesText(change) && findNewPasswords(withEdits({}, [change]), inFile).length === 0;
+  // The job would pass as a fix, and bring back its pipeline, or the value of a flag or of another file.
+  const isBeyondFile = (change: Difference) =>
+    isOfDeploy(last, change) &&
+    (!hasOldValue(inFile, change) || refersToOwnSecret(live, change.path));
+  if (!changes.every(isFit) || changes.some(isBeyondFile)) return noFile;
 
+  const { files } = await readDeployedFiles(context, release, last);
   // A value that returns needs no line if a file still has it.
   const edits = changes.filter(
     ({ kind, path }) => kind !== 'added' || !files.some(({ values }) => hasNode(values, path)),
@@ -69,16 +78,20 @@ export async function planRolledBackFile(
     text: withChanges(context, current, edits),
     keepsOld: false,
   });
-  const planned = revise(saved.text);
-  const path = resolve(context.workingDirectory, saved.path);
-  if (planned.text === saved.text || (await findWriteProblem(path))) return noFile;
+  const planned = revise(before);
+  const path = resolve(context.workingDirectory, shown);
+  if (planned.text === before || (await findWriteProblem(path))) return noFile;
 
-  const shown = shownPath(path, context.workingDirectory);
-  const lines = listPaths(compareValues(saved.values, valuesIn(context, planned.text)));
+  const lines = listPaths(compareValues(inFile, valuesIn(context, planned.text)));
   return {
-    file: { path, shown, keepsMode: true, before: saved.text, revise, ...planned },
+    file: { path, shown, keepsMode: true, before, revise, ...planned },
     remarks: [{ label: 'Values file', text: `${shown} is rolled back, too: ${lines}.` }],
   };
+}
+
+function isOfDeploy(last: Deploy | undefined, change: Difference): boolean {
+  const name = printPath(change.path);
+  return checksumOf(valueBefore(change)) === (last?.ofFlags[name] ?? last?.ofFiles[name]?.checksum);
 }
 
 /** Plans the file of an automatic rollback, which takes out the lines that its command has written. */

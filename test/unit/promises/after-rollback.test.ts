@@ -86,7 +86,7 @@ describe('after a rollback', () => {
     await push(lab, failing);
     await outputOf(lab, `${job} --rollback-on-failure`, 4);
     await outputOf(lab, job, 4);
-    await outputOf(lab, 'rollback --yes');
+    expect(await outputOf(lab, 'rollback --yes')).toContain('will now stop');
     await expectHotfix(lab, job);
   });
 

@@ -10,7 +10,7 @@ import { cacheLab } from '../../support/cached-lab.ts';
 import { deployedValues } from '../../support/memory/helm.ts';
 import { type Lab, openLab } from '../../support/memory/lab.ts';
 import { outputOf } from '../../support/memory/output-of.ts';
-import { labelsOf, read, save } from '../../support/memory/team.ts';
+import { labelsOf, read, remove, save } from '../../support/memory/team.ts';
 
 const slow = { tags: 'slow' };
 const file = 'xerv-values.yaml';
@@ -87,16 +87,30 @@ describe('a hotfix', () => {
     expect(await labelsIn(lab, `deploy/${file}`)).toEqual({ a: 'hot', b: 'new' });
   });
 
+  test('finds the file that a job has deployed from a folder of its own', slow, async () => {
+    const lab = await openInstalled();
+    await save(lab, `config/${file}`, await edit(lab, 'b: old', 'b: new'));
+    await outputOf(lab, `install -f config/${file} --yes`);
+    await remove(lab, `config/${file}`);
+    expect(await outputOf(lab, 'upgrade --set podLabels.a=hot --yes')).not.toContain('not here');
+    await outputOf(lab, 'upgrade --set podLabels.b=hot --values-out /dev/null --yes');
+    await outputOf(lab, 'update-files --yes');
+    expect(await labelsIn(lab)).toEqual({ a: 'hot', b: 'hot' });
+  });
+
   test('changes the file that a job may have piped', slow, async () => {
     const lab = await openInstalled();
-    lab.pipe(await edit(lab, 'b: old', 'b: new'));
+    const piped = await edit(lab, 'b: old', 'b: new');
+    lab.pipe(piped);
     await outputOf(lab, 'install -f - --yes');
     const text = await outputOf(lab, 'upgrade --set podLabels.a=hot --yes');
     expect(await labelsIn(lab)).toEqual({ a: 'hot', b: 'new' });
 
     // `update-files` cannot find the source of a pipe, so nothing leads to that command.
     expect(text).toMatch(/a pipe or a file from another folder, which needs .*Set these values/s);
-    expect(text + (await outputOf(lab, 'status'))).not.toMatch(/is not here|update-files/);
+    lab.pipe(piped);
+    const later = [await outputOf(lab, 'install -f - --yes', 2), await outputOf(lab, 'status')];
+    expect([text, ...later].join()).not.toMatch(/is not here|update-files/);
   });
 
   test('leaves a file alone that no deploy reads any more', async () => {
@@ -217,6 +231,68 @@ describe('a rollback by hand', () => {
     await edit(lab, /.* [bc]: .*\n/g, '');
     await outputOf(lab, 'rollback --yes');
     expect(await labelsIn(lab)).toEqual({ a: 'old', b: 'old' });
+  });
+
+  test.each(['', `--values-out ${file}`])(
+    'changes only its own lines in a file that a job has piped: %s',
+    slow,
+    async (flag) => {
+      const lab = await openInstalled();
+      const before = await read(lab, file);
+      await save(lab, 'secrets.yaml', 'extraEnv: [{name: STRIPE_SK, value: hunter2}]');
+      await outputOf(lab, `${deploy} -f secrets.yaml`);
+      lab.pipe(before);
+      await outputOf(lab, 'install -f - -f secrets.yaml --yes');
+      await outputOf(lab, `upgrade --set podLabels.a=hot ${flag} --yes`);
+      await outputOf(lab, `rollback ${flag} --yes`);
+      expect(await read(lab, file)).toBe(before);
+    },
+  );
+
+  test('leaves a file alone that no deploy reads any more', slow, async () => {
+    const lab = await openInstalled();
+    const before = await read(lab, file);
+    await save(lab, 'prod.yaml', 'podLabels: {a: new, b: old}');
+    await outputOf(lab, 'install -f prod.yaml --reset-values --yes');
+    await outputOf(lab, 'upgrade --set podLabels.a=old --yes');
+    await outputOf(lab, 'rollback --yes');
+    expect(await read(lab, file)).toBe(before);
+  });
+
+  test.each([
+    { name: 'pipeline', flag: '--pipeline orders.yaml', env: {} },
+    { name: 'flag', flag: '--set podLabels.c=VERSION', env: { CI: 'true' } },
+  ])(
+    'of the job’s $name leaves the file alone, because half of it would pass as a fix',
+    async (row) => {
+      const lab = await openInstalled();
+      Object.assign(lab.env, row.env);
+      const jobWith = async (version: string) => {
+        await save(lab, 'orders.yaml', `name: ${version}\ntriggers: []\nnodes: {}\n`);
+        return `${deploy} ${row.flag.replace('VERSION', version)}`;
+      };
+      await outputOf(lab, await jobWith('good'));
+      await edit(lab, 'a: old', 'a: new');
+      const job = await jobWith('faulty');
+      await outputOf(lab, job);
+      const before = await read(lab, file);
+
+      await outputOf(lab, 'rollback --yes');
+
+      expect(await read(lab, file)).toBe(before);
+      await outputOf(lab, job, 2);
+      expect(await outputOf(lab, 'update-files --dry-run')).toContain('Update them together');
+    },
+  );
+
+  test('over a colleague’s hotfix takes the deploy back in the file', slow, async () => {
+    const lab = await openInstalled();
+    const before = await read(lab, file);
+    await edit(lab, 'a: old', 'a: new');
+    await outputOf(lab, deploy);
+    await outputOf(lab, 'upgrade --set podLabels.b=hot --values-out /dev/null --yes');
+    await outputOf(lab, 'rollback 1 --yes');
+    expect(await read(lab, file)).toBe(before);
   });
 
   test('writes all values into a new file that --values-out names', slow, async () => {

@@ -9,12 +9,7 @@ import { describeTarget } from '../plain/event-lines.ts';
 import { toJson } from '../plain/json.ts';
 import { formatLines, type Line } from '../plain/line.ts';
 import { adviseOnText, preselectRows, withGit } from '../plan/compare-files/assign-values.ts';
-import {
-  compareFiles,
-  describeCompared,
-  describeUnproven,
-  pathOf,
-} from '../plan/compare-files/comparison.ts';
+import { compareFiles, describeCompared, pathOf } from '../plan/compare-files/comparison.ts';
 import { isHere, isNamed, nameOf } from '../plan/compare-files/deployed-files.ts';
 import { type FilesUpdate, planUpdate } from '../plan/compare-files/update-files.ts';
 import { findHistory } from '../plan/rollback/history.ts';
@@ -91,12 +86,12 @@ export async function updateFiles(context: CommandContext): Promise<ExitCode> {
 function readComparison(context: CommandContext) {
   const problems = [...context.invocation.problems, ...misnamedConsent(context)];
   return withSession(context, problems, async (session) => {
-    const { target, history } = await findHistory(context, session);
+    const { target, history } = await findHistory(context, session, { isOfAnyChart: true });
     await warnOfFolderRelease(context, target);
     const compared = await compareFiles(context, { ...session, target }, history);
     if (!compared) throw notFoundError(target, 'values');
 
-    const { files, rows } = compared;
+    const { files, rows, unproven } = compared;
     const errors = files.flatMap(({ error }) => (error ? { message: error } : []));
     if (!files.some(isHere))
       throw new DeployError(exitCodes.usage, [
@@ -108,8 +103,7 @@ function readComparison(context: CommandContext) {
             : `Change that file yourself. See what it lacks: ${ownCommand(target, 'status')}`,
         },
       ]);
-    const unproven = rows.length > 0 && describeUnproven(history);
-    if (unproven)
+    if (unproven && rows.length > 0)
       throw new DeployError(exitCodes.notReady, {
         message: `No file gets the release’s values now, because ${unproven}.`,
         next: `Fix the release first, or roll it back. See its state: ${ownCommand(target, 'status')}`,

@@ -97,17 +97,24 @@ export async function readHistory(
 
 /**
  * Reads helm's records of the release, also in the namespace of the context.
+ * @param isOfAnyChart whether a fork or a parent chart counts, too
  * @throws DeployError (3) if helm has no record of a XERV release
  */
-export async function findHistory({ signal, showOnStderr }: CommandContext, session: Session) {
+export async function findHistory(
+  { signal, showOnStderr }: CommandContext,
+  session: Session,
+  { isOfAnyChart = false } = {},
+) {
   const found = await locateRelease(session, session.target, signal);
   const { target, state, notice } = found;
   if (notice) showOnStderr(`${notice}\n`);
   if (state.unrecorded && !state.history)
     throw new DeployError(exitCodes.notReady, noRecordProblem(state, target));
   throwIfProblems(exitCodes.notReady, state.problems);
-  if (state.history?.newest.chartName !== 'xerv') throw notFoundError(target, 'XERV revisions');
-  return { target, history: state.history, fitAdvice: adviceFor(found) };
+  const { history } = state;
+  if (!history || (history.newest.chartName !== 'xerv' && !isOfAnyChart))
+    throw notFoundError(target, 'XERV revisions');
+  return { target, history, fitAdvice: adviceFor(found) };
 }
 
 interface Revision extends StoredRelease {

@@ -94,8 +94,10 @@ describe('update-files', slow, () => {
 
   test('writes no value of a revision that does not work', async () => {
     const lab = await deployRepository(files);
+    await lab.hotfix('--log-level debug');
     await outputOf(lab, `upgrade ${toSilver},image.pullPolicy=Never --yes`, 4);
-    expect(await outputOf(lab, 'update-files --yes', 3)).toContain('revision 2 does not work');
+    expect(await outputOf(lab, 'update-files --yes', 3)).toContain('revision 3 does not work');
+    expect((await lab.run('status')).text).not.toContain('update-files');
     expect(await read(lab, 'prod.yaml')).toBe(prod);
   });
 });

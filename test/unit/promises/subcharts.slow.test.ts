@@ -14,6 +14,8 @@ import { chartDefaults } from '../../../src/values/chart-values.ts';
 import { forgetPasswords, redact } from '../../../src/values/redact.ts';
 import { editRecord } from '../../support/memory/helm.ts';
 import { openLab } from '../../support/memory/lab.ts';
+import { outputOf } from '../../support/memory/output-of.ts';
+import { read, save } from '../../support/memory/team.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 
 const word = 'zq7-first-4k2x';
@@ -54,6 +56,25 @@ test('the checks and the status read XERV’s values in a parent chart', async (
   expect(text).not.toContain('Autoscaling');
   expect(text).not.toContain('XV-422');
   expect((await run('status')).text).toContain('registry.example/team/xerv:0.1.0');
+});
+
+test('update-files brings a hotfix into the file of a parent chart', async () => {
+  const lab = await openLab();
+  const chart = join(lab.directory, 'platform');
+  await cp(xervChart, join(chart, 'charts/xerv'), { recursive: true });
+  await writeFile(join(chart, 'Chart.yaml'), chartNamed('xerv'));
+  const prod = 'shop: north\nxerv:\n  podLabels:\n    tier: gold\n';
+  await save(lab, 'prod.yaml', prod);
+  const job = `install --chart ${chart} -f prod.yaml --yes`;
+  await outputOf(lab, job);
+  await outputOf(lab, `upgrade --chart ${chart} --set xerv.podLabels.tier=silver --yes`);
+  expect(await outputOf(lab, job, 2)).toContain('update-files');
+  // The helm in memory records every chart as xerv.
+  editRecord(lab.api, 2, (record) => Object.assign(record.chart.metadata, { name: 'platform' }));
+
+  await outputOf(lab, 'update-files --yes');
+
+  expect(await read(lab, 'prod.yaml')).toBe(prod.replace('gold', 'silver'));
 });
 
 test('a manifest hides only the free text of a subchart', async () => {

@@ -35,6 +35,18 @@ test('a hotfix’s result, status and the stopped job print the command, which l
   expect(await outputOf(lab, 'update-files')).toContain('Nothing to update');
 });
 
+test(
+  'a hotfix of the API key, which the command does not compare, gets only the lines',
+  slow,
+  async () => {
+    const lab = await deployRepository(files);
+    await lab.hotfix('--no-require-api-key --confirm=xerv:access');
+    const result = await lab.hotfix('--require-api-key');
+    expect(result).toMatch(/Set these values in it:\s+auth:/);
+    expect(result).not.toContain('update-files');
+  },
+);
+
 test('without a terminal, free text is named, and neither shown nor written', async () => {
   const lab = await deployRepository(files);
   await lab.hotfix(withKey);

@@ -98,6 +98,16 @@ describe('after a rollback', () => {
     await outputOf(lab, job);
   });
 
+  test('and its undoing, a later deploy may return to the earlier value', slow, async () => {
+    const lab = await openDeployed();
+    await outputOf(lab, 'rollback --yes');
+    await outputOf(lab, 'rollback 2 --yes');
+    await push(lab, '{tag: 0.1.2}');
+    await outputOf(lab, job);
+    await save(lab, 'prod.yaml', 'podLabels: {tier: prod}\nimage: {tag: 0.1.2}');
+    await outputOf(lab, job);
+  });
+
   test('of a hotfix, nothing stops', slow, async () => {
     const lab = await openTeam();
     await outputOf(lab, 'upgrade --log-level debug --yes');

@@ -122,7 +122,8 @@ test.each(['upgrade', 'install -f xerv-values.yaml'])(
     const lab = await openLab();
     await outputOf(lab, `${withVariable} --yes`);
     setVariableByHand(lab);
-    await outputOf(lab, `${line} --manual-changes keep --yes`);
+    const text = await outputOf(lab, `${line} --manual-changes keep --yes`);
+    expect(text).toContain('will lack this change: extraEnv');
     expectNoSecret(await read(lab, 'xerv-values.yaml'), 'hunter2');
     await outputOf(lab, 'install -f xerv-values.yaml --yes', 2);
   },

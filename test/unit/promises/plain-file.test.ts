@@ -54,6 +54,21 @@ describe('a deploy that reads the file', () => {
     expect((await labelsIn(lab)).a).toBe('bot');
   });
 
+  test.each([deploy, 'upgrade --yes'])(
+    'in a fresh checkout writes a flag that the release has already: %s',
+    slow,
+    async (line) => {
+      const lab = await openInstalled();
+      lab.env.CI = 'true';
+      const committed = await read(lab, file);
+      for (const run of ['first', 'second']) {
+        await save(lab, file, committed);
+        await outputOf(lab, `${line} --set podLabels.a=bot,podLabels.c=bot --values-out ${file}`);
+        expect(await labelsIn(lab), run).toEqual({ a: 'bot', b: 'old', c: 'bot' });
+      }
+    },
+  );
+
   test('keeps a correction that is saved during the review', slow, async () => {
     const lab = await openInstalled();
     const corrected = (await edit(lab, 'a: old', 'a: slip')).replace('slip', 'right');
@@ -214,6 +229,15 @@ describe('a rollback by hand', () => {
     expect(await outputOf(lab, deploy)).toContain('Already up to date');
   });
 
+  test('of a setting and a variable prints no lines that make half of it', slow, async () => {
+    const lab = await openInstalled();
+    await outputOf(lab, `upgrade ${variable} --yes`);
+    await outputOf(lab, 'upgrade --set podLabels.a=hot,extraEnv[0].value=south --yes');
+    const text = await outputOf(lab, 'rollback --yes');
+    expect(text).toMatch(/Compare my files.*Update them together/s);
+    expect(text).not.toMatch(/Set these values|update-files/);
+  });
+
   test('removes a line with its own comment, and keeps the others', slow, async () => {
     const lab = await openInstalled();
     const kept = await edit(lab, 'b: old', 'b: old # for support\n  # More labels may follow.');
@@ -277,7 +301,7 @@ describe('a rollback by hand', () => {
       await outputOf(lab, job);
       const before = await read(lab, file);
 
-      await outputOf(lab, 'rollback --yes');
+      expect(await outputOf(lab, 'rollback --yes')).toContain('Update them together');
 
       expect(await read(lab, file)).toBe(before);
       await outputOf(lab, job, 2);

@@ -27,7 +27,7 @@ test('the list of revisions says when each was made, whether it ran, and what it
     ...records[revision],
   });
   const state = {
-    context: { terminal: { interactive: true } },
+    context: { terminal: { interactive: true }, flags: { text: () => undefined } },
     cluster: {
       history: {
         newest: { namespace: 'xerv', name: 'xerv', ...recordOf(6) },

@@ -108,6 +108,37 @@ describe('after a rollback', () => {
     await outputOf(lab, job);
   });
 
+  test.each([
+    { flag: '', label: '' },
+    { flag: '--rollback-on-failure', label: ', note: new' },
+  ])('over a failed deploy, reverting only that one is no fix: $flag', slow, async (row) => {
+    const lab = await openDeployed();
+    await push(lab, '{tag: 0.1.1, pullPolicy: Never}');
+    await outputOf(lab, `${job} ${row.flag}`, 4);
+    await outputOf(lab, 'rollback 1 --yes');
+    await save(lab, 'prod.yaml', `podLabels: {tier: next${row.label}}\nimage: {tag: 0.1.1}`);
+    await expectHotfix(lab, job);
+    await push(lab, '{tag: 0.1.2}');
+    await outputOf(lab, job);
+  });
+
+  test('an earlier hotfix of one value is no fix', slow, async () => {
+    const lab = await openDeployed();
+    await outputOf(lab, 'upgrade --set podLabels.tier=prod --yes');
+    await outputOf(lab, 'rollback 1 --yes');
+    await save(lab, 'prod.yaml', 'podLabels: {tier: prod, note: new}\nimage: {tag: 0.1.1}');
+    await expectHotfix(lab, job);
+  });
+
+  test('of a stop, a job may still stop XERV for a migration', slow, async () => {
+    const lab = await openTeam();
+    await outputOf(lab, 'upgrade --replicas 0 --yes');
+    await outputOf(lab, 'rollback 1 --yes');
+    await push(lab, '{tag: 0.1.1}');
+    await outputOf(lab, job);
+    await outputOf(lab, `${job} --replicas 0`);
+  });
+
   test('of a hotfix, nothing stops', slow, async () => {
     const lab = await openTeam();
     await outputOf(lab, 'upgrade --log-level debug --yes');

@@ -309,6 +309,16 @@ describe('a rollback by hand', () => {
     },
   );
 
+  test('leaves a file alone that has the header, but another name', slow, async () => {
+    const lab = await openInstalled();
+    const shared = await edit(lab, 'a: old', 'a: new');
+    await remove(lab, file);
+    await save(lab, 'base.yaml', shared);
+    await outputOf(lab, 'install -f base.yaml --reset-values --yes');
+    await outputOf(lab, 'rollback --yes');
+    expect(await read(lab, 'base.yaml')).toBe(shared);
+  });
+
   test('over a colleague’s hotfix takes the deploy back in the file', slow, async () => {
     const lab = await openInstalled();
     const before = await read(lab, file);

@@ -54,6 +54,15 @@ test('a header that the file already has is not shown as new', async () => {
   expect(text).not.toContain('+ a header');
 });
 
+test('a saved file that --values-out names gets the fix of its own line', async () => {
+  const { run, directory } = await openLab();
+  const path = join(directory, 'prod.yaml');
+  await run('install --yes --values-out prod.yaml');
+  writeFileSync(path, readFileSync(path, 'utf8') + broken);
+  const { text } = await run('check -f prod.yaml --fix --values-out prod.yaml');
+  expect(readFileSync(path, 'utf8'), text).not.toContain('standart');
+});
+
 test('the values that another file gains and loses are shown', async () => {
   const { run, directory } = await openLab();
   writeFileSync(join(directory, 'values.yaml'), broken);

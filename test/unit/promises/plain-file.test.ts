@@ -304,7 +304,7 @@ describe('a rollback by hand', () => {
       expect(await outputOf(lab, 'rollback --yes')).toContain('Update them together');
 
       expect(await read(lab, file)).toBe(before);
-      await outputOf(lab, job, 2);
+      expect(await outputOf(lab, job, 2)).not.toContain('earlier');
       expect(await outputOf(lab, 'update-files --dry-run')).toContain('Update them together');
     },
   );

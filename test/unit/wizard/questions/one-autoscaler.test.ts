@@ -52,10 +52,10 @@ test.each<{ name: string; live: Tree; answers: Choices['answers']; result: Tree 
   expect(userValues(layers)).toEqual({ ...redis, ...result });
 });
 
-function chooseInWizard(answers: Choices['answers'], live: Tree) {
-  const choices = { intent: 'change', presets: [], files: [], edits: {}, answers };
+function chooseInWizard(answers: Choices['answers'], live: Tree, files = {}) {
+  const choices = { intent: 'change', presets: [], files: Object.keys(files), edits: {}, answers };
   const release = { revision: 1, values: { ...redis, ...live } };
-  const sources = { presets: [], files: {}, secrets: {}, facts: {}, live: release };
+  const sources = { presets: [], files, secrets: {}, facts: {}, live: release };
   return valuesOf(choices as unknown as Choices, sources);
 }
 
@@ -66,6 +66,11 @@ test.each([
   const { given } = chooseInWizard({ ...answers, autoscaling: 'hpa' }, live);
   expect(given.autoscaling).toEqual({ enabled: true, minReplicas: 3 });
   expect([given.keda, given.replicaCount ?? undefined]).toEqual([undefined, undefined]);
+});
+
+test('the replicas of the user’s file stay beside an HPA, so that a job can deploy that file', () => {
+  const { given } = chooseInWizard({ autoscaling: 'hpa' }, {}, { 'my.yaml': { replicaCount: 3 } });
+  expect(given).toMatchObject({ replicaCount: 3, autoscaling: { enabled: true, minReplicas: 3 } });
 });
 
 test.each([

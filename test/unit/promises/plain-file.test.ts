@@ -139,6 +139,21 @@ describe('a hotfix', () => {
   });
 });
 
+test.each([
+  { label: 'new', isOutdated: true },
+  { label: 'old', isOutdated: false },
+])(
+  'a reinstall from another file says whether the saved one is out of date: $label',
+  slow,
+  async (row) => {
+    const lab = await openInstalled();
+    await outputOf(lab, 'uninstall --yes');
+    await save(lab, 'kept.yaml', `podLabels: {a: ${row.label}, b: old}`);
+    const text = await outputOf(lab, 'install -f kept.yaml --yes');
+    expect(text.includes(`${file} is now out of date`), text).toBe(row.isOutdated);
+  },
+);
+
 describe('after a first install', () => {
   test('a deleted line needs no flag', async () => {
     const lab = await openInstalled();

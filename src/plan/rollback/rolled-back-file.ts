@@ -63,11 +63,7 @@ export async function planRolledBackFile(
   const changes = compareValues(live, draft.values);
   const isFit = (change: Difference) =>
     !changesText(change) && findNewPasswords(withEdits({}, [change]), inFile).length === 0;
-  // The job would pass as a fix, and bring back its pipeline, or the value of a flag or of another file.
-  const isBeyondFile = (change: Difference) =>
-    isOfDeploy(last, change) &&
-    (!hasOldValue(inFile, change) || refersToOwnSecret(live, change.path));
-  if (!changes.every(isFit) || changes.some(isBeyondFile)) return noFile;
+  if (changes.some((one) => !isFit(one) || isBeyondFile(one, live, inFile, last))) return noFile;
 
   const { files } = await readDeployedFiles(context, release, last);
   // A value that returns needs no line if a file still has it.
@@ -89,9 +85,13 @@ export async function planRolledBackFile(
   };
 }
 
-function isOfDeploy(last: Deploy | undefined, change: Difference): boolean {
+/** Whether the job has the old value from its pipeline, a flag or another file. It would pass as a fix, and bring that back. */
+function isBeyondFile(change: Difference, live: Tree, inFile: Tree, last: Deploy | undefined) {
   const name = printPath(change.path);
-  return checksumOf(valueBefore(change)) === (last?.ofFlags[name] ?? last?.ofFiles[name]?.checksum);
+  const [old, ofFlag] = [checksumOf(valueBefore(change)), last?.ofFlags[name]];
+  return hasOldValue(inFile, change)
+    ? old === ofFlag && refersToOwnSecret(live, change.path)
+    : old === (ofFlag ?? last?.ofFiles[name]?.checksum);
 }
 
 /** Plans the file of an automatic rollback, which takes out the lines that its command has written. */

@@ -69,6 +69,20 @@ describe('a deploy that reads the file', () => {
     },
   );
 
+  test('in a fresh checkout writes the flags and the pipeline of a saved plan', slow, async () => {
+    const lab = await openInstalled();
+    lab.env.CI = 'true';
+    const committed = await read(lab, file);
+    await save(lab, 'orders.yaml', 'name: orders\ntriggers: []\nnodes: {}\n');
+    for (const run of ['first', 'second']) {
+      await save(lab, file, committed);
+      const flags = `--pipeline orders.yaml --set podLabels.a=bot,podLabels.run=${run}`;
+      await outputOf(lab, `plan -f ${file} ${flags} --out plan.json`);
+      await outputOf(lab, `install --plan plan.json --values-out ${file} --yes`);
+      expect(parse(await read(lab, file)), run).toEqual(deployedValues(lab.api));
+    }
+  });
+
   test('keeps a correction that is saved during the review', slow, async () => {
     const lab = await openInstalled();
     const corrected = (await edit(lab, 'a: old', 'a: slip')).replace('slip', 'right');
@@ -323,6 +337,16 @@ describe('a rollback by hand', () => {
       expect(await outputOf(lab, 'update-files --dry-run')).toContain('Update them together');
     },
   );
+
+  test('takes back a pipeline that the job has only from the file', slow, async () => {
+    const lab = await openInstalled();
+    const before = await read(lab, file);
+    await save(lab, 'orders.yaml', 'name: orders\ntriggers: []\nnodes: {}\n');
+    await outputOf(lab, 'upgrade --pipeline orders.yaml --set podLabels.a=hot --yes');
+    await outputOf(lab, deploy);
+    await outputOf(lab, 'rollback --yes');
+    expect(parse(await read(lab, file))).toEqual(parse(before));
+  });
 
   test('leaves a file alone that has the header, but another name', slow, async () => {
     const lab = await openInstalled();

@@ -63,6 +63,22 @@ test('a saved file that --values-out names gets the fix of its own line', async 
   expect(readFileSync(path, 'utf8'), text).not.toContain('standart');
 });
 
+test.each(['', '--values-out values.yaml'])(
+  'a fixed file gets no text of --set-file: %s',
+  async (flag) => {
+    const { api, run, directory } = await openLab();
+    api.patch('StorageClass', 'standard', { metadata: { annotations: null } });
+    const path = join(directory, 'values.yaml');
+    writeFileSync(path, broken);
+    writeFileSync(join(directory, 'key.txt'), 'k7q2zz');
+    const { text } = await run(
+      `check -f values.yaml --set-file podAnnotations.k=key.txt --fix ${flag}`,
+    );
+    expect(readFileSync(path, 'utf8'), text).toContain('storageClass: standard');
+    expectNoSecret(readFileSync(path, 'utf8'), 'k7q2zz');
+  },
+);
+
 test('the values that another file gains and loses are shown', async () => {
   const { run, directory } = await openLab();
   writeFileSync(join(directory, 'values.yaml'), broken);

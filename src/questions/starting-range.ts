@@ -101,8 +101,9 @@ function withCarriedRange(layers: Layers): Layers {
   return carry(
     (['minimum', 'maximum'] as const).flatMap((bound) => {
       const [count, path] = [getNode(before, rangePaths[former][bound]), rangePaths[scaler][bound]];
-      const lacksBound = typeof count === 'number' && count > 0 && !isGiven(typed, ...path);
-      return lacksBound ? [setNode({}, path, count)] : [];
+      const lacksBound = typeof count === 'number' && !isGiven(typed, ...path);
+      // Only KEDA scales to zero.
+      return lacksBound ? [setNode({}, path, Math.max(count, 1))] : [];
     }),
   );
 }

@@ -40,11 +40,11 @@ test.each<{ name: string; live: Tree; answers: Choices['answers']; result: Tree 
   },
   {
     name: 'an HPA in place of KEDA that scales to zero',
-    live: { keda: { ...keda, minReplicaCount: 0 } },
+    live: { keda: { ...keda, minReplicaCount: 0 }, autoscaling: { minReplicas: 8 } },
     answers: { autoscaling: 'hpa', 'max-replicas': '5' },
     result: {
       keda: { ...keda, minReplicaCount: 0, enabled: false },
-      autoscaling: { enabled: true, maxReplicas: 5 },
+      autoscaling: { enabled: true, minReplicas: 1, maxReplicas: 5 },
     },
   },
 ])('choosing $name writes only what that needs', ({ live, answers, result }) => {

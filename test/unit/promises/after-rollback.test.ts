@@ -139,6 +139,18 @@ describe('after a rollback', () => {
     await outputOf(lab, `${job} --replicas 0`);
   });
 
+  test(
+    'the advice names a flag’s value, even if the file has the one that runs',
+    slow,
+    async () => {
+      const lab = await openTeam();
+      await save(lab, 'prod.yaml', 'podLabels: {tier: next}');
+      await outputOf(lab, `${job} --set podLabels.team=faulty`);
+      for (const line of ['rollback --yes', 'update-files --dry-run'])
+        expect(await outputOf(lab, line)).toMatch(/took back .*podLabels\.team\. Update them/);
+    },
+  );
+
   test('of a hotfix, nothing stops', slow, async () => {
     const lab = await openTeam();
     await outputOf(lab, 'upgrade --log-level debug --yes');

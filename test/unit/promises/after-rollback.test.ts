@@ -109,15 +109,16 @@ describe('after a rollback', () => {
   });
 
   test.each([
-    { flag: '', label: '' },
-    { flag: '--rollback-on-failure', label: ', note: new' },
-  ])('over a failed deploy, reverting only that one is no fix: $flag', slow, async (row) => {
+    { flag: '', label: '', stamp: '' },
+    { flag: '', label: '', stamp: '--set podAnnotations.commit=new' },
+    { flag: '--rollback-on-failure', label: ', note: new', stamp: '' },
+  ])('over a failed deploy, reverting only that one is no fix: $flag $stamp', slow, async (row) => {
     const lab = await openDeployed();
     await push(lab, '{tag: 0.1.1, pullPolicy: Never}');
     await outputOf(lab, `${job} ${row.flag}`, 4);
     await outputOf(lab, 'rollback 1 --yes');
     await save(lab, 'prod.yaml', `podLabels: {tier: next${row.label}}\nimage: {tag: 0.1.1}`);
-    await expectHotfix(lab, job);
+    await expectHotfix(lab, `${job} ${row.stamp}`);
     await push(lab, '{tag: 0.1.2}');
     await outputOf(lab, job);
   });

@@ -69,6 +69,18 @@ describe('a deploy that reads the file', () => {
     },
   );
 
+  test('in a fresh checkout writes all of a flag’s list, and a preset', slow, async () => {
+    const lab = await openInstalled();
+    lab.env.CI = 'true';
+    const committed = await read(lab, file);
+    const flags = '--ingress-host xerv.lab --preset evaluation --skip-check XV-501=lab';
+    for (const run of ['first', 'second']) {
+      await save(lab, file, committed);
+      await outputOf(lab, `upgrade ${flags} --values-out ${file} --confirm=xerv:access`);
+      expect(parse(await read(lab, file)), run).toEqual(deployedValues(lab.api));
+    }
+  });
+
   test('in a fresh checkout writes the flags and the pipeline of a saved plan', slow, async () => {
     const lab = await openInstalled();
     lab.env.CI = 'true';
@@ -114,6 +126,13 @@ describe('a hotfix', () => {
     lab.moveTo(join(lab.directory, 'deploy'));
     await outputOf(lab, 'upgrade --set podLabels.a=hot --yes');
     expect(await labelsIn(lab, `deploy/${file}`)).toEqual({ a: 'hot', b: 'new' });
+  });
+
+  test('that changes nothing leaves an edit alone', slow, async () => {
+    const lab = await openInstalled();
+    const edited = await edit(lab, 'a: old', 'a: edited');
+    await outputOf(lab, 'upgrade --set podLabels.a=old --yes');
+    expect(await read(lab, file)).toBe(edited);
   });
 
   test('finds the file that a job has deployed from a folder of its own', slow, async () => {

@@ -88,10 +88,10 @@ export async function planRolledBackFile(
 /** Whether the job has the old value from its pipeline, a flag or another file. It would pass as a fix, and bring that back. */
 function isBeyondFile(change: Difference, live: Tree, inFile: Tree, last: Deploy | undefined) {
   const name = printPath(change.path);
-  const [old, ofFlag] = [checksumOf(valueBefore(change)), last?.ofFlags[name]];
+  const old = checksumOf(valueBefore(change));
   return hasOldValue(inFile, change)
-    ? old === ofFlag && refersToOwnSecret(live, change.path)
-    : old === (ofFlag ?? last?.ofFiles[name]?.checksum);
+    ? old === last?.ofJob[name] && refersToOwnSecret(live, change.path)
+    : old === (last?.ofFlags[name] ?? last?.ofFiles[name]?.checksum);
 }
 
 /** Plans the file of an automatic rollback, which takes out the lines that its command has written. */

@@ -367,6 +367,15 @@ describe('a rollback by hand', () => {
     expect(parse(await read(lab, file))).toEqual(parse(before));
   });
 
+  test('takes back the pipeline of a person’s deploy', slow, async () => {
+    const lab = await openInstalled();
+    const before = await read(lab, file);
+    await save(lab, 'orders.yaml', 'name: orders\ntriggers: []\nnodes: {}\n');
+    expect((await lab.run(`install -f ${file} --pipeline orders.yaml`, ['y'])).code).toBe(0);
+    await outputOf(lab, 'rollback --yes');
+    expect(parse(await read(lab, file))).toEqual(parse(before));
+  });
+
   test('leaves a file alone that has the header, but another name', slow, async () => {
     const lab = await openInstalled();
     const shared = await edit(lab, 'a: old', 'a: new');

@@ -35,6 +35,7 @@ async function plan(
     flags,
     workingDirectory,
     env: {},
+    terminal: { interactive: false },
     stdin: Readable.from([]),
   } as never as CommandContext;
   const parsed = given && parseValuesFile(given[1], given[0], true);

@@ -142,6 +142,17 @@ describe('Update my files', () => {
     expectNoSecret(stageAll(lab), 'hunter2');
   });
 
+  test('no longer calls a row left out once a second update has written it', slow, async () => {
+    const lab = await deployRepository({ 'prod.yaml': labels + list('placeholder') });
+    await lab.hotfix(`${toKey},podLabels.tier=silver`);
+    const again = ['Compare my files', 'Update my files', `space ${row}`, 'enter', 'y'];
+
+    const { stdout } = await updateMyFiles(lab, 'enter', 'y', ...again, 'esc');
+
+    expect(await read(lab, 'prod.yaml')).toContain('hunter2');
+    expect(stdout).not.toContain('Left out');
+  });
+
   test(
     'says why Enter does nothing, and then writes a ticked row without a question',
     slow,

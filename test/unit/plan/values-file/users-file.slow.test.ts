@@ -43,7 +43,12 @@ function openSite(env: Record<string, string> = {}) {
   onTestFinished(() => rmSync(workingDirectory, { recursive: true }));
   const path = join(workingDirectory, 'xerv-values.yaml');
   const { flags } = parseInvocation(['status'], {});
-  const context = { flags, workingDirectory, env } as CommandContext;
+  const context = {
+    flags,
+    workingDirectory,
+    env,
+    terminal: { interactive: false },
+  } as CommandContext;
   const revisions: Tree[] = [];
   const text = () => readFileSync(path, 'utf8');
   const document = () => {

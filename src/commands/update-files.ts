@@ -99,7 +99,7 @@ function readComparison(context: CommandContext) {
         {
           message: `This folder has no usable file of the last deploy: ${joinWithAnd(files.map(nameOf))}.`,
           next: files.some(isNamed)
-            ? 'Run the command in the folder from which you deploy.'
+            ? 'Run the command in the folder from which you deploy. A saved file counts only if its header names this release and cluster.'
             : `Change that file yourself. See what it lacks: ${ownCommand(target, 'status')}`,
         },
       ]);

@@ -47,15 +47,22 @@ test(
   },
 );
 
-test('it writes no half of a failed deploy that a rollback has undone', slow, async () => {
-  const lab = await deployRepository(files);
-  const faulty = '{podLabels: {tier: silver}, image: {pullPolicy: Never}}\n';
-  await save(lab, 'prod.yaml', faulty);
-  await outputOf(lab, `${lab.job} --rollback-on-failure`, 4);
+test.each(['rollback', 'last good job'])(
+  'it writes no half of a failed deploy after the %s',
+  slow,
+  async (way) => {
+    const lab = await deployRepository(files);
+    const faulty = '{podLabels: {tier: silver}, image: {pullPolicy: Never}}\n';
+    await save(lab, 'prod.yaml', faulty);
+    await outputOf(lab, lab.job, 4);
+    await save(lab, 'prod.yaml', prod);
+    await outputOf(lab, way === 'rollback' ? 'rollback --yes' : lab.job);
+    await save(lab, 'prod.yaml', faulty);
 
-  expect(await outputOf(lab, 'update-files --yes')).toContain('Update them together');
-  expect(await read(lab, 'prod.yaml')).toBe(faulty);
-});
+    expect(await outputOf(lab, 'update-files --yes')).toContain('Update them together');
+    expect(await read(lab, 'prod.yaml')).toBe(faulty);
+  },
+);
 
 test('without a terminal, free text is named, and neither shown nor written', async () => {
   const lab = await deployRepository(files);

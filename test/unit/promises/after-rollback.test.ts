@@ -148,7 +148,7 @@ describe('after a rollback', () => {
       await save(lab, 'prod.yaml', 'podLabels: {tier: next}');
       await outputOf(lab, `${job} --set podLabels.team=faulty`);
       for (const line of ['rollback --yes', 'update-files --dry-run'])
-        expect(await outputOf(lab, line)).toMatch(/took back .*podLabels\.team\. Update them/);
+        expect(await outputOf(lab, line)).toMatch(/podLabels\.team was undone\. Update them/);
     },
   );
 

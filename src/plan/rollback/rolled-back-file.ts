@@ -58,7 +58,7 @@ export async function planRolledBackFile(
   const { shown, text: before } = saved;
   if (!followsRelease(context, shown, last)) return noFile;
 
-  const inFile = valuesIn(context, before);
+  const inFile = saved.document?.toTree() ?? {};
   const live = draft.live?.values ?? {};
   const changes = compareValues(live, draft.values);
   const isFit = (change: Difference) =>

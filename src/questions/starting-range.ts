@@ -1,11 +1,11 @@
 import { serverOf } from '../base/backends.ts';
 import { type Answers, type QuestionFlag, questionFlag } from '../base/question-id.ts';
 import { chartDefaults, typedValues } from '../values/chart-values.ts';
-import { type Layer, type Layers, userValues } from '../values/layers.ts';
+import { isFileLayer, type Layer, type Layers, userValues } from '../values/layers.ts';
 import { coalesce, mergeAll } from '../values/merge.ts';
 import { replicaRange, scalerOf } from '../values/scale.ts';
 import type { Values } from '../values/schema/index.ts';
-import { deleteNode, getNode, setNode, type Tree } from '../values/tree.ts';
+import { getNode, hasNode, leaves, setNode, type Tree } from '../values/tree.ts';
 import { isGiven } from './options.ts';
 
 const rangePaths = {
@@ -55,8 +55,12 @@ const isFlag = ({ origin }: Layer, ...flags: readonly QuestionFlag[]): boolean =
 
 const valuesOf = (layers: Layers): Values => withDefaults(userValues(layers));
 
-/** An answer does not know the autoscaler, so it writes the values of both. This keeps only those that count. */
-export function withOneAutoscaler(layers: Layers): Layers {
+/**
+ * An answer does not know the autoscaler, so it writes the values of both. Of the idle one's, this keeps only
+ * those that exist already: a deploy would otherwise drop them, or leave outdated ones for a later switch.
+ * @param ofRelease the release's values, even if no layer has them
+ */
+export function withOneAutoscaler(layers: Layers, ofRelease: Tree): Layers {
   const hasAnswer = (layer: Layer) =>
     isFlag(layer, '--autoscaling', '--min-replicas', '--max-replicas');
   if (!layers.some(hasAnswer)) return layers;
@@ -64,23 +68,28 @@ export function withOneAutoscaler(layers: Layers): Layers {
   if (!scaler) return withCarriedRange(layers);
   const idle = sections[scaler === 'hpa' ? 'keda' : 'hpa'];
 
-  const narrowed = layers.map((layer, index) => {
-    const isEnabled = getNode(layer.values, [idle, 'enabled']);
-    const wasEnabled = () => getNode(userValues(layers.slice(0, index)), [idle, 'enabled']);
-    const switchesIdle = isEnabled === true || (isEnabled === false && wasEnabled() === true);
-    return hasAnswer(layer) && !switchesIdle
-      ? { ...layer, values: deleteNode(layer.values, [idle]) }
-      : layer;
-  });
-  return withCarriedRange(narrowed);
+  const existing = [ofRelease, userValues(layers.filter((layer) => !hasAnswer(layer)))];
+  const narrow = (layer: Layer): Layer => {
+    // If another layer has overruled the answer, both autoscalers stay on, and the chart reports that.
+    const kept = [...leaves(layer.values)].filter(
+      ({ path, node }) =>
+        path[0] !== idle || node === true || existing.some((one) => hasNode(one, path)),
+    );
+    return { ...layer, values: mergeAll(kept.map(({ path, node }) => setNode({}, path, node))) };
+  };
+  return withCarriedRange(layers.map((layer) => (hasAnswer(layer) ? narrow(layer) : layer)));
 }
 
-/** After a switch, the bounds of the release's autoscaler stay in force, unless the command gives others. */
+/** After a switch, the bounds of the former autoscaler stay in force, unless the command gives others. */
 function withCarriedRange(layers: Layers): Layers {
   const isLive = ({ origin }: Layer) => origin.kind === 'live';
-  const [before, given] = [userValues(layers.filter(isLive)), userValues(layers)];
-  const [running, next] = [withDefaults(before), withDefaults(given)];
-  const [former, scaler] = [scalerOf(running), scalerOf(next)];
+  const given = userValues(layers);
+  const next = withDefaults(given);
+  const scaler = scalerOf(next);
+  // A small environment may turn off the autoscaler of a shared file, and then wants none of its pods.
+  const before = userValues(layers.filter(scaler && !layers.some(isLive) ? isFileLayer : isLive));
+  const running = withDefaults(before);
+  const former = scalerOf(running);
   if (!former || former === scaler) return layers;
 
   const carry = (carried: readonly Tree[]) =>

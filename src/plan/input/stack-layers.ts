@@ -30,10 +30,12 @@ export interface ValueChoices {
  * Turns choices into layers of values. Commands and the wizard both call it, so that the same choices
  * give the same values. An invalid answer or `--set` gives a problem instead of a layer.
  * @param live the release whose values the choices change
+ * @param ofRelease the release's values, even if the choices replace them
  */
 export function stackLayers(
   { presets = [], files = [], answers = {}, pipeline = [], sets = [], setFiles }: ValueChoices,
   live?: { readonly revision: number; readonly values: Tree },
+  ofRelease: Tree = {},
 ): {
   readonly layers: Layers;
   readonly problems: readonly Problem[];
@@ -58,7 +60,7 @@ export function stackLayers(
   layers.push(...pipeline);
   const applied = applySets(userValues(layers), sets, (path) => setFiles?.get(path) ?? '');
   return {
-    layers: withStartingRange(withOneAutoscaler([...layers, ...applied.layers])),
+    layers: withStartingRange(withOneAutoscaler([...layers, ...applied.layers], ofRelease)),
     problems: [...problems, ...applied.problems],
     warnings: applied.warnings,
   };

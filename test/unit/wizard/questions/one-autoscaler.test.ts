@@ -1,10 +1,14 @@
-import { expect, test } from 'vitest';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { root } from '../../../../scripts/setup.mjs';
 import { stackLayers } from '../../../../src/plan/input/stack-layers.ts';
 import { userValues } from '../../../../src/values/layers.ts';
+import { setFlag } from '../../../../src/values/set-flag.ts';
 import type { Tree } from '../../../../src/values/tree.ts';
 import type { Choices } from '../../../../src/wizard/choices/choices.ts';
 import { valuesOf } from '../../../../src/wizard/choices/values-of.ts';
-import { openLab } from '../../../support/memory/lab.ts';
+import { openLabWithAddOns } from '../../../support/memory/add-on-lab.ts';
+import { deployedValues } from '../../../support/memory/helm.ts';
 import { outputOf } from '../../../support/memory/output-of.ts';
 
 const range = { 'min-replicas': '4', 'max-replicas': '30' };
@@ -43,7 +47,7 @@ test.each<{ name: string; live: Tree; answers: Choices['answers']; result: Tree 
     live: { keda: { ...keda, minReplicaCount: 0 }, autoscaling: { minReplicas: 8 } },
     answers: { autoscaling: 'hpa', 'max-replicas': '5' },
     result: {
-      keda: { ...keda, minReplicaCount: 0, enabled: false },
+      keda: { ...keda, minReplicaCount: 0, maxReplicaCount: 5, enabled: false },
       autoscaling: { enabled: true, minReplicas: 1, maxReplicas: 5 },
     },
   },
@@ -83,11 +87,54 @@ test.each([
   expect(chooseInWizard({ autoscaling: 'none' }, live).values.replicaCount).toBe(result);
 });
 
-test('a job’s flags still pass if the release has both ranges', { tags: 'slow' }, async () => {
-  const flags = '--backend redis --redis-bundled --autoscaling hpa --min-replicas 1';
-  const job = `install ${flags} --max-replicas 3 --skip-check XV-410=lab`;
-  const lab = await openLab(
-    `${job} --set keda.enabled=false,keda.minReplicaCount=1,keda.maxReplicaCount=3`,
-  );
-  expect(await outputOf(lab, `${job} --yes`)).not.toContain('--reset-values');
+test.each([
+  { name: 'keeps the file’s range', inFile: {}, result: keda },
+  {
+    name: 'prefers the file’s bound for KEDA',
+    inFile: { maxReplicaCount: 8 },
+    result: { ...keda, maxReplicaCount: 8 },
+  },
+])('a flag for KEDA beside a file with an HPA $name', ({ inFile, result }) => {
+  const files = [{ path: 'my.yaml', values: { ...redis, autoscaling: hpa, keda: inFile } }];
+  const { layers } = stackLayers({ files, answers: { autoscaling: 'keda' } });
+  expect(userValues(layers).keda).toEqual(result);
+});
+
+test('a new bound also replaces the other autoscaler’s, which a later switch would take', () => {
+  const values = { ...redis, autoscaling: hpa, keda: { maxReplicaCount: 30 } };
+  const answers = { 'min-replicas': '5', 'max-replicas': '40' };
+  const { layers } = stackLayers({ files: [{ path: 'my.yaml', values }], answers });
+  expect(userValues(layers).keda).toEqual({ maxReplicaCount: 40 });
+});
+
+test('a flag for an HPA is not lost beside a --set for KEDA', () => {
+  const sets = [setFlag('keda.enabled', true)];
+  const { layers } = stackLayers({ answers: { autoscaling: 'hpa' }, sets });
+  expect(userValues(layers)).toEqual({ autoscaling: { enabled: true }, keda: { enabled: true } });
+});
+
+describe('a job with only flags', { tags: 'slow' }, () => {
+  const job = 'install --backend redis --redis-bundled --min-replicas 2 --max-replicas 3 --yes';
+
+  test.each([
+    { chart: 'the bundled chart', flag: '' },
+    { chart: 'a copy of the chart', flag: `--chart ${join(root, 'charts/xerv')}` },
+  ])('changes nothing if the release of $chart has both ranges', async ({ flag }) => {
+    const lab = await openLabWithAddOns();
+    const line = `${job} --autoscaling hpa ${flag}`;
+    await outputOf(
+      lab,
+      `${line} --set keda.enabled=false,keda.minReplicaCount=2,keda.maxReplicaCount=3`,
+    );
+    expect(await outputOf(lab, line)).toContain('Already up to date');
+  });
+
+  test('switches the autoscaler, but drops no range', async () => {
+    const lab = await openLabWithAddOns();
+    const line = `${job} --autoscaling`;
+    await outputOf(lab, `${line} hpa`);
+    await outputOf(lab, `${line.replace(' --max-replicas 3', '')} keda --keda-triggers cpu`, 2);
+    await outputOf(lab, `${line} keda --keda-triggers cpu`);
+    expect(deployedValues(lab.api).keda).toMatchObject({ enabled: true, maxReplicaCount: 3 });
+  });
 });

@@ -1,6 +1,7 @@
 // A deploy brings back nothing that somebody has rolled back, but nothing delays a fix.
 
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import * as storage from '../../../src/cluster/helm/storage/releases.ts';
 import type { Lab } from '../../support/memory/lab.ts';
 import { rollBackWithHelm } from '../../support/memory/others.ts';
 import { correctionOf, outputOf } from '../../support/memory/output-of.ts';
@@ -226,6 +227,23 @@ describe('after a failed change', () => {
       await outputOf(lab, 'install -f prod.yaml --yes');
     },
   );
+
+  test('SQL storage cannot mark an automatic rollback, so the fix passes', slow, async () => {
+    const lab = await openTeam();
+    const { openReleaseStorage } = storage;
+    vi.spyOn(storage, 'openReleaseStorage').mockImplementation((...input) => {
+      const { kind: _, ...inCluster } = openReleaseStorage(...input);
+      const history: typeof inCluster.history = async (...request) => {
+        const found = await inCluster.history(...request);
+        if (!found.ok || !found.value) return found;
+        return { ok: true, value: { ...found.value, deployRevisions: [] } };
+      };
+      return { ...inCluster, isOutside: true, history, mark: async () => {} };
+    });
+    await save(lab, 'prod.yaml', 'podLabels: {tier: next}');
+    await outputOf(lab, `${job} ${failing} --rollback-on-failure`, 4);
+    await outputOf(lab, job);
+  });
 
   test('a deploy still needs every file', slow, async () => {
     const lab = await openTeam();

@@ -1,0 +1,44 @@
+// @module-tag slow
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { deployedValues } from '../../../support/memory/helm.ts';
+import type { Lab } from '../../../support/memory/lab.ts';
+import { outputOf } from '../../../support/memory/output-of.ts';
+import { file, openInstalled } from '../../../support/memory/saved-file-team.ts';
+import { labelsOf, read, save } from '../../../support/memory/team.ts';
+
+/** Lets a change fail, saves this text in the saved file, and tries again. */
+async function retryWith(lab: Lab, flags: string, text: string) {
+  const line = `--context lab --set image.pullPolicy=Never ${flags}`;
+  const isFaulty = () => JSON.stringify(deployedValues(lab.api)).includes('Never');
+  let isSaved = false;
+  await lab.wizard(['enter', 'y', 'Try again', 'y'], line, () => {
+    if (isSaved || !isFaulty()) return;
+    writeFileSync(join(lab.directory, file), text);
+    isSaved = true;
+  });
+  expect([isSaved, isFaulty()]).toEqual([true, false]);
+}
+
+test('deleting the lines of a failed change brings back the values that ran', async () => {
+  const lab = await openInstalled();
+  await save(lab, 'base.yaml', 'podLabels: {tier: base}');
+  await outputOf(lab, `install -f base.yaml -f ${file} --yes`);
+  const committed = await read(lab, file);
+
+  await retryWith(lab, '--set podLabels.tier=hot', committed);
+
+  expect([labelsOf(lab).tier, await read(lab, file)]).toEqual(['base', committed]);
+});
+
+test('deleting an older line brings back the default, which stays out of the file', async () => {
+  const lab = await openInstalled();
+  const without = await read(lab, file);
+  await outputOf(lab, 'upgrade --set terminationGracePeriodSeconds=77 --yes');
+
+  await retryWith(lab, '', without);
+
+  expect(deployedValues(lab.api).terminationGracePeriodSeconds).not.toBe(77);
+  expect(await read(lab, file)).toBe(without);
+});

@@ -64,6 +64,17 @@ test.each(['rollback', 'last good job'])(
   },
 );
 
+test('it writes no half of a hotfix that overlaps a failed deploy', slow, async () => {
+  const lab = await deployRepository(files);
+  const faulty = '{resources: {limits: {memory: 512Mi}}, image: {pullPolicy: Never}}\n';
+  await save(lab, 'prod.yaml', faulty);
+  await outputOf(lab, `${lab.job} --rollback-on-failure`, 4);
+  await lab.hotfix('--memory 3Gi');
+
+  expect(await outputOf(lab, 'update-files --yes')).toMatch(/Left out: .*requests\.memory/);
+  expect(await read(lab, 'prod.yaml')).toBe(faulty);
+});
+
 test('without a terminal, free text is named, and neither shown nor written', async () => {
   const lab = await deployRepository(files);
   await lab.hotfix(withKey);

@@ -91,6 +91,25 @@ describe('a deploy that reads the file', () => {
   });
 });
 
+test.each([
+  { who: 'a person', flag: '', answers: ['y'], getsHeader: true },
+  { who: 'a job', flag: '--yes', answers: undefined, getsHeader: false },
+])(
+  'a first install by $who ties a file without a header to the release: $getsHeader',
+  slow,
+  async (row) => {
+    const lab = await openLab('install --release other');
+    const text = 'podLabels: {a: staging}\n';
+    await save(lab, file, text);
+    const installed = await lab.run(`install -f ${file} --release one ${row.flag}`, row.answers);
+    expect(installed.code, installed.text).toBe(0);
+
+    const after = await read(lab, file);
+    expect([after.includes(text), after !== text]).toEqual([true, row.getsHeader]);
+    await outputOf(lab, `${deploy} --release other --reset-values`, row.getsHeader ? 2 : 0);
+  },
+);
+
 describe('a hotfix', () => {
   test('changes its own line, and no line of the header', async () => {
     const lab = await openInstalled();

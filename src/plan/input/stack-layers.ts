@@ -3,10 +3,11 @@ import type { Answers } from '../../base/question-id.ts';
 import { readAgain } from '../../files/read-text.ts';
 import { questions } from '../../questions/catalogue.ts';
 import { flagOf } from '../../questions/question.ts';
-import { withOneAutoscaler, withStartingRange } from '../../questions/starting-range.ts';
+import { withStartingRange } from '../../questions/starting-range.ts';
 import { type Layer, type Layers, userValues } from '../../values/layers.ts';
 import { applySets, type SetExpression } from '../../values/set.ts';
 import type { Tree } from '../../values/tree.ts';
+import { withOneAutoscaler } from './one-autoscaler.ts';
 
 /** Everything that gives values, from the weakest to the strongest. */
 export interface ValueChoices {

@@ -87,18 +87,33 @@ test.each([
   expect(chooseInWizard({ autoscaling: 'none' }, live).values.replicaCount).toBe(result);
 });
 
-test.each([
-  { name: 'keeps the file’s range', inFile: {}, result: keda },
+test.each<{ path: string; inFile?: Tree; answers?: Choices['answers']; result: Tree }>([
+  { path: 'xerv-values.yaml', result: keda },
   {
-    name: 'prefers the file’s bound for KEDA',
+    path: 'xerv-values.yaml',
     inFile: { maxReplicaCount: 8 },
     result: { ...keda, maxReplicaCount: 8 },
   },
-])('a flag for KEDA beside a file with an HPA $name', ({ inFile, result }) => {
-  const files = [{ path: 'my.yaml', values: { ...redis, autoscaling: hpa, keda: inFile } }];
-  const { layers } = stackLayers({ files, answers: { autoscaling: 'keda' } });
-  expect(userValues(layers).keda).toEqual(result);
-});
+  {
+    path: 'xerv-values.yaml',
+    answers: { 'max-replicas': '2' },
+    result: { enabled: true, maxReplicaCount: 2 },
+  },
+  { path: 'xerv-values.yaml', answers: { replicas: '6' }, result: { ...keda, minReplicaCount: 6 } },
+  {
+    path: 'xerv-values.yaml',
+    answers: { replicas: '40' },
+    result: { enabled: true, minReplicaCount: 40, maxReplicaCount: 80 },
+  },
+  { path: 'base.yaml', result: { enabled: true } },
+])(
+  'a switch to KEDA beside $path, which has an HPA, gives $result',
+  ({ path, inFile = {}, answers, result }) => {
+    const files = [{ path, values: { ...redis, autoscaling: hpa, keda: inFile } }];
+    const { layers } = stackLayers({ files, answers: { autoscaling: 'keda', ...answers } });
+    expect(userValues(layers).keda).toEqual(result);
+  },
+);
 
 test('a new bound also replaces the other autoscaler’s, which a later switch would take', () => {
   const values = { ...redis, autoscaling: hpa, keda: { maxReplicaCount: 30 } };

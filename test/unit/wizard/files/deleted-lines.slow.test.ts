@@ -42,3 +42,20 @@ test('deleting an older line brings back the default, which stays out of the fil
   expect(deployedValues(lab.api).terminationGracePeriodSeconds).not.toBe(77);
   expect(await read(lab, file)).toBe(without);
 });
+
+test('deleting a line that the failed change had replaced brings back the default, too', async () => {
+  const lab = await openInstalled();
+  const without = await read(lab, file);
+  await outputOf(lab, 'upgrade --set terminationGracePeriodSeconds=77 --yes');
+
+  await retryWith(lab, '--set terminationGracePeriodSeconds=88', without);
+
+  expect([77, 88]).not.toContain(deployedValues(lab.api).terminationGracePeriodSeconds);
+});
+
+test('deleting the only line of a map leaves a null, as in a deploy of the file', async () => {
+  const lab = await openInstalled();
+  const emptied = `${await read(lab, file)}resources:\n  limits:\n`;
+  await retryWith(lab, '--set resources.limits.memory=2Gi', emptied);
+  expect(deployedValues(lab.api).resources).toEqual({ limits: null });
+});

@@ -5,18 +5,18 @@ import { describeProtection, judgeProtection } from '../../facts/access/protecti
 import type { CheckInput } from '../../facts/check-input.ts';
 import type { PlannedFile } from '../../release/types.ts';
 import { apiKeyPath } from '../../values/api-key.ts';
+import { documentOf } from '../../values/file/parse-document.ts';
 import { filePathsOf, isFileLayer, type Layers, userValues } from '../../values/layers.ts';
 import { getNode, type TreeNode } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
 import type { Note } from '../summary/remark.ts';
 import { isApiKeyByDefault, isSilentOnApiKey } from '../values/default-api-key.ts';
 import { includesFile } from './given-files.ts';
-import { isSavedName } from './values-path.ts';
 
 /**
  * Gives the line for the user's files if they are silent on the API key. Without it, helm
  * would turn the key off, and an install elsewhere would turn it on.
- * @param written the file that this change writes, which gets the line anyway
+ * @param written the file that this change writes, which may get the line
  */
 export async function describeApiKeyLine(
   context: CommandContext,
@@ -26,9 +26,11 @@ export async function describeApiKeyLine(
   const files = layers.filter(isFileLayer);
   const paths = filePathsOf(files);
   const enabled = getNode(values, apiKeyPath('enabled'));
-  if (typeof enabled !== 'boolean' || paths.every(isSavedName)) return [];
+  if (typeof enabled !== 'boolean' || paths.length === 0) return [];
   if (!isSilentOnApiKey(userValues(files), chartDefaults)) return [];
-  if (written && (await includesFile(context, paths, written.path))) return [];
+  const getsLine =
+    written && !isSilentOnApiKey(documentOf(written.text)?.toTree() ?? {}, chartDefaults);
+  if (getsLine && (await includesFile(context, paths, written.path))) return [];
 
   // Advice to write `false` could end up in a shared file, and turn another release's key off.
   const text = enabled

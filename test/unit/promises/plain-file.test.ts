@@ -103,6 +103,7 @@ test.each([
     await save(lab, file, text);
     const installed = await lab.run(`install -f ${file} --release one ${row.flag}`, row.answers);
     expect(installed.code, installed.text).toBe(0);
+    expect(installed.text).toContain(`Add “auth: { enabled: true }” to ${file}`);
 
     const after = await read(lab, file);
     expect([after.includes(text), after !== text]).toEqual([true, row.getsHeader]);

@@ -228,7 +228,7 @@ describe('after a failed change', () => {
     },
   );
 
-  test('SQL storage cannot mark an automatic rollback, so the fix passes', slow, async () => {
+  test('without marks, as in SQL storage, a repeat stops and a fix passes', slow, async () => {
     const lab = await openTeam();
     const { openReleaseStorage } = storage;
     vi.spyOn(storage, 'openReleaseStorage').mockImplementation((...input) => {
@@ -236,13 +236,15 @@ describe('after a failed change', () => {
       const history: typeof inCluster.history = async (...request) => {
         const found = await inCluster.history(...request);
         if (!found.ok || !found.value) return found;
-        return { ok: true, value: { ...found.value, deployRevisions: [] } };
+        return { ok: true, value: { ...found.value, deployRevisions: [], ranRevisions: [] } };
       };
       return { ...inCluster, isOutside: true, history, mark: async () => {} };
     });
     await save(lab, 'prod.yaml', 'podLabels: {tier: next}');
-    await outputOf(lab, `${job} ${failing} --rollback-on-failure`, 4);
-    await outputOf(lab, job);
+    await outputOf(lab, `${job} --xerv-version 0.1.1`);
+    await outputOf(lab, 'rollback 1 --yes');
+    await expectHotfix(lab, `${job} --xerv-version 0.1.1`);
+    await outputOf(lab, `${job} --xerv-version 0.1.2`);
   });
 
   test('a deploy still needs every file', slow, async () => {

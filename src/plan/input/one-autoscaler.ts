@@ -16,31 +16,29 @@ const valuesOf = (layers: Layers): Values => withDefaults(userValues(layers));
 
 /**
  * An answer does not know the autoscaler, so it writes the values of both. Of the idle one's, this keeps only
- * those that exist already: a deploy would otherwise drop them, or leave outdated ones for a later switch.
- * @param ofRelease the release's values, even if no layer has them
+ * those that exist already, because a later switch would take them if they were outdated.
  */
-export function withOneAutoscaler(layers: Layers, ofRelease: Tree): Layers {
+export function withOneAutoscaler(layers: Layers): Layers {
   const hasAnswer = (layer: Layer) =>
     isFlag(layer, '--autoscaling', '--min-replicas', '--max-replicas');
-  if (!layers.some(hasAnswer)) return layers;
-  const scaler = scalerOf(valuesOf(layers));
-  if (!scaler) return withCarriedRange(layers);
+  const scaler = layers.some(hasAnswer) && scalerOf(valuesOf(layers));
+  if (!scaler) return layers;
   const idle = sections[scaler === 'hpa' ? 'keda' : 'hpa'];
 
-  const existing = [ofRelease, userValues(layers.filter((layer) => !hasAnswer(layer)))];
+  const existing = userValues(layers.filter((layer) => !hasAnswer(layer)));
   const narrow = (layer: Layer): Layer => {
     // If another layer has overruled the answer, both autoscalers stay on, and the chart reports that.
     const kept = [...leaves(layer.values)].filter(
-      ({ path, node }) =>
-        path[0] !== idle || node === true || existing.some((one) => hasNode(one, path)),
+      ({ path, node }) => path[0] !== idle || node === true || hasNode(existing, path),
     );
     return { ...layer, values: mergeAll(kept.map(({ path, node }) => setNode({}, path, node))) };
   };
-  return withCarriedRange(layers.map((layer) => (hasAnswer(layer) ? narrow(layer) : layer)));
+  return layers.map((layer) => (hasAnswer(layer) ? narrow(layer) : layer));
 }
 
 /** After a switch, the bounds of the former autoscaler stay in force, unless the command gives others. */
-function withCarriedRange(layers: Layers): Layers {
+export function withCarriedRange(layers: Layers): Layers {
+  if (!layers.some((layer) => isFlag(layer, '--autoscaling'))) return layers;
   const isLive = ({ origin }: Layer) => origin.kind === 'live';
   const given = userValues(layers);
   const next = withDefaults(given);

@@ -7,7 +7,7 @@ import { withStartingRange } from '../../questions/starting-range.ts';
 import { type Layer, type Layers, userValues } from '../../values/layers.ts';
 import { applySets, type SetExpression } from '../../values/set.ts';
 import type { Tree } from '../../values/tree.ts';
-import { withOneAutoscaler } from './one-autoscaler.ts';
+import { withCarriedRange, withOneAutoscaler } from './one-autoscaler.ts';
 
 /** Everything that gives values, from the weakest to the strongest. */
 export interface ValueChoices {
@@ -20,6 +20,8 @@ export interface ValueChoices {
   }[];
   /** The answers by question id, written as for their flags. A URL may hold a password. */
   readonly answers?: Answers;
+  /** Set for the wizard's own answers. Flags write the ranges of both autoscalers, and jobs rely on that. */
+  readonly sparesIdleAutoscaler?: boolean;
   /** The layer of `--pipeline` or `--no-pipeline`. */
   readonly pipeline?: Layers;
   readonly sets?: readonly SetExpression[];
@@ -31,12 +33,18 @@ export interface ValueChoices {
  * Turns choices into layers of values. Commands and the wizard both call it, so that the same choices
  * give the same values. An invalid answer or `--set` gives a problem instead of a layer.
  * @param live the release whose values the choices change
- * @param ofRelease the release's values, even if the choices replace them
  */
 export function stackLayers(
-  { presets = [], files = [], answers = {}, pipeline = [], sets = [], setFiles }: ValueChoices,
+  {
+    presets = [],
+    files = [],
+    answers = {},
+    pipeline = [],
+    sets = [],
+    setFiles,
+    sparesIdleAutoscaler,
+  }: ValueChoices,
   live?: { readonly revision: number; readonly values: Tree },
-  ofRelease: Tree = {},
 ): {
   readonly layers: Layers;
   readonly problems: readonly Problem[];
@@ -60,8 +68,11 @@ export function stackLayers(
   }
   layers.push(...pipeline);
   const applied = applySets(userValues(layers), sets, (path) => setFiles?.get(path) ?? '');
+  const all = [...layers, ...applied.layers];
   return {
-    layers: withStartingRange(withOneAutoscaler([...layers, ...applied.layers], ofRelease)),
+    layers: withStartingRange(
+      withCarriedRange(sparesIdleAutoscaler ? withOneAutoscaler(all) : all),
+    ),
     problems: [...problems, ...applied.problems],
     warnings: applied.warnings,
   };

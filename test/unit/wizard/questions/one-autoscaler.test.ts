@@ -52,7 +52,10 @@ test.each<{ name: string; live: Tree; answers: Choices['answers']; result: Tree 
     },
   },
 ])('choosing $name writes only what that needs', ({ live, answers, result }) => {
-  const { layers } = stackLayers({ answers }, { revision: 1, values: { ...redis, ...live } });
+  const { layers } = stackLayers(
+    { answers, sparesIdleAutoscaler: true },
+    { revision: 1, values: { ...redis, ...live } },
+  );
   expect(userValues(layers)).toEqual({ ...redis, ...result });
 });
 
@@ -118,13 +121,21 @@ test.each<{ path: string; inFile?: Tree; answers?: Choices['answers']; result: T
 test('a new bound also replaces the other autoscaler’s, which a later switch would take', () => {
   const values = { ...redis, autoscaling: hpa, keda: { maxReplicaCount: 30 } };
   const answers = { 'min-replicas': '5', 'max-replicas': '40' };
-  const { layers } = stackLayers({ files: [{ path: 'my.yaml', values }], answers });
+  const { layers } = stackLayers({
+    files: [{ path: 'my.yaml', values }],
+    answers,
+    sparesIdleAutoscaler: true,
+  });
   expect(userValues(layers).keda).toEqual({ maxReplicaCount: 40 });
 });
 
-test('a flag for an HPA is not lost beside a --set for KEDA', () => {
+test('an answer for an HPA is not lost beside a --set for KEDA', () => {
   const sets = [setFlag('keda.enabled', true)];
-  const { layers } = stackLayers({ answers: { autoscaling: 'hpa' }, sets });
+  const { layers } = stackLayers({
+    answers: { autoscaling: 'hpa' },
+    sets,
+    sparesIdleAutoscaler: true,
+  });
   expect(userValues(layers)).toEqual({ autoscaling: { enabled: true }, keda: { enabled: true } });
 });
 
@@ -142,6 +153,15 @@ describe('a job with only flags', { tags: 'slow' }, () => {
       `${line} --set keda.enabled=false,keda.minReplicaCount=2,keda.maxReplicaCount=3`,
     );
     expect(await outputOf(lab, line)).toContain('Already up to date');
+  });
+
+  test('repeats no switch that somebody has rolled back', async () => {
+    const lab = await openLabWithAddOns();
+    const switched = `${job} --autoscaling keda --keda-triggers cpu --xerv-version 0.1.1`;
+    await outputOf(lab, job.replace(/--min.* 3/, ''));
+    for (const line of [`${job} --autoscaling hpa`, switched, 'rollback 1 --yes'])
+      await outputOf(lab, line);
+    expect(await outputOf(lab, switched, 2)).toContain('that a rollback has undone');
   });
 
   test('switches the autoscaler, but drops no range', async () => {

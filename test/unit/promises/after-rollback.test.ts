@@ -242,8 +242,12 @@ describe('after a failed change', () => {
     });
     await save(lab, 'prod.yaml', 'podLabels: {tier: next}');
     await outputOf(lab, `${job} --xerv-version 0.1.1`);
+    await outputOf(lab, 'upgrade --log-level debug --yes');
     await outputOf(lab, 'rollback 1 --yes');
-    await expectHotfix(lab, `${job} --xerv-version 0.1.1`);
+    await expectHotfix(
+      lab,
+      `${job} --xerv-version 0.1.1 --set podLabels.build=next,minReadySeconds=1`,
+    );
     await outputOf(lab, `${job} --xerv-version 0.1.2`);
   });
 

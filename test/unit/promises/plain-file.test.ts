@@ -93,6 +93,7 @@ describe('a deploy that reads the file', () => {
 
 test.each([
   { who: 'a person', flag: '', answers: ['y'], getsHeader: true },
+  { who: 'a person with tee', flag: '--yes', redirected: 'output' as const, getsHeader: true },
   { who: 'a job', flag: '--yes', answers: undefined, getsHeader: false },
 ])(
   'a first install by $who ties a file without a header to the release: $getsHeader',
@@ -101,6 +102,7 @@ test.each([
     const lab = await openLab('install --release other');
     const text = 'podLabels: {a: staging}\n';
     await save(lab, file, text);
+    if (row.redirected) lab.streams.redirected = row.redirected;
     const installed = await lab.run(`install -f ${file} --release one ${row.flag}`, row.answers);
     expect(installed.code, installed.text).toBe(0);
     expect(installed.text).toContain(`Add “auth: { enabled: true }” to ${file}`);

@@ -31,7 +31,7 @@ export interface ValueChoices {
 
 /**
  * Turns choices into layers of values. Commands and the wizard both call it, so that the same choices
- * give the same values. An invalid answer or `--set` gives a problem instead of a layer.
+ * have the same effect. An invalid answer or `--set` gives a problem instead of a layer.
  * @param live the release whose values the choices change
  */
 export function stackLayers(

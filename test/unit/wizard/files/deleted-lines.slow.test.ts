@@ -59,3 +59,13 @@ test('deleting the only line of a map leaves a null, as in a deploy of the file'
   await retryWith(lab, '--set resources.limits.memory=2Gi', emptied);
   expect(deployedValues(lab.api).resources).toEqual({ limits: null });
 });
+
+test('free text of another file becomes no answer, which a saved session would hold', async () => {
+  const lab = await openInstalled();
+  await save(lab, 'secrets.yaml', 'podAnnotations: {licence: hunter2}');
+  await outputOf(lab, `install -f ${file} -f secrets.yaml --yes`);
+
+  await retryWith(lab, '--set podAnnotations.licence=typed', await read(lab, file));
+
+  expect(JSON.stringify(deployedValues(lab.api))).not.toMatch(/hunter2|typed/);
+});

@@ -53,11 +53,14 @@ test('deleting a line that the failed change had replaced brings back the defaul
   expect([77, 88]).not.toContain(deployedValues(lab.api).terminationGracePeriodSeconds);
 });
 
-test('deleting the only line of a map leaves a null, as in a deploy of the file', async () => {
+test('a key that the deleted lines leave empty removes no value that ran', async () => {
   const lab = await openInstalled();
-  const emptied = `${await read(lab, file)}resources:\n  limits:\n`;
-  await retryWith(lab, '--set resources.limits.memory=2Gi', emptied);
-  expect(deployedValues(lab.api).resources).toEqual({ limits: null });
+  const emptied = `${await read(lab, file)}image:\n`;
+  await outputOf(lab, 'upgrade --xerv-version 0.1.1 --values-out /dev/null --yes');
+
+  await retryWith(lab, '--set image.tag=0.1.2', emptied);
+
+  expect(deployedValues(lab.api).image).toMatchObject({ tag: '0.1.1' });
 });
 
 test('free text of another file becomes no answer, which a saved session would hold', async () => {

@@ -8,7 +8,6 @@ import { mergeAll } from '../../values/merge.ts';
 import { replicaRange, scalerOf } from '../../values/scale.ts';
 import type { Values } from '../../values/schema/index.ts';
 import { getNode, hasNode, leaves, type Path, setNode, type Tree } from '../../values/tree.ts';
-import { isSavedName } from '../values-file/values-path.ts';
 
 const sections = { keda: 'keda', hpa: 'autoscaling' } as const;
 
@@ -36,18 +35,13 @@ export function withOneAutoscaler(layers: Layers): Layers {
   return layers.map((layer) => (hasAnswer(layer) ? narrow(layer) : layer));
 }
 
-/** After a switch, the bounds of the former autoscaler stay in force, unless the command gives others. */
+/** After a switch, the bounds of the release's autoscaler stay in force, unless the command gives others. */
 export function withCarriedRange(layers: Layers): Layers {
   if (!layers.some((layer) => isFlag(layer, '--autoscaling'))) return layers;
   const isLive = ({ origin }: Layer) => origin.kind === 'live';
-  const given = userValues(layers);
-  const next = withDefaults(given);
-  const scaler = scalerOf(next);
-  // Environments share the user's own files, so a flag may switch to an autoscaler with a smaller range.
-  const isSaved = ({ origin }: Layer) => origin.kind === 'file' && isSavedName(origin.path);
-  const before = userValues(layers.filter(scaler && !layers.some(isLive) ? isSaved : isLive));
-  const running = withDefaults(before);
-  const former = scalerOf(running);
+  const [before, given] = [userValues(layers.filter(isLive)), userValues(layers)];
+  const [running, next] = [withDefaults(before), withDefaults(given)];
+  const [former, scaler] = [scalerOf(running), scalerOf(next)];
   if (!former || former === scaler) return layers;
 
   const carry = (carried: readonly Tree[]) =>

@@ -90,33 +90,23 @@ test.each([
   expect(chooseInWizard({ autoscaling: 'none' }, live).values.replicaCount).toBe(result);
 });
 
-test.each<{ path: string; inFile?: Tree; answers?: Choices['answers']; result: Tree }>([
-  { path: 'xerv-values.yaml', result: keda },
-  {
-    path: 'xerv-values.yaml',
-    inFile: { maxReplicaCount: 8 },
-    result: { ...keda, maxReplicaCount: 8 },
-  },
-  {
-    path: 'xerv-values.yaml',
-    answers: { 'max-replicas': '2' },
-    result: { enabled: true, maxReplicaCount: 2 },
-  },
-  { path: 'xerv-values.yaml', answers: { replicas: '6' }, result: { ...keda, minReplicaCount: 6 } },
-  {
-    path: 'xerv-values.yaml',
-    answers: { replicas: '40' },
-    result: { enabled: true, minReplicaCount: 40, maxReplicaCount: 80 },
-  },
-  { path: 'base.yaml', result: { enabled: true } },
-])(
-  'a switch to KEDA beside $path, which has an HPA, gives $result',
-  ({ path, inFile = {}, answers, result }) => {
-    const files = [{ path, values: { ...redis, autoscaling: hpa, keda: inFile } }];
-    const { layers } = stackLayers({ files, answers: { autoscaling: 'keda', ...answers } });
-    expect(userValues(layers).keda).toEqual(result);
-  },
-);
+test.each<{ answers: Choices['answers']; range: readonly (number | undefined)[] }>([
+  { answers: {}, range: [4, 30] },
+  { answers: { 'max-replicas': '2' }, range: [undefined, 2] },
+  { answers: { replicas: '6' }, range: [6, 30] },
+  { answers: { replicas: '40' }, range: [40, 80] },
+])('flags that switch to KEDA with $answers give the range $range', ({ answers, range }) => {
+  const live = { revision: 1, values: { ...redis, autoscaling: hpa } };
+  const { layers } = stackLayers({ answers: { autoscaling: 'keda', ...answers } }, live);
+  const [minReplicaCount, maxReplicaCount] = range;
+  expect(userValues(layers).keda).toEqual({ enabled: true, minReplicaCount, maxReplicaCount });
+});
+
+test('a switch takes no range from a file, which other environments may share', () => {
+  const files = [{ path: 'xerv-values.yaml', values: { ...redis, autoscaling: hpa } }];
+  const { layers } = stackLayers({ files, answers: { autoscaling: 'keda' } });
+  expect(userValues(layers).keda).toEqual({ enabled: true });
+});
 
 test('a new bound also replaces the other autoscaler’s, which a later switch would take', () => {
   const values = { ...redis, autoscaling: hpa, keda: { maxReplicaCount: 30 } };

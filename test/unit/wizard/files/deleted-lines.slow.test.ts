@@ -72,3 +72,13 @@ test('free text of another file becomes no answer, which a saved session would h
 
   expect(JSON.stringify(deployedValues(lab.api))).not.toMatch(/hunter2|typed/);
 });
+
+test('taking the failed change back in the file keeps a colleague’s hotfix', async () => {
+  const lab = await openInstalled();
+  const committed = await read(lab, file);
+  await outputOf(lab, 'upgrade --set podLabels.a=hot --values-out /dev/null --yes');
+
+  await retryWith(lab, '--set podLabels.a=next', committed);
+
+  expect([labelsOf(lab).a, await read(lab, file)]).toEqual(['hot', committed]);
+});

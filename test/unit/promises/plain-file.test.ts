@@ -121,6 +121,22 @@ describe('a hotfix', () => {
     expect(await read(lab, file)).toBe(before.replace('a: old', 'a: hot'));
   });
 
+  test.each(['upgrade --yes', deploy])('removes the line of free text: %s', slow, async (line) => {
+    const lab = await openInstalled();
+    const before = await read(lab, file);
+    await outputOf(lab, 'upgrade --set podAnnotations.debug=on --yes');
+    await outputOf(lab, deploy);
+    await outputOf(lab, `${line} --set podAnnotations.debug=null`);
+    expect(await read(lab, file)).toBe(before);
+  });
+
+  test('clears the URL that a bundled server replaces', slow, async () => {
+    const lab = await openLab();
+    await outputOf(lab, 'install --backend redis --redis-url redis://cache.example:6379 --yes');
+    await outputOf(lab, 'upgrade --redis-bundled --confirm=xerv:backend,data');
+    expect(await outputOf(lab, deploy)).toContain('Already up to date');
+  });
+
   test('takes the checksums out of an old header', slow, async () => {
     const lab = await openInstalled();
     await edit(lab, /created: .*/, 'applied: revision 1, checksum abcdef');

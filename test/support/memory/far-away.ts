@@ -1,3 +1,4 @@
+import { createHook } from 'node:async_hooks';
 import { setImmediate } from 'node:timers/promises';
 import { vi } from 'vitest';
 import * as record from '../../../src/cluster/helm/storage/record.ts';
@@ -50,10 +51,19 @@ function watchLocalWork() {
     process.getActiveResourcesInfo().filter((name) => /Req|Process/.test(name)).length;
   // Node does not list the work of zlib, which unpacks helm's records on another thread.
   const unpacking = vi.spyOn(record, 'decodeRelease');
+  // It does not list `readFile` either.
+  const reads = new Set<number>();
+  const hook = createHook({
+    init: (id, type) => type === 'FSREQCALLBACK' && reads.add(id),
+    destroy: (id) => reads.delete(id),
+  }).enable();
   return {
     isBusy: () =>
-      countRequests() > 0 ||
+      countRequests() + reads.size > 0 ||
       unpacking.mock.settledResults.some(({ type }) => type === 'incomplete'),
-    [Symbol.dispose]: () => unpacking.mockRestore(),
+    [Symbol.dispose]: () => {
+      unpacking.mockRestore();
+      hook.disable();
+    },
   };
 }

@@ -406,6 +406,15 @@ describe.each([
     await deploy('hot');
   });
 
+  test.each(['', `-f ${file}`])('may remove a hotfix by flag: upgrade %s', slow, async (files) => {
+    const { lab, checkOut, hotfix } = await openJob();
+    await hotfix('--log-level warn');
+    await hotfix('--set podLabels.debug=on');
+    await checkOut('a');
+    await hotfix(`${files} --set podLabels.debug=null`);
+    expect(labelsOf(lab)).toEqual({ value: 'a' });
+  });
+
   test('may try the value of a failed hotfix again', slow, async () => {
     const { lab, deploy } = await openJob();
     const failing = '--set podLabels.value=b,image.pullPolicy=Never';

@@ -1,22 +1,11 @@
 // Free text, such as a variable or an annotation, may hold a password that no mask knows. So a log only names it.
 
-import { isDeepStrictEqual } from 'node:util';
 import { cut } from '../base/text.ts';
-import { secretMask } from '../base/url-credentials.ts';
 import { contentOf, type Difference } from './diff.ts';
-import { compareValues, valueAfter, valueBefore } from './edits.ts';
-import { parseAssignments, parseJsonObject } from './parse-set.ts';
+import { valueAfter, valueBefore } from './edits.ts';
 import { printPath } from './path.ts';
-import { isSetting } from './schema/look-up.ts';
-import { findSyntaxProblem, literalAsString } from './set-literal.ts';
+import { hasText } from './schema/look-up.ts';
 import { getChild, isList, type Path, type TreeNode } from './tree.ts';
-
-const blanks = [undefined, null, '', [], {}];
-
-/** Whether this value is free text, and is not empty. A parent chart has our values below `xerv`. */
-export const hasText = (path: Path, node: TreeNode | undefined): boolean =>
-  !isSetting(path[0] === 'xerv' ? path.slice(1) : path) &&
-  !blanks.some((blank) => isDeepStrictEqual(node, blank));
 
 /** Whether either side of a change has free text. */
 export const changesText = (change: Difference): boolean =>
@@ -57,19 +46,3 @@ export const namingText =
     showsText || !changesText(change)
       ? describe(change)
       : `${nameWithItems(change)}: ${verbs[change.kind]}`;
-
-/** Masks the free text in the expression of a `--set` flag, for a job's log. */
-export function maskFreeText(flag: string, expression: string): string {
-  const isJson = flag === '--set-json';
-  const escaped = flag === '--set-literal' ? literalAsString(expression) : expression;
-  const object = isJson && parseJsonObject(expression);
-  if (object) return compareValues({}, object).some(changesText) ? secretMask : expression;
-  if (findSyntaxProblem(isJson, escaped, [])) return expression.replace(/=.*/s, `=${secretMask}`);
-
-  const assignments = parseAssignments(isJson ? 'set-json' : 'set', escaped, []);
-  const hidden = assignments.filter(({ path, value }) => value !== 'null' && hasText(path, value));
-  if (hidden.length === 0) return expression;
-  return assignments
-    .map((one) => `${one.key}=${hidden.includes(one) ? secretMask : one.text}`)
-    .join();
-}

@@ -7,6 +7,9 @@ import {
   readPosition,
   SyntaxProblem,
 } from './parse-set.ts';
+import { upToList } from './path.ts';
+import { hasText } from './schema/look-up.ts';
+import { getNode, leaves } from './tree.ts';
 
 /** The `--set-string` expression that sets the same value as one of `--set-literal`. */
 export function literalAsString(expression: string): string {
@@ -21,6 +24,25 @@ export function maskSet(flag: string, expression: string, known: Known = [expres
   const escaped = literalAsString(expression);
   const masked = maskExpression(escaped, known);
   return masked === escaped ? expression : masked.replace(/\\([\\,{])/g, '$1');
+}
+
+/** Masks the free text in the expression of a `--set` flag, for a job's log. */
+export function maskFreeText(flag: string, expression: string): string {
+  const isJson = flag === '--set-json';
+  const escaped = flag === '--set-literal' ? literalAsString(expression) : expression;
+  const object = isJson && parseJsonObject(expression);
+  if (object) {
+    const paths = [...leaves(object)].map(({ path }) => upToList(path));
+    return paths.some((path) => hasText(path, getNode(object, path))) ? secretMask : expression;
+  }
+  if (findSyntaxProblem(isJson, escaped, [])) return expression.replace(/=.*/s, `=${secretMask}`);
+
+  const assignments = parseAssignments(isJson ? 'set-json' : 'set', escaped, []);
+  const hidden = assignments.filter(({ path, value }) => value !== 'null' && hasText(path, value));
+  if (hidden.length === 0) return expression;
+  return assignments
+    .map((one) => `${one.key}=${hidden.includes(one) ? secretMask : one.text}`)
+    .join();
 }
 
 /** A password that breaks the syntax has no sure end, so its mask reaches to the next value of the chart. */
@@ -42,7 +64,7 @@ function maskAssignments(isJson: boolean, expression: string, known: Known): str
   return `${masked},${findSyntaxProblem(isJson, rest, known) ? secretMask : maskExpression(rest, known)}`;
 }
 
-export function findSyntaxProblem(isJson: boolean, expression: string, known: Known) {
+function findSyntaxProblem(isJson: boolean, expression: string, known: Known) {
   try {
     if (!isJson) parseAssignments('set', expression, known);
     else if (!parseJsonObject(expression)) parseAssignments('set-json', expression, known);

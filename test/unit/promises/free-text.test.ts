@@ -1,8 +1,9 @@
 // Free text may hold a password that no mask knows. A log only names it, and Git gets it only after a tick.
 
 import { describe, expect, test } from 'vitest';
-import { hasText, maskFreeText } from '../../../src/values/free-text.ts';
 import { parsePath } from '../../../src/values/path.ts';
+import { hasText } from '../../../src/values/schema/look-up.ts';
+import { maskFreeText } from '../../../src/values/set-literal.ts';
 import { type Lab, openLab } from '../../support/memory/lab.ts';
 import { outputOf } from '../../support/memory/output-of.ts';
 import {
@@ -55,6 +56,8 @@ test.each([
   ['--set', 'podAnnotations.a=null,podLabels.a=b', 'podAnnotations.a=null,podLabels.a=b'],
   ['--set-literal', 'args[0]=a,b', 'args[0]=[secret]'],
   ['--set-json', '{"args":["a"]}', '[secret]'],
+  ['--set-json', '{"podAnnotations":{"a":"b"}}', '[secret]'],
+  ['--set-json', '{"args":[],"podLabels":{"a":"b"}}', '{"args":[],"podLabels":{"a":"b"}}'],
   ['--set', 'args[0]=a,b', 'args[0]=[secret]'],
 ])('a log gets %s %s as %s', (flag, expression, masked) => {
   expect(maskFreeText(flag, expression)).toBe(masked);

@@ -42,6 +42,11 @@ test.each([
   expect(new Set(heavy)).toEqual(new Set([...ofEveryStart, ...needs]));
 });
 
+test('--help loads no YAML parser', async () => {
+  const loaded = await loadedBy('--help');
+  expect(loaded.filter((path) => path.startsWith('node_modules/yaml/'))).toEqual([]);
+});
+
 test('a command loads no wizard', async () => {
   const loaded = await loadedBy('presets');
   expect(loaded).toContain('src/commands/presets.ts');

@@ -130,11 +130,32 @@ describe('a hotfix', () => {
     expect(await read(lab, file)).toBe(before);
   });
 
-  test('clears the URL that a bundled server replaces', slow, async () => {
+  const url = '--redis-url redis://cache.example:6379';
+  const consent = '--confirm=xerv:backend,data';
+
+  describe.each(['upgrade', `install -f ${file}`])('with %s', slow, (command) => {
+    test.each([
+      [url, '--redis-bundled'],
+      ['--redis-bundled', url],
+      ['--redis-bundled', 'XERV_DEPLOY_REDIS_URL=redis://:sesame-42@cache.example:6379'],
+    ])('clears the server of %s for %s', async (former, next) => {
+      const lab = await openLab();
+      await outputOf(lab, `install --backend redis ${former} --yes`);
+      await outputOf(lab, `${command} ${next} ${consent}`);
+      expect(await outputOf(lab, deploy)).toContain('Already up to date');
+    });
+  });
+
+  test.each([
+    [url, 'bundled: {enabled: true}'],
+    ['--redis-bundled', 'url: "redis://:sesame-42@cache.example:6379"'],
+  ])('keeps the server of %s if another file has %s', slow, async (former, next) => {
     const lab = await openLab();
-    await outputOf(lab, 'install --backend redis --redis-url redis://cache.example:6379 --yes');
-    await outputOf(lab, 'upgrade --redis-bundled --confirm=xerv:backend,data');
-    expect(await outputOf(lab, deploy)).toContain('Already up to date');
+    await outputOf(lab, `install --backend redis ${former} --yes`);
+    const before = await read(lab, file);
+    await save(lab, 'server.yaml', `dispatch: {redis: {${next}}}`);
+    await outputOf(lab, `${deploy} -f server.yaml ${consent}`);
+    expect(await read(lab, file)).toBe(before);
   });
 
   test('takes the checksums out of an old header', slow, async () => {

@@ -113,6 +113,15 @@ test.each([
   },
 );
 
+test('a person’s first install adds no header to a base that releases share', slow, async () => {
+  const lab = await openLab();
+  const text = 'podLabels: {team: shop}\n';
+  await save(lab, file, text);
+  await save(lab, 'staging.yaml', 'podLabels: {tier: staging}');
+  const { code } = await lab.run(`install -f ${file} -f staging.yaml`, ['y']);
+  expect([code, await read(lab, file)]).toEqual([0, text]);
+});
+
 describe('a hotfix', () => {
   test('changes its own line, and no line of the header', async () => {
     const lab = await openInstalled();

@@ -56,11 +56,11 @@ export async function checkRows(
   // The program can compare these only with what the last deploy had.
   const isUnseen = (setting: Setting) => setting === 'url' || (isClone && setting === 'key');
   const sideOf = (setting: Setting) => (isUnseen(setting) ? model.deployed : model.files)[setting];
-  const hasSecret = await namesRunningSecret(world);
-  const differing = team.settings.filter(
-    (setting) => sideOf(setting) !== model.running[setting] && !(setting === 'url' && hasSecret),
-  );
   const shown = new Set(rows.map(({ name }) => settingOf(world, name)));
+  const sparesUrl = !shown.has('url') && (await namesRunningSecret(world));
+  const differing = team.settings.filter(
+    (setting) => sideOf(setting) !== model.running[setting] && !(setting === 'url' && sparesUrl),
+  );
   expect(shown, text).toEqual(new Set(differing));
 
   for (const { name, files, release, fact } of rows) {
@@ -76,7 +76,7 @@ export async function checkRows(
   }
 }
 
-/** The saved file gets the name of a hotfix's Secret, and then does not differ from the release. */
+/** The saved file gets the name of a hotfix's Secret. Then only the job's variable may differ, which needs no row. */
 async function namesRunningSecret({ team }: World): Promise<boolean> {
   const { existingSecret } = deployedValues(team.lab.api).dispatch.redis;
   return (

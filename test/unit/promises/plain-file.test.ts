@@ -122,6 +122,16 @@ test('a person’s first install adds no header to a base that releases share', 
   expect([code, await read(lab, file)]).toEqual([0, text]);
 });
 
+test('--values-out copies no other file into a saved file without a header', async () => {
+  const lab = await openLab();
+  lab.env.CI = 'true';
+  await save(lab, file, 'podLabels: {a: old}\n');
+  await save(lab, 'secrets.yaml', 'extraEnv: [{name: LICENCE, value: private}]');
+  await outputOf(lab, `${deploy} -f secrets.yaml`);
+  await outputOf(lab, `${deploy} -f secrets.yaml --set podLabels.a=new --values-out ${file}`);
+  expect(parse(await read(lab, file))).toEqual({ podLabels: { a: 'new' } });
+});
+
 describe('a hotfix', () => {
   test('changes its own line, and no line of the header', async () => {
     const lab = await openInstalled();

@@ -3,7 +3,7 @@ import { backendOf } from '../../cluster/objects/manifest.ts';
 import { claims } from '../../facts/reads/claims.ts';
 import { dataSizes } from '../../release/volumes/claim-sizes.ts';
 import { chartDefaults } from '../../values/chart-values.ts';
-import { originOf } from '../../values/layers.ts';
+import { isFlagOrigin, originOf } from '../../values/layers.ts';
 import { parseQuantity } from '../../values/quantity.ts';
 import type { Values } from '../../values/schema/index.ts';
 import { getNode } from '../../values/tree.ts';
@@ -57,7 +57,7 @@ function warnOfPersistence(
     const path = ['persistence', key];
     const value = getNode(draft.values, path);
     // A flag gets the warning "No effect" instead.
-    const isTyped = ['flag', 'set'].includes(originOf(request.layers ?? [], path)?.kind ?? '');
+    const isTyped = isFlagOrigin(originOf(request.layers ?? [], path));
     const isCopiedDefault = !persistence.enabled && value === getNode(chartDefaults, path);
     return Boolean(value) && !isTyped && !isCopiedDefault;
   };

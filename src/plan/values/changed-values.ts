@@ -1,7 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Difference } from '../../values/diff.ts';
 import { compareValues } from '../../values/edits.ts';
-import { type Layer, type Layers, originOf, userValues } from '../../values/layers.ts';
+import {
+  isFlagOrigin,
+  type Layer,
+  type Layers,
+  originOf,
+  userValues,
+} from '../../values/layers.ts';
 import { coalesce, mergeTrees } from '../../values/merge.ts';
 import { getNode, hasNode, type Path, type Tree } from '../../values/tree.ts';
 import type { Draft } from '../draft.ts';
@@ -40,4 +46,4 @@ export const isFrom = (source: Tree, { values }: Draft, path: Path): boolean =>
 
 /** Whether a flag, `--set` or an answer in the wizard decides the value. */
 export const isSetByFlag = (layers: Layers, path: Path): boolean =>
-  ['flag', 'set'].includes(originOf(layers, path)?.kind ?? '');
+  isFlagOrigin(originOf(layers, path));

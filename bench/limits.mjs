@@ -1,5 +1,5 @@
 // Measures speed and size of the program, and prints the rows of docs/performance.md:
-// node bench/limits.mjs [ROUNDS] [PART…]. All parts take about 45 minutes on an otherwise idle machine.
+// node bench/limits.mjs [ROUNDS] [PART…]. All parts take over half an hour on an otherwise idle machine.
 import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

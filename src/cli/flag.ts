@@ -1,7 +1,7 @@
 import { maskRandomKeys } from '../base/random-keys.ts';
 import { maskValue } from '../base/suspected-passwords.ts';
 import type { Known } from '../values/mask.ts';
-import { maskFreeText, maskSet } from '../values/set-literal.ts';
+import { maskFreeText, maskSet } from '../values/mask-set.ts';
 import type { FlagGroup } from './command-table.ts';
 
 /** A flag, for parsing, help, the docs and the environment variables. */

@@ -3,6 +3,7 @@ import { maskRandomKeys } from '../base/random-keys.ts';
 import { maskMessage } from '../base/suspected-passwords.ts';
 import type { Layer } from './layers.ts';
 import { maskExpression } from './mask.ts';
+import { literalAsString, maskSet } from './mask-set.ts';
 import { mergeTrees } from './merge.ts';
 import {
   type Assignment,
@@ -14,7 +15,6 @@ import {
 } from './parse-set.ts';
 import { printPath, upToList } from './path.ts';
 import { fitsInt64 } from './plain-scalars.ts';
-import { literalAsString, maskSet } from './set-literal.ts';
 import {
   getNode,
   isList,

@@ -1,9 +1,9 @@
 // Free text may hold a password that no mask knows. A log only names it, and Git gets it only after a tick.
 
 import { describe, expect, test } from 'vitest';
+import { maskFreeText } from '../../../src/values/mask-set.ts';
 import { parsePath } from '../../../src/values/path.ts';
 import { hasText } from '../../../src/values/schema/look-up.ts';
-import { maskFreeText } from '../../../src/values/set-literal.ts';
 import { type Lab, openLab } from '../../support/memory/lab.ts';
 import { outputOf } from '../../support/memory/output-of.ts';
 import {

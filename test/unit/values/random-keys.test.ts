@@ -7,10 +7,10 @@ import { flagArguments } from '../../../src/cli/flag.ts';
 import { correctSets } from '../../../src/values/correct-sets.ts';
 import { findCredentials } from '../../../src/values/credentials.ts';
 import { maskField } from '../../../src/values/mask-field.ts';
+import { maskSet } from '../../../src/values/mask-set.ts';
 import { maskManifest, maskValues } from '../../../src/values/masked-manifest.ts';
 import { notePasswords, redact } from '../../../src/values/redact.ts';
 import { applySets } from '../../../src/values/set.ts';
-import { maskSet } from '../../../src/values/set-literal.ts';
 import type { Tree } from '../../../src/values/tree.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 

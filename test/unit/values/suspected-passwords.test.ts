@@ -7,10 +7,10 @@ import { flagArguments } from '../../../src/cli/flag.ts';
 import { cmd, startedAs } from '../../../src/shell/command.ts';
 import { findCredentials, findPasswordsInArguments } from '../../../src/values/credentials.ts';
 import { maskExpression, maskTyped } from '../../../src/values/mask.ts';
+import { maskSet } from '../../../src/values/mask-set.ts';
 import { maskValues } from '../../../src/values/masked-manifest.ts';
 import { printPath } from '../../../src/values/path.ts';
 import { redact } from '../../../src/values/redact.ts';
-import { maskSet } from '../../../src/values/set-literal.ts';
 import type { Tree } from '../../../src/values/tree.ts';
 import { expectNoSecret } from '../../support/secrets.ts';
 

@@ -8,6 +8,12 @@ export async function outputOf({ run }: Lab, line: string, exitCode = 0): Promis
   return text;
 }
 
+/** Runs a command at a terminal, and agrees to its review. */
+export async function runAsPerson(lab: Lab, line: string): Promise<void> {
+  const { code, text } = await lab.run(line, ['y']);
+  expect(code, text).toBe(0);
+}
+
 /** Expects a refusal that writes nothing, and returns the command that it prints after these words. */
 export async function correctionOf(lab: Lab, line: string, words: string): Promise<string> {
   const { code, text, writes } = await lab.run(line);

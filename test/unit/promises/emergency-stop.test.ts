@@ -4,17 +4,12 @@ import { expect, test } from 'vitest';
 import { deployedValues } from '../../support/memory/helm.ts';
 import type { Lab } from '../../support/memory/lab.ts';
 import { runHelmTest, upgradeWithHelm } from '../../support/memory/others.ts';
-import { correctionOf, outputOf } from '../../support/memory/output-of.ts';
+import { correctionOf, outputOf, runAsPerson } from '../../support/memory/output-of.ts';
 import { both, job, openTeam, save } from '../../support/memory/team.ts';
 
 const slow = { tags: 'slow' };
 const start = `${job} --replicas 1`;
 const stop = 'upgrade --replicas 0';
-
-async function runAsPerson(lab: Lab, line: string): Promise<void> {
-  const { code, text } = await lab.run(line, ['y']);
-  expect(code, text).toBe(0);
-}
 
 async function runThroughTee(lab: Lab, line: string): Promise<void> {
   lab.streams.redirected = 'output';

@@ -160,29 +160,20 @@ describe('after a rollback', () => {
     await outputOf(lab, job);
   });
 
-  test.each([
-    { hotfix: '--xerv-version 0.1.2', code: 0 },
-    { hotfix: '--set image.pullPolicy=Never,image.tag=0.1.2', code: 4 },
-  ])('of the hotfix $hotfix, only a new value makes a fix', slow, async ({ hotfix, code }) => {
+  test('of a hotfix that the files have, the next tag is no fix', slow, async () => {
     const lab = await openTeam('--xerv-version 0.1.1');
-    await outputOf(lab, `upgrade ${hotfix} --set podLabels.tier=next --yes`, code);
+    await outputOf(lab, 'upgrade --xerv-version 0.1.2 --set podLabels.tier=next --yes');
+    await save(lab, 'prod.yaml', 'podLabels: {tier: next}');
     await outputOf(lab, 'rollback --yes');
-    // Files that have received only a part of the hotfix look like this.
-    await push(lab, '{tag: 0.1.1}');
-    await expectHotfix(lab, job);
-    await push(lab, '{tag: 0.1.2}\nminReadySeconds: 1');
-    await expectHotfix(lab, job);
-    await push(lab, '{tag: 0.1.3}');
-    await outputOf(lab, job);
+    await expectHotfix(lab, `${job} --xerv-version 0.1.3`);
   });
 
-  test('over two hotfixes, a fix may keep the later one', slow, async () => {
-    const lab = await openTeam();
-    for (const line of ['--xerv-version 0.1.2', '--set podLabels.tier=next'])
-      await outputOf(lab, `upgrade ${line} --yes`);
-    await outputOf(lab, 'rollback 1 --yes');
-    await push(lab, '{tag: 0.1.3}');
-    await outputOf(lab, job);
+  test('to a hotfix, a new tag does not undo that hotfix', slow, async () => {
+    const lab = await openTeam('--xerv-version 0.1.1');
+    await outputOf(lab, 'upgrade --set podLabels.tier=hot --yes');
+    await outputOf(lab, 'upgrade --xerv-version 0.1.2 --set podLabels.tier=prod --yes');
+    await outputOf(lab, 'rollback --yes');
+    await expectHotfix(lab, `${job} --xerv-version 0.1.3`);
   });
 
   test.each(['', '--rollback-on-failure'])(

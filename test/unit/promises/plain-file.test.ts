@@ -122,14 +122,25 @@ test('a person’s first install adds no header to a base that releases share', 
   expect([code, await read(lab, file)]).toEqual([0, text]);
 });
 
-test('--values-out copies no other file into a saved file without a header', async () => {
+test.each(['-f secrets.yaml', '--set-file podAnnotations.licence=secrets.yaml'])(
+  '--values-out copies nothing of %s into a saved file without a header',
+  async (other) => {
+    const lab = await openLab();
+    lab.env.CI = 'true';
+    await save(lab, file, 'podLabels: {a: old}\n');
+    await save(lab, 'secrets.yaml', 'extraEnv: [{name: LICENCE, value: private}]');
+    await outputOf(lab, `${deploy} ${other}`);
+    await outputOf(lab, `${deploy} ${other} --set podLabels.a=new --values-out ${file}`);
+    expect(parse(await read(lab, file))).toEqual({ podLabels: { a: 'new' } });
+  },
+);
+
+test('--values-out saves all values in the only file, if that has no header', async () => {
   const lab = await openLab();
-  lab.env.CI = 'true';
   await save(lab, file, 'podLabels: {a: old}\n');
-  await save(lab, 'secrets.yaml', 'extraEnv: [{name: LICENCE, value: private}]');
-  await outputOf(lab, `${deploy} -f secrets.yaml`);
-  await outputOf(lab, `${deploy} -f secrets.yaml --set podLabels.a=new --values-out ${file}`);
-  expect(parse(await read(lab, file))).toEqual({ podLabels: { a: 'new' } });
+  await outputOf(lab, `${deploy} --set podLabels.b=live --values-out /dev/null`);
+  await outputOf(lab, `upgrade -f ${file} --values-out ${file} --yes`);
+  expect(parse(await read(lab, file)).podLabels).toEqual({ a: 'old', b: 'live' });
 });
 
 describe('a hotfix', () => {

@@ -10,6 +10,7 @@ import {
   openRepository,
   updateMyFiles,
 } from '../../../support/memory/repository.ts';
+import { edit, openInstalled } from '../../../support/memory/saved-file-team.ts';
 import { labelsOf, read, remove, save } from '../../../support/memory/team.ts';
 import { expectNoSecret } from '../../../support/secrets.ts';
 
@@ -311,6 +312,24 @@ describe('Try again', slow, () => {
     await lab.wizard(['Try again', 'y'], `${here} --timeout 5s`);
 
     expect(deployedValues(lab.api).image.tag).toBe('0.1.2-unpullable');
+  });
+
+  test.each([
+    { answer: 'Apply my files', label: 'old' },
+    { answer: 'Keep the release’s values', label: 'hot' },
+  ])('asks about a hotfix’s line that is back in the saved file: $answer', async (row) => {
+    const lab = await openInstalled();
+    lab.api.refuse(/^POST pods/);
+    await outputOf(lab, 'upgrade --xerv-version 0.1.2-unpullable --set podLabels.a=hot --yes', 4);
+    await edit(lab, '0.1.2-unpullable', '0.1.2');
+    await edit(lab, 'a: hot', 'a: old');
+
+    await lab.wizard(['Try again', row.answer, 'y'], here);
+
+    expect(deployedValues(lab.api)).toMatchObject({
+      image: { tag: '0.1.2' },
+      podLabels: { a: row.label },
+    });
   });
 
   test('repeats the image that a job has given by flag for the first time', async () => {

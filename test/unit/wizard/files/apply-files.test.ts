@@ -332,6 +332,30 @@ describe('Try again', slow, () => {
     });
   });
 
+  test('also asks if that line has an older value than the one that ran', async () => {
+    const lab = await openInstalled();
+    await outputOf(lab, 'upgrade --set podLabels.a=ran --yes');
+    lab.api.refuse(/^POST pods/);
+    await outputOf(lab, 'upgrade --xerv-version 0.1.2-unpullable --set podLabels.a=hot --yes', 4);
+    await edit(lab, '0.1.2-unpullable', '0.1.2');
+    await edit(lab, 'a: hot', 'a: old');
+
+    const { last } = await lab.wizard(['Try again', 'Apply my files'], here);
+
+    expect(last?.text).toContain('podLabels.a: hot → old');
+  });
+
+  test('does not ask about an earlier hotfix that the saved file lacks', async () => {
+    const lab = await openInstalled();
+    await outputOf(lab, 'upgrade --set podLabels.a=ran --values-out /dev/null --yes');
+    lab.api.refuse(/^POST pods/);
+    await outputOf(lab, 'upgrade --xerv-version 0.1.2-unpullable --yes', 4);
+
+    const { last } = await lab.wizard(['Try again'], here);
+
+    expect(last?.verb).toBe('upgrade');
+  });
+
   test('repeats the image that a job has given by flag for the first time', async () => {
     const lab = await deployRepository(files);
     lab.api.refuse(/^POST pods/);

@@ -315,45 +315,34 @@ describe('Try again', slow, () => {
   });
 
   test.each([
-    { answer: 'Apply my files', label: 'old' },
-    { answer: 'Keep the release’s values', label: 'hot' },
-  ])('asks about a hotfix’s line that is back in the saved file: $answer', async (row) => {
+    { keys: [], label: 'hot' },
+    { keys: ['space podLabels.a'], label: 'old' },
+  ])('offers a hotfix’s line that is back in the saved file: $keys', async ({ keys, label }) => {
     const lab = await openInstalled();
     lab.api.refuse(/^POST pods/);
     await outputOf(lab, 'upgrade --xerv-version 0.1.2-unpullable --set podLabels.a=hot --yes', 4);
     await edit(lab, '0.1.2-unpullable', '0.1.2');
     await edit(lab, 'a: hot', 'a: old');
 
-    await lab.wizard(['Try again', row.answer, 'y'], here);
+    await lab.wizard(['Try again', ...keys, 'enter', 'y'], here);
 
-    expect(deployedValues(lab.api)).toMatchObject({
-      image: { tag: '0.1.2' },
-      podLabels: { a: row.label },
-    });
+    expect([deployedValues(lab.api).image.tag, labelsOf(lab).a]).toEqual(['0.1.2', label]);
   });
 
-  test('also asks if that line has an older value than the one that ran', async () => {
+  test.each([
+    { keys: [], isTaken: false },
+    { keys: ['space podLabels.a'], isTaken: true },
+  ])('also offers the line of a hotfix that ran: $keys', async ({ keys, isTaken }) => {
     const lab = await openInstalled();
-    await outputOf(lab, 'upgrade --set podLabels.a=ran --yes');
-    lab.api.refuse(/^POST pods/);
-    await outputOf(lab, 'upgrade --xerv-version 0.1.2-unpullable --set podLabels.a=hot --yes', 4);
-    await edit(lab, '0.1.2-unpullable', '0.1.2');
-    await edit(lab, 'a: hot', 'a: old');
-
-    const { last } = await lab.wizard(['Try again', 'Apply my files'], here);
-
-    expect(last?.text).toContain('podLabels.a: hot → old');
-  });
-
-  test('does not ask about an earlier hotfix that the saved file lacks', async () => {
-    const lab = await openInstalled();
-    await outputOf(lab, 'upgrade --set podLabels.a=ran --values-out /dev/null --yes');
+    await outputOf(lab, 'upgrade --set podLabels.a=hot --yes');
     lab.api.refuse(/^POST pods/);
     await outputOf(lab, 'upgrade --xerv-version 0.1.2-unpullable --yes', 4);
+    await edit(lab, 'a: hot', 'a: old');
 
-    const { last } = await lab.wizard(['Try again'], here);
+    const { last } = await lab.wizard(['Try again', ...keys, 'enter'], here);
 
     expect(last?.verb).toBe('upgrade');
+    expect(last?.text.includes('podLabels.a: hot → old')).toBe(isTaken);
   });
 
   test('repeats the image that a job has given by flag for the first time', async () => {
